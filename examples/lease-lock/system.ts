@@ -6,7 +6,7 @@ type Service = Worker | null;
 
 /** No write uses a token older than the latest one issued. */
 const onlyTheHolder: ServiceInvariant<Service, number> = {
-  name: 'only who holds the lock writes',
+  name: 'only the lock holder writes',
   init: 0,
   sometimes: ['a write is taken'],
   observe(newest, event, report) {

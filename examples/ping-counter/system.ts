@@ -4,7 +4,7 @@
  */
 import type { CoreOf, Protocol } from '@dsys/core';
 import { intercept, unwrapCore } from '@dsys/core/testing';
-import type { Machine, Monitor, Show, SimulateOptions, System } from '@dsys/sim';
+import type { Machine, Monitor, SimulateOptions, System, TraceFormatters } from '@dsys/sim';
 import { PingCounter } from './core.js';
 import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from './protocol.js';
 
@@ -122,7 +122,7 @@ export const variants: Record<string, System<PingWords>> = {
 export const options: Omit<SimulateOptions, 'seed'> = { scaleUs: 200_000 };
 
 /** Short descriptions of messages, records and nodes for traces. */
-export const show: Show<PingWords> = {
+export const show: TraceFormatters<PingWords> = {
   message: ({ type, term, count }) => `${type} term ${term} count ${count}`,
   writes: ({ term, votedFor, count }) => `term ${term}${votedFor === null ? '' : ` for ${votedFor}`} count ${count}`,
   core(core) {

@@ -58,6 +58,18 @@ describe('dsys trace', () => {
     });
   });
 
+  test('describes a built-in invariant in text and HTML, and keeps its saved name in JSON', async () => {
+    const text = 'no node fails of itself: n2: a bug';
+    const stdin = JSON.stringify({ ...run, trace: [...trace, { ...broken, text }] });
+    const html = file('built-in.html', '');
+    await dsys(['trace', '--html', html, '-'], { stdin });
+    for (const shown of [(await dsys(['trace', '-'], { stdin })).out, readFileSync(html, 'utf8')]) {
+      expect(shown).toContain('no node stops with an uncaught error: n2: a bug');
+      expect(shown).not.toContain('fails of itself');
+    }
+    expect(JSON.parse((await dsys(['trace', '--json', '-'], { stdin })).out).broken).toBe(text);
+  });
+
   test('--html writes a self-contained file', async () => {
     const out = file('run.html', '');
     const { code, err } = await dsys(['run', '--html', out, '-'], { stdin: JSON.stringify(run) });

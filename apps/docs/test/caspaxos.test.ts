@@ -68,7 +68,7 @@ test('nodes that lose their votes lose an increment, and the page reports it', (
     'on',
   ];
   expect(wished(changed(scene, forgets), wishes).said.at(-1)).toBe(
-    'Broken: Each addition counts once. n2 answers 1, so an earlier addition is lost.',
+    'Violated: Each addition counts once. n2 answers 1, so an earlier addition is lost.',
   );
 });
 

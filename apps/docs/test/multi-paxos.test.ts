@@ -74,7 +74,7 @@ test('nodes that lose their votes violate the invariant, and the page reports it
   const first = ['crash n3 0', 'timeout n1', 'quiet', 'ask n1 1 "A"', 'quiet', 'crash n1 0', 'crash n2 0'];
   const second = ['cut n1>n3', 'restart n2', 'restart n3', 'timeout n3', 'quiet', 'ask n3 1 "B"', 'on'];
   expect(wished(changed(scene, forgets), [...first, ...second]).said.at(-1)).toBe(
-    'Broken: One value is chosen for each slot. n3 has B in slot 1, and A was chosen before.',
+    'Violated: One value is chosen for each slot. n3 has B in slot 1, and A was chosen before.',
   );
 });
 

@@ -44,7 +44,7 @@ test('two values are chosen only if an acceptor loses its state, and the page re
       },
       { stage: demo.start(variant) },
     );
-  expect(end(options).said).toBe('Broken: One value is chosen. p2 is sure of blue, and red was chosen before.');
+  expect(end(options).said).toBe('Violated: One value is chosen. p2 is sure of blue, and red was chosen before.');
   // A correct acceptor reports its vote, so its message differs from the one in that run.
   expect(() => end(demo.defaults)).toThrow('can’t happen now');
 });

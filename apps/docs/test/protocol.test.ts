@@ -80,10 +80,10 @@ describe('the ping counter in the player', () => {
       options,
     );
     expect(broken.run.sayAt(broken.history)).toMatch(
-      /^Broken: at most one node is elected in a term\. In term 1 both n1 and n3/,
+      /^Violated: at most one node is elected in a term\. In term 1 both n1 and n3/,
     );
     expect(choices(pingScene, broken.stage)).toEqual([]);
-    expect(() => demo.step(broken.stage, 'timeout n1')).toThrow('An invariant is broken');
+    expect(() => demo.step(broken.stage, 'timeout n1')).toThrow('An invariant is violated');
     // The simulator alone gives the same result.
     const { violation } = replay(pingSystem({ ...PING_DEFAULTS, spreadMs: 0 }, forgetful), {
       options: { fused: false, clocks: {} },

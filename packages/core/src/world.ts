@@ -17,6 +17,11 @@ export interface Violation {
   readonly invariant: string;
   /** A human-readable description. */
   readonly detail: string;
+  /**
+   * The invariant and the detail as one sentence, for display. `@dsys/sim` sets it. Like an error's message, it is not
+   * enumerable, so copies and saved runs do not have it.
+   */
+  readonly message?: string;
 }
 
 /** A distributed system as a state machine that can be simulated, model-checked or stepped manually. */

@@ -1,6 +1,6 @@
 /** A CASPaxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
-import type { Monitor, Show, SimulateOptions, System } from '@dsys/sim';
+import type { Monitor, SimulateOptions, System, TraceFormatters } from '@dsys/sim';
 import { type CasGroup, type CasOptions, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.js';
 import {
   CAS_INITIAL_MEMBERS,
@@ -84,7 +84,7 @@ export const CAS_RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats a node for traces. */
-export const CAS_SHOW: Show<CasTypes> = {
+export const CAS_SHOW: TraceFormatters<CasTypes> = {
   core(core) {
     const { slots, works, floor, members } = (core as CasPaxosCore).state;
     return `era ${members.era}, ${slots.size} keys, ${works.size} at work, floor ${floor?.round ?? 'none'}`;

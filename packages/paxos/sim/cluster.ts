@@ -1,6 +1,6 @@
 /** A simulated system that decides a sequence of single-decree instances. */
 import { below } from '@dsys/core';
-import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
+import type { Monitor, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
 import { type PaxosInstance, paxos } from '../src/index.js';
 import { allDecided, coverage, FIRST_FAULT_FREE_INSTANCE } from './coverage.js';
 import { textOf } from './decisions.js';
@@ -79,7 +79,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats messages and nodes for traces. */
-export const SHOW: Show<RowTypes> = {
+export const SHOW: TraceFormatters<RowTypes> = {
   message: ({ instance, it }) => `${instance}: ${paxos({ name: 'shown', acceptors: ['n1'] }).fingerprintMessage(it)}`,
   core: (core) => `${(core as Row).cores.size} instances`,
 };

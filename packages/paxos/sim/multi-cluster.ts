@@ -1,6 +1,6 @@
 /** A Multi-Paxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
-import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
+import type { Monitor, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
 import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
 import { disksHold, stateOf } from './multi-disks.js';
 import { coverage, logsConverged, slotsAgree } from './multi-logs.js';
@@ -110,7 +110,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats a node for traces. */
-export const SHOW: Show<MultiPaxosTypes> = {
+export const SHOW: TraceFormatters<MultiPaxosTypes> = {
   core(core) {
     const { role, promised, log, storedIndex, chosenIndex, appliedIndex } = stateOf(core);
     const ballot = promised === null ? 'no ballot' : `round ${promised.round} of ${promised.id}`;

@@ -73,7 +73,7 @@ export const judgeMembers = (history: readonly HistoryEvent[]): Judgement =>
 
 const COVERAGE = {
   changed: 'members change',
-  transferred: 'leadership is handed over',
+  transferred: 'leadership is transferred',
   recovery: 'members change in the middle of a recovery',
   filled: 'slots are filled until new members decide',
   left: 'a removed leader steps down',

@@ -9,11 +9,11 @@
  *     forgery        sends votes and certificates with invalid signatures
  */
 import { below, pick, type Random } from '@dsys/core';
-import type { Said, Tamper } from '@dsys/sim';
+import type { OutgoingFrame, Tamper } from '@dsys/sim';
 import { EMPTY_DIGEST } from '../src/digest.js';
 import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.js';
 
-type Attack = (message: PbftMessage, said: Said, random: Random) => readonly PbftMessage[];
+type Attack = (message: PbftMessage, said: OutgoingFrame, random: Random) => readonly PbftMessage[];
 
 /** Picks one of all the attacks at random for each frame. */
 export const anyAttack = (of: PbftCluster, liars: readonly string[]): Tamper => {
@@ -48,7 +48,7 @@ export const onlyEquivocation = (of: PbftCluster, liars: readonly string[]): Tam
 };
 
 /** Replays an old message to the current message's receiver. */
-const late = (said: Said, earlier: readonly Said[], random: Random): Said =>
+const late = (said: OutgoingFrame, earlier: readonly OutgoingFrame[], random: Random): OutgoingFrame =>
   earlier.length === 0 ? said : { ...pick(random, earlier), to: said.to };
 
 /**

@@ -1,6 +1,15 @@
 /** A PBFT cluster as a simulated system, optionally with Byzantine replicas. */
 import type { Protocol } from '@dsys/core';
-import type { MinimumActivity, Monitor, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
+import type {
+  MinimumActivity,
+  Monitor,
+  Profile,
+  SimulateOptions,
+  System,
+  Tamper,
+  TraceFormatters,
+  World,
+} from '@dsys/sim';
 import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
 import { viewChangeTimeout } from '../src/timeouts.js';
 import { coverage, oneOrder, persistBeforeSend, stateOf } from './monitors.js';
@@ -130,7 +139,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 export const MINIMUM_ACTIVITY: MinimumActivity = { acknowledged: 16, faultKinds: 3 };
 
 /** Formats messages and nodes in traces. */
-export const SHOW: Show<PbftTypes> = {
+export const SHOW: TraceFormatters<PbftTypes> = {
   message: (message) => JSON.stringify(message, (_, value) => (value instanceof Uint8Array ? undefined : value)),
   core: (core) => {
     const { view, isActive, handed } = stateOf(core);

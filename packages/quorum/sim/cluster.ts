@@ -1,6 +1,6 @@
 /** A simulated cluster of five nodes with a replication factor of three. */
 import { below, type Ref, type Vocabulary } from '@dsys/core';
-import type { HistoryEvent, Monitor, Show, SimulateOptions, System, Workload, World } from '@dsys/sim';
+import type { HistoryEvent, Monitor, SimulateOptions, System, TraceFormatters, Workload, World } from '@dsys/sim';
 import { homeOf } from '../src/cluster.js';
 import { type KeyRecord, type QuorumCluster, type QuorumOptions, quorum } from '../src/index.js';
 import { isSameRecord, valuesOf } from '../src/record.js';
@@ -297,7 +297,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats a node for traces. */
-export const SHOW: Show<ChangeWords> = {
+export const SHOW: TraceFormatters<ChangeWords> = {
   core(core) {
     const { id, shelves, requests } = innerOf(core).state;
     return `${shelves.get(id)?.size} keys, ${shelves.size - 1} others, ${requests.size} requests`;

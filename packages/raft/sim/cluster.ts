@@ -1,6 +1,6 @@
 /** A Raft cluster as a system for the simulator. */
 import type { Protocol } from '@dsys/core';
-import type { Monitor, Profile, Show, SimulateOptions, System, Workload } from '@dsys/sim';
+import type { Monitor, Profile, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
 import type { Configuration, RaftOptions, RaftTypes } from '../src/index.js';
 import { checkConverged } from './convergence.js';
 import { coverage, preVoteCoverage, quorumCoverage, splitVotes } from './coverage.js';
@@ -186,7 +186,7 @@ export const runOf = (
 });
 
 /** How a trace shows a node. */
-export const SHOW: Show<RaftTypes> = {
+export const SHOW: TraceFormatters<RaftTypes> = {
   core(core) {
     const { role, term, votedFor, log, commitIndex, appliedIndex, durable } = stateOf(core);
     const vote = votedFor === null ? '' : ` for ${votedFor}`;

@@ -171,7 +171,7 @@ const COVERAGE = {
   promoted: 'a learner is promoted',
   fallen: 'a membership change is truncated',
   leaves: 'a leader leaves, and hands over',
-  transferred: 'leadership is handed over',
+  transferred: 'leadership is transferred',
   'not-transferred': 'a leadership transfer fails',
   transferring: 'a command is rejected during a leadership transfer',
   told: 'a removed node learns of its removal',

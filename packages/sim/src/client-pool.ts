@@ -5,7 +5,7 @@
  */
 import { between, type Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Asked } from './operations.js';
+import type { PendingOperation } from './operations.js';
 
 interface Client {
   name: number;
@@ -72,7 +72,7 @@ export class ClientPool {
     this.options.askIn(between(this.options.random, 1, this.thinkUs), place);
   }
 
-  heard({ client: name, node }: Asked, type: 'ok' | 'fail' | 'info'): void {
+  heard({ client: name, node }: PendingOperation, type: 'ok' | 'fail' | 'info'): void {
     if (type === 'ok') this.acknowledged++;
     const place = this.placeOf.get(name);
     if (place === undefined) return;

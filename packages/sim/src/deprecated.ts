@@ -1,8 +1,17 @@
 /** Deprecated names of exports, kept for compatibility. */
+import type { ProtocolTypes } from '@dsys/core';
 import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './batch/catch-seed.js';
+import type { ProfileInputs } from './batch/fault-kinds.js';
 import { type TestSourceOptions, toTestSource } from './batch/ready-test.js';
 import { MINIMUM_ACTIVITY, type MinimumActivity } from './batch/seed-report.js';
+import type { DiskFault } from './disk-faults.js';
+import type { PendingOperation } from './operations.js';
 import { NO_FAULTS } from './profile.js';
+import type { PendingWork } from './scheduled.js';
+import type { ServiceTraceFormatters } from './services/trace.js';
+import type { NodeCallbacks } from './sim-node.js';
+import type { OutgoingFrame } from './tamper.js';
+import type { TraceFormatters } from './trace.js';
 
 /** @deprecated Use {@link reproduceSeed}. */
 export const catchSeed: typeof reproduceSeed = reproduceSeed;
@@ -30,3 +39,27 @@ export const COUNTS_FROM: typeof MINIMUM_ACTIVITY = MINIMUM_ACTIVITY;
 
 /** @deprecated Use {@link MinimumActivity}. */
 export type CountsFrom = MinimumActivity;
+
+/** @deprecated Use {@link PendingWork}. */
+export type Owed = PendingWork;
+
+/** @deprecated Use {@link OutgoingFrame}. */
+export type Said = OutgoingFrame;
+
+/** @deprecated Use {@link PendingOperation}. */
+export type Asked = PendingOperation;
+
+/** @deprecated Use {@link NodeCallbacks}. */
+export type Surroundings<V extends ProtocolTypes> = NodeCallbacks<V>;
+
+/** @deprecated Use {@link DiskFault}. */
+export type DiskHarm = DiskFault;
+
+/** @deprecated Use {@link ProfileInputs}. */
+export type Draw = ProfileInputs;
+
+/** @deprecated Use {@link TraceFormatters}. */
+export type Show<V extends ProtocolTypes> = TraceFormatters<V>;
+
+/** @deprecated Use {@link ServiceTraceFormatters}. */
+export type ServiceShow<S> = ServiceTraceFormatters<S>;

@@ -4,12 +4,12 @@ import type { MemoryDisk } from '@dsys/wal';
  * A disk fault: the disk fills up (`full`) or has space again (`roomy`), the next flush fails (`ioError`), or a record
  * is corrupted (`rot`).
  */
-export type DiskHarm =
+export type DiskFault =
   | { readonly type: 'full' | 'roomy' | 'ioError' }
   | { readonly type: 'rot'; readonly position: number };
 
 /** Applies a disk fault. Returns false if `rot` names a position without a durable record. */
-export function harmDisk(disk: MemoryDisk, harm: DiskHarm): boolean {
+export function harmDisk(disk: MemoryDisk, harm: DiskFault): boolean {
   switch (harm.type) {
     case 'full':
     case 'roomy':

@@ -1,8 +1,8 @@
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
 import type { Spending } from './budget.js';
-import type { DiskHarm } from './disk-faults.js';
-import type { Owed, ScheduledNode } from './scheduled.js';
+import type { DiskFault } from './disk-faults.js';
+import type { PendingWork, ScheduledNode } from './scheduled.js';
 
 /** Actions that involve only a node, and no frame, link or client. */
 export type NodeAction = Exclude<
@@ -17,13 +17,13 @@ interface ActingNode extends ScheduledNode {
   pausedAtMs: number;
   wipe(): void;
   changed(): void;
-  harmDisk(harm: DiskHarm): boolean;
+  harmDisk(harm: DiskFault): boolean;
 }
 
 /** The parts of a `World` that these actions need. */
 interface HappensIn<N extends ActingNode> {
   readonly now: number;
-  complete(what: Owed, node: N): void;
+  complete(what: PendingWork, node: N): void;
   maybeTimeout(node: N): void;
   /** Called when the node resumes from a system suspend of `ms` milliseconds. */
   stoodStill(node: N, ms: number): void;

@@ -7,7 +7,7 @@ import type { NodeId } from '@dsys/transport';
 import type { HistoryEvent } from './history.js';
 
 /** A pending client operation. */
-export interface Asked {
+export interface PendingOperation {
   readonly node: NodeId;
   readonly client: number;
   readonly op: unknown;
@@ -31,18 +31,18 @@ export class OperationLog {
   private readonly keepsHistory: boolean;
   private last: Line | null = null;
   /** By `node/ref`. */
-  private open: Map<string, Asked> = new Map();
+  private open: Map<string, PendingOperation> = new Map();
 
   constructor(keepsHistory: boolean) {
     this.keepsHistory = keepsHistory;
   }
 
-  ask(ref: Ref, asked: Asked): void {
+  ask(ref: Ref, asked: PendingOperation): void {
     this.open.set(`${asked.node}/${ref}`, asked);
   }
 
   /** Removes and returns a pending operation, or returns undefined if there is none. */
-  answer(node: NodeId, ref: Ref): Asked | undefined {
+  answer(node: NodeId, ref: Ref): PendingOperation | undefined {
     const name = `${node}/${ref}`;
     const asked = this.open.get(name);
     this.open.delete(name);
@@ -50,8 +50,8 @@ export class OperationLog {
   }
 
   /** Removes and returns all pending operations of a crashed node. Their outcome is unknown. */
-  giveUp(node: NodeId): Asked[] {
-    const lost: Asked[] = [];
+  giveUp(node: NodeId): PendingOperation[] {
+    const lost: PendingOperation[] = [];
     for (const [name, asked] of this.open) {
       if (asked.node !== node) continue;
       this.open.delete(name);

@@ -16,11 +16,11 @@ import { FaultPlan } from './faults.js';
 import { Links } from './links.js';
 import type { Frame } from './network.js';
 import { NodeLifecycles } from './node-lifecycle.js';
-import type { Asked } from './operations.js';
+import type { PendingOperation } from './operations.js';
 import { drawProfile, type Profile } from './profile.js';
 import { acceptsClients } from './renamed.js';
 import type { RunOptions } from './run.js';
-import type { Owed, ScheduledNode, ScheduledWorld } from './scheduled.js';
+import type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduled.js';
 import { type Settings, type SimulateOptions, withDefaults } from './simulate-options.js';
 import type { SimulationResult, TimedAction } from './simulation-result.js';
 import { Wire } from './wire.js';
@@ -28,7 +28,7 @@ import { Wire } from './wire.js';
 type Due<N> =
   | { readonly type: 'arrive'; readonly frame: Frame; readonly copies: { left: number } }
   | { readonly type: 'vanish'; readonly frame: Frame }
-  | { readonly type: Owed; readonly node: N; readonly life: number }
+  | { readonly type: PendingWork; readonly node: N; readonly life: number }
   | { readonly type: 'wake'; readonly node: N; readonly at: number }
   | { readonly type: 'ask'; readonly place: number }
   | { readonly type: 'giveUp'; readonly place: number; readonly name: number; readonly count: number }
@@ -197,7 +197,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   }
 
   /** As `Watcher.answered`. */
-  answered(asked: Asked, type: 'ok' | 'fail' | 'info'): void {
+  answered(asked: PendingOperation, type: 'ok' | 'fail' | 'info'): void {
     this.digest.string(type);
     this.clients.heard(asked, type);
   }

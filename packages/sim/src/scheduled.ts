@@ -8,7 +8,7 @@ import type { Frame, Network } from './network.js';
 import type { Skew } from './skew.js';
 
 /** A kind of pending work that the scheduler completes: a flush, a state machine task or a snapshot task. */
-export type Owed = 'flushed' | 'applied' | 'snapshot';
+export type PendingWork = 'flushed' | 'applied' | 'snapshot';
 
 /** The scheduler's view of a node. */
 export interface ScheduledNode extends Skew {
@@ -22,7 +22,7 @@ export interface ScheduledNode extends Skew {
   readonly diskFailed: boolean;
   readonly disk: MemoryDisk;
   /** Returns whether work of this kind is pending and can be completed. */
-  owes(what: Owed): boolean;
+  owes(what: PendingWork): boolean;
   /** Returns the next timer deadline in local milliseconds, or null. */
   deadline(): number | null;
   /** Converts virtual time to the node's local time, in whole milliseconds. */
@@ -60,7 +60,7 @@ export interface ScheduledWorld<N extends ScheduledNode> {
   /** Passes the frame to its receiver without removing it from the network. */
   deliver(frame: Frame): void;
   /** Completes pending work of the node. */
-  complete(what: Owed, node: N): void;
+  complete(what: PendingWork, node: N): void;
   /** Fires the node's timer if it is due. */
   maybeTimeout(node: N): void;
   /** Sends a client request to the node. */

@@ -13,7 +13,7 @@ import type { ReplayedIn } from './replaying.js';
 import { RUN_VERSION, type Run, type RunOptions, replayActions, written } from './run.js';
 import type { TimedAction } from './simulation-result.js';
 import type { System } from './system.js';
-import { COMES_RIGHT } from './world.js';
+import { RECOVERS } from './violation.js';
 
 /** Options of {@link shrink}. */
 export interface ShrinkOptions {
@@ -82,7 +82,7 @@ const OPTION_NAMES: OptionNames<ShrinkOptions> = { replays: true, signal: true, 
 export function shrinking(system: string, run: Shrinkable, options: ShrinkOptions): Generator<Trial, Run, Tried> {
   checkHas('run', run, 'actions');
   resolveOptions('shrink', options, OPTION_NAMES);
-  if (run.violation?.invariant === COMES_RIGHT)
+  if (run.violation?.invariant === RECOVERS)
     throw new RangeError(
       `a run that failed checkAfterRecovery can't be shrunk, because removing actions can itself prevent recovery: simulate seed ${run.seed} again`,
     );

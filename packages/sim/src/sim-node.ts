@@ -19,17 +19,17 @@ import {
 } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { type Appended, MemoryDisk } from '@dsys/wal';
-import { type DiskHarm, harmDisk } from './disk-faults.js';
+import { type DiskFault, harmDisk } from './disk-faults.js';
 import { garbled } from './garble.js';
 import type { WorldGuard } from './guard.js';
 import { type Machine, noMachine } from './machine.js';
-import type { Owed, ScheduledNode } from './scheduled.js';
+import type { PendingWork, ScheduledNode } from './scheduled.js';
 import { firstUsAt, localMs } from './skew.js';
 import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.js';
 import type { System } from './system.js';
 
 /** The synchronous callbacks through which a node reaches its {@link World}. */
-export interface Surroundings<V extends Vocabulary> {
+export interface NodeCallbacks<V extends Vocabulary> {
   /** Called once per receiver of a message, in order. */
   sent(node: SimNode<V>, to: NodeId, bytes: Uint8Array, lane: Lane): void;
   /** Called when the request with this `ref` is answered. */
@@ -85,10 +85,10 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   private known: { readonly nowUs: number; readonly texts: Map<Rename | undefined, string> } | null = null;
   private readonly system: System<V>;
   private readonly guard: WorldGuard | null;
-  private readonly around: Surroundings<V>;
+  private readonly around: NodeCallbacks<V>;
 
   /** Creates a node with an empty disk and state machine, or with copies of those in `from`. */
-  constructor(id: NodeId, system: System<V>, around: Surroundings<V>, from?: SimNode<V>) {
+  constructor(id: NodeId, system: System<V>, around: NodeCallbacks<V>, from?: SimNode<V>) {
     this.id = id;
     this.system = system;
     this.protocol = from?.protocol ?? system.protocol;
@@ -347,13 +347,13 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   }
 
   /** Returns whether work of this kind is pending and can be completed. */
-  owes(what: Owed): boolean {
+  owes(what: PendingWork): boolean {
     if (what === 'applied') return this.work !== null;
     return what === 'flushed' ? this.flush !== null : this.jobs.length > 0 && this.flush === null;
   }
 
   /** Copies the node for another {@link World}. Immutable data is shared. */
-  clone(around: Surroundings<V>): SimNode<V> {
+  clone(around: NodeCallbacks<V>): SimNode<V> {
     // Copy field by field: model checking clones very many nodes, and `Object.assign` takes six times as long.
     const copy = new SimNode<V>(this.id, this.system, around, this);
     copy.state = this.state;
@@ -379,7 +379,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   }
 
   /** Applies a disk fault. Returns false if it is not applicable. */
-  harmDisk(harm: DiskHarm): boolean {
+  harmDisk(harm: DiskFault): boolean {
     if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
     if (!harmDisk(this.disk, harm)) return false;
     if (harm.type === 'ioError') this.willFail = true;

@@ -7,7 +7,7 @@ import type { Lane, NodeId } from '@dsys/transport';
 import { digestOf } from './digest.js';
 
 /** An outgoing frame, before tampering. */
-export interface Said {
+export interface OutgoingFrame {
   readonly to: NodeId;
   readonly bytes: Uint8Array;
   readonly lane: Lane;
@@ -20,11 +20,16 @@ export interface Said {
  * `random` is derived from the run's seed, the link, the bytes and their repetition count, so that shrinking does not
  * change how a frame is tampered with. `earlier` contains the node's previous original frames, oldest first.
  */
-export type Tamper = (from: NodeId, said: Said, random: Random, earlier: readonly Said[]) => readonly Said[];
+export type Tamper = (
+  from: NodeId,
+  said: OutgoingFrame,
+  random: Random,
+  earlier: readonly OutgoingFrame[],
+) => readonly OutgoingFrame[];
 
 /** A node's original frames. Forks share the list, and each fork uses only its first `length` items. */
 interface Memory {
-  readonly said: Said[];
+  readonly said: OutgoingFrame[];
   readonly length: number;
 }
 
@@ -46,7 +51,7 @@ export class Tampering {
   }
 
   /** Returns the frames to send instead of this one. */
-  frames(from: NodeId, said: Said): readonly Said[] {
+  frames(from: NodeId, said: OutgoingFrame): readonly OutgoingFrame[] {
     const earlier = this.earlierOf(from);
     const name = `${from}>${said.to}:${digestOf(said.bytes)}`;
     const repeat = this.repeats.get(name) ?? 0;
@@ -74,7 +79,7 @@ export class Tampering {
   }
 
   /** Returns a list that is safe to append to. It is copied if another fork has already appended to it. */
-  private earlierOf(from: NodeId): Said[] {
+  private earlierOf(from: NodeId): OutgoingFrame[] {
     const memory = this.memories.get(from);
     if (memory === undefined) return [];
     return memory.said.length === memory.length ? memory.said : memory.said.slice(0, memory.length);

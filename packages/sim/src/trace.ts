@@ -12,7 +12,7 @@ import type { SimAction } from './action.js';
 import { checkHas, checkObject } from './checked.js';
 import { fromOutside } from './external-actions.js';
 import type { Frame } from './network.js';
-import type { Asked } from './operations.js';
+import type { PendingOperation } from './operations.js';
 import { parsedActions, type Replayable, type Run } from './run.js';
 import type { SimNode } from './sim-node.js';
 import type { TimedAction } from './simulation-result.js';
@@ -21,7 +21,7 @@ import { type VectorClock, VectorClocks } from './vector-clocks.js';
 import { World, type WorldOptions } from './world.js';
 
 /** Formatters for a protocol's trace. Each should return a short string. */
-export interface Show<V extends Vocabulary> {
+export interface TraceFormatters<V extends Vocabulary> {
   /** Formats a message. The default is the protocol's `fingerprintMessage`. */
   message?(message: V['message']): string;
   /** Formats a node's state, which is shown whenever it changes. By default, no state is shown. */
@@ -72,7 +72,7 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
   readonly world: World<V, Op>;
   /** The events recorded so far. */
   readonly events: TraceEvent[] = [];
-  private readonly show: Show<V>;
+  private readonly show: TraceFormatters<V>;
   private readonly clocks: VectorClocks;
   private readonly shownStates = new Map<NodeId, string>();
   /** Send outputs of the current step whose frames have not been reported yet. */
@@ -83,7 +83,7 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
   private isBroken = false;
 
   /** Starts recording. Throws `RangeError` if `world` already has a watcher. */
-  constructor(world: World<V, Op>, show: Show<V> = {}) {
+  constructor(world: World<V, Op>, show: TraceFormatters<V> = {}) {
     if (world.watcher !== null) throw outOfRange('world', 'a World without a watcher', 'watched');
     this.world = world;
     this.show = show;
@@ -134,7 +134,7 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
   }
 
   /** As `Watcher.answered`. */
-  answered({ node, client, op }: Asked, type: 'ok' | 'fail' | 'info', value?: unknown): void {
+  answered({ node, client, op }: PendingOperation, type: 'ok' | 'fail' | 'info', value?: unknown): void {
     const text = `${type}${value === undefined || value === null ? '' : ` ${JSON.stringify(value)}`}`;
     this.note(node, { type: 'answer', peers: [`c${client}`], text: `${this.described(op as Op)} ${text}` });
   }
@@ -277,7 +277,7 @@ export type Traceable = Omit<Replayable, 'actions'> & {
 export function traceOf<V extends Vocabulary, Op>(
   system: System<V, Op>,
   run: Traceable,
-  show: Show<V> = {},
+  show: TraceFormatters<V> = {},
   worldOptions: Omit<WorldOptions<Op>, 'fused'> = {},
 ): TraceEvent[] {
   checkHas('run', run, 'actions');

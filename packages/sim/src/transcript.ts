@@ -4,7 +4,7 @@ import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import { knownOptions } from './simulate-options.js';
 import type { System } from './system.js';
-import { type Show, type Traceable, type TraceEvent, traceOf } from './trace.js';
+import { type Traceable, type TraceEvent, type TraceFormatters, traceOf } from './trace.js';
 
 /** Options of {@link transcript}. */
 export interface TranscriptOptions {
@@ -83,7 +83,7 @@ export function transcriptOf<V extends Vocabulary, Op>(
   run: Traceable,
   options: TranscriptOptions & {
     /** Formatters for the protocol's messages, state and events. */
-    readonly show?: Show<V>;
+    readonly show?: TraceFormatters<V>;
   } = {},
 ): string {
   const { show, ...columns } = knownOptions('transcriptOf', options, { ...OPTION_NAMES, show: true });

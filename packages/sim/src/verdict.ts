@@ -1,6 +1,7 @@
 import { isMap, isSet } from '@dsys/codec';
 import type { Rename, Violation } from '@dsys/core';
 import type { Observer, Report } from './monitor.js';
+import { createViolation } from './violation.js';
 
 /** A filter bit that is set on every event, for monitors without a filter. */
 const ANY = 1;
@@ -91,7 +92,7 @@ export class Verdict<E extends { readonly type: string }> {
   }
 
   broke(invariant: string, detail: string): void {
-    this.broken ??= { invariant, detail };
+    this.broken ??= createViolation(invariant, detail);
   }
 
   /** Counts a hit of a coverage assertion. */

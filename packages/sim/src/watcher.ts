@@ -1,6 +1,6 @@
 import type { Input, Output, Vocabulary } from '@dsys/core';
 import type { Frame } from './network.js';
-import type { Asked } from './operations.js';
+import type { PendingOperation } from './operations.js';
 import type { SimNode } from './sim-node.js';
 
 /** Callbacks that notify a scheduler of events, so that it does not have to enumerate the enabled actions. */
@@ -16,5 +16,5 @@ export interface Watcher<V extends Vocabulary> {
   /** Called after each step of the node. Its deadline may have changed. */
   stepped(node: SimNode<V>, input: Input<V> | null, outputs: readonly Output<V>[]): void;
   /** Called when an operation completes. */
-  answered(asked: Asked, type: 'ok' | 'fail' | 'info', value: unknown): void;
+  answered(asked: PendingOperation, type: 'ok' | 'fail' | 'info', value: unknown): void;
 }

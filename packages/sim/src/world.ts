@@ -12,13 +12,14 @@ import type { HistoryEvent } from './history.js';
 import type { WorldEvent } from './monitor.js';
 import { type Frame, Network, type NetworkKind } from './network.js';
 import { happenTo } from './node-actions.js';
-import { type Asked, lineOf, OperationLog } from './operations.js';
+import { lineOf, OperationLog, type PendingOperation } from './operations.js';
 import { acceptsClients, checkAfterRecovery, checkRenamedMembers } from './renamed.js';
-import type { Owed, ScheduledWorld } from './scheduled.js';
-import { SimNode, type Surroundings } from './sim-node.js';
+import type { PendingWork, ScheduledWorld } from './scheduled.js';
+import { type NodeCallbacks, SimNode } from './sim-node.js';
 import type { System } from './system.js';
 import { Tampering } from './tamper.js';
 import { Verdict } from './verdict.js';
+import { NO_UNCAUGHT_ERROR, RECOVERS } from './violation.js';
 import type { Watcher } from './watcher.js';
 
 /** Options of {@link World}. */
@@ -104,7 +105,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   /** Frames may be reordered and duplicated. */
   readonly isOrdered = false;
   watcher: Watcher<V> | null = null;
-  private readonly around: Surroundings<V>;
+  private readonly around: NodeCallbacks<V>;
   private readonly ledger: OperationLog;
   private readonly verdict: Verdict<WorldEvent<V>>;
   private readonly tampering: Tampering | null;
@@ -230,7 +231,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   }
 
   /** Completes pending work of the node. */
-  complete(what: Owed, node: SimNode<V>): void {
+  complete(what: PendingWork, node: SimNode<V>): void {
     if (what === 'flushed') this.completeFlush(node);
     else if (what === 'applied') this.completeApply(node);
     else this.completeJob(node);
@@ -319,7 +320,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
     const wrong = checkAfterRecovery(this.system, this);
-    if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
+    if (wrong !== null) this.verdict.broke(RECOVERS, wrong);
   }
 
   /** Number of frames that `tamper` changed or withheld. */
@@ -424,10 +425,10 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
       else break;
     }
     if (node.state === 'failed' && !node.diskFailed)
-      this.verdict.broke('no node fails of itself', `${node.id}: ${node.failure}`);
+      this.verdict.broke(NO_UNCAUGHT_ERROR, `${node.id}: ${node.failure}`);
   }
 
-  private surroundings(): Surroundings<V> {
+  private surroundings(): NodeCallbacks<V> {
     return {
       sent: (node, to, bytes, lane) => this.send(node.id, to, bytes, lane),
       answered: (node, ref, answer) => this.answered(node, ref, answer),
@@ -466,7 +467,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     if (asked !== undefined) this.hear(asked, this.system.workload!.outcome(asked.op as Op, answer, node.machine));
   }
 
-  private hear(asked: Asked, { type, value }: { type: 'ok' | 'fail' | 'info'; value?: unknown }): void {
+  private hear(asked: PendingOperation, { type, value }: { type: 'ok' | 'fail' | 'info'; value?: unknown }): void {
     this.record(asked.client, type, asked.op as Op, value);
     this.watcher?.answered(asked, type, value);
   }
@@ -477,9 +478,6 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     this.verdict.observe({ type: type === 'invoke' ? 'asked' : 'heard', event });
   }
 }
-
-/** The invariant name under which `checkAfterRecovery` failures are reported. */
-export const COMES_RIGHT = 'it comes right again when faults end';
 
 /** Throws `RangeError` if the node IDs would be ambiguous in action IDs. */
 export function checkNodes(nodes: readonly NodeId[]): void {

@@ -127,12 +127,12 @@ describe('a batch', () => {
   test('is summarized as lines for seeds, operations, faults, coverage, virtual time and events', () => {
     const lines = summaryLines(summaryOf({ ...fine, virtualUs: 90_000_000, events: 5_000 }).totals(), 2_000);
     expect(lines).toEqual([
-      'seeds         1 (gentle 1), 1 of them count',
+      'seeds         1 (gentle 1), 1 conclusive',
       `operations    1,000 acknowledged of ${FINE.asked}`,
       'faults        crash 1, partition 2, pause 3',
-      'sometimes     a node is elected 2',
+      'coverage      a node is elected 2',
       'virtual time  90.0 s',
-      'events        5,000, 2,500 a second',
+      'events        5,000, 2,500 per second',
       'violations    none',
     ]);
   });

@@ -3,6 +3,7 @@
  */
 import { StateSpace, type TransitionSystem } from '@dsys/check';
 import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { describeInvariant } from '@dsys/sim';
 import { TheoremsError } from './errors.js';
 
 /** The limits of a search. */
@@ -56,7 +57,7 @@ export function configurationsOf<S, N>(system: TransitionSystem<S>, questions: Q
     const { invariant, detail, path } = violation;
     throw new TheoremsError(
       'broken-invariant',
-      `The invariant "${invariant}" is violated after ${path.length} steps: ${detail}`,
+      `The invariant "${describeInvariant(invariant)}" is violated after ${path.length} steps: ${detail}`,
     );
   }
   const { states: notes, next, actions } = graph!;

@@ -3,7 +3,7 @@
  * 0.1 ms and is recorded for replay.
  */
 import type { Vocabulary } from '@dsys/core';
-import { named, RUN_VERSION, type Run, type SimAction, type System, World } from '@dsys/sim';
+import { describeInvariant, named, RUN_VERSION, type Run, type SimAction, type System, World } from '@dsys/sim';
 import { TheoremsError } from './errors.js';
 
 const STEP_US = 100;
@@ -125,6 +125,9 @@ export class FaultFreeWorld<V extends Vocabulary, Op> {
     world.advance(world.now + STEP_US);
     const broken = world.violation();
     if (broken !== null)
-      throw new TheoremsError('broken-invariant', `The invariant "${broken.invariant}" is violated: ${broken.detail}`);
+      throw new TheoremsError(
+        'broken-invariant',
+        `The invariant "${describeInvariant(broken.invariant)}" is violated: ${broken.detail}`,
+      );
   }
 }

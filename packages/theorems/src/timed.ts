@@ -5,7 +5,7 @@
  *     client at n1 ──► n1 ──delay──► n2        A request to a remote node takes one extra delay in each direction.
  */
 import { between, type Random, type Vocabulary } from '@dsys/core';
-import { named, type SimNode, type System, type Watcher, World } from '@dsys/sim';
+import { describeInvariant, named, type SimNode, type System, type Watcher, World } from '@dsys/sim';
 import { TheoremsError } from './errors.js';
 
 /** A response: its outcome and value according to the workload, and the protocol's raw `answer`. */
@@ -104,7 +104,10 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
     else world.maybeTimeout(first);
     const broken = world.violation();
     if (broken !== null)
-      throw new TheoremsError('broken-invariant', `The invariant "${broken.invariant}" is violated: ${broken.detail}`);
+      throw new TheoremsError(
+        'broken-invariant',
+        `The invariant "${describeInvariant(broken.invariant)}" is violated: ${broken.detail}`,
+      );
   }
 
   // ---- Watcher callbacks ----

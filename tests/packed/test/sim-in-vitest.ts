@@ -32,7 +32,7 @@ export function simInVitest(projectOf: () => Project): void {
     extended("the README's suite finds the bug and prints a runnable vitest test", async () => {
       const { status, output } = await vitest('counter.test.ts');
       expect(status, output).toBe(1);
-      const [, seed] = /Seed (\d+): no count is answered twice/.exec(output) ?? [];
+      const [, seed] = /Seed (\d+) violates the invariant "no count is answered twice"/.exec(output) ?? [];
       expect(seed, output).toBeDefined();
       const [, text] = /Shrunk to 4 actions, as a test:\s+(import \{ replay \}[\s\S]*?\n\s*\}\);)\n/.exec(output) ?? [];
       expect(text, output).toBeDefined();

@@ -37,6 +37,6 @@ export function testManySeeds<V extends ProtocolTypes, Op>(
       const began = performance.now();
       const result = runSeeds(system, run, 1_000, scale * seeds);
       console.log([title, ...summaryLines(result.totals, performance.now() - began)].join('\n'));
-      expect(result).toHoldUp();
+      expect(result).toPassSimulation();
     });
 }

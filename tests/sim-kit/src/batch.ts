@@ -1,6 +1,15 @@
-/** Many seeds: in parallel, added up, until one breaks something. */
+/** Runs seeds in parallel until one violates an invariant, and sums their results. */
 import { relative } from 'node:path';
-import { type CaughtSeed, type Run, readyTest, type SeedReport, Summary, summaryLines, type Totals } from '@dsys/sim';
+import {
+  describeInvariant,
+  type ReproducedSeed,
+  type Run,
+  type SeedReport,
+  Summary,
+  summaryLines,
+  type Totals,
+  toTestSource,
+} from '@dsys/sim';
 import { EXIT } from './bad-input.js';
 import type { Bundle } from './bundle.js';
 import type { Job } from './engine.js';
@@ -108,7 +117,7 @@ export async function describe(
   const { name } = place;
   if (!options.json)
     io.stderr.write(
-      `Seed ${job.seed} breaks something; shrinking it …\n  ${violation!.invariant}: ${violation!.detail}\n`,
+      `Seed ${job.seed} failed; shrinking it …\n  ${describeInvariant(violation!.invariant)}: ${violation!.detail}\n`,
     );
   const command = again(name, options, job.seed);
   const caught = await shrunk(io, bundle, job);
@@ -127,13 +136,13 @@ export async function describe(
   const system = place.isInTable ? `systems[${JSON.stringify(name)}].${own}` : own;
   const test =
     run.actions.length <= READABLE_ACTIONS
-      ? readyTest(run, { from, system, isService: bundle.engine.isService })
+      ? toTestSource(run, { from, system, isService: bundle.engine.isService })
       : null;
   return { seed: job.seed, command, replay: `npm run sim -- ${name} --replay ${file} --trace`, file, run, whole, test };
 }
 
 /** Shows how far it is: of a long run it can take a minute. Ctrl-C takes what is there. */
-async function shrunk(io: Io, bundle: Bundle, job: Job): Promise<CaughtSeed | null> {
+async function shrunk(io: Io, bundle: Bundle, job: Job): Promise<ReproducedSeed | null> {
   const progress = startProgress(io, 20_000, 'replays at most');
   try {
     return await catchSeed(bundle.url, job, io.signal, ({ actions, replays }) =>
@@ -160,12 +169,13 @@ function shown(result: BatchResult): string {
   return `${[...lines, ...failureLines(result.failure, result.violations)].join('\n')}\n`;
 }
 
-/** A failure for people. */
+/** Formats a failure as readable lines. */
 export function failureLines(failure: Failure | null, violations: Totals['violations']): string[] {
   if (failure === null) return [];
   const { seed, command, replay, run, whole, test } = failure;
-  const violation = violations.find((each) => each.seed === seed);
-  const lines = ['', `Seed ${seed}: ${violation?.invariant}`, `  ${violation?.detail ?? ''}`, `Again:   ${command}`];
+  const { invariant, detail } = violations.find((each) => each.seed === seed)!;
+  const title = `Seed ${seed} violates the invariant "${describeInvariant(invariant)}"`;
+  const lines = ['', title, `  ${detail}`, `Rerun:   ${command}`];
   if (run === null) return lines;
   lines.push(whole === null ? `Shrunk to ${run.actions.length} actions:` : `Not shrunk: ${whole}`);
   lines.push(`         ${replay}`);

@@ -179,4 +179,4 @@ export interface Replay {
 }
 
 /** The invariant that a nondeterministic seed violates. */
-export const TWICE = 'a seed runs alike twice';
+export const TWICE = 'a seed always produces the same run';

@@ -68,19 +68,19 @@ function programFor({ stdout, stderr }: Io): Command {
     .option('--seeds <n>', 'number of seeds (default 20)')
     .option('--for <time>', 'run for this duration: 90s, 10m, 2h')
     .option('--from <n>', 'the first seed (default 1)')
-    .option('--seed <n>', 'this seed alone')
-    .option('--trace', 'with --seed or --replay: every event, a line each')
-    .option('--clocks', 'with --trace: vector clocks too')
-    .option('--replay <file>', 'a run that was saved')
+    .option('--seed <n>', 'run only this seed')
+    .option('--trace', 'with --seed or --replay: print one line per event')
+    .option('--clocks', 'with --trace: also print vector clocks')
+    .option('--replay <file>', 'replay a saved run')
     .option('--variant <name>', 'a variant with an injected bug')
-    .option('--profile <name>', 'harsh or mild (default: each seed draws)')
+    .option('--profile <name>', 'harsh or mild (default: chosen by the seed)')
     .option('--operations <n>', 'operations that are acknowledged before faults end')
     .option('--twice', 'run each seed twice to check determinism')
-    .option('--keep-going', 'do not stop at the first seed that breaks something')
-    .option('--workers <n>', 'threads (default: one a core)')
+    .option('--keep-going', 'do not stop at the first failing seed')
+    .option('--workers <n>', 'threads (default: one per core)')
     .option('--table', 'count the seeds that detect each injected bug, by profile and fault kind')
-    .option('--out <file>', 'with --table: write it there')
-    .option('--list', 'the systems that there are')
+    .option('--out <file>', 'with --table: write the table to this file')
+    .option('--list', 'list the systems')
     .option('--json', 'one object on stdout, for programs')
     .helpOption('-h, --help', 'this text')
     .exitOverride()
@@ -88,11 +88,11 @@ function programFor({ stdout, stderr }: Io): Command {
     .addHelpText(
       'after',
       `
-A seed counts with 1,000 acknowledged operations and three kinds of fault. What breaks is shrunk, printed as a test, and
-saved below .sim/.
+A seed is conclusive if it has 1,000 acknowledged operations and three kinds of fault. A failing run is shrunk, printed as a
+test, and saved in .sim/.
 
-Exit codes: 0 it held, 1 something broke, 2 nothing broke and nothing is proven (no seed counts, or something never
-happened that should sometimes), 3 bad input, 130 interrupted.
+Exit codes: 0 passed, 1 an invariant was violated, 2 inconclusive (no seed was conclusive, or a coverage assertion was
+never hit), 3 invalid input, 130 interrupted.
 
   npm run sim -- ping-counter --seeds 100
   npm run sim -- ping-counter --seed 7 --trace | less`,

@@ -52,7 +52,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   if (places.length === 0) throw new BadInput(`packages/${name} has no system in sim/`);
   const options = { root: io.root, name, places, ms: 1_000 * seconds, workers };
   const tried = rows.filter(({ unshowable }) => unshowable === undefined);
-  const progress = startProgress(io, tried.length + 1, 'faults');
+  const progress = startProgress(io, tried.length + 1, 'mutants');
   const kills: Kill[] = [];
   let right: Control;
   const lines = () => linesOf(given.out === undefined ? named : all, before, kills);
@@ -64,7 +64,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
       const kill = await killBySeeds(io, row, right, options);
       if (kill.found === null && io.signal.aborted) break; // It had less than its time.
       kills.push(kill);
-      progress.update(kills.length, `${row.id} ${kill.found === null ? 'survived' : 'fell'}`);
+      progress.update(kills.length, `${row.id} ${kill.found === null ? 'survived' : 'detected'}`);
       if (given.json !== true) write(); // Whatever ends a run of hours, what it has found is there.
     }
   } finally {
@@ -79,9 +79,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   else write();
   if (io.signal.aborted) return EXIT.interrupted;
   if (right.found !== null)
-    io.stderr.write(
-      `Without any fault seed ${right.found.seed} of ${right.found.system} breaks: ${right.found.what}\n`,
-    );
+    io.stderr.write(`Without a mutant, seed ${right.found.seed} of ${right.found.system} fails: ${right.found.what}\n`);
   const { fell, survived } = sharesOf(lines());
   return right.found === null && fell >= WANTED * (fell + survived) ? EXIT.held : EXIT.broken;
 }
@@ -89,7 +87,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
 function rowOf(rows: readonly Row[], id: string): Row {
   const row = rows.find((each) => each.id === id);
   if (row === undefined)
-    throw new BadInput(`no fault is called ${id}; there are ${rows.map((each) => each.id).join(' ')}`);
+    throw new BadInput(`unknown mutant ${id}; the IDs are ${rows.map((each) => each.id).join(' ')}`);
   return row;
 }
 
@@ -97,10 +95,10 @@ function programFor({ stdout, stderr }: Io): Command {
   return new Command('npm run mutants --')
     .description('Injects each of a package’s mutants and measures how long randomized simulation takes to detect it.')
     .argument('<name>', 'the package: one with test/mutants.ts and systems in sim/')
-    .option('--only <ids>', 'these faults alone: R2,R17a')
+    .option('--only <ids>', 'only these mutants, such as R2,R17a')
     .option('--survivors', 'only mutants that the report in --out does not list as detected')
-    .option('--seconds <n>', 'of work, a thread, for each fault, all systems together (default 60)')
-    .option('--workers <n>', 'threads (default: one a core)')
+    .option('--seconds <n>', 'processor time per thread and mutant, for all systems together (default 60)')
+    .option('--workers <n>', 'threads (default: one per core)')
     .option('--out <file>', 'write the report to this file, keeping the rows of mutants that were not run')
     .option('--json', 'one object, for programs')
     .helpOption('-h, --help', 'this text')

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { SeedReport } from '@dsys/sim';
+import { describeInvariant, type SeedReport } from '@dsys/sim';
 import { build, type Plugin } from 'esbuild';
 import { BadInput } from './bad-input.js';
 import { bundleAll } from './bundle.js';
@@ -84,8 +84,8 @@ const HANGS_AFTER_MS = 30_000;
 /** A coverage assertion that holds in this many seeds without the mutant, and in none with it, counts as detection. */
 export const SURELY = 15;
 
-/** How such a find begins. */
-export const NEVER = 'never once is it so that';
+/** The prefix of such a detection in a report. */
+export const NEVER = 'coverage assertion never hit:';
 
 /**
  * Runs are kept short, so that many seeds fit. Fault injection ends after this many operations or multiples of the time
@@ -193,20 +193,21 @@ async function runSeeds(
         const turn = turns.get(job.system!)!;
         turn.ran++;
         turn.events += report!.events;
-        const what = report!.violation?.invariant ?? look(job.system!, report!);
+        const { violation } = report!;
+        const what = violation === null ? look(job.system!, report!) : describeInvariant(violation.invariant);
         if (what !== null) all.found ??= { system: job.system!, seed: job.seed, what };
       },
     });
   } catch (error) {
     if (!(error instanceof JobError)) throw error;
     const { system, seed } = error.job;
-    all.found ??= { system: system!, seed, what: 'the simulator itself gives up' };
+    all.found ??= { system: system!, seed, what: 'the simulation throws an error' };
   } finally {
     clearInterval(watch);
   }
   const [endless] = underWay.values();
   if (hung.signal.aborted && endless !== undefined)
-    all.found ??= { system: endless.system!, seed: endless.seed, what: 'it never ends' };
+    all.found ??= { system: endless.system!, seed: endless.seed, what: 'the simulation hangs' };
   return { ...all, ms: spent() };
 }
 

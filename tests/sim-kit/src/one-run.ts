@@ -1,5 +1,5 @@
 /** Runs a single seed or replays a saved run. */
-import { Summary, summaryLines } from '@dsys/sim';
+import { describeInvariant, Summary, summaryLines } from '@dsys/sim';
 import { BadInput, EXIT } from './bad-input.js';
 import { describe, failureLines, jobOf } from './batch.js';
 import type { Bundle } from './bundle.js';
@@ -32,7 +32,7 @@ export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Opt
   return { held: EXIT.held, broken: EXIT.broken, 'nothing-proven': EXIT.nothingProven }[totals.outcome];
 }
 
-/** Replays a saved run. 1 when it still breaks something, 0 when it doesn't any more. */
+/** Replays a saved run. Returns 1 if it still violates an invariant, and otherwise 0. */
 export async function replayRun(io: Io, bundle: Bundle, options: Options): Promise<number> {
   const file = options.replay!;
   const run = readRun(io, file);
@@ -48,14 +48,16 @@ export async function replayRun(io: Io, bundle: Bundle, options: Options): Promi
   }
   if (text !== null) io.stdout.write(text);
   const lines = [
-    `${happened} of ${run.actions.length} actions happened${violation === null ? '' : ', up to the violation'}.`,
+    `${happened} of ${run.actions.length} actions were replayed${violation === null ? '' : ', up to the violation'}.`,
   ];
   if (skipped.length > 0)
     lines.push(
-      `${skipped.length} could not happen when it was their turn (is the system another now?), first: ${skipped[0]}`,
+      `${skipped.length} were skipped because they were not enabled (has the system changed?), first: ${skipped[0]}`,
     );
   lines.push(
-    violation === null ? 'Nothing is broken any more.' : `Broken: ${violation.invariant}: ${violation.detail}`,
+    violation === null
+      ? 'No invariant is violated.'
+      : `Violated: ${describeInvariant(violation.invariant)}: ${violation.detail}`,
   );
   io.stdout.write(`${lines.join('\n')}\n`);
   return violation === null ? EXIT.held : EXIT.broken;

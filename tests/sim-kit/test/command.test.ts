@@ -102,7 +102,7 @@ test.each([
 test('--help lists the options and exit codes', async () => {
   const { code, stdout } = await checkout.sim('--help');
   expect(code).toBe(0);
-  for (const word of ['--seeds', '--replay', '--twice', 'Exit codes: 0 it held, 1']) expect(stdout).toContain(word);
+  for (const word of ['--seeds', '--replay', '--twice', 'Exit codes: 0 passed, 1']) expect(stdout).toContain(word);
 });
 
 describe('a batch', () => {
@@ -134,7 +134,7 @@ describe('a batch', () => {
       '--profile',
       'harsh',
     );
-    expect(stdout).toMatch(/^seeds {9}2 \(harsh 2\), [12] of them count\n/);
+    expect(stdout).toMatch(/^seeds {9}2 \(harsh 2\), [12] conclusive\n/);
     expect(code).toBe(0);
   });
 
@@ -163,7 +163,9 @@ describe('a batch', () => {
     expect((await checkout.sim('lock', '--seeds', '2', '--twice')).code).toBe(2);
     const { code, stdout } = await checkout.sim('moody', '--seeds', '1', '--twice');
     expect(code).toBe(1);
-    expect(stdout).toMatch(/a seed runs alike twice\n {2}the trace hash was [0-9a-f]{16}, and then [0-9a-f]{16}/);
+    expect(stdout).toMatch(
+      /a seed always produces the same run"\n {2}the trace hash was [0-9a-f]{16}, and then [0-9a-f]{16}/,
+    );
   });
 
   test('of a system that throws where nothing may names the seed and the place', async () => {
@@ -177,19 +179,21 @@ describe('a batch', () => {
   extended('is judged by what clients saw', async () => {
     const { code, stdout } = await checkout.sim('judged', '--seeds', '1');
     expect(code).toBe(1);
-    expect(stdout).toMatch(/Seed 1: what clients saw can be explained\n {2}stale\n/);
+    expect(stdout).toMatch(
+      /Seed 1 violates the invariant "the client history passes the consistency check"\n {2}stale\n/,
+    );
     expect(stdout).toMatch(/Shrunk to \d+ actions/);
     const again = await checkout.sim('judged', '--replay', '.sim/judged-1.json');
     expect(again).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('what clients saw can be explained: stale') as string,
+      stdout: expect.stringContaining('the client history passes the consistency check: stale') as string,
     });
   });
 });
 
-describe('a seed that breaks something', async () => {
+describe('a failing seed', async () => {
   const { code, stdout, stderr } = await checkout.sim('lock', '--variant', 'by-clock', '--seeds', '60');
-  const seed = /^Seed (\d+): no older holder/m.exec(stdout)?.[1];
+  const seed = /^Seed (\d+) violates the invariant "no older holder/m.exec(stdout)?.[1];
   const file = `.sim/lock-by-clock-${seed}.json`;
   const whole = JSON.parse(readFileSync(join(checkout.root, file), 'utf8')) as {
     actions: [number, string][];
@@ -202,8 +206,8 @@ describe('a seed that breaks something', async () => {
 
   test('is saved and reported with its seed, a replay command and the shrunk run as a test', () => {
     expect(code).toBe(1);
-    expect(stderr).toContain(`Seed ${seed} breaks something; shrinking it`);
-    expect(stdout).toContain(`Again:   npm run sim -- lock --variant by-clock --seed ${seed} --trace\n`);
+    expect(stderr).toContain(`Seed ${seed} failed; shrinking it`);
+    expect(stdout).toContain(`Rerun:   npm run sim -- lock --variant by-clock --seed ${seed} --trace\n`);
     expect(stdout).toContain(`npm run sim -- lock --replay ${file} --trace\n`);
     expect(stdout).toContain("import { variants } from '../packages/lock/sim/system.js';");
     expect(stdout).toContain(`Shrunk to ${saved().actions.length} actions:`);
@@ -218,7 +222,7 @@ describe('a seed that breaks something', async () => {
     expect(replayed.code).toBe(1);
     const lines = replayed.stdout.split('\n');
     expect(lines[0]).toMatch(/^ {6}0\.000 {2}lock {3}start {2,}\[lock:1\]$/);
-    expect(lines.at(-2)).toBe(`Broken: ${/(no older.*)/.exec(lines.at(-4)!)![1]}`);
+    expect(lines.at(-2)).toBe(`Violated: ${/(no older.*)/.exec(lines.at(-4)!)![1]}`);
   });
 
   extended('as JSON has its run', async () => {
@@ -235,8 +239,8 @@ describe('a seed that breaks something', async () => {
     checkout.write('cut.json', JSON.stringify({ ...rest, actions: actions.slice(1) }));
     const { code, stdout } = await checkout.sim('lock', '--replay', 'cut.json');
     expect(code).toBe(0);
-    expect(stdout).toMatch(/could not happen when it was their turn .*first: deliver/);
-    expect(stdout).toContain('Nothing is broken any more.');
+    expect(stdout).toMatch(/were skipped because they were not enabled .*first: deliver/);
+    expect(stdout).toContain('No invariant is violated.');
   });
 
   test.each([
@@ -255,7 +259,7 @@ extended('promise-based services can be run, shrunk, traced and replayed', async
   const { code, stdout } = await checkout.sim('promises', '--variant', 'hasty', '--seeds', '20', '--twice');
   expect(code).toBe(1);
   expect(stdout).toContain("import { replayService } from '@dsys/sim';");
-  const seed = /^Seed (\d+): no number is answered twice/m.exec(stdout)![1]!;
+  const seed = /^Seed (\d+) violates the invariant "no number is answered twice"/m.exec(stdout)![1]!;
   const replayed = await checkout.sim('promises', '--replay', `.sim/promises-hasty-${seed}.json`, '--trace');
   expect(replayed.code).toBe(1);
   expect(replayed.stdout).toMatch(/^ {6}0\.000 {2}primary {2}start .* value 0\n/);

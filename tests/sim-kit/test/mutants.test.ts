@@ -61,7 +61,7 @@ describe('npm run mutants', () => {
   extended('notices what happens in many seeds, and with the fault in none of them', async () => {
     const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '8', '--json');
     const { kills } = JSON.parse(stdout) as { kills: Kill[] };
-    expect(kills[0]!.found!.what).toBe('never once is it so that somebody writes');
+    expect(kills[0]!.found!.what).toBe('coverage assertion never hit: somebody writes');
   });
 
   test('--survivors keeps the detected rows and retries the others', async () => {
@@ -80,7 +80,7 @@ describe('npm run mutants', () => {
     [[], /missing required argument/],
     [['look'], /packages\/look has no test\/mutants\.ts/],
     [['bare'], /packages\/bare has no test\/mutants\.ts/],
-    [['lock', '--only', 'L9'], /no fault is called L9; there are L1 L2 L3 L5 L4/],
+    [['lock', '--only', 'L9'], /unknown mutant L9; the IDs are L1 L2 L3 L5 L4/],
     [['lock', '--only', 'L4'], /L4: its text must be once in .*how\.ts/],
     [['lock', '--survivors'], /--survivors needs an earlier report; name it with --out/],
     [['lock', '--seconds', '0'], /--seconds must be a whole number from 1, got "0"/],

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The states that can follow: counted, by depth, with the shortest way to a broken invariant. */
 import type { PlainWords } from '@dsys/examples/two-phase-commit/plain.js';
+import { describeInvariant } from '@dsys/sim';
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
 import { counted, number } from '../kit/format.js';
 import { pathTo, START } from '../kit/history.js';
@@ -90,11 +91,11 @@ const verdict = computed(() => {
   if (now === null) return begun.value === null ? '' : 'Searching …';
   const states = `${counted(now.states, 'state')} found`;
   if (now.violation !== null)
-    return `Broken: ${now.violation.invariant}. The shortest path ${place.value} takes ${counted(now.violation.path.length, 'event')}; ${states}.`;
+    return `Violated: ${describeInvariant(now.violation.invariant)}. The shortest path ${place.value} takes ${counted(now.violation.path.length, 'event')}; ${states}.`;
   if (now.isComplete) return `${capital(place.value)} ${counted(now.states, 'state')} can be reached, in at most ${now.levels.length - 1} events. In every one of them the invariant holds.`;
   if (now.isDone) return `${states}, and there are more: too many for a page.`;
   const rest = `${number(now.waiting)} still to be looked at, ${number(Math.round(perSecond.value / 100) * 100)} a second`;
-  return isStopped.value ? `Stopped: ${states}, ${number(now.waiting)} still to be looked at. Nothing is proven.` : `${states}, ${rest}.`;
+  return isStopped.value ? `Stopped: ${states}, ${number(now.waiting)} still to be looked at. The result is inconclusive.` : `${states}, ${rest}.`;
 });
 const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 </script>

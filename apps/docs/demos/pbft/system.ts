@@ -8,7 +8,7 @@
  * A Byzantine replica runs the same core, but its outgoing messages are altered: see `Scene`.
  */
 import { type PbftCluster, type PbftCore, type PbftMessage, type PbftWords, pbft, UNSIGNED } from '@dsys/pbft';
-import type { Said, System, Tamper } from '@dsys/sim';
+import type { OutgoingFrame, System, Tamper } from '@dsys/sim';
 import { guardOf, publicKeyOf, requestOf } from './keys.js';
 import { Ledger } from './ledger.js';
 
@@ -74,7 +74,7 @@ const lie =
     const message = protocol.decodeMessage(said.bytes);
     if (!('vote' in message) || message.vote.view > 0 || message.vote.sequence > 1) return [said];
     if (message.type === 'commit') return [];
-    return bothStories(message.vote.replica).map((bytes): Said => ({ ...said, bytes }));
+    return bothStories(message.vote.replica).map((bytes): OutgoingFrame => ({ ...said, bytes }));
   };
 
 const TAMPERS: Readonly<Record<Scene, Tamper | null>> = {

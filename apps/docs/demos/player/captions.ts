@@ -1,5 +1,6 @@
 /** Captions: one idea per event, short enough to read while the run plays. `sentences.ts` has the full narration. */
 import type { Vocabulary } from '@dsys/core';
+import { describeInvariant } from '@dsys/sim';
 import type { Act } from './acts.js';
 import { historySince } from './clients.js';
 import type { Scene, Stage } from './scene.js';
@@ -28,7 +29,7 @@ export function captionOf<V extends Vocabulary>(
 ): string | undefined {
   if (scene.brief === undefined) return undefined;
   const broken = after.world.violation();
-  if (broken !== null) return `The invariant “${broken.invariant}” is violated.`;
+  if (broken !== null) return `The invariant “${describeInvariant(broken.invariant)}” is violated.`;
   const event = what({ ...scene, label: (message) => briefLabelOf(scene, message) }, before, act);
   const candidates = [scene.brief.headline(before, after, act), responseIn(before, after), event];
   return candidates.find((text) => text !== null && wordCount(text) <= MAX_CAPTION_WORDS) ?? summaryOf(act);

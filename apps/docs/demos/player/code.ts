@@ -12,7 +12,7 @@ import { replay } from '@dsys/sim';
 import { expect, test } from 'vitest';
 import { ${system} } from '${from}';
 
-test('${violation === null ? 'this schedule is harmless' : 'this schedule breaks it'}', () => {
+test('${violation === null ? 'this schedule violates no invariant' : 'this schedule violates an invariant'}', () => {
   const { violation } = replay(${system}, {
     options: { fused: ${isFused}, clocks: {} },
     actions: [

@@ -213,7 +213,7 @@ export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
 function stepped<V extends Vocabulary>({ world, variant, events, held, timers }: Stage<V>, id: string): Stage<V> {
   const act = readAct(id);
   const after = world.fork();
-  if (world.violation() !== null) throw new RangeError('An invariant is broken: step back, or start again.');
+  if (world.violation() !== null) throw new RangeError('An invariant is violated: step back, or start again.');
   const actions = worldActions(world, act, variant);
   const isPossible =
     act.type === 'hold' || act.type === 'release'

@@ -1,6 +1,6 @@
 /** The last event, in one sentence. */
 import type { Vocabulary } from '@dsys/core';
-import type { Frame } from '@dsys/sim';
+import { describeInvariant, type Frame } from '@dsys/sim';
 import { type Act, cutSentence, listed } from './acts.js';
 import { askTitle } from './ask.js';
 import { restartedAs } from './restarts.js';
@@ -14,7 +14,7 @@ export function sentence<V extends Vocabulary>(
   after: Stage<V>,
 ): string {
   const broken = after.world.violation();
-  if (broken !== null) return `Broken: ${broken.invariant}. ${broken.detail}`;
+  if (broken !== null) return `Violated: ${describeInvariant(broken.invariant)}. ${broken.detail}`;
   return `${what(scene, before, action)}${consequence(scene, before, after, action)}`;
 }
 

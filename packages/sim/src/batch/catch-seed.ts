@@ -14,7 +14,8 @@ import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../si
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
-import { JUDGED, type Judge, reportOf, violationOf } from './seed-report.js';
+import { JUDGED } from '../violation.js';
+import { type Judge, reportOf, violationOf } from './seed-report.js';
 
 /** A replayable run of a failing seed. */
 export interface ReproducedSeed {

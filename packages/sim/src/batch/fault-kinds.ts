@@ -18,7 +18,7 @@ export const hasKind = (profile: Profile, kind: string): boolean =>
   profile[kind as keyof Profile] !== NO_FAULTS[kind as keyof Profile];
 
 /** The inputs from which a profile is generated. */
-export interface Draw {
+export interface ProfileInputs {
   /** Seed of the run. */
   readonly seed: number;
   /** Order of magnitude of the protocol's timeouts, in microseconds. */
@@ -28,7 +28,7 @@ export interface Draw {
 }
 
 /** Generates a `harsh` or a `mild` profile. */
-export function profileNamed(draw: Draw, name: 'harsh' | 'mild'): Profile {
+export function profileNamed(draw: ProfileInputs, name: 'harsh' | 'mild'): Profile {
   if (name !== 'harsh' && name !== 'mild') throw outOfRange('name', 'harsh or mild', name);
   return drawUntil(draw, (profile) => profile.name === name)!;
 }
@@ -37,7 +37,7 @@ export function profileNamed(draw: Draw, name: 'harsh' | 'mild'): Profile {
  * Generates a profile with harsh latencies and only this kind of fault, or no faults if `kind` is null. Returns null if
  * the kind is not tolerated.
  */
-export function profileAlone(draw: Draw, kind: string | null): Profile | null {
+export function profileAlone(draw: ProfileInputs, kind: string | null): Profile | null {
   if (kind !== null && typeof kind !== 'string') throw wrongType('kind', 'a kind of fault or null', kind);
   const found = drawUntil(draw, (profile) => profile.name === 'harsh' && (kind === null || hasKind(profile, kind)));
   if (found === null) return null;
@@ -49,7 +49,7 @@ export function profileAlone(draw: Draw, kind: string | null): Profile | null {
 /** Enough samples to find even the rarest kind of fault. */
 const DRAWS = 500;
 
-function drawUntil(draw: Draw, fits: (profile: Profile) => boolean): Profile | null {
+function drawUntil(draw: ProfileInputs, fits: (profile: Profile) => boolean): Profile | null {
   checkHas('draw', draw, 'scaleUs');
   const { seed, scaleUs, tolerated } = draw;
   const root: Random = seededRandom(seed);

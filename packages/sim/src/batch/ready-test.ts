@@ -1,6 +1,7 @@
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Run } from '../run.js';
+import { describeInvariant } from '../violation.js';
 
 /** Options of {@link toTestSource}. */
 export interface TestSourceOptions {
@@ -37,7 +38,7 @@ export function toTestSource(run: Run, options: TestSourceOptions): string {
   checkHas('run', run, 'actions');
   const { seed, violation, actions } = run;
   const { from, system = 'system', isService = false } = resolveOptions('toTestSource', options, OPTION_NAMES);
-  const name = `${seed === null ? '' : `seed ${seed}: `}${violation?.invariant ?? 'it holds'}`;
+  const name = `${seed === null ? '' : `seed ${seed}: `}${violation ? describeInvariant(violation.invariant) : 'no invariant is violated'}`;
   const [imported = system] = /^\w+/.exec(system) ?? [];
   const lines = actions.map((action) => `      ${line(action)},\n`).join('');
   const replay = isService ? 'replayService' : 'replay';

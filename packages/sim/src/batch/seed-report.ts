@@ -3,6 +3,7 @@ import type { Violation } from '@dsys/core';
 import { checkHas, checkObject } from '../checked.js';
 import type { HistoryEvent } from '../history.js';
 import type { SimulationResult } from '../simulation-result.js';
+import { createViolation, JUDGED } from '../violation.js';
 
 /** The minimum activity of a meaningful run. A run with less activity exercised too little to count as a pass. */
 export interface MinimumActivity {
@@ -49,15 +50,12 @@ export interface Judgement {
 /** A checker that is applied to the client history at the end of a run. */
 export type Judge = (history: readonly HistoryEvent[]) => Judgement;
 
-/** The invariant name under which a {@link Judge}'s `illegal` verdict is reported. */
-export const JUDGED = 'what clients saw can be explained';
-
 /** Converts an `illegal` verdict to a violation. Returns null for any other verdict. */
 export function violationOf(judgement: Judgement): Violation | null {
   checkHas('judgement', judgement, 'verdict');
   if (judgement.verdict !== 'illegal') return null;
   const { detail, witness } = judgement;
-  return { invariant: JUDGED, detail: detail ?? JSON.stringify(witness ?? null).slice(0, 2_000) };
+  return createViolation(JUDGED, detail ?? JSON.stringify(witness ?? null).slice(0, 2_000));
 }
 
 /** Summarizes a result. If the run violated no invariant, `judge` checks its history. */

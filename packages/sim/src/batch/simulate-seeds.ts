@@ -1,4 +1,4 @@
-/** Runs a batch of seeds from a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toHoldUp()`. */
+/** Runs a batch of seeds from a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation()`. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { Violation, Vocabulary } from '@dsys/core';
 import { simulateService } from '../services/simulate.js';
@@ -7,6 +7,7 @@ import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../si
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
+import { describeInvariant } from '../violation.js';
 import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './catch-seed.js';
 import { type Judge, MINIMUM_ACTIVITY, type MinimumActivity, reportOf } from './seed-report.js';
 import { Summary, type Totals } from './summary.js';
@@ -174,7 +175,7 @@ class Batch {
   failed(call: string, options: SimulateOptions, violation: Violation, caught: ReproducedSeed | null): SeedsResult {
     if (caught === null)
       throw new Error(
-        `seed ${options.seed} violated "${violation.invariant}", but passed when it was run again. The system is nondeterministic: derive all randomness and time from the simulator`,
+        `seed ${options.seed} violated "${describeInvariant(violation.invariant)}", but passed when it was run again. The system is nondeterministic: derive all randomness and time from the simulator`,
       );
     const again = `${call}(system, ${JSON.stringify(options)})`;
     return { totals: this.summary.totals(), failure: { seed: options.seed, violation, again, ...caught } };

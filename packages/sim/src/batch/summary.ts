@@ -1,5 +1,6 @@
 import { wrongType } from '@dsys/codec';
 import { checkHas } from '../checked.js';
+import { describeInvariant } from '../violation.js';
 import type { SeedReport } from './seed-report.js';
 
 /** The outcome of a batch of seeds. */
@@ -84,27 +85,27 @@ export function summaryLines(totals: Totals, tookMs?: number): string[] {
   checkHas('totals', totals, 'seeds');
   if (tookMs !== undefined && typeof tookMs !== 'number') throw wrongType('tookMs', 'a number', tookMs);
   const { seeds, counted, acknowledged, asked, events, virtualUs, violations, never } = totals;
-  const speed = tookMs === undefined || tookMs <= 0 ? '' : `, ${number((events * 1_000) / tookMs)} a second`;
+  const speed = tookMs === undefined || tookMs <= 0 ? '' : `, ${number((events * 1_000) / tookMs)} per second`;
   const rows: [string, string][] = [
-    ['seeds', `${number(seeds)} (${list(totals.profiles)}), ${number(counted)} of them count`],
+    ['seeds', `${number(seeds)} (${list(totals.profiles)}), ${number(counted)} conclusive`],
     ...Object.entries(totals.discounted).map(([why, count]): [string, string] => ['', `${number(count)}: ${why}`]),
     ['operations', `${number(acknowledged)} acknowledged of ${number(asked)}`],
     ['faults', list(totals.faults) || 'none'],
-    ['sometimes', list(totals.sometimes) || 'nothing is counted'],
+    ['coverage', list(totals.sometimes) || 'no coverage assertions'],
     ['virtual time', span(virtualUs)],
     ['events', `${number(events)}${speed}`],
     ['violations', violations.length === 0 ? 'none' : `${violations.length}: ${worst(violations)}`],
   ];
   const lines = rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
   if (violations.length > 0) return lines;
-  if (counted === 0) lines.push('Nothing is proven: no seed counts.');
-  for (const what of never) lines.push(`Nothing is proven: the coverage assertion "${what}" was never hit.`);
+  if (counted === 0) lines.push('Inconclusive: every seed was discarded, for the reasons above.');
+  for (const what of never) lines.push(`Inconclusive: the coverage assertion "${what}" was never hit.`);
   return lines;
 }
 
 function worst(violations: Totals['violations']): string {
   const byInvariant = new Map<string, number>();
-  for (const { invariant } of violations) add(byInvariant, invariant, 1);
+  for (const { invariant } of violations) add(byInvariant, describeInvariant(invariant), 1);
   return [...byInvariant].map(([invariant, count]) => `${invariant} (${count})`).join('; ');
 }
 

@@ -5,10 +5,10 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
 import { eitherName } from '../renamed.js';
 import type { ServiceSystem } from '../services/system.js';
-import type { ServiceShow } from '../services/trace.js';
+import type { ServiceTraceFormatters } from '../services/trace.js';
 import type { SimulateOptions } from '../simulate-options.js';
 import type { System } from '../system.js';
-import type { Show } from '../trace.js';
+import type { TraceFormatters } from '../trace.js';
 import type { Judge, MinimumActivity } from './seed-report.js';
 
 /** A {@link System} or a {@link ServiceSystem} with any type arguments. */
@@ -45,8 +45,8 @@ export interface SystemModule {
   readonly minimumActivity?: MinimumActivity;
   /** @deprecated Use `minimumActivity`. */
   readonly countsFrom?: MinimumActivity;
-  /** Trace formatters: {@link Show} for cores, {@link ServiceShow} for services. */
-  readonly show?: Show<any> | ServiceShow<any>;
+  /** Trace formatters: {@link TraceFormatters} for cores, {@link ServiceTraceFormatters} for services. */
+  readonly show?: TraceFormatters<any> | ServiceTraceFormatters<any>;
 }
 
 /** Validates a module's exports. Throws a `TypeError` or `RangeError` that names the invalid export. */

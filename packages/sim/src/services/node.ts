@@ -2,8 +2,8 @@
 import { isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
-import { type DiskHarm, harmDisk } from '../disk-faults.js';
-import type { Owed, ScheduledNode } from '../scheduled.js';
+import { type DiskFault, harmDisk } from '../disk-faults.js';
+import type { PendingWork, ScheduledNode } from '../scheduled.js';
 import { firstUsAt, localMs } from '../skew.js';
 import { Life, type LifeHost } from './life.js';
 import type { ServiceSystem } from './system.js';
@@ -76,7 +76,7 @@ export class ServiceNode<S> implements ScheduledNode {
   }
 
   /** Returns whether work of this kind is pending. A service has only flushes. */
-  owes(what: Owed): boolean {
+  owes(what: PendingWork): boolean {
     return what === 'flushed' && this.life?.isFlushing === true;
   }
 
@@ -140,7 +140,7 @@ export class ServiceNode<S> implements ScheduledNode {
   }
 
   /** Applies a disk fault. Returns false if it is not applicable. */
-  harmDisk(harm: DiskHarm): boolean {
+  harmDisk(harm: DiskFault): boolean {
     if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
     return harmDisk(this.disk, harm);
   }

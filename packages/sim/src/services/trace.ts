@@ -5,7 +5,7 @@ import type { SimAction } from '../action.js';
 import { checkHas, checkObject } from '../checked.js';
 import { fromOutside } from '../external-actions.js';
 import type { Frame } from '../network.js';
-import type { Asked } from '../operations.js';
+import type { PendingOperation } from '../operations.js';
 import { oneByOne, replaying } from '../replaying.js';
 import type { Run } from '../run.js';
 import type { TimedAction } from '../simulation-result.js';
@@ -17,7 +17,7 @@ import type { ServiceInvariant, ServiceSystem } from './system.js';
 import { ServiceWorld, type ServiceWorldOptions } from './world.js';
 
 /** Formatters for a service's trace. */
-export interface ServiceShow<S> {
+export interface ServiceTraceFormatters<S> {
   /** Formats a frame. By default, it is shown as UTF-8 text if it is printable, and otherwise as a length. */
   message?(bytes: Uint8Array): string;
   /** Formats the service's state, which is shown whenever it changes. By default, no state is shown. */
@@ -39,7 +39,7 @@ export interface ServiceShow<S> {
 export async function traceOfService<S, Op>(
   system: ServiceSystem<S, Op>,
   run: Pick<Run, 'options' | 'seed'> & { readonly actions: Run['actions'] | readonly TimedAction[] },
-  show: ServiceShow<S> = {},
+  show: ServiceTraceFormatters<S> = {},
 ): Promise<TraceEvent[]> {
   checkHas('system', system, 'start');
   checkHas('run', run, 'actions');
@@ -59,11 +59,11 @@ export async function traceOfService<S, Op>(
 
 class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
   private readonly events: TraceEvent[];
-  private readonly show: ServiceShow<S>;
+  private readonly show: ServiceTraceFormatters<S>;
   private readonly clocks: VectorClocks;
   private readonly states = new Map<NodeId, string>();
 
-  constructor(system: ServiceSystem<S, Op>, options: ServiceWorldOptions, show: ServiceShow<S>) {
+  constructor(system: ServiceSystem<S, Op>, options: ServiceWorldOptions, show: ServiceTraceFormatters<S>) {
     const notes: ServiceInvariant<S, null> = {
       name: 'what is noted',
       init: null,
@@ -147,7 +147,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     this.clocks.sent(id, from);
   }
 
-  private answered({ node, client, op }: Asked, type: string, value: unknown): void {
+  private answered({ node, client, op }: PendingOperation, type: string, value: unknown): void {
     this.note(node, 'answer', [this.described(op as Op), type, textOf(value)].join(' ').trim(), [`c${client}`]);
   }
 

@@ -11,12 +11,13 @@ import { garbled } from '../garble.js';
 import type { HistoryEvent } from '../history.js';
 import { type Frame, Network } from '../network.js';
 import { happenTo } from '../node-actions.js';
-import { type Asked, lineOf, OperationLog } from '../operations.js';
+import { lineOf, OperationLog, type PendingOperation } from '../operations.js';
 import { checkAfterRecovery, checkRenamedMembers } from '../renamed.js';
-import type { Owed, ScheduledWorld } from '../scheduled.js';
+import type { PendingWork, ScheduledWorld } from '../scheduled.js';
 import { Tampering } from '../tamper.js';
 import { Verdict } from '../verdict.js';
-import { COMES_RIGHT, checkNodes } from '../world.js';
+import { NO_UNCAUGHT_ERROR, RECOVERS } from '../violation.js';
+import { checkNodes } from '../world.js';
 import type { LifeHost } from './life.js';
 import { ServiceNode } from './node.js';
 import { enter, type Inside, type RealWorldError, turn } from './sandbox.js';
@@ -53,7 +54,7 @@ export interface ServiceWatcher<S> {
   /** Called after the node has processed an event. Its deadline may have changed. */
   stepped(node: ServiceNode<S>): void;
   /** Called when an operation completes. */
-  answered(asked: Asked, type: 'ok' | 'fail' | 'info', value: unknown): void;
+  answered(asked: PendingOperation, type: 'ok' | 'fail' | 'info', value: unknown): void;
 }
 
 const OPTION_NAMES: OptionNames<ServiceWorldOptions> = { fused: true, seed: true, recordHistory: true };
@@ -177,7 +178,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     for (const node of this.acted) {
       this.watcher?.stepped(node);
       if (node.state === 'failed' && !node.diskFailed)
-        this.verdict.broke('no node fails of itself', `${node.id}: ${node.failure}`);
+        this.verdict.broke(NO_UNCAUGHT_ERROR, `${node.id}: ${node.failure}`);
       const { service } = node;
       if (service !== null && node.isUp) this.verdict.observe({ type: 'acted', node: node.id, service });
     }
@@ -217,7 +218,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   }
 
   /** Completes the node's pending flush. */
-  complete(_what: Owed, node: ServiceNode<S>): void {
+  complete(_what: PendingWork, node: ServiceNode<S>): void {
     this.enter(node);
     node.run((life) => life.completeFlush());
   }
@@ -277,7 +278,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
     const wrong = checkAfterRecovery(this.system, this);
-    if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
+    if (wrong !== null) this.verdict.broke(RECOVERS, wrong);
   }
 
   /** Returns the hit count of each coverage assertion. */
@@ -367,7 +368,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     }
   }
 
-  private hear(asked: Asked, { type, value }: ServiceOutcome): void {
+  private hear(asked: PendingOperation, { type, value }: ServiceOutcome): void {
     this.record(asked.client, type, asked.op as Op, value);
     this.watcher?.answered(asked, type, value);
   }

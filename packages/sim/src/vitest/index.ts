@@ -2,6 +2,7 @@
  * A Vitest matcher for simulation results. Its failure message explains how to reproduce the run.
  *
  *     expect.extend(simMatchers);
- *     test('holds', () => expect(simulateSeeds(system, { seeds: 50 })).toHoldUp());
+ *     test('holds', () => expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation());
  */
-export { type HoldUpMatchers, type HoldUpVerdict, simMatchers } from './matchers.js';
+export type { HoldUpMatchers, HoldUpVerdict } from './deprecated.js';
+export { type MatcherResult, type SimMatchers, simMatchers } from './matchers.js';

@@ -1,27 +1,31 @@
+import type { Violation } from '@dsys/core';
 import type {} from 'vitest';
 import { toTestSource } from '../batch/ready-test.js';
 import type { SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines } from '../batch/summary.js';
 import type { SimulationResult } from '../simulation-result.js';
+import { describeInvariant } from '../violation.js';
 
 /** The matcher that {@link simMatchers} adds to `expect`. */
-export interface HoldUpMatchers<R> {
+export interface SimMatchers<R> {
   /**
    * For a batch, asserts that no invariant was violated, at least one seed was conclusive, and every coverage assertion
    * was hit. The failure message contains the seed, the call that reproduces it, and the shrunk run as a test.
    *
    * For a single result, asserts that no invariant was violated and the recovery phase completed.
    */
+  toPassSimulation(): R;
+  /** @deprecated Use `toPassSimulation`. */
   toHoldUp(): R;
 }
 
 declare module 'vitest' {
   // biome-ignore lint/suspicious/noExplicitAny: as vitest declares it.
-  interface Matchers<T = any> extends HoldUpMatchers<T> {}
+  interface Matchers<T = any> extends SimMatchers<T> {}
 }
 
-/** A matcher's verdict. */
-export interface HoldUpVerdict {
+/** A matcher's result. */
+export interface MatcherResult {
   readonly pass: boolean;
   /** Returns the failure message, also for a negated assertion. */
   readonly message: () => string;
@@ -29,24 +33,31 @@ export interface HoldUpVerdict {
 
 /** The matchers to pass to `expect.extend`. */
 export const simMatchers: {
-  /** Implements `toHoldUp`. Throws `TypeError` if the value is neither a batch nor a simulation result. */
-  readonly toHoldUp: (received: unknown) => HoldUpVerdict;
+  /** Implements `toPassSimulation`. Throws `TypeError` if the value is neither a batch nor a simulation result. */
+  readonly toPassSimulation: (received: unknown) => MatcherResult;
+  /** @deprecated Use `toPassSimulation`. */
+  readonly toHoldUp: (received: unknown) => MatcherResult;
 } = {
-  toHoldUp(received) {
-    if (isBatch(received)) return batchHolds(received);
-    if (isSimulation(received)) return simulationHolds(received);
-    throw new TypeError('toHoldUp expects the result of simulate or simulateSeeds');
-  },
+  toPassSimulation: (received) => match('toPassSimulation', received),
+  toHoldUp: (received) => match('toHoldUp', received),
 };
 
-function batchHolds({ totals, failure }: SeedsResult): HoldUpVerdict {
+function match(matcher: string, received: unknown): MatcherResult {
+  if (isBatch(received)) return batchHolds(received);
+  if (isSimulation(received)) return simulationHolds(received);
+  throw new TypeError(`${matcher} expects the result of simulate or simulateSeeds`);
+}
+
+const violated = (seed: number, { invariant, detail }: Violation): string =>
+  `Seed ${seed} violates the invariant "${describeInvariant(invariant)}"\n  ${detail}`;
+
+function batchHolds({ totals, failure }: SeedsResult): MatcherResult {
   if (failure === null) return { pass: totals.outcome === 'held', message: () => summaryLines(totals).join('\n') };
   const { seed, violation, again, run, whole } = failure;
   const message = () =>
     [
-      `Seed ${seed}: ${violation.invariant}`,
-      `  ${violation.detail}`,
-      `Again: ${again}`,
+      violated(seed, violation),
+      `To reproduce: ${again}`,
       '',
       whole === null ? `Shrunk to ${run.actions.length} actions, as a test:` : `Not shrunk: ${whole}.`,
       '',
@@ -56,14 +67,14 @@ function batchHolds({ totals, failure }: SeedsResult): HoldUpVerdict {
   return { pass: false, message };
 }
 
-function simulationHolds({ seed, violation, end }: SimulationResult): HoldUpVerdict {
+function simulationHolds({ seed, violation, end }: SimulationResult): MatcherResult {
   const found =
     violation !== null
-      ? `${violation.invariant}\n  ${violation.detail}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`
+      ? `${violated(seed, violation)}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`
       : end === 'events'
-        ? '`maxEvents` was reached before the recovery phase ended.'
-        : 'it held up.';
-  return { pass: violation === null && end === 'peace', message: () => `Seed ${seed}: ${found}` };
+        ? `Seed ${seed} reached maxEvents before the recovery phase ended.`
+        : `Seed ${seed} violates no invariant.`;
+  return { pass: violation === null && end === 'peace', message: () => found };
 }
 
 const isBatch = (value: unknown): value is SeedsResult =>

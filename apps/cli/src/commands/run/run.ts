@@ -1,5 +1,5 @@
 import { diagramOfTrace, htmlPage, type Section, sequenceShape } from '@dsys/drawing';
-import { transcript } from '@dsys/sim';
+import { describeInvariant, transcript } from '@dsys/sim';
 import { type Command, Option } from 'commander';
 import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
@@ -58,17 +58,21 @@ const runCommand: CommandSpec<Options> = {
     const saved = readSavedTrace(new TextDecoder().decode(await source.whole(source.text(), MAX_BYTES)), name);
     const events = last === undefined ? saved.events : saved.events.slice(-last);
     const broken = saved.events.find(({ type }) => type === 'broken')?.text ?? null;
+    const shown = events.map((event) => (event.type === 'broken' ? { ...event, text: described(event.text) } : event));
     if (html !== undefined)
       await writeHtml(
         context,
         html,
-        htmlPage({ title: titleOf(saved, name), sections: [sectionOf(events, saved, broken)] }),
+        htmlPage({ title: titleOf(saved, name), sections: [sectionOf(shown, saved, broken)] }),
       );
     if (json) await context.writeJson({ kind: 'dsys-run', version: 1, file: name, ...saved, events, broken });
-    else if (html === undefined) await context.write(showLines(transcript(events, { clocks })));
+    else if (html === undefined) await context.write(showLines(transcript(shown, { clocks })));
     return broken === null ? EXIT.ok : EXIT.finding;
   },
 };
+
+/** Rewrites the text of a violation, `invariant: detail`, for display. `--json` keeps the saved text. */
+const described = (text: string): string => text.replace(/^[^:]*/, (invariant) => describeInvariant(invariant));
 
 function titleOf({ system, seed }: SavedTrace, name: string): string {
   if (system === null) return `A run: ${name}`;
@@ -82,10 +86,10 @@ function sectionOf(events: SavedTrace['events'], saved: SavedTrace, broken: stri
   const extent =
     shown.length === all ? `${count(all)} events.` : `The last ${count(shown.length)} of ${count(all)} events.`;
   return {
-    title: broken === null ? 'Every invariant held' : 'An invariant is broken',
+    title: broken === null ? 'Every invariant held' : 'An invariant is violated',
     tone: broken === null ? 'holds' : 'broken',
     sentences: [
-      broken ?? 'Nothing in this run broke an invariant.',
+      broken === null ? 'This run violated no invariant.' : described(broken),
       `${extent} Time goes down; each lane is a node, and each arrow is a message.`,
     ],
     picture: sequenceShape(diagram, { nodes, at: shown.length, room: WIDTH, brokenAt, rowsTakeFocus: true }),

@@ -1,0 +1,69 @@
+/** Built-in invariants keep their released names, and are described in standard terms wherever people read them. */
+import { expect, test } from 'vitest';
+import {
+  describeInvariant,
+  NO_FAULTS,
+  parseRun,
+  reportOf,
+  runOf,
+  type ServiceSystem,
+  Summary,
+  simulate,
+  simulateService,
+  summaryLines,
+  toTestSource,
+} from '../src/index.js';
+import { randomPings } from './pings.js';
+
+const BRIEF = { seed: 1, operations: 5, maxUs: 2_000_000, recoveryUs: 1_000, profile: NO_FAULTS, record: true };
+
+const throwing: ServiceSystem<never, string> = {
+  name: 'throwing',
+  nodes: ['n1'],
+  start: () => Promise.reject(new Error('a bug')),
+};
+
+test.each([
+  {
+    name: 'no node fails of itself',
+    description: 'no node stops with an uncaught error',
+    fail: async () => reportOf(await simulateService(throwing, BRIEF)),
+  },
+  {
+    name: 'it comes right again when faults end',
+    description: 'the system recovers after faults stop',
+    fail: async () => reportOf(simulate({ ...randomPings, checkAfterRecovery: () => 'a bug' }, BRIEF)),
+  },
+  {
+    name: 'what clients saw can be explained',
+    description: 'the client history passes the consistency check',
+    fail: async () => reportOf(simulate(randomPings, BRIEF), () => ({ verdict: 'illegal', detail: 'a bug' })),
+  },
+])(
+  'a violation of "$description" has a message, and keeps its released fields',
+  async ({ name, description, fail }) => {
+    const report = await fail();
+    const { detail, message } = report.violation!;
+    expect(report.violation).toStrictEqual({ invariant: name, detail: expect.stringContaining('a bug') });
+    expect(message).toBe(`The invariant "${description}" is violated: ${detail}`);
+    expect(describeInvariant(name)).toBe(description);
+    const summary = new Summary();
+    summary.add(report);
+    expect(summary.totals().violations).toStrictEqual([{ seed: 1, invariant: name, detail }]);
+    expect(summaryLines(summary.totals()).at(-1)).toBe(`violations    1: ${description} (1)`);
+  },
+);
+
+test('a saved run has no message, and its regression test is titled with the description', async () => {
+  const saved = JSON.stringify(runOf(throwing, await simulateService(throwing, BRIEF)));
+  const run = parseRun(saved);
+  expect(Object.keys(run.violation!)).toEqual(['invariant', 'detail']);
+  expect(toTestSource(run, { from: './system.js' })).toContain("test('seed 1: no node stops with an uncaught error'");
+});
+
+test.each(['at most one leader is elected in a term', 'constructor', ''])(
+  'the name "%s" is its own description',
+  (name) => {
+    expect(describeInvariant(name)).toBe(name);
+  },
+);
