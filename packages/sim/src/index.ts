@@ -78,6 +78,7 @@ export {
 export type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduled.js';
 export type { ServiceClock, SleepOptions, Timer } from './services/clock.js';
 export { ServiceNode } from './services/node.js';
+export type { RunRequest, ServiceRun } from './services/run-control.js';
 export { RealWorldError } from './services/sandbox.js';
 export {
   type ReplayedService,

@@ -21,6 +21,7 @@ import { drawProfile, type Profile } from './profile.js';
 import { acceptsClients } from './renamed.js';
 import type { RunOptions } from './run.js';
 import type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduled.js';
+import type { RunRequest } from './services/run-control.js';
 import { type Settings, type SimulateOptions, withDefaults } from './simulate-options.js';
 import type { SimulationResult, TimedAction } from './simulation-result.js';
 import { Wire } from './wire.js';
@@ -113,10 +114,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     const { world, agenda, options } = this;
     if (world.violation() !== null || this.events >= options.maxEvents) return false;
     const isTime = this.clients.acknowledged >= options.operations || agenda.nextAt > options.maxUs;
-    if (!this.isPeaceful && isTime) {
-      this.makePeace();
-      this.recoveryEndUs = world.now + options.recoveryUs;
-    }
+    if (isTime) this.makePeace();
     if (agenda.nextAt > this.recoveryEndUs || agenda.size === 0) return false;
     world.advance(Math.max(world.now, agenda.nextAt));
     this.happen(agenda.take());
@@ -142,6 +140,16 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   /** Returns the progress of the run. */
   protected progress(): { readonly events: number; readonly acknowledged: number; readonly virtualUs: number } {
     return { events: this.events, acknowledged: this.clients.acknowledged, virtualUs: this.world.now };
+  }
+
+  /** Schedules a request of the simulated system. */
+  protected request(request: RunRequest): void {
+    const run = (): void => {
+      if (request.type === 'inject') this.perform(request.action);
+      else this.makePeace();
+      if (request.type === 'finish') this.recoveryEndUs = Number.NEGATIVE_INFINITY;
+    };
+    this.agenda.add(this.world.now + (request.type === 'inject' ? request.inUs : 0), { type: 'repair', run });
   }
 
   // ---- Watcher callbacks ----
@@ -351,7 +359,9 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   }
 
   private makePeace(): void {
+    if (this.isPeaceful) return;
     this.isPeaceful = true;
+    this.recoveryEndUs = this.world.now + this.options.recoveryUs;
     this.wire.makePeace(this.maxLatencyUs);
     this.clients.makePeace();
     this.acknowledgedBefore = this.clients.acknowledged;

@@ -15,6 +15,7 @@ export interface LifeHost {
   readonly seed: number;
   /** Number of the current disk. The boot count restarts at 1 on each disk. */
   readonly disks: number;
+  readonly shared: unknown;
   localMs(): number;
   suspendedMs(): number;
   flushing(): void;
@@ -54,6 +55,7 @@ export class Life<S> {
       clock: this.clock,
       random,
       signal: this.controller.signal,
+      ...(host.shared !== undefined && { shared: host.shared }),
       note: (what: string, value?: unknown) => {
         if (!this.isOver) host.noted(what, value);
       },

@@ -17,6 +17,7 @@ import { type Shrinkable, type ShrinkOptions, shrinking } from '../shrink.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import type { SimulationResult, TimedAction } from '../simulation-result.js';
 import type { ServiceNode } from './node.js';
+import type { RunRequest } from './run-control.js';
 import { guarded } from './sandbox.js';
 import type { ServiceSystem } from './system.js';
 import { ServiceWorld } from './world.js';
@@ -160,6 +161,11 @@ class ServiceSimulation<S, Op> extends Schedule<ServiceNode<S>, ServiceWorld<S, 
     } finally {
       this.world.close();
     }
+  }
+
+  /** As `ServiceWatcher.requested`. */
+  requested(request: RunRequest): void {
+    this.request(request);
   }
 
   private async settle(): Promise<void> {

@@ -5,6 +5,7 @@ import type { HistoryEvent } from '../history.js';
 import type { Observer } from '../monitor.js';
 import type { Tamper } from '../tamper.js';
 import type { ServiceClock } from './clock.js';
+import type { ServiceRun } from './run-control.js';
 import type { ServiceWorld } from './world.js';
 
 /**
@@ -21,6 +22,13 @@ export interface ServiceSystem<S, Op = unknown> {
    * Frames arrive as soon as a receiver is registered. An error thrown here, or uncaught later, fails the node.
    */
   start(env: ServiceEnv): S | Promise<S>;
+  /**
+   * Runs once per run, before the first node starts. The result is `env.shared` on every node. Use it for state outside
+   * the nodes, such as an operator's progress or a backup.
+   *
+   * @defaultValue none
+   */
+  prepare?(run: ServiceRun<S>): unknown;
   /** Client workload. Without it, there are no clients. */
   readonly workload?: ServiceWorkload<S, Op>;
   /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */
@@ -61,6 +69,8 @@ export interface ServiceEnv {
   readonly random: Random;
   /** Aborted when the process ends. By then, the rest of `env` is already disabled. */
   readonly signal: AbortSignal;
+  /** The result of {@link ServiceSystem.prepare}. It survives crashes. */
+  readonly shared?: unknown;
   /** Reports an internal event to the invariants, such as `note('wrote', token)`. `value` must be JSON. */
   note(what: string, value?: unknown): void;
   /** Ends the process like `process.exit`, for example after a storage failure. The simulator restarts the node. */

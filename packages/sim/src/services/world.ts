@@ -1,9 +1,9 @@
 /** The simulated cluster for async services. */
 
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { Violation } from '@dsys/core';
+import { seededRandom, split, type Violation } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
-import type { SimAction } from '../action.js';
+import { parseAction, type SimAction } from '../action.js';
 import { Spending } from '../budget.js';
 import { checkHas } from '../checked.js';
 import { Digest } from '../digest.js';
@@ -20,6 +20,7 @@ import { NO_UNCAUGHT_ERROR, RECOVERS } from '../violation.js';
 import { checkNodes } from '../world.js';
 import type { LifeHost } from './life.js';
 import { ServiceNode } from './node.js';
+import type { RunRequest, ServiceRun } from './run-control.js';
 import { enter, type Inside, type RealWorldError, turn } from './sandbox.js';
 import type { ServiceEvent, ServiceOutcome, ServiceSystem } from './system.js';
 
@@ -55,6 +56,8 @@ export interface ServiceWatcher<S> {
   stepped(node: ServiceNode<S>): void;
   /** Called when an operation completes. */
   answered(asked: PendingOperation, type: 'ok' | 'fail' | 'info', value: unknown): void;
+  /** Called when the system uses its {@link ServiceRun}. */
+  requested?(request: RunRequest): void;
 }
 
 const OPTION_NAMES: OptionNames<ServiceWorldOptions> = { fused: true, seed: true, recordHistory: true };
@@ -88,6 +91,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   private escape: RealWorldError | null = null;
   /** Nodes that have not had their first start yet. */
   private toStart: ServiceNode<S>[] = [];
+  private shared: unknown;
 
   /** Creates a cluster whose nodes are down and have empty disks. Throws `RangeError` for invalid node IDs. */
   constructor(system: ServiceSystem<S, Op>, options: ServiceWorldOptions = {}) {
@@ -115,6 +119,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
    * Starts the first node. `settle` starts the others one at a time, so that errors are attributed to the right node.
    */
   boot(): this {
+    this.shared = this.system.prepare?.(this.runControl());
     this.toStart = [...this.nodes.values()];
     this.startNext();
     return this;
@@ -342,11 +347,27 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     return flushing.length > 0;
   }
 
+  private runControl(): ServiceRun<S> {
+    return {
+      random: split(seededRandom(this.options.seed ?? 0), 'run'),
+      nodes: this.nodes,
+      nowUs: () => this.now,
+      inject: (id, inUs = 0) => {
+        if (!Number.isSafeInteger(inUs) || inUs < 0) throw outOfRange('inUs', 'an integer of at least 0', inUs);
+        const action = parseAction(id);
+        this.watcher?.requested?.({ type: 'inject', action, inUs });
+      },
+      endFaults: () => this.watcher?.requested?.({ type: 'endFaults' }),
+      finish: () => this.watcher?.requested?.({ type: 'finish' }),
+    };
+  }
+
   private hostOf(node: ServiceNode<S>): LifeHost {
     const peers = this.system.nodes;
     return {
       seed: this.options.seed ?? 0,
       disks: node.disks,
+      shared: this.shared,
       carrier: { peers, carry: (to, bytes, lane, gone) => this.send(node.id, { to, bytes, lane }, gone) },
       localMs: () => node.nowMs(this.now),
       suspendedMs: () => node.suspendedMs,
