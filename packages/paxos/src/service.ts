@@ -29,6 +29,7 @@ export {
   type ServiceCallOptions,
   type ServiceClient,
   type ServiceEvents,
+  type ServiceStatus,
   StartupFailed,
 } from '@dsys/core/service';
 export { type ConnectOptions, connect, type ReplicateOptions } from '@dsys/core/service-tcp';

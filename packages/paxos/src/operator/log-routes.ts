@@ -1,4 +1,5 @@
 import { logRoutes, type Routes, statusEnvelope } from '@dsys/core/operator';
+import type { ServiceStatus } from '@dsys/core/service';
 import type { StorageStatus } from '@dsys/wal';
 import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.js';
 import type { LogTarget } from '../multi/types.js';
@@ -14,6 +15,8 @@ export interface LogOperatorStatus extends Omit<MultiPaxosStatus, 'storage' | 'c
   readonly lagEntries: number;
   readonly disk: Pick<StorageStatus, 'state' | 'full' | 'bytes'>;
   readonly health: MultiPaxosHealth;
+  /** The format level and clock of the service, if `replicate()` runs the node. */
+  readonly service?: ServiceStatus;
 }
 
 /** Admin API routes of a Multi-Paxos node. They match the routes of a Raft node. */

@@ -1,4 +1,5 @@
 import { statusEnvelope } from '@dsys/core/operator';
+import type { ServiceStatus } from '@dsys/core/service';
 import type { RaftHealth, RaftStatus } from '../driver/health.js';
 import type { RaftNode } from '../driver/raft-node.js';
 import type { Version } from '../version.js';
@@ -24,6 +25,8 @@ export interface OperatorStatus extends Omit<RaftStatus, 'storage' | 'counts' | 
   };
   /** Liveness and readiness. */
   readonly health: RaftHealth;
+  /** The format level and clock of the service, if `replicate()` or `openKv()` runs the node. */
+  readonly service?: ServiceStatus;
 }
 
 /** Returns a node's status and health as JSON-compatible data. */

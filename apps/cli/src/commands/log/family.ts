@@ -1,11 +1,12 @@
 /** Types shared by the command families for replicated logs, which differ only in terminology. */
+import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Context } from '../../shared/context.js';
 import type { LogOperators, LogStatus } from '../../shared/log-nodes.js';
 import type { OperatorOptions } from '../../shared/operators.js';
 import type { Members } from './target.js';
 
 /** The status of a node that supports membership changes. */
-export interface NodeStatus extends LogStatus {
+export interface NodeStatus extends LogStatus, Pick<OperatorStatus, 'service'> {
   readonly cluster: string;
   readonly members: Members | null;
 }
@@ -23,6 +24,8 @@ export interface Answered {
   readonly hint?: string | null;
   readonly to?: string;
   readonly index?: number;
+  readonly now?: number;
+  readonly clockEpoch?: number;
 }
 
 export interface LogFamily {
