@@ -1278,6 +1278,12 @@ importers:
       '@dsys/raft':
         specifier: workspace:^
         version: link:../../packages/raft
+      '@dsys/transport':
+        specifier: workspace:^
+        version: link:../../packages/transport
+      '@dsys/wal':
+        specifier: workspace:^
+        version: link:../../packages/wal
 
   tests/sim-kit:
     dependencies:

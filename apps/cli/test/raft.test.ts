@@ -252,6 +252,7 @@ test.each([
   'remove',
   'replace',
   'transfer',
+  'reset-clock',
   'backup',
   'restore',
   'inspect',

@@ -30,10 +30,8 @@ export const counter = defineService({
   queries: { count: (state) => state.count },
 });
 
-/** Starts a cluster on virtual time. `run` advances the time until a promise settles. */
-export async function virtualCluster(testCluster: typeof raft.testCluster, options: object = {}) {
-  const clock = new ManualClock(1_000_000);
-  const logs: string[] = [];
+/** `run` advances the time until a promise settles. If it never does, the error has the end of `logs`. */
+export function virtualTime(clock: ManualClock, logs: readonly string[]) {
   const advance = async (ms: number) => {
     for (let passed = 0; passed < ms; passed += 20) {
       clock.advance(20);
@@ -53,6 +51,14 @@ export async function virtualCluster(testCluster: typeof raft.testCluster, optio
     }
     return promise;
   };
+  return { run, advance };
+}
+
+/** Starts a cluster on virtual time. */
+export async function virtualCluster(testCluster: typeof raft.testCluster, options: object = {}) {
+  const clock = new ManualClock(1_000_000);
+  const logs: string[] = [];
+  const { run, advance } = virtualTime(clock, logs);
   const log = (level: string, message: string, fields: object) =>
     logs.push(`${message} ${JSON.stringify(fields)} ${level}`);
   const cluster = await run(testCluster({ ...counter, clock, log, ...options }));

@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
+
+const tokenFrom = async (s: Scenario, id = 'n1') => (await s.run(s.member(id).call.context()))[0]!;
+
+describe.each(PROTOCOL_NAMES)('this.index after a restore on %s', (protocol) => {
+  test.each([1, 2])('it exceeds all earlier values, for a backup at format level %i', async (maxFormatLevel) => {
+    const s = await scenario(protocol, { ids: ['n1', 'n2'], maxFormatLevel });
+    await s.until(() => s.member('n1').status().formatLevel.active === maxFormatLevel);
+    const backup = await s.backUp('n1');
+    const tokens: number[] = [];
+    for (let i = 0; i < 20; i++) tokens.push(await tokenFrom(s));
+    expect(tokens.at(-1)).toBeLessThan(100);
+    for (const name of ['second', 'third']) {
+      await s.run(s.start('n1', { ...(await s.restore(backup, name)), maxFormatLevel: 2 }));
+      for (let i = 0; i < 3; i++) tokens.push(await tokenFrom(s));
+      await s.advance(20);
+    }
+    expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
+  });
+
+  test('it is the same in a replay, in a snapshot, on a new member and in the applied event', async () => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    const options = await s.restore(await s.backUp('n1'), 'second');
+    const applied: number[] = [];
+    (await s.run(s.start('n1', options))).on('applied', ({ index }) => applied.push(index));
+    const first = await tokenFrom(s);
+    expect(applied).toEqual([first]);
+    await s.run(s.start('n1', options));
+    s.member('n1').node.takeSnapshot();
+    await s.advance(100);
+    await s.run(s.start('n1', options));
+    await s.run(s.member('n1').members.add('n2', 'n2'));
+    await s.run(s.start('n2', { name: options.name }));
+    const [second, third] = [await tokenFrom(s, 'n1'), await tokenFrom(s, 'n2')];
+    expect([second > first, third - second]).toEqual([true, 1]);
+    expect(s.logs.filter((line) => line.startsWith('raised this.index'))).toHaveLength(1);
+  });
+
+  test('it rises even if the clock is behind the index in the backup', async () => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    await s.run(s.start('n1', await s.restore(await s.backUp('n1'), 'second')));
+    const backup = await s.backUp('n1');
+    for (let i = 0; i < 10; i++) await tokenFrom(s);
+    const last = await tokenFrom(s);
+    s.faults.wallOffsetMs.n1 = -86_400_000;
+    await s.run(s.start('n1', await s.restore(backup, 'third')));
+    expect(await tokenFrom(s)).toBeGreaterThan(last);
+  });
+
+  test('it rises whichever flush of the first start is cut short by a crash', async () => {
+    const s = await scenario(protocol, { ids: ['n1'], maxFormatLevel: 1 });
+    const backup = await s.backUp('n1');
+    for (let flushes = 0, isReady = false; !isReady; flushes++) {
+      const options = { ...(await s.restore(backup, 'second')), maxFormatLevel: 2 };
+      const first = s.startInBackground('n1', options);
+      await null;
+      s.storage('n1').hang(flushes);
+      await s.advance(700);
+      isReady = first.isReady;
+      await s.run(s.start('n1', options));
+      expect(await tokenFrom(s), `after ${flushes} flushes`).toBeGreaterThan(1e14);
+    }
+  });
+
+  test('a restore keeps format level 2 and the clock epoch, even with maxFormatLevel: 1', async () => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    await s.until(() => s.member('n1').status().formatLevel.active === 2);
+    await s.run(s.member('n1').resetClock());
+    const options = await s.restore(await s.backUp('n1'), 'second');
+    const db = await s.run(s.start('n1', { ...options, maxFormatLevel: 1 }));
+    expect(db.status()).toMatchObject({ formatLevel: { active: 2 }, clockEpoch: 1 });
+    expect(await tokenFrom(s)).toBeGreaterThan(1e14);
+  });
+
+  test('a restore that is held at format level 1 warns that values repeat', async () => {
+    const s = await scenario(protocol, { ids: ['n1'], maxFormatLevel: 1 });
+    const db = await s.run(s.start('n1', await s.restore(await s.backUp('n1'), 'second')));
+    expect(db.status().formatLevel.active).toBe(1);
+    expect(s.logs).toContainEqual(expect.stringMatching(/^this.index will repeat values.* warn$/));
+  });
+});
