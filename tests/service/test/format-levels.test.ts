@@ -1,4 +1,3 @@
-/** `tests/released` repeats the main cases with real members of release 0.1. */
 import { describe, expect, test } from 'vitest';
 import { gate, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
