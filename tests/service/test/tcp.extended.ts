@@ -1,47 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { connect as connectSocket, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Authority } from '@dsys/machine-kit';
-import { freePort } from '@dsys/machine-kit/ports';
-import { connect, defineService, replicate } from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
-
-const counter = defineService({
-  state: { count: 0 },
-  commands: { add: (state, n: number) => (state.count += n) },
-  queries: { count: (state) => state.count },
-});
-const secretOf = (name: string) => `${name}-0123456789abcdefghijklmnopqrstuvwxyz`;
-
-async function setup(shared: object = { secret: secretOf('node'), clientSecret: secretOf('client') }) {
-  const root = mkdtempSync(join(tmpdir(), 'dsys-service-'));
-  const addresses = (await Promise.all([1, 2, 3, 4, 5].map(() => freePort()))).map((port) => `127.0.0.1:${port}`);
-  const members = { n1: addresses[0]!, n2: addresses[1]!, n3: addresses[2]! };
-  const stopping = new AbortController();
-  const started: Promise<{ close(): Promise<void> }>[] = [];
-  onTestFinished(async () => {
-    stopping.abort();
-    await Promise.allSettled(started.map(async (each) => (await each).close()));
-    rmSync(root, { recursive: true, force: true });
-  });
-  const track = <T extends { close(): Promise<void> }>(promise: Promise<T>) => {
-    started.push(promise);
-    return promise;
-  };
-  const base = { name: 'shop', members, signal: stopping.signal, timeoutMs: 300_000 };
-  const start = (id: string, more: object = {}) =>
-    track(replicate({ ...counter, ...base, id, dir: join(root, id), log: () => {}, ...shared, ...more }));
-  const client = (more: object) => track(connect<typeof counter>({ ...base, ...more }));
-  return {
-    root,
-    members,
-    spare: addresses.slice(3),
-    start,
-    client,
-    startAll: () => Promise.all(['n1', 'n2', 'n3'].map((id) => start(id))),
-  };
-}
+import { secretOf, setup } from './tcp-cluster.js';
 
 describe('a service over TCP', () => {
   test('with a secret, members and clients work, and wrong credentials and names are rejected', async () => {

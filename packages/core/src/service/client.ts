@@ -3,14 +3,15 @@ import type { Clock } from '../driver/clock.js';
 import type { Peer } from '../output.js';
 import { Caller, type Submitted } from './caller.js';
 import { callsOf } from './calls.js';
+import { ClientRoutes, isVersionRefusal, RETRY_MS } from './client-routes.js';
 import { type Deadline, deadlineIn, interrupted, interruptionOf, pause } from './deadline.js';
 import { NotApplied } from './errors.js';
 import { decodeCallResult, encodeCall } from './log-format.js';
 import type { Requester } from './network.js';
 import { deadlineOf } from './options.js';
-import { ask, askAll, checkAccepted, problemsIn, type Sender } from './peer-queries.js';
+import { type Answer, ask, type Sender } from './peer-queries.js';
 import type { ServiceClient } from './types.js';
-import { MAX_PAYLOAD_BYTES, type RequestBody } from './wire-format.js';
+import { type CallBody, MAX_PAYLOAD_BYTES } from './wire-format.js';
 
 /** The arguments of {@link startClient}. */
 export interface ClientParts {
@@ -18,6 +19,8 @@ export interface ClientParts {
   readonly name: string;
   /** The members to connect to. */
   readonly members: readonly Peer[];
+  /** Whether the client may use an address that it has learned from a member. By default, it may use all. */
+  readonly mayDial?: (address: string) => boolean;
   /** The connections. The client closes them. */
   readonly network: Requester;
   /** Source of time and timers. */
@@ -35,15 +38,15 @@ const ATTEMPT_MS = 2_000;
 const MAX_ATTEMPT_MS = 16_000;
 /** Time for a member's own timeout reply to arrive. */
 const REPLY_MS = 250;
-const RETRY_MS = 100;
 
 /** Resolves once a member is ready to serve this client. On failure, it closes the network. */
 export async function startClient<C, Q>(parts: ClientParts): Promise<ServiceClient<C, Q>> {
-  const { name, network, clock, timeoutMs } = parts;
+  const { name, network, clock, timeoutMs, mayDial = () => true } = parts;
   const stopping = new AbortController();
-  const failover = new Failover({ name, network, clock, signal: stopping.signal }, parts.members);
+  const sender = { name, network, clock, signal: stopping.signal };
+  const routes = new ClientRoutes(sender, parts.members, parts.random(), mayDial);
   const submit = (command: Uint8Array, deadline: Deadline, ticket: Uint8Array): Promise<Submitted> =>
-    failover.send((attemptMs) => ({ type: 'submit', command, ticket, timeoutMs: attemptMs }), deadline);
+    send(sender, routes, (attemptMs) => ({ type: 'submit', command, ticket, timeoutMs: attemptMs }), deadline);
   const caller = new Caller({ submit }, clock, MAX_PAYLOAD_BYTES);
   const close = async (): Promise<void> => {
     stopping.abort();
@@ -51,7 +54,7 @@ export async function startClient<C, Q>(parts: ClientParts): Promise<ServiceClie
     await network.close();
   };
   try {
-    await failover.connect(deadlineIn(clock, timeoutMs, parts.signal), parts.random());
+    await routes.connect(deadlineIn(clock, timeoutMs, parts.signal));
   } catch (error) {
     await close();
     throw error;
@@ -63,65 +66,51 @@ export async function startClient<C, Q>(parts: ClientParts): Promise<ServiceClie
       const query = encodeCall(command, args);
       if (query.length > MAX_PAYLOAD_BYTES)
         throw new NotApplied('too-large', `A query has at most ${MAX_PAYLOAD_BYTES} bytes.`);
-      const request = (attemptMs: number): RequestBody => ({
+      const request = (attemptMs: number): CallBody => ({
         type: 'query',
         query,
         stale: options.stale ?? false,
         timeoutMs: attemptMs,
       });
-      return decodeCallResult(command, (await failover.send(request, deadlineOf(clock, timeoutMs, options))).result);
+      const { result } = await send(sender, routes, request, deadlineOf(clock, timeoutMs, options));
+      return decodeCallResult(command, result);
     },
   );
   return { ...calls, close, [Symbol.asyncDispose]: close };
 }
 
-class Failover {
-  private readonly sender: Sender;
-  private readonly members: readonly Peer[];
-  /** Index of the member that answered last. */
-  private current = 0;
-
-  constructor(sender: Sender, members: readonly Peer[]) {
-    this.sender = sender;
-    this.members = members;
-  }
-
-  /** Picks one of the ready members by `choice`, which spreads clients over the cluster. */
-  async connect(deadline: Deadline, choice: number): Promise<void> {
-    const { name, clock } = this.sender;
-    for (;;) {
-      const answers = await askAll(this.sender, this.members, { type: 'ping' });
-      checkAccepted(name, answers);
-      const ready = this.members.flatMap(({ id }, i) => (answers.get(id)!.type === 'result' ? [i] : []));
-      this.current = ready[choice % ready.length] ?? 0;
-      if (ready.length > 0) return;
-      await pause(clock, RETRY_MS, deadline.signal);
-      const reason = interruptionOf(clock, deadline);
-      if (reason !== null) throw new NotApplied(reason, `No member of "${name}" is ready (${problemsIn(answers)}).`);
+/** Sends a call to one member after another, until one returns its result. */
+async function send(
+  sender: Sender,
+  routes: ClientRoutes,
+  bodyOf: (attemptMs: number) => CallBody,
+  deadline: Deadline,
+): Promise<Submitted> {
+  const { clock } = sender;
+  let mayBeApplied = false;
+  for (let attempt = 1; ; attempt++) {
+    const reason = sender.signal.aborted ? 'closed' : interruptionOf(clock, deadline);
+    if (reason !== null) throw interrupted(reason, mayBeApplied);
+    const { current: member, clusterId } = routes;
+    const roundMs = Math.min(ATTEMPT_MS * 2 ** Math.floor((attempt - 1) / routes.count), MAX_ATTEMPT_MS);
+    const attemptMs = Math.max(1, Math.ceil(Math.min(roundMs, deadline.atMs - clock.now())));
+    const body = bodyOf(attemptMs);
+    const askAs = (id: string): Promise<Answer> =>
+      ask(sender, member, { ...body, clusterId: id }, attemptMs + REPLY_MS, deadline.signal);
+    let answer = await askAs(clusterId);
+    if (clusterId !== '' && isVersionRefusal(answer)) answer = await askAs('');
+    if (answer.type === 'result') return { ...answer, isOnlyAttempt: answer.isOnlyAttempt && !mayBeApplied };
+    if (answer.type === 'refused' && !mayBeApplied) {
+      if (answer.reason === 'too-large') throw new NotApplied('too-large', answer.detail);
+      if (answer.reason === 'bad-request') throw new NotApplied('rejected', answer.detail);
     }
-  }
-
-  async send(request: (attemptMs: number) => RequestBody, deadline: Deadline): Promise<Submitted> {
-    const { sender, members } = this;
-    const { clock } = sender;
-    let mayBeApplied = false;
-    for (let attempt = 1; ; attempt++) {
-      const reason = sender.signal.aborted ? 'closed' : interruptionOf(clock, deadline);
-      if (reason !== null) throw interrupted(reason, mayBeApplied);
-      const index = this.current;
-      const roundMs = Math.min(ATTEMPT_MS * 2 ** Math.floor((attempt - 1) / members.length), MAX_ATTEMPT_MS);
-      const attemptMs = Math.max(1, Math.ceil(Math.min(roundMs, deadline.atMs - clock.now())));
-      const body = request(attemptMs);
-      const answer = await ask(sender, members[index]!, body, attemptMs + REPLY_MS, deadline.signal);
-      if (answer.type === 'result') return { ...answer, isOnlyAttempt: answer.isOnlyAttempt && !mayBeApplied };
-      const isFinal = answer.type === 'refused' && (answer.reason === 'too-large' || answer.reason === 'bad-request');
-      if (isFinal && !mayBeApplied)
-        throw new NotApplied(answer.reason === 'too-large' ? 'too-large' : 'rejected', answer.detail);
-      const isUnsent = answer.type === 'refused' || (answer.type === 'failed' && answer.error.code !== 'lost');
-      mayBeApplied ||= body.type === 'submit' && !isUnsent;
-      // Concurrent calls that fail on the same member move on only once.
-      if (this.current === index) this.current = (index + 1) % members.length;
-      if (attempt % members.length === 0) await pause(clock, RETRY_MS, deadline.signal);
-    }
+    if (body.type === 'submit' && !hadNoEffect(answer)) mayBeApplied = true;
+    routes.failed(member);
+    if (attempt % routes.count !== 0) continue;
+    void routes.refresh();
+    await pause(clock, RETRY_MS, deadline.signal);
   }
 }
+
+const hadNoEffect = (answer: Answer): boolean =>
+  answer.type === 'failed' ? answer.error.code !== 'lost' : answer.type === 'refused' || answer.type === 'view';

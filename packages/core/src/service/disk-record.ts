@@ -22,7 +22,10 @@ export interface DiskRecord {
   readonly incarnation: number;
   /** Empty on a node that joined an existing cluster. */
   readonly initialMembers: readonly InitialMember[];
-  /** The members when the node was admitted. It needs them until it has received the log. */
+  /**
+   * Members that the log may not name: those at the time of the node's admission, or those of another cluster that
+   * counts it as a member. They are dropped once the node is ready.
+   */
   readonly peers: readonly Peer[];
 }
 

@@ -5,20 +5,23 @@ import { clockWarnings } from './clock-reset.js';
 import { deadlineIn, pause, withSignal } from './deadline.js';
 import { NotApplied } from './errors.js';
 import { reconcile, successorOf } from './leader-tasks.js';
-import type { ServiceNetwork } from './network.js';
+import type { Credential, ServiceNetwork } from './network.js';
 import type { Settings } from './options.js';
+import { INTRODUCTION_INTERVAL_MS, PeerDiscovery } from './peer-discovery.js';
 import { checkAccepted, problemsIn } from './peer-queries.js';
 import { configuredMembers, type ServiceHealth, type ServiceNode, type ServiceProtocol } from './protocol.js';
 import { memberIn } from './registry.js';
 import { Replica } from './replica.js';
 import { listenerOf, type Responder } from './request-handler.js';
 import { raiseRestoredIndex } from './restored-index.js';
+import { checkNotSplit, isSplitFrom, secondCluster, splitWarnings } from './split-cluster.js';
 import { Startup } from './startup.js';
 import { removed } from './startup-errors.js';
 import type { StartupStatus } from './startup-rules.js';
 import { StateCheck } from './state-check.js';
 import type { ServiceEvents } from './types.js';
 import { WaitLog } from './wait-log.js';
+import type { Introduction } from './wire-format.js';
 
 /** Everything that a member needs from outside. It owns the storage and the network, and closes them. */
 export interface ServiceEnvironment {
@@ -44,6 +47,7 @@ export class Member<N extends ServiceNode> implements Responder {
   private readonly stopping = new AbortController();
   private readonly waits: WaitLog;
   private startup: Startup | null = null;
+  private discovery: PeerDiscovery | null = null;
   private stateCheck: StateCheck | null = null;
   private closing: Promise<void> | null = null;
 
@@ -63,6 +67,7 @@ export class Member<N extends ServiceNode> implements Responder {
       const replica = await this.startReplica(protocol);
       this.repeat(() => reconcile(replica), TICK_MS);
       this.repeat(() => this.checkMembership(replica), MEMBERSHIP_CHECK_MS);
+      this.repeat(() => this.discovery!.tick(), INTRODUCTION_INTERVAL_MS);
       while (!(await this.publish(replica))) await pause(this.environment.clock, TICK_MS / 5, this.stopping.signal);
       await this.startup!.forgetPeers();
       this.stopping.signal.throwIfAborted();
@@ -85,10 +90,27 @@ export class Member<N extends ServiceNode> implements Responder {
     return this.startup?.status() ?? null;
   }
 
+  onIntroduction(introduction: Introduction, credential: Credential): void {
+    const { record } = this.startup!;
+    this.discovery!.receive(introduction, credential);
+    if (!this.isReady || !isSplitFrom(introduction, record, this.replica!)) return;
+    this.isReady = false;
+    const error = secondCluster(introduction, record);
+    this.settings.log('error', error.message, { node: record.id });
+    const stop = (): void => this.stopInBackground('failed', error);
+    this.startup!.rememberPeers(introduction.members).then(stop, stop);
+  }
+
   health(): ServiceHealth {
     const own = this.replica?.node.health() ?? { live: true, ready: false, reasons: [], warnings: [] };
     const warnings = [...own.warnings, ...(this.stateCheck?.warnings() ?? [])];
-    if (this.replica !== null) warnings.push(...this.replica.levels.warnings(), ...clockWarnings(this.replica));
+    if (this.replica !== null)
+      warnings.push(
+        ...this.replica.levels.warnings(),
+        ...clockWarnings(this.replica),
+        ...this.discovery!.warnings(),
+        ...splitWarnings(this.settings, configuredMembers(this.replica.node)),
+      );
     if (this.isReady || !own.live) return { ...own, warnings };
     const reason = this.closing === null ? { code: 'starting', detail: `waiting for ${this.waits.reason}` } : STOPPING;
     return { live: true, ready: false, reasons: [reason, ...own.reasons], warnings };
@@ -109,19 +131,16 @@ export class Member<N extends ServiceNode> implements Responder {
     const { signal } = this.stopping;
     network.serve(listenerOf(this));
     const diskId = this.randomHex(3);
-    const startup = await Startup.open(
-      settings,
-      storage,
-      { name: settings.name, network, clock, signal },
-      this.waits,
-      diskId,
-    );
+    const sender = { name: settings.name, network, clock, signal };
+    const startup = await Startup.open(settings, storage, sender, this.waits, diskId);
     this.startup = startup;
     await startup.run();
+    await checkNotSplit(startup.record, sender);
     const origin = environment.random() * 2 ** 16 + (environment.random() % 2 ** 16);
     const { record } = startup;
     const replica = await Replica.start(protocol, { settings, record, storage, network, clock, origin, signal });
     this.replica = replica;
+    this.discovery = new PeerDiscovery(replica, sender, () => startup.record.peers);
     replica.node.on('failed', (event) => this.stopInBackground('failed', event as Error));
     replica.node.on('closing', () => this.stopInBackground('closed', null));
     await startup.adoptRestoredLog();
@@ -160,7 +179,7 @@ export class Member<N extends ServiceNode> implements Responder {
     const isSettled =
       memberIn(replica.registry(), id)?.state === 'active' && members.some((member) => member.id === id);
     if (replica.leader === id || (this.isReady && isSettled && replica.leader !== null)) return;
-    const { answer, all } = await this.startup!.askLeader(members);
+    const { answer, all } = await this.startup!.askLeader([...members, ...replica.unlistedPeers.list()]);
     if (answer?.type === 'refused' && answer.reason === 'removed') return this.stopInBackground('removed', removed(id));
     if (this.isReady) return;
     checkAccepted(name, all);

@@ -34,6 +34,8 @@ export interface Requester {
 export interface Credential {
   /** Whether it has only the client secret. */
   readonly isClient: boolean;
+  /** Whether only members have it. A certificate is neither this nor a client's, unless `memberNames` is set. */
+  readonly isMember: boolean;
   /** The names in its certificate, or null without certificates. */
   readonly names: readonly string[] | null;
 }
@@ -72,7 +74,7 @@ export function networkOver(transport: Transport, nonce: number): ServiceNetwork
   let listener: RequestListener | null = null;
   const onRequest = (body: Uint8Array): Promise<Uint8Array> => {
     if (listener === null) throw new Error('the node is not serving requests');
-    return listener(body, { isClient: false, names: null });
+    return listener(body, { isClient: false, isMember: true, names: null });
   };
   const endpoint = requestReply(channels.channel('requests'), { boot: nonce, onRequest });
   return {

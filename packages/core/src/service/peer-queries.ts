@@ -5,7 +5,7 @@ import type { Peer } from '../output.js';
 import { deadlineIn, withSignal } from './deadline.js';
 import { messageOf, StartupFailed } from './errors.js';
 import { type Requester, RequestFailed } from './network.js';
-import { decodeReply, encodeRequest, type RequestBody, type ServiceReply } from './wire-format.js';
+import { decodeReply, encodeRequest, type RequestBody } from './wire-format.js';
 
 /** The parts of a node or client that send requests. */
 export interface Sender {
@@ -16,7 +16,7 @@ export interface Sender {
   readonly signal: AbortSignal;
 }
 
-export type Answer = ServiceReply | { readonly type: 'failed'; readonly error: RequestFailed };
+export type Answer = ReturnType<typeof decodeReply> | { readonly type: 'failed'; readonly error: RequestFailed };
 
 /** Sends one request, and never rejects. */
 export async function ask(
@@ -38,7 +38,7 @@ export async function ask(
   }
 }
 
-const QUERY_TIMEOUT_MS = 1_000;
+export const QUERY_TIMEOUT_MS = 1_000;
 
 /** Returns the answers by node ID, in the order of `peers`. */
 export async function askAll(sender: Sender, peers: readonly Peer[], body: RequestBody): Promise<Map<NodeId, Answer>> {

@@ -43,6 +43,10 @@ export interface ServiceHealth {
 export interface ServiceNodeStatus {
   /** The leader, or `null` if none is known. */
   readonly leader: NodeId | null;
+  /** Index of the last entry in the node's log. */
+  readonly lastIndex: number;
+  /** Index of the last entry that the state machine has applied. */
+  readonly appliedIndex: number;
   /** The latest configuration, or `null` if the node has not received one. */
   readonly members: Configuration | null;
   /** On the leader, each other member's progress and the time since its last response. */

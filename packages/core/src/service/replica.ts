@@ -22,6 +22,7 @@ import type { ServiceNode, ServiceNodeOptions, ServiceProtocol } from './protoco
 import type { Registry, SystemCommand } from './registry.js';
 import { ServiceMachine } from './service-machine.js';
 import type { ServiceEvents } from './types.js';
+import { UnlistedPeers } from './unlisted-peers.js';
 import { MAX_PAYLOAD_BYTES } from './wire-format.js';
 
 export interface ReplicaParts {
@@ -55,6 +56,7 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
   readonly machine: ServiceMachine;
   /** The channels of the peer transport. `log` and `forward` are in use. */
   readonly channels: Multiplexer;
+  readonly unlistedPeers: UnlistedPeers;
   readonly forwarder: Forwarder;
   readonly caller: Caller;
   readonly levels: LevelNegotiation;
@@ -74,9 +76,10 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
     const { clusterId, incarnation, initialMembers } = record;
     const peers = mergePeers(id, members, record.peers);
     const channels = multiplex(await network.openPeers({ clusterId, incarnation, boot: storage.boot, peers }));
-    const transport = channels.channel('log');
+    const unlistedPeers = new UnlistedPeers(channels.channel('log'), peers);
+    const { transport } = unlistedPeers;
     const capacity = Math.min(transport.maxFrameBytes, storage.maxRecordBytes) - PROTOCOL_OVERHEAD_BYTES;
-    const replica = new Replica<N>(parts, channels, Math.min(settings.maxCommandBytes, capacity));
+    const replica = new Replica<N>(parts, channels, unlistedPeers, Math.min(settings.maxCommandBytes, capacity));
     const options = {
       ...nodeOptions,
       cluster: name,
@@ -100,11 +103,17 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
     return replica;
   }
 
-  private constructor(parts: ReplicaParts, channels: Multiplexer, maxCommandBytes: number) {
+  private constructor(
+    parts: ReplicaParts,
+    channels: Multiplexer,
+    unlistedPeers: UnlistedPeers,
+    maxCommandBytes: number,
+  ) {
     const { settings, record, clock, signal, origin } = parts;
     const { application } = settings;
     const forwarder = new Forwarder(channels.channel('forward'), clock, origin);
     this.channels = channels;
+    this.unlistedPeers = unlistedPeers;
     this.id = settings.id;
     this.clusterId = record.clusterId;
     this.signal = signal;

@@ -10,11 +10,19 @@ import { levelReply } from './level-negotiation.js';
 import { type Call, decodeCall, PAYLOAD_KIND } from './log-format.js';
 import type { Credential, RequestListener } from './network.js';
 import type { Settings } from './options.js';
+import { viewOf } from './peer-discovery.js';
 import { configuredMembers } from './protocol.js';
 import type { Replica } from './replica.js';
 import { isTicketFor, NO_TICKET, ticketFor } from './session-ticket.js';
 import type { StartupStatus } from './startup-rules.js';
-import { decodeRequest, encodeReply, refusal, type ServiceReply, type ServiceRequest } from './wire-format.js';
+import {
+  decodeRequest,
+  encodeReply,
+  type Introduction,
+  refusal,
+  type ServiceReply,
+  type ServiceRequest,
+} from './wire-format.js';
 
 /** The current state of the node that answers. */
 export interface Responder {
@@ -25,28 +33,34 @@ export interface Responder {
   readonly replica: Replica | null;
   /** Whether the node has caught up, and serves clients. */
   readonly isReady: boolean;
+  /** Called with each introduction whose sender has proved its ID. */
+  onIntroduction(introduction: Introduction, credential: Credential): void;
 }
 
 export const listenerOf = (responder: Responder): RequestListener =>
-  listenerFor(responder.settings, (request) => answer(responder, request));
+  listenerFor(responder.settings, (request, credential) => answer(responder, request, credential));
 
 /** Decodes requests, and refuses those that are misdirected or need a node's credentials. `handle` answers the others. */
 export const listenerFor =
   (
     self: Pick<Settings, 'name' | 'id'>,
-    handle: (request: ServiceRequest) => ServiceReply | Promise<ServiceReply>,
+    handle: (request: ServiceRequest, credential: Credential) => ServiceReply | Promise<ServiceReply>,
   ): RequestListener =>
   async (body, credential) => {
+    let version: number | undefined;
     try {
       const request = decodeRequest(body);
-      return encodeReply(refusalOf(self, request, credential) ?? (await handle(request)));
+      version = request.version;
+      return encodeReply(refusalOf(self, request, credential) ?? (await handle(request, credential)), version);
     } catch (error) {
-      if (error instanceof OutcomeUnknown) return encodeReply({ type: 'unknown' });
+      if (error instanceof OutcomeUnknown) return encodeReply({ type: 'unknown' }, version);
       const reason =
         error instanceof NotApplied ? (error.code === 'too-large' ? 'too-large' : 'unavailable') : 'bad-request';
-      return encodeReply(refusal(reason, messageOf(error)));
+      return encodeReply(refusal(reason, messageOf(error)), version);
     }
   };
+
+const CLIENT_REQUESTS: readonly ServiceRequest['type'][] = ['ping', 'describe', 'submit', 'query'];
 
 function refusalOf(
   { name, id }: Pick<Settings, 'name' | 'id'>,
@@ -55,13 +69,13 @@ function refusalOf(
 ): ServiceReply | null {
   if (request.cluster !== name) return refusal('wrong-cluster', `it is in the cluster "${name}"`);
   if (request.to !== id) return refusal('wrong-node', `its address belongs to the node "${id}"`);
-  if (request.type !== 'status' && request.type !== 'membership' && request.type !== 'level') return null;
-  if (isClient || (request.type === 'membership' && names?.includes(request.id) === false))
+  if (CLIENT_REQUESTS.includes(request.type)) return null;
+  if (isClient || ('id' in request && names?.includes(request.id) === false))
     return refusal('unauthorized', 'these are the credentials of a client, not of this node');
   return null;
 }
 
-async function answer(responder: Responder, request: ServiceRequest): Promise<ServiceReply> {
+async function answer(responder: Responder, request: ServiceRequest, credential: Credential): Promise<ServiceReply> {
   const { replica } = responder;
   if (request.type === 'level')
     return levelReply(responder.startupStatus()?.diskId ?? '', responder.settings.maxFormatLevel, responder.isReady);
@@ -72,7 +86,11 @@ async function answer(responder: Responder, request: ServiceRequest): Promise<Se
     const peers = replica === null ? [] : configuredMembers(replica.node);
     return status === null ? refusal('unavailable') : { type: 'status', ...status, peers };
   }
-  if (replica === null || !responder.isReady) return refusal('unavailable', 'it is starting');
+  if (replica === null) return refusal('unavailable', 'it is starting');
+  if (request.type === 'introduce') responder.onIntroduction(request, credential);
+  if (request.type === 'introduce' || request.type === 'describe' || isForOtherCluster(request, replica))
+    return { type: 'view', ...viewOf(replica), isReady: responder.isReady };
+  if (!responder.isReady) return refusal('unavailable', 'it is starting');
   if (request.type === 'ping') return resultReply(new Uint8Array(0));
   const deadline = deadlineIn(replica.clock, request.timeoutMs);
   if (request.type === 'submit') return submit(replica, request.command, request.ticket, deadline);
@@ -83,6 +101,9 @@ async function answer(responder: Responder, request: ServiceRequest): Promise<Se
   const call = decodeClientCall(request.query);
   return resultReply(replica.runner.query(call));
 }
+
+const isForOtherCluster = (request: ServiceRequest, { clusterId }: Replica): boolean =>
+  'clusterId' in request && request.clusterId !== '' && request.clusterId !== clusterId;
 
 const resultReply = (result: Uint8Array, isOnlyAttempt = true, ticket = NO_TICKET): ServiceReply => ({
   type: 'result',

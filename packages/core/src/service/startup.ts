@@ -126,6 +126,11 @@ export class Startup {
     if (this.isRestored) await this.save({});
   }
 
+  /** Records the members of another cluster, so that the next start can ask them; see `split-cluster.ts`. */
+  rememberPeers(peers: readonly Peer[]): Promise<void> {
+    return this.save({ peers: mergePeers(this.settings.id, peers) });
+  }
+
   /** Drops the addresses from the time of admission. Call it once the log has the current ones. */
   async forgetPeers(): Promise<void> {
     if (this.record.peers.length > 0) await this.save({ peers: [] });

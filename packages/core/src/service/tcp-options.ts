@@ -53,6 +53,14 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
    */
   readonly clientSecret?: string | readonly string[] | undefined;
   /**
+   * With `tls`, a pattern that the certificate names of all members match and those of clients do not, such as
+   * `'shop-*'`. `*` matches any text, so `'*'` states that the CA signs only members. A member that was down during a
+   * membership change then accepts the new members even if none of those that it knows is left to confirm them.
+   *
+   * @defaultValue none: a certificate does not prove that its holder is a member
+   */
+  readonly memberNames?: string | readonly string[] | undefined;
+  /**
    * Address of the HTTP admin API that the `dsys` command uses, such as `'127.0.0.1:9101'`.
    *
    * @defaultValue none
@@ -64,7 +72,7 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
 export interface ConnectOptions extends SecurityOptions {
   /** The cluster name. */
   readonly name: string;
-  /** Addresses by node ID. The client uses only these members, so list enough of them for failover. */
+  /** Addresses by node ID. The client prefers these members, and learns the others and later changes from them. */
   readonly members: Readonly<Record<string, string>>;
   /**
    * Timeout for connecting, and the default timeout of calls, in milliseconds.

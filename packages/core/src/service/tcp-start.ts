@@ -9,6 +9,7 @@ import { adminViewOf } from './admin-view.js';
 import { startClient } from './client.js';
 import { StartupFailed } from './errors.js';
 import { Member, type ServiceEnvironment } from './member.js';
+import { credentialRule } from './member-names.js';
 import { type Requester, RequestFailed, type RequestListener, type ServiceNetwork } from './network.js';
 import {
   type AnyDefinition,
@@ -39,6 +40,7 @@ type HttpListener = (request: IncomingRequest, response: OutgoingReply) => void;
 const SECURITY_NAMES = { secret: true, tls: true, insecure: true } as const;
 export const HOST_OPTION_NAMES: OptionNames<Omit<ReplicateOptions, keyof MemberOptions | 'clientSecret'>> = {
   ...SECURITY_NAMES,
+  memberNames: true,
   dir: true,
   listen: true,
   admin: true,
@@ -116,6 +118,7 @@ export async function openHost<N>(
 ): Promise<Host<N>> {
   const security = securityOf(options);
   const { id, name } = settings;
+  const credentialOf = credentialRule(id, options);
   for (const member of settings.members) checkAddress(`members.${member.id}`, member.address, security, options);
   const { dir, listen = defaultListenAddress(settings.address) } = options;
   checkAddress('listen', listen, security, options);
@@ -133,7 +136,7 @@ export async function openHost<N>(
       self: id,
       listen,
       security,
-      onRequest: (body, credential) => listener(body, credential),
+      onRequest: (body, credential) => listener(body, credentialOf(credential)),
       probe: () => probe(),
     }).catch((error: unknown) => Promise.reject(listenError(error, 'listen', listen)));
     opened.push(port);
@@ -252,5 +255,22 @@ export async function connect<Definition extends { readonly commands: unknown; r
   const security = securityOf(options);
   for (const { id, address } of members) checkAddress(`members.${id}`, address, security, options);
   const network = requesterOf(new PortRequester(security, null));
-  return startClient({ name, members, network, clock: systemClock(), random, timeoutMs: timeoutOf(timeoutMs), signal });
+  const mayDial = (address: string): boolean => {
+    try {
+      checkAddress('members', address, security, options);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  return startClient({
+    name,
+    members,
+    mayDial,
+    network,
+    clock: systemClock(),
+    random,
+    timeoutMs: timeoutOf(timeoutMs),
+    signal,
+  });
 }

@@ -1,4 +1,8 @@
-/** Requests and replies: `version │ kind │ fields`. */
+/**
+ * Requests and replies: `version │ kind │ fields`. Version 2 adds `level`, `describe`, `introduce` and `view`, and a
+ * cluster ID in `submit` and `query`. A request has the lowest version that can express it, and its reply has the same.
+ * Release 0.1 refuses version 2 with `bad-request`.
+ */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
 import type { Peer } from '../output.js';
@@ -8,7 +12,6 @@ import type { InitialMember, StartupStatus } from './startup-rules.js';
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */
 export const MAX_PAYLOAD_BYTES: number = 16 * 2 ** 20;
-/** Only the kinds that need version 2 are sent in it, because release 0.1 reads only version 1. */
 const VERSION = 2;
 
 export const NAME: f.Plain<string> = f.string(MAX_ID_BYTES);
@@ -35,6 +38,31 @@ export interface MembershipRequest extends Peer {
   readonly waitedMs: number;
 }
 
+/** What a member knows about its cluster. */
+export interface ClusterView {
+  readonly clusterId: string;
+  /** Index of the last entry in the member's log. */
+  readonly lastIndex: number;
+  /** The voters and learners of the member's latest configuration. */
+  readonly members: readonly Peer[];
+}
+
+/** Tells another member about the sender's cluster. The reply is the recipient's view. */
+export interface Introduction extends ClusterView {
+  readonly type: 'introduce';
+  readonly id: NodeId;
+}
+
+/** A client's command or query. */
+export type CallBody =
+  | { readonly type: 'submit'; readonly command: Uint8Array; readonly ticket: Uint8Array; readonly timeoutMs: number }
+  | { readonly type: 'query'; readonly query: Uint8Array; readonly stale: boolean; readonly timeoutMs: number };
+
+interface Versioned {
+  /** The format version, unless it is 1. */
+  readonly version?: number | undefined;
+}
+
 /** Every request names its cluster and the node that it is meant for. Clients may send only the last three. */
 export type ServiceRequest = { readonly cluster: string; readonly to: NodeId } & RequestBody;
 
@@ -42,9 +70,11 @@ export type RequestBody =
   | { readonly type: 'status' }
   | MembershipRequest
   | { readonly type: 'level' }
+  | Introduction
   | { readonly type: 'ping' }
-  | { readonly type: 'submit'; readonly command: Uint8Array; readonly ticket: Uint8Array; readonly timeoutMs: number }
-  | { readonly type: 'query'; readonly query: Uint8Array; readonly stale: boolean; readonly timeoutMs: number };
+  | { readonly type: 'describe' }
+  /** Unless `clusterId` is empty, a member of another cluster replies with its view instead. */
+  | (CallBody & { readonly clusterId: string });
 
 const REFUSALS = [
   'wrong-cluster',
@@ -89,9 +119,17 @@ export interface LevelReply {
   readonly announced: number;
 }
 
+/** The reply to `describe` and `introduce`, and to a call that was meant for another cluster and had no effect. */
+export interface ViewReply extends ClusterView {
+  readonly type: 'view';
+  /** Whether the member serves clients. */
+  readonly isReady: boolean;
+}
+
 export type ServiceReply =
   | RingReply
   | LevelReply
+  | ViewReply
   | ({ readonly type: 'status'; readonly peers: readonly Peer[] } & StartupStatus)
   | {
       readonly type: 'member';
@@ -112,8 +150,9 @@ export type ServiceReply =
   | { readonly type: 'unknown' };
 
 const TARGET = { cluster: NAME, to: NAME };
+const CALL = { timeoutMs: f.upTo(60_000), clusterId: f.since(2, RANDOM_ID, '') };
+const VIEW = { clusterId: RANDOM_ID, lastIndex: f.varint, members: PEERS };
 const TICKET = f.bytes(TICKET_BYTES);
-const TIMEOUT = f.upTo(60_000);
 
 const REQUESTS = f.kinds<ServiceRequest>('request', {
   status: { kind: 1, fields: TARGET },
@@ -130,8 +169,10 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
     },
   },
   ping: { kind: 3, fields: TARGET },
-  submit: { kind: 4, fields: { ...TARGET, command: PAYLOAD, ticket: TICKET, timeoutMs: TIMEOUT } },
-  query: { kind: 5, fields: { ...TARGET, query: PAYLOAD, stale: f.bool, timeoutMs: TIMEOUT } },
+  submit: { kind: 4, fields: { ...TARGET, command: PAYLOAD, ticket: TICKET, ...CALL } },
+  query: { kind: 5, fields: { ...TARGET, query: PAYLOAD, stale: f.bool, ...CALL } },
+  describe: { kind: 6, since: 2, fields: TARGET },
+  introduce: { kind: 7, since: 2, fields: { ...TARGET, id: NAME, ...VIEW } },
   level: { kind: 20, since: 2, fields: TARGET },
 });
 
@@ -165,16 +206,25 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
     },
   },
   level: { kind: 20, since: 2, fields: { diskId: RANDOM_ID, supported: f.positive, announced: f.positive } },
+  view: { kind: 7, since: 2, fields: { ...VIEW, isReady: f.bool } },
 });
 
-const versioned = <T extends { readonly type: string }>(message: T): T =>
-  message.type === 'level' ? { ...message, version: 2 } : message;
+const inVersion = <T>(message: T, version: number): T => ({ ...message, version });
 
-export const encodeRequest = (request: ServiceRequest): Uint8Array =>
-  f.encodeVersioned(REQUESTS, VERSION, versioned(request));
-export const decodeRequest = (bytes: Uint8Array): ServiceRequest => f.decodeVersioned(REQUESTS, VERSION, bytes);
-export const encodeReply = (reply: ServiceReply): Uint8Array => f.encodeVersioned(REPLIES, VERSION, versioned(reply));
-export const decodeReply = (bytes: Uint8Array): ServiceReply => f.decodeVersioned(REPLIES, VERSION, bytes);
+export function encodeRequest(request: ServiceRequest): Uint8Array {
+  const isNew =
+    request.type === 'describe' || request.type === 'level' || ('clusterId' in request && request.clusterId !== '');
+  return f.encodeVersioned(REQUESTS, VERSION, inVersion(request, isNew ? 2 : 1));
+}
+
+export const decodeRequest = (bytes: Uint8Array): ServiceRequest & Versioned =>
+  f.decodeVersioned(REQUESTS, VERSION, bytes);
+
+/** @param version - The version of the request. */
+export const encodeReply = (reply: ServiceReply, version = 1): Uint8Array =>
+  f.encodeVersioned(REPLIES, VERSION, inVersion(reply, version));
+
+export const decodeReply = (bytes: Uint8Array): ServiceReply & Versioned => f.decodeVersioned(REPLIES, VERSION, bytes);
 
 export const refusal = (reason: RefusalReason, detail = ''): ServiceReply => ({
   type: 'refused',

@@ -1,0 +1,30 @@
+/** Decides whether the credentials of a request prove that its sender is a member. */
+import { outOfRange, wrongType } from '@dsys/codec';
+import type { NodeId } from '@dsys/transport';
+import type { Credential } from './network.js';
+import type { ReplicateOptions } from './tcp-options.js';
+
+/** Validates the `memberNames` option, and returns a function that applies it to the credentials of a connection. */
+export function credentialRule(
+  self: NodeId,
+  { memberNames, tls }: Pick<ReplicateOptions, 'memberNames' | 'tls'>,
+): (proved: Omit<Credential, 'isMember'>) => Credential {
+  // Only members have `secret`, and a plaintext cluster trusts every sender.
+  if (memberNames === undefined)
+    return (proved) => ({ ...proved, isMember: !proved.isClient && proved.names === null });
+  const patterns: readonly string[] = [memberNames].flat();
+  if (!patterns.every((pattern) => typeof pattern === 'string'))
+    throw wrongType('memberNames', "a pattern such as 'shop-*', or an array of patterns", memberNames);
+  if (tls === undefined) throw outOfRange('memberNames', 'omitted unless tls is set', memberNames);
+  const expressions = patterns.map(expressionOf);
+  const matches = (name: string): boolean => expressions.some((expression) => expression.test(name));
+  if (!matches(self))
+    throw outOfRange('memberNames', `a pattern that matches this member's ID, "${self}"`, memberNames);
+  return (proved) => {
+    const names = proved.names?.filter(matches) ?? [];
+    return { isClient: names.length === 0, isMember: names.length > 0, names };
+  };
+}
+
+const expressionOf = (pattern: string): RegExp =>
+  new RegExp(`^${pattern.replace(/[$()+.?[\\\]^{|}]/g, '\\$&').replace(/\*+/g, '.*')}$`);

@@ -1,0 +1,74 @@
+import { describe, expect, test } from 'vitest';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+
+describe.each(PROTOCOLS)('a cluster that grew from one member, on %s', (_, testCluster) => {
+  async function grown() {
+    const virtual = await virtualCluster(testCluster, { members: ['n1'] });
+    const { cluster, run, member } = virtual;
+    const client = await run(cluster.connect());
+    await run(client.call.add(1));
+    expect(member('n1').health().warnings).toEqual([]);
+    for (const id of ['n2', 'n3']) {
+      await run(member('n1').members.add(id, id));
+      await run(cluster.restart(id));
+    }
+    return { ...virtual, client };
+  }
+
+  test('the first member warns until its options cannot create a second cluster', async () => {
+    const { cluster, run, member } = await grown();
+    expect(member('n1').health().warnings).toEqual([
+      { code: 'may-create-second-cluster', detail: expect.stringContaining('List all members (n1, n2, n3)') },
+    ]);
+    expect(member('n2').health().warnings).toEqual([]);
+    for (const changes of [{ create: 'never' }, { create: 'if-all-empty', members: IDS }] as const)
+      expect((await run(cluster.restart('n1', changes))).health().warnings).toEqual([]);
+  });
+
+  test('on an empty disk, the first member stops, stays stopped, and rejoins with the remedy', async () => {
+    const { cluster, run, advance, member } = await grown();
+    await run(cluster.wipe('n1'));
+    const second = await run(cluster.restart('n1'));
+    const closed = await run(new Promise((resolve) => second.on('closed', resolve)));
+    const error = { code: 'wrong-cluster', message: expect.stringContaining('list its members (n1, n2, n3)') };
+    expect(closed).toMatchObject({ reason: 'failed', error });
+    await advance(100);
+    await expect(run(cluster.restart('n1'))).rejects.toMatchObject(error);
+    await run(cluster.wipe('n1'));
+    await run(cluster.restart('n1', { members: IDS }));
+    expect(await run(member('n1').query.count())).toBe(1);
+  });
+
+  test('the second cluster starts again once the first has been stopped', async () => {
+    const { cluster, run } = await grown();
+    await run(cluster.wipe('n1'));
+    const second = await run(cluster.restart('n1'));
+    await run(new Promise((resolve) => second.on('closed', resolve)));
+    await run(Promise.all([cluster.crash('n2'), cluster.crash('n3')]));
+    expect(await run((await run(cluster.restart('n1'))).call.add(5))).toBe(5);
+  });
+
+  test('a client that lists only the first member stays with the first cluster while it answers', async () => {
+    const { cluster, run, advance, client } = await grown();
+    await advance(11_000);
+    cluster.partition('n1');
+    await run(cluster.wipe('n1'));
+    await run(cluster.restart('n1'));
+    expect([await run(client.query.count()), await run(client.call.add(1))]).toEqual([1, 2]);
+    expect(await run((await run(cluster.connect())).query.count())).toBe(2);
+
+    // Without a majority, the first cluster still answers.
+    await run(cluster.crash('n2'));
+    await expect(run(client.with({ timeoutMs: 20_000 }).query.count())).rejects.toMatchObject({ code: 'timeout' });
+    await run(cluster.crash('n3'));
+    expect(await run(client.call.add(7))).toBe(7);
+  });
+
+  test('a client keeps working after every member that it lists has been removed', async () => {
+    const { cluster, run, advance, member, client } = await grown();
+    await advance(11_000);
+    await run(member('n2').members.remove('n1'));
+    await run(cluster.crash('n1'));
+    expect(await run(client.call.add(1))).toBe(2);
+  });
+});
