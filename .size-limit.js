@@ -13,6 +13,11 @@ function row(names, from, limit) {
   return { name: `${names} from ${from}`, path, import: names, gzip: true, limit };
 }
 
+/** A row for an entry point that imports Node.js modules. */
+function nodeRow(names, from, limit) {
+  return { ...row(names, from, limit), modifyEsbuildConfig: (config) => ({ ...config, platform: 'node' }) };
+}
+
 export default [
   row('{ xxh32 }', '@dsys/hash', '1.4 kB'),
   // XXH64 for strings, bytes and numbers is 3.9 kB of it, of which its WebAssembly is 1.4 kB.
@@ -71,4 +76,7 @@ export default [
   row('{ QuorumNode }', '@dsys/quorum/driver', '74.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
   row('{ openKv }', '@dsys/kv', '134 kB'),
+  // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
+  nodeRow('{ connect }', '@dsys/raft/service', '26 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '39 kB'),
 ];

@@ -1,11 +1,14 @@
 import { readFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { defineConfig, type Options } from 'tsup';
+
+type Plugin = NonNullable<Options['esbuildPlugins']>[number];
 
 /**
  * Field tables and fingerprint rules are constants that are built by function calls. A bundler must assume that a call
  * has side effects, and would keep the tables of every protocol in a package. This marks those constants as pure.
  */
-const pureTables: NonNullable<Options['esbuildPlugins']>[number] = {
+const pureTables: Plugin = {
   name: 'pure-tables',
   setup(build) {
     build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
@@ -25,6 +28,27 @@ const pureTables: NonNullable<Options['esbuildPlugins']>[number] = {
 };
 
 /**
+ * esbuild compiles `export * as name from './module.js'` to an object with a getter for each export, so a user's bundler
+ * must keep all of them. If the module is an entry point, this leaves the statement for that bundler to resolve. The
+ * statement must be in an entry point at the top of `dist`.
+ */
+function namespacesOfEntries(entry: Record<string, string>): Plugin {
+  const names = new Map(Object.entries(entry).map(([name, file]) => [resolve(file).replace(/\.ts$/, '.js'), name]));
+  return {
+    name: 'namespaces-of-entries',
+    setup(build) {
+      build.onResolve({ filter: /^\./ }, async ({ path, importer }) => {
+        const name = names.get(resolve(dirname(importer), path));
+        if (name === undefined) return undefined;
+        const namespaces = (await readFile(importer, 'utf8')).matchAll(/^export \* as \w+ from '(.+)';$/gm);
+        if (![...namespaces].some(([, from]) => from === path)) return undefined;
+        return { path: `./${name}.js`, external: true, sideEffects: false };
+      });
+    },
+  };
+}
+
+/**
  * How every library here is built: ESM for any runtime, one file per public entry point, no minifying
  * (people read what they debug). Declarations come from `tsc`, which runs next to this in the `build` script.
  */
@@ -39,6 +63,10 @@ export function library(entry: Record<string, string>): ReturnType<typeof define
     clean: true,
     dts: false,
     silent: true,
-    esbuildPlugins: [pureTables],
+    esbuildPlugins: [pureTables, namespacesOfEntries(entry)],
+    esbuildOptions(options) {
+      // The source maps and declaration maps point to `src`, which is published.
+      options.sourcesContent = false;
+    },
   });
 }

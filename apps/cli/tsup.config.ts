@@ -14,4 +14,8 @@ export default defineConfig({
   clean: true,
   dts: false,
   silent: true,
+  esbuildOptions(options) {
+    // The source maps point to `src`, which is published.
+    options.sourcesContent = false;
+  },
 });

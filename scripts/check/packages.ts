@@ -1,7 +1,7 @@
 /** Checks the contents of the tarballs, and that every module resolver finds their code and types. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { pack } from '../pack.js';
@@ -41,10 +41,12 @@ async function inspect(member: Member, folder: string): Promise<Finding[]> {
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => line.replace(/^package\//, ''));
-  const text = await program('tar', ['-xzOf', tarball, 'package/package.json'], { cwd: folder });
+  await program('tar', ['-xzf', tarball], { cwd: join(tarball, '..') });
+  const read = (file: string): string => readFileSync(join(tarball, '../package', file), 'utf8');
   return [
     ...contents(at, files),
-    ...nothingOfTheWorkspace(at, JSON.parse(text.stdout) as Manifest),
+    ...sourcesShipOnce(at, files, read),
+    ...nothingOfTheWorkspace(at, JSON.parse(read('package.json')) as Manifest),
     ...(await publintSays(at, tarball)),
     ...(await attwSays(at, tarball)),
   ];
@@ -72,6 +74,32 @@ export function contents(at: string, files: readonly string[]): Finding[] {
     findings.push({ at, what: 'the tarball has no dist', todo: 'build first' });
   if (!files.some((file) => file.startsWith('src/')))
     findings.push({ at, what: 'the tarball has no src', todo: 'add "src" to "files"' });
+  return findings;
+}
+
+interface SourceMap {
+  readonly sources?: readonly string[];
+  readonly sourcesContent?: readonly (string | null)[];
+}
+
+/**
+ * Checks that source maps point to the files in `src` and do not embed them. Stack traces use the maps of the code, and
+ * an editor's "go to definition" uses those of the declarations.
+ */
+export function sourcesShipOnce(at: string, files: readonly string[], read: (file: string) => string): Finding[] {
+  const findings: Finding[] = [];
+  for (const file of files.filter((name) => name.endsWith('.map'))) {
+    const { sources = [], sourcesContent = [] } = JSON.parse(read(file)) as SourceMap;
+    if (sourcesContent.some(Boolean)) {
+      findings.push({ at, what: `${file} embeds its sources`, todo: "set esbuild's sourcesContent to false" });
+    }
+    for (const source of sources.map((path) => posix.join(posix.dirname(file), path))) {
+      // A source outside the package belongs to a private workspace that was bundled into it.
+      if (files.includes(source) || source.startsWith('../')) continue;
+      const what = `${file} points to ${source}, which is not in the tarball`;
+      findings.push({ at, what, todo: 'delete dist and build again' });
+    }
+  }
   return findings;
 }
 

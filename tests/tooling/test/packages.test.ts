@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { contents, nothingOfTheWorkspace, packages } from '../../../scripts/check/packages.js';
+import { contents, nothingOfTheWorkspace, packages, sourcesShipOnce } from '../../../scripts/check/packages.js';
 import { folder, library, said } from './fixture.js';
 
 const GOOD = [
@@ -44,6 +44,27 @@ describe('the files of a tarball', () => {
     expect(said(contents('p', ['package.json', 'README.md', 'LICENSE']))).toEqual([
       'p: the tarball has no dist',
       'p: the tarball has no src',
+    ]);
+  });
+});
+
+describe('source maps', () => {
+  const findingsFor = (map: object): string[] =>
+    said(sourcesShipOnce('p', ['src/index.ts', 'dist/index.js.map'], () => JSON.stringify(map)));
+
+  test('pass if they point to packed sources, or to a bundled workspace', () => {
+    expect(findingsFor({ sources: ['../src/index.ts', '../../drawing/src/index.ts'] })).toEqual([]);
+  });
+
+  test('are reported if they embed a source', () => {
+    expect(findingsFor({ sources: ['../src/index.ts'], sourcesContent: ['export {};'] })).toEqual([
+      'p: dist/index.js.map embeds its sources',
+    ]);
+  });
+
+  test('are reported if a source is missing from the tarball', () => {
+    expect(findingsFor({ sources: ['../src/gone.ts'] })).toEqual([
+      'p: dist/index.js.map points to src/gone.ts, which is not in the tarball',
     ]);
   });
 });
