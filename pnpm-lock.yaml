@@ -493,9 +493,6 @@ importers:
       '@dsys/codec':
         specifier: workspace:^
         version: link:../codec
-      '@dsys/core':
-        specifier: workspace:^
-        version: link:../core
       '@dsys/hash':
         specifier: workspace:^
         version: link:../hash
@@ -503,6 +500,9 @@ importers:
       '@dsys/bench-kit':
         specifier: workspace:^
         version: link:../../tests/bench-kit
+      '@dsys/core':
+        specifier: workspace:^
+        version: link:../core
       '@dsys/mutation-kit':
         specifier: workspace:^
         version: link:../../tests/mutation-kit
@@ -1326,9 +1326,6 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.25
-      '@typescript/native':
-        specifier: 'catalog:'
-        version: typescript@7.0.2
       '@vitest/coverage-v8':
         specifier: 'catalog:'
         version: 4.1.12(vite@8.3.8(@types/node@20.19.25)(esbuild@0.27.7)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))(vitest@4.1.12)
@@ -1347,15 +1344,9 @@ importers:
       size-limit:
         specifier: 'catalog:'
         version: 12.1.0(jiti@2.7.0)
-      tsup:
-        specifier: 'catalog:'
-        version: 8.5.1(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.20.6)(yaml@2.9.1)
       tsx:
         specifier: 'catalog:'
         version: 4.20.6
-      turbo:
-        specifier: 'catalog:'
-        version: 2.11.11
       typedoc:
         specifier: 'catalog:'
         version: 0.28.20(@typescript/typescript6@6.0.2)
@@ -1368,6 +1359,27 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.27.7)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
+
+  tools/build:
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.25
+      '@typescript/native':
+        specifier: 'catalog:'
+        version: typescript@7.0.2
+      tsup:
+        specifier: 'catalog:'
+        version: 8.5.1(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.33)(supports-color@7.2.0)(tsx@4.20.6)(yaml@2.9.1)
+      tsx:
+        specifier: 'catalog:'
+        version: 4.20.6
+      turbo:
+        specifier: 'catalog:'
+        version: 2.11.11
+      typescript:
+        specifier: 'catalog:'
+        version: '@typescript/typescript6@6.0.2'
 
 packages:
 

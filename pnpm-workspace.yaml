@@ -4,9 +4,10 @@ packages:
   - examples
   - tests/*
   - tools
+  - tools/build
 
-# The tools of every workspace stand in tools/package.json, and lie in the root, where all find them: npm, which installs
-# this repository from its URL, stops at `catalog:` in the manifest of the root.
+# Shared tools are listed in the manifests below tools/, and hoisted to the root, where all workspaces find them. The root
+# manifest cannot list them, because npm rejects `catalog:` when it installs this repository from its URL.
 publicHoistPattern:
   - '@arethetypeswrong/cli'
   - '@biomejs/biome'

@@ -279,18 +279,36 @@ function install() {
   }
   // Skip the install if `npm run new` already has its tools. After an earlier `npm run new`, the lockfile may be out of
   // date, which would fail a frozen install.
-  if (command === 'new' && existsSync(join(root, 'node_modules', '.bin', 'tsx'))) return;
-  installWorkspace(command !== 'lock');
+  if (command === 'new' && hasFullInstall()) return;
+  // A filtered install could remove what a full one has installed.
+  if (command === 'tarballs' && !hasFullInstall()) installWorkspace(true, buildFilters(rest.slice(1)));
+  else installWorkspace(command !== 'lock');
 }
 
-function installWorkspace(byLockfile) {
-  say(byLockfile ? 'Installing the workspace …' : 'Updating pnpm-lock.yaml and the workspace …');
+/** Whether the whole workspace has been installed. Only that install includes Biome. */
+function hasFullInstall() {
+  return existsSync(join(root, 'node_modules', '.bin', 'biome'));
+}
+
+/**
+ * Returns the pnpm filters for building the named packages: the root, the build tools, and every workspace that turbo
+ * builds for them. The test kits are left out, because they have no build and most of the large dependencies.
+ */
+function buildFilters(names) {
+  const packages = names.map((name) => `${name.startsWith('@') ? name : `@dsys/${name}`}...`);
+  return ['dsys', '@dsys/build-tools', ...packages, '!./tests/*'].map((filter) => `--filter=${filter}`);
+}
+
+function installWorkspace(byLockfile, only = []) {
+  if (only.length > 0) say('Installing the build tools …');
+  else say(byLockfile ? 'Installing the workspace …' : 'Updating pnpm-lock.yaml and the workspace …');
   // The first install takes over half a minute, so show pnpm's progress unless the output is JSON.
-  const isFirst = !existsSync(join(root, 'node_modules')) && !rest.includes('--json');
+  const isFirst = !hasFullInstall() && !rest.includes('--json');
   const frozen = byLockfile ? '--frozen-lockfile' : '--no-frozen-lockfile';
   const status = run('pnpm', [
     'install',
     frozen,
+    ...only,
     '--prefer-offline',
     '--reporter=append-only',
     `--loglevel=${isFirst ? 'info' : 'warn'}`,

@@ -55,7 +55,7 @@ async function writeTarball(member: Member, folder: string): Promise<void> {
   edit('package.json', (text) => `${JSON.stringify(withPeers(JSON.parse(text) as Manifest), null, 2)}\n`);
   edit('README.md', (text) => withAbsoluteLinks(text, member));
   const tarball = await pack({ ...member, path }, path);
-  // Package managers cache a tarball by its name, and the version does not change between commits.
+  // Package managers cache a tarball by its name, and the version changes only with a release.
   const digest = createHash('sha256').update(readFileSync(tarball)).digest('hex').slice(0, 8);
   copyFileSync(tarball, join(folder, `dsys-${member.manifest.name.slice(SCOPE.length)}-${digest}.tgz`));
 }

@@ -22,7 +22,7 @@ export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> =
   generals: ['core', 'codec'],
   quorum: ['core', 'codec', 'transport', 'wal', 'hash', 'hashring'],
   sim: ['core', 'codec', 'transport', 'wal'],
-  check: ['core', 'codec', 'hash'],
+  check: ['codec', 'hash'],
   theorems: ['core', 'codec', 'check', 'sim'],
   kv: ['raft', 'core', 'codec', 'transport', 'wal', 'hash'],
 };

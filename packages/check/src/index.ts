@@ -41,3 +41,4 @@ export {
   type WorldSystemOptions,
   worldSystem,
 } from './system.js';
+export type { Action, Rename, Violation, World } from './world.js';

@@ -1,6 +1,6 @@
 import { assert, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import type { Action, Rename, Violation, World } from '@dsys/core';
 import { textOf } from './model.js';
+import type { Action, Rename, Violation, World } from './world.js';
 
 const OPTION_NAMES: OptionNames<WorldSystemOptions<unknown, unknown>> = { actions: true, complete: true };
 
@@ -57,8 +57,7 @@ export interface WorldSystemOptions<W, A> {
  *
  * @example
  * ```ts
- * import { explore, worldSystem } from '@dsys/check';
- * import type { World } from '@dsys/core';
+ * import { explore, type World, worldSystem } from '@dsys/check';
  *
  * declare const world: World;
  * console.log(explore(worldSystem(world)).violation);

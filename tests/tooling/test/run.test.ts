@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
@@ -188,6 +188,33 @@ describe('every command', () => {
     const ended = await run('test');
     expect(ended.status).toBe(3);
     expect(ended.stdout).toContain('npm run lock');
+  });
+});
+
+describe('npm run tarballs', () => {
+  /** Returns the first pnpm command in a checkout that has only these programs in `node_modules/.bin`. */
+  async function installOf(programs: readonly string[], ...args: string[]): Promise<string> {
+    const { root, run } = checkout(() => '');
+    // The fixture links to the real `node_modules`, which must not be written to.
+    unlinkSync(join(root, 'node_modules'));
+    mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });
+    for (const name of programs) writeFileSync(join(root, 'node_modules/.bin', name), '#!/bin/sh\n', { mode: 0o755 });
+    await run(...args);
+    return readFileSync(join(root, 'asked'), 'utf8').split('\n')[0]!;
+  }
+
+  test('without a full install, installs only the build tools and the named packages', async () => {
+    expect(await installOf(['tsx'], 'tarballs', 'out', 'hashring', '@dsys/cli')).toContain(
+      '--filter=dsys --filter=@dsys/build-tools --filter=@dsys/hashring... --filter=@dsys/cli... --filter=!./tests/* ',
+    );
+  });
+
+  test('keeps a full install', async () => {
+    expect(await installOf(['tsx', 'biome'], 'tarballs', 'out', 'hashring')).not.toContain('--filter');
+  });
+
+  test('does not stop a later command from installing the rest', async () => {
+    expect(await installOf(['tsx'], 'new', 'novel')).toContain('pnpm install --frozen-lockfile --prefer-offline');
   });
 });
 
