@@ -44,7 +44,7 @@ function manifest(name: string, description: string): string {
   const own = { './package.json': './package.json' };
   return json({
     name: `@dsys/${name}`,
-    // The generated changeset makes this 0.1.0 at release.
+    // The next release gives it the version that all packages share.
     version: '0.0.0',
     description,
     keywords: [name, 'distributed-systems'],

@@ -159,7 +159,7 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
     want(
       manifest.version === '0.0.0' || existsSync(join(path, 'CHANGELOG.md')),
       `has version ${manifest.version} before its first release`,
-      'set version to "0.0.0"; its first changeset makes that 0.1.0',
+      'set version to "0.0.0"; the next release gives it the version that all packages share',
     );
     want((manifest.keywords ?? []).length > 0, 'has no keywords', 'list the terms that people search npm for');
     const publish = manifest.publishConfig;

@@ -77,7 +77,7 @@ if (hasRecentNode())
       const { version, keywords } = JSON.parse(read(installed, 'package.json')) as Manifest;
       expect(keywords).toEqual(member.manifest.keywords);
       expect(read(copy, member.folder, 'CHANGELOG.md')).toContain(`\n## ${version}\n`);
-      if (member.manifest.version === '0.0.0') expect(version).toBe('0.1.0');
+      expect(version).toBe((JSON.parse(read(copy, 'packages/core/package.json')) as Manifest).version);
 
       const prose = read(installed, 'README.md').replace(/^```[\s\S]*?^```|`[^`\n]*`/gm, '');
       for (const [, link = ''] of prose.matchAll(/\]\(([^)\s]+)\)/g)) {

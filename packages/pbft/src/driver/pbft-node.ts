@@ -328,7 +328,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
 
   /**
    * Orders a configuration change, and resolves once this replica has entered the new epoch. Upgrade all running
-   * replicas first, because earlier releases cannot order or execute a change. The first change is `rejected` unless a
+   * replicas first, because version 0.0.0 cannot order or execute a change. The first change is `rejected` unless a
    * quorum confirms within `viewChangeTimeoutMs` that it has been upgraded.
    *
    * @param approvals - The approvals of a quorum of the current members.

@@ -20,7 +20,7 @@ const EXPLANATIONS: Readonly<Record<StoreFailureCode | shared.Interruption, stri
   'prefix-reserved': "a rule is being added for the key's prefix. Retry when addPrefix has finished",
   'quota-exceeded': 'a replica has reached quotaBytes. Delete keys, add nodes, or raise the heap limit',
   'node-full': "a replica's disk is full. Free space on it, or add nodes",
-  'upgrade-required': 'a member runs an older release. Upgrade all members first',
+  'upgrade-required': 'a member runs version 0.0.0. Upgrade all members first',
   'sibling-limit': 'the key has maxSiblings concurrent values. Merge them with update',
   'size-limit': "the key's values would exceed maxValueBytes. Merge its siblings, or store less under one key",
   'entry-limit': 'the set or map is full. Remove an entry, or use several keys',
