@@ -1,6 +1,6 @@
 /**
- * What the model checker requires of a simulated cluster. `@dsys/core` declares the same types, and `test/world-types.ts`
- * keeps them interchangeable. Importing them from there would make users install the whole runtime.
+ * The interface through which the model checker explores a cluster. `@dsys/core` declares the same types, and
+ * `test/world-types.ts` keeps them interchangeable. Importing them would make users install the whole runtime.
  */
 
 /** Maps each node ID to another, to compare states that differ only in the names of their nodes. */

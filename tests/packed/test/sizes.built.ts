@@ -1,4 +1,4 @@
-/** What a user's bundle and `node_modules` must not contain. The budgets of bundles are in `.size-limit.js`. */
+/** Limits on the contents of a user's bundle and `node_modules`. Bundle budgets are in `.size-limit.js`. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
