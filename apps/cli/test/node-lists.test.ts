@@ -69,7 +69,7 @@ describe('the servers of a proxy have the ids that the proxy knows them by', () 
     expect(JSON.parse(out).owner).toBe(ring.owner('C:FMT:DC_ITEM'));
     const pool =
       'beta:\n  listen: 127.0.0.1:22122\n  hash: md5\n  servers:\n   - 10.0.0.1:6380:2 shard-1\n   - /run/b.sock:1\n';
-    expect(await nodesOf(file('nutcracker.yml', pool))).toEqual(['/run/b.sock 1', 'shard-1 2']);
+    expect(await nodesOf(file('nutcracker.yml', pool))).toEqual(['shard-1 2', '/run/b.sock 1']);
   });
 
   test('nginx: the address as the directive has it', async () => {
@@ -81,8 +81,8 @@ describe('the servers of a proxy have the ids that the proxy knows them by', () 
   test('HAProxy: the number when there is one, else the name', async () => {
     const backend = 'backend cache\n  balance uri\n  hash-type consistent\n  server web1 10.0.0.1:80 weight 20 check\n';
     expect(await nodesOf(file('haproxy.cfg', `${backend}  server web2 10.0.0.2:80 id 7 check\n`))).toEqual([
-      '7 1',
       'web1 20',
+      '7 1',
     ]);
   });
 

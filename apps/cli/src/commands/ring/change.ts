@@ -42,7 +42,10 @@ export async function readChange(
     throw usageError('the nodes after the change are missing', 'Use --after NODES, or --add, --remove, --reweight.');
   }
   const before = await readNodes(context, '--nodes', nodes, dialect);
-  if (after !== undefined) return [before, await readNodes(context, '--after', after, dialect)];
+  if (after !== undefined) {
+    const list = await readNodes(context, '--after', after, dialect);
+    return [withSettingsOf(list, before), withSettingsOf(before, list)];
+  }
 
   const gone = new Set(checkKnown(before, '--remove', remove));
   const weights = weightsOf(before, reweight);
@@ -61,6 +64,12 @@ export async function readChange(
   if (all.length === 0)
     throw inputError('no node is left after the change', 'A ring needs at least one: keep one, or --add another.');
   return [before, { ...before, source: 'the nodes after the change', nodes: all }];
+}
+
+/** If only one list of a change has a proxy's placement settings, they apply to the other list too. */
+function withSettingsOf({ proxy }: NodeList, list: NodeList): NodeList {
+  if (!proxy?.statesPlacement || list.proxy?.statesPlacement || list.snapshot !== undefined) return list;
+  return { ...list, proxy };
 }
 
 function weightsOf(before: NodeList, reweight: readonly string[]): Map<string, number> {

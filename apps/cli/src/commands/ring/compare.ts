@@ -8,7 +8,7 @@ import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
 import { type Column, count, percent, plural, table } from '../../shared/table.js';
 import { type Moves, sampledMoves } from './moves.js';
 import { nodesOption, readNodes } from './nodes.js';
-import { type Placed, placeByName } from './placements.js';
+import { type Placed, placeByName, warn } from './placements.js';
 
 interface Options extends KeyOptions {
   readonly a: string;
@@ -50,6 +50,7 @@ export const compareCommand: CommandSpec<Options> = {
     const list = await readNodes(context, '--nodes', options.nodes);
     const a = placeByName(list, options.a, options.points);
     const b = placeByName(list, options.b, options.points);
+    warn(context, a, b);
     const source = await openKeys(context, options);
     const comparison = compare(
       () => a.placement as never,

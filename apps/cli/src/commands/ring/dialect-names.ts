@@ -112,8 +112,20 @@ const DIALECTS: Among = { what: 'dialect', names: dialects.map(({ name }) => nam
  * Parses a dialect name in command-line form (`twemproxy:md5,{}`) or in serialized form (`twemproxy(md5,tag={})`).
  * Throws a usage error that suggests the closest name.
  */
-export function dialectOf(written: string, among: Among = DIALECTS): RingDialect {
-  const [, name = written, list] = /^([^:(]+)(?:[:(](.*?)\)?)?$/.exec(written) ?? [];
+export const dialectOf = (written: string): RingDialect => parseDialect(written).dialect;
+
+interface ParsedDialect {
+  /** The command-line name, without options. */
+  readonly name: string;
+  readonly options: readonly string[];
+  readonly dialect: RingDialect;
+}
+
+/** Like {@link dialectOf}, and also returns the parts of the name. */
+export function parseDialect(written: string, among: Among = DIALECTS): ParsedDialect {
+  // A hash tag may be `()`, so only the serialized form loses its last parenthesis.
+  const [, name = written, afterColon, inParentheses] = /^([^:(]+)(?::(.*)|\((.*?)\)?)?$/.exec(written) ?? [];
+  const list = afterColon ?? inParentheses;
   const found = dialects.find((one) => one.name === name || storedName(one) === name);
   if (found === undefined) {
     const meant = nearest(name, among.names);
@@ -129,7 +141,7 @@ export function dialectOf(written: string, among: Among = DIALECTS): RingDialect
     throw usageError(`the dialect ${found.name} ${takes}`, '`dsys ring dialects` lists what each takes.');
   }
   try {
-    return found.make(options);
+    return { name: found.name, options, dialect: found.make(options) };
   } catch (error) {
     throw usageError(
       `the dialect ${showText(written)}: ${(error as Error).message}`,

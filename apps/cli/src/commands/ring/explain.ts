@@ -7,7 +7,7 @@ import { keyOptions, openKeys } from '../../shared/keys.js';
 import { count, percent, plural, position } from '../../shared/table.js';
 import type { ListedNode } from './listing.js';
 import { checkKnown, nodesOption, readNodes } from './nodes.js';
-import { type Placed, type PlacementOptions, place, placementOptions } from './placements.js';
+import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
 
 interface Options extends PlacementOptions {
   readonly nodes: string;
@@ -42,6 +42,9 @@ export const explainCommand: CommandSpec<Options> = {
   async run(context, options, operands) {
     const list = await readNodes(context, '--nodes', options.nodes, options.dialect);
     const explainer = new Explainer(place(list, options), options.next, checkKnown(list, '--down', options.down ?? []));
+    warn(context, explainer.placed);
+    const caveat = list.proxy?.statesPlacement ? list.proxy.failoverCaveat : undefined;
+    if (caveat !== undefined && options.down?.length) context.note(`--down: ${caveat}`);
     if (operands.length > 0) {
       if (options.keys !== undefined)
         throw usageError('keys are given both as operands and by --keys', 'Leave one of them out.');

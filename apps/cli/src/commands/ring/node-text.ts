@@ -5,7 +5,7 @@
  *     cache-1,2,eu-1a            "cache-1";1,5;"eu-1a"                          CSV without a header, same columns
  *     zone,host,port,weight      …                                              CSV with a header, any column order
  *     cache-1,cache-2=2,cache-3                                                 all on one line
- *     server 10.0.0.1:80 weight=2;                                              the lines of a proxy: proxy-config.ts
+ *     server 10.0.0.1:80 weight=2;                                              the lines of a proxy: proxy/config.ts
  */
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { type CsvError, parse } from 'csv-parse/sync';
@@ -13,16 +13,30 @@ import { showText } from '../../shared/key.js';
 import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.js';
 import { misspelt } from './misspelt.js';
 import { isJson } from './node-json.js';
-import { addServers } from './proxy-config.js';
+import { addServers } from './proxy/config.js';
+import type { ProxyConfig } from './proxy/types.js';
 
-/** Adds the nodes of a text, given by its lines. Throws the error of `fail`, with a message that names the line. */
-export function addText(listing: Listing, source: string, lines: readonly string[], fail: Fail): void {
+/**
+ * Adds the nodes of a text, given by its lines. Returns the settings if the text is the configuration of a proxy. Throws
+ * the error of `fail`, with a message that names the line.
+ */
+export function addText(
+  listing: Listing,
+  source: string,
+  lines: readonly string[],
+  fail: Fail,
+): ProxyConfig | undefined {
   const written = lines
     .map(
       (line, i): WrittenLine => ({ where: `${source}:${i + 1}`, text: line.replace(/^([^"]*?)\s#.*$/, '$1').trim() }),
     )
     .filter(({ text }) => text !== '' && !text.startsWith('#'));
-  if (addServers(listing, written, fail)) return;
+  const proxy = addServers(listing, written, fail);
+  if (proxy === undefined) addRows(listing, written, fail);
+  return proxy;
+}
+
+function addRows(listing: Listing, written: readonly WrittenLine[], fail: Fail): void {
   const json = written.find(({ text }) => isJson(text));
   if (json !== undefined)
     throw fail(`${json.where}: JSON begins here, after other text`, 'Remove the lines that are not part of the JSON.');

@@ -11,6 +11,7 @@ import { textOf } from '../../shared/text.js';
 import { type Fail, type ListedNode, Listing } from './listing.js';
 import { isJson, nodesOfJson, ringOfBytes } from './node-json.js';
 import { addItems, addText } from './node-text.js';
+import type { ProxyConfig } from './proxy/types.js';
 
 export interface NodeList {
   /** The name of the list in messages: `--nodes`, `servers.txt`. */
@@ -18,6 +19,8 @@ export interface NodeList {
   readonly nodes: readonly ListedNode[];
   /** How the ring places keys, when the list came from a stored ring. */
   readonly snapshot?: { readonly dialect: string; readonly pointsPerNode: number } | undefined;
+  /** How the proxy places keys, when the list came from its configuration. */
+  readonly proxy?: ProxyConfig | undefined;
 }
 
 /** The option `--nodes`, for a command to add. */
@@ -124,11 +127,11 @@ async function linesOf(context: Context, name: string, bytes: Uint8Array): Promi
   return lines;
 }
 
-function nodesOfLines(source: string, lines: readonly string[], fail: Fail): Pick<NodeList, 'nodes' | 'snapshot'> {
+function nodesOfLines(source: string, lines: readonly string[], fail: Fail): Omit<NodeList, 'source'> {
   if (isJson(lines.find((line) => line.trim() !== '') ?? '')) return nodesOfJson(source, lines.join('\n'), fail);
   const listing = new Listing(fail);
-  addText(listing, source, lines, fail);
-  return { nodes: listing.nodes() };
+  const proxy = addText(listing, source, lines, fail);
+  return { nodes: listing.nodes(), proxy };
 }
 
 /**

@@ -5,7 +5,7 @@ import { showText } from '../../shared/key.js';
 import { type KeyOptions, type KeySource, keyOptions, openKeys, passedOver } from '../../shared/keys.js';
 import { byteSize, type Column, count, percent, plural, table } from '../../shared/table.js';
 import { nodesOption, readNodes } from './nodes.js';
-import { expectedShares, type Placed, type PlacementOptions, place, placementOptions } from './placements.js';
+import { expectedShares, type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
 
 interface Options extends PlacementOptions, KeyOptions {
   readonly nodes: string;
@@ -47,6 +47,7 @@ export const ownershipCommand: CommandSpec<Options> = {
   async run(context, options) {
     const list = await readNodes(context, '--nodes', options.nodes, options.dialect);
     const placed = place(list, options);
+    warn(context, placed);
     const source = await openKeys(context, options);
     const counted = source === undefined ? undefined : await countKeys(placed, source);
     const shown = counted?.count === 0 ? undefined : counted;

@@ -19,11 +19,13 @@ import {
 } from '@dsys/hashring/compat';
 import { Option } from 'commander';
 import { grouped, integerOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { CommandError, inputError, usageError } from '../../shared/exit.js';
 import { count, plural } from '../../shared/table.js';
-import { dialectOf, dialects } from './dialect-names.js';
+import { dialectOf, dialects, parseDialect } from './dialect-names.js';
 import { type ListedNode, memberOf } from './listing.js';
 import type { NodeList } from './nodes.js';
+import { notFollowed, type ProxyChoice, proxyDialect } from './proxy/dialect.js';
 
 /** The options that choose a placement. */
 export interface PlacementOptions {
@@ -35,7 +37,10 @@ export interface PlacementOptions {
 
 export const placementOptions = (): Option[] =>
   grouped('Placement:', [
-    new Option('--dialect <name>', 'client compatibility mode; see dsys ring dialects (default: dsys)'),
+    new Option(
+      '--dialect <name>',
+      'client compatibility mode; see dsys ring dialects (default: from the file, or dsys)',
+    ),
     integerOption(
       '--points <n>',
       'virtual nodes per unit of weight, if the dialect allows a choice (default: 512)',
@@ -75,17 +80,23 @@ export interface Placed {
   readonly shares: readonly number[];
   /** Whether `shares` are exact, or those that the placement's hash approaches over many keys. */
   readonly sharesAre: 'exact' | 'expected';
+  /** The ways in which the placement may differ from the proxy whose configuration lists the nodes. */
+  readonly warnings: readonly string[];
   /** Index of a key's owner in `members`. */
   ownerIndex(key: Key): number;
 }
 
-/** Places the nodes of a list. A stored ring keeps its dialect and points unless an option changes them. */
+/**
+ * Places the nodes of a list. A stored ring keeps its dialect and points, and a proxy's configuration selects its
+ * dialect, unless an option changes them.
+ */
 export function place(list: NodeList, options: PlacementOptions): Placed {
   const { strategy = 'ring' } = options;
   checkOptions(strategy, options);
   const hint = options.dialect?.startsWith('haproxy') ? HAPROXY_HINT : undefined;
+  const { dialect: configured, warnings } = guarded(list, undefined, () => chooseForProxy(list, strategy, options));
   const { placement, shares } = guarded(list, hint, () =>
-    STRATEGIES[strategy](list.nodes, withSnapshot(list, options)),
+    STRATEGIES[strategy](list.nodes, { ...withSnapshot(list, options), configured }),
   );
   const members = placement.nodes.map(memberOf);
   const indexes = new Map(placement.nodes.map((node, i) => [node, i]));
@@ -98,8 +109,23 @@ export function place(list: NodeList, options: PlacementOptions): Placed {
     members,
     shares: shares ?? expectedShares(members),
     sharesAre: shares === undefined ? 'expected' : 'exact',
+    warnings,
     ownerIndex: ring === undefined ? (key) => indexes.get(placement.owner(key))! : (key) => ring.ownerIndex(key),
   };
+}
+
+/** Prints the warnings of the placements, each once. */
+export function warn(context: Context, ...placements: readonly Placed[]): void {
+  for (const warning of new Set(placements.flatMap(({ warnings }) => warnings))) context.note(warning);
+}
+
+function chooseForProxy({ proxy, nodes }: NodeList, strategy: StrategyName, options: PlacementOptions): ProxyChoice {
+  const { dialect, points } = options;
+  if (proxy === undefined) return { warnings: [] };
+  if (strategy !== 'ring') return notFollowed(proxy, `--strategy ${strategy}`);
+  // No proxy has a choice of points, so this option alone selects our own ring.
+  if (dialect === undefined && points !== undefined) return notFollowed(proxy, `--points ${points}`);
+  return proxyDialect(proxy, nodes, dialect);
 }
 
 /**
@@ -107,10 +133,16 @@ export function place(list: NodeList, options: PlacementOptions): Placed {
  * the dialect allows a choice.
  */
 export function placeByName(list: NodeList, name: string, points: number | undefined): Placed {
-  if (name !== 'ring' && Object.hasOwn(STRATEGIES, name)) return place(list, { strategy: name as StrategyName });
+  // Comparing a proxy with another placement is the purpose of the command, so that needs no warning.
+  const plain = { ...list, proxy: undefined };
+  if (name !== 'ring' && Object.hasOwn(STRATEGIES, name)) return place(plain, { strategy: name as StrategyName });
   const names = [...dialects.map((dialect) => dialect.name), ...Object.keys(STRATEGIES)];
-  const { min, max } = dialectOf(name, { what: 'dialect or strategy', names }).pointsPerNode;
-  return place(list, { dialect: name, points: min < max ? points : undefined });
+  const parsed = parseDialect(name, { what: 'dialect or strategy', names });
+  const { min, max } = parsed.dialect.pointsPerNode;
+  return place(parsed.name === list.proxy?.program ? list : plain, {
+    dialect: name,
+    points: min < max ? points : undefined,
+  });
 }
 
 /** Each node's weight over the sum of all weights, in the order of `members`. */
@@ -125,9 +157,14 @@ interface Built {
   readonly shares?: readonly number[];
 }
 
-const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], options: PlacementOptions) => Built>> = {
-  ring(nodes, { dialect: name = 'dsys', points }) {
-    const dialect = dialectOf(name);
+interface BuildOptions extends PlacementOptions {
+  /** The dialect from a proxy's configuration, which replaces `dialect`. */
+  readonly configured: RingDialect | undefined;
+}
+
+const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], options: BuildOptions) => Built>> = {
+  ring(nodes, { dialect: name = 'dsys', configured, points }) {
+    const dialect = configured ?? dialectOf(name);
     const { min, max } = dialect.pointsPerNode;
     if (points !== undefined && min === max && points !== min) {
       throw usageError(

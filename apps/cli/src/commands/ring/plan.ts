@@ -7,7 +7,7 @@ import { count } from '../../shared/table.js';
 import { type ChangeOptions, changeOptions, readChange } from './change.js';
 import { planMoves, sampledMoves } from './moves.js';
 import { movesText } from './moves-text.js';
-import { type Placed, type PlacementOptions, place, placementOptions } from './placements.js';
+import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
 
 interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
   readonly dialect?: string | undefined;
@@ -49,6 +49,7 @@ export const planCommand: CommandSpec<Options> = {
     const [listBefore, listAfter] = await readChange(context, options);
     const before = place(listBefore, options);
     const after = place(listAfter, options);
+    warn(context, before, after);
     const source = await openKeys(context, options);
     const plan = planBetween(before, after, options);
     const moves =
@@ -57,7 +58,7 @@ export const planCommand: CommandSpec<Options> = {
         : source && (await sampledMoves(before, after, source));
     if (moves === undefined) {
       throw usageError(
-        `--strategy ${before.strategy} has no ranges, so the moves can only be counted by keys`,
+        `${whyNoRanges(before, after)}, so the moves can only be counted by keys`,
         'Add --keys FILE, or pipe keys in.',
       );
     }
@@ -70,12 +71,20 @@ export const planCommand: CommandSpec<Options> = {
   },
 };
 
-/** Returns the migration plan if both placements are rings. */
+/** Returns the migration plan if both placements are rings of the same dialect. */
 function planBetween(before: Placed, after: Placed, { replicas, spread }: Options): MigrationPlan | undefined {
-  if (before.ring !== undefined && after.ring !== undefined) return diff(before.ring, after.ring, { replicas, spread });
+  if (before.ring !== undefined && before.ring.dialect.name === after.ring?.dialect.name)
+    return diff(before.ring, after.ring, { replicas, spread });
   if (replicas === 1 && spread === undefined) return undefined;
+  if (before.ring !== undefined)
+    throw usageError(`--replicas and --spread need one dialect, but ${whyNoRanges(before, after)}`, 'Leave them out.');
   throw usageError('--replicas and --spread are for rings', 'Leave them out, or leave out --strategy.');
 }
+
+const whyNoRanges = ({ ring, strategy }: Placed, after: Placed): string =>
+  ring === undefined
+    ? `--strategy ${strategy} has no ranges`
+    : `the dialect changes from ${ring.dialect.name} to ${after.ring?.dialect.name}`;
 
 /** Describes the placement, for the heading. */
 function howOf({ title }: Placed, { replicas, spread }: Options): string {
