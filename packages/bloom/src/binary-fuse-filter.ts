@@ -5,16 +5,19 @@
  * `fuse-hash.ts` computes the three slots, and `fuse-build.ts` fills the table.
  */
 import {
+  type BytesJson,
+  fromBytesJson,
   outOfRange,
   readFixedBytes,
-  readU8,
   readU32,
   readU64Lanes,
+  readU8,
   resolveOptions,
+  toBytesJson,
   writeFixedBytes,
-  writeU8,
   writeU32,
   writeU64Lanes,
+  writeU8,
   wrongType,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
@@ -223,6 +226,16 @@ export class BinaryFuseFilter {
   #own(): Uint8Array | Uint16Array {
     if (this.#fingerprints.length === 0) throw moved();
     return this.#fingerprints;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-binary-fuse', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): BinaryFuseFilter {
+    return BinaryFuseFilter.fromBytes(fromBytesJson('dsys-binary-fuse', json));
   }
 }
 

@@ -1,13 +1,16 @@
 import {
   type ByteReader,
+  type BytesJson,
   type ByteWriter,
+  fromBytesJson,
   outOfRange,
   readFixedBytes,
-  readU8,
   readU32,
+  readU8,
   resolveOptions,
-  writeU8,
+  toBytesJson,
   writeU32,
+  writeU8,
 } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
@@ -127,6 +130,16 @@ export class BloomFilter extends CoreBloomFilter {
     const parts = readFilter(reader, view);
     reader.end();
     return new BloomFilter(parts);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  override toJSON(): BytesJson {
+    return toBytesJson('dsys-bloom', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): BloomFilter {
+    return BloomFilter.fromBytes(fromBytesJson('dsys-bloom', json));
   }
 }
 

@@ -236,6 +236,11 @@ export class CoreBloomFilter implements BloomParameters {
   protected settle(): void {
     // This class does not defer keys.
   }
+
+  /** Throws `TypeError` in the lean class, so that `JSON.stringify` does not silently drop the contents. */
+  toJSON(): unknown {
+    throw new TypeError('A lean sketch cannot be serialized. Import its class from @dsys/bloom.');
+  }
 }
 
 const emptyParts = (parameters: BloomParameters): BloomFilterParts => ({

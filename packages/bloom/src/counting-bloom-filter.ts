@@ -8,14 +8,17 @@
  * the planned load, one counter in 10^15 saturates (ibid.).
  */
 import {
+  type BytesJson,
+  fromBytesJson,
   outOfRange,
   readFixedBytes,
-  readU8,
   readU32,
+  readU8,
   resolveOptions,
+  toBytesJson,
   writeFixedBytes,
-  writeU8,
   writeU32,
+  writeU8,
   wrongType,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
@@ -348,6 +351,16 @@ export class CountingBloomFilter {
   #own(): Uint8Array {
     if (this.counters.length === 0) throw moved();
     return this.counters;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-counting-bloom', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): CountingBloomFilter {
+    return CountingBloomFilter.fromBytes(fromBytesJson('dsys-counting-bloom', json));
   }
 }
 

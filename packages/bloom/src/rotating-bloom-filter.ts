@@ -6,7 +6,7 @@
  *
  * The filter has no clock. Call `rotate` by your own clock, or after a number of keys.
  */
-import { outOfRange, readU8, resolveOptions, writeU8 } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, outOfRange, readU8, resolveOptions, toBytesJson, writeU8 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { answersOf } from './answers.js';
@@ -204,6 +204,16 @@ export class RotatingBloomFilter {
   #isIn(low: number, high: number): boolean {
     for (const generation of this.#generations) if (isIn(generation.words, generation, low, high)) return true;
     return false;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-rotating-bloom', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): RotatingBloomFilter {
+    return RotatingBloomFilter.fromBytes(fromBytesJson('dsys-rotating-bloom', json));
   }
 }
 

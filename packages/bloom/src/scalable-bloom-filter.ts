@@ -10,15 +10,18 @@
  * The rates of all possible layers add up to P, so the overall false positive rate never exceeds P.
  */
 import {
+  type BytesJson,
+  fromBytesJson,
   outOfRange,
   readF64,
-  readU8,
   readU64Number,
+  readU8,
   requireOptions,
   resolveOptions,
+  toBytesJson,
   writeF64,
-  writeU8,
   writeU64Number,
+  writeU8,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
@@ -257,6 +260,16 @@ export class ScalableBloomFilter {
     const layer = { count: 0, capacity, filter: BloomFilter.forItems({ expected: capacity, falsePositiveRate: rate }) };
     this.#layers.push(layer);
     return layer;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-scalable-bloom', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): ScalableBloomFilter {
+    return ScalableBloomFilter.fromBytes(fromBytesJson('dsys-scalable-bloom', json));
   }
 }
 

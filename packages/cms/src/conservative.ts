@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { BaseCountMin, type ErrorOptions, type ReadOptions, type ShapeOptions, tableFor } from './base.js';
 import { addKeys, leastOfKeys } from './batches.js';
@@ -76,5 +77,15 @@ export class ConservativeCountMin extends BaseCountMin {
   /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeSketch(this.update, this.table);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-conservative-cms', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): ConservativeCountMin {
+    return ConservativeCountMin.fromBytes(fromBytesJson('dsys-conservative-cms', json));
   }
 }

@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import type { KeyBatch } from '@dsys/hash/batch';
 import {
   checkUpdate,
@@ -149,6 +150,16 @@ export class CountMinSketch extends PlainCountMin {
   /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeSketch(this.update, this.table);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-cms', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): CountMinSketch {
+    return CountMinSketch.fromBytes(fromBytesJson('dsys-cms', json));
   }
 }
 

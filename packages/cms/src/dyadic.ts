@@ -1,9 +1,12 @@
 import {
   ByteReader,
+  type BytesJson,
   ByteWriter,
+  fromBytesJson,
   openEnvelope,
   readU64Number,
   sealEnvelope,
+  toBytesJson,
   writeU32,
   writeU64Number,
 } from '@dsys/codec';
@@ -347,6 +350,16 @@ export class DyadicCountMin {
   #checkValue(option: string, value: number): void {
     if (!(Number.isInteger(value) && value >= 0 && value < 2 ** this.bits))
       throw outOfRange(option, `an integer 0..2^${this.bits} - 1`, value);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-dyadic-cms', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): DyadicCountMin {
+    return DyadicCountMin.fromBytes(fromBytesJson('dsys-dyadic-cms', json));
   }
 }
 

@@ -1,10 +1,13 @@
 import {
   ByteReader,
+  type BytesJson,
   ByteWriter,
+  fromBytesJson,
   openEnvelope,
   readU32,
   readU64Number,
   sealEnvelope,
+  toBytesJson,
   writeU32,
   writeU64Number,
 } from '@dsys/codec';
@@ -357,6 +360,16 @@ export class WindowedCountMin {
         'counter-overflow',
         `the sum of all counts must stay below 2^53, so ${n} cannot be added to ${this.total}`,
       );
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-windowed-cms', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): WindowedCountMin {
+    return WindowedCountMin.fromBytes(fromBytesJson('dsys-windowed-cms', json));
   }
 }
 

@@ -12,6 +12,7 @@
 
 export { assert, InvariantViolation, unreachable } from './assert.js';
 export { type BadOption, mustBe, outOfRange, requireOptions, wrongType } from './bad-option.js';
+export { decodeBase64, encodeBase64 } from './base64.js';
 export { BrandedError, BrandedRangeError } from './branded-error.js';
 export {
   readBytes,
@@ -22,6 +23,7 @@ export {
   writeFixedBytes,
   writeString,
 } from './bytes.js';
+export { type BytesJson, fromBytesJson, toBytesJson } from './bytes-json.js';
 export {
   type ListLimits,
   readCount,

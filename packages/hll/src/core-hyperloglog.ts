@@ -168,6 +168,11 @@ export class CoreHyperLogLog {
   clear(): void {
     Object.assign(this.parts, emptyParts(this.precision, this.hash));
   }
+
+  /** Throws `TypeError` in the lean class, so that `JSON.stringify` does not silently drop the contents. */
+  toJSON(): unknown {
+    throw new TypeError('A lean sketch cannot be serialized. Import its class from @dsys/hll.');
+  }
 }
 
 /** Throws `RangeError` unless the precision is 4..18. */

@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import {
@@ -138,5 +139,15 @@ export class HyperLogLog extends CoreHyperLogLog {
   /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeParts(this.parts);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  override toJSON(): BytesJson {
+    return toBytesJson('dsys-hll', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): HyperLogLog {
+    return HyperLogLog.fromBytes(fromBytesJson('dsys-hll', json));
   }
 }

@@ -9,11 +9,14 @@
  */
 import {
   ByteReader,
+  type BytesJson,
   ByteWriter,
+  fromBytesJson,
   openEnvelope,
   readFixedBytes,
   readU8,
   sealEnvelope,
+  toBytesJson,
   writeF64,
   writeFixedBytes,
   writeU8,
@@ -306,6 +309,16 @@ export class UltraLogLog {
     writeF64(writer, martingale);
     writeFixedBytes(writer, bytes, bytes.length);
     return sealEnvelope({ kind: KIND, version: VERSION }, writer.finish());
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-ull', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): UltraLogLog {
+    return UltraLogLog.fromBytes(fromBytesJson('dsys-ull', json));
   }
 }
 

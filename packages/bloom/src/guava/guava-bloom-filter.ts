@@ -10,11 +10,14 @@
  */
 import {
   ByteReader,
+  type BytesJson,
   ByteWriter,
+  fromBytesJson,
   outOfRange,
   readFixedBytes,
   readU8,
   resolveOptions,
+  toBytesJson,
   writeU8,
   wrongType,
 } from '@dsys/codec';
@@ -236,5 +239,15 @@ export class GuavaBloomFilter {
         places[i - 1] = (combined < 0 ? ~combined : combined) % bitCount;
       }
     }
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-guava-bloom', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): GuavaBloomFilter {
+    return GuavaBloomFilter.fromBytes(fromBytesJson('dsys-guava-bloom', json));
   }
 }

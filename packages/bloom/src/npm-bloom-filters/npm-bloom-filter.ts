@@ -8,10 +8,9 @@
  * A `PartitionedBloomFilter` has an array of bits for each i. (npm `bloom-filters` 3.0.4, `hashing.js` and
  * `bit-set.js`.)
  */
-import { BrandedError, mustBe, wrongType } from '@dsys/codec';
+import { BrandedError, decodeBase64, encodeBase64, mustBe, wrongType } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { MAX_BITS } from '../sizing.js';
-import { decodeBase64, encodeBase64 } from './base64.js';
 
 /** The output of `saveAsJSON` in npm `bloom-filters`, for the two supported filter types. */
 export type NpmBloomFilterJson =

@@ -10,7 +10,15 @@
  * full, a new one is added with `growth` times the capacity and half the error rate. (RedisBloom 2.4, `sb.c` and
  * `bloom.c`; checked against 2.4.23.)
  */
-import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import {
+  type BytesJson,
+  fromBytesJson,
+  joinBytes,
+  outOfRange,
+  resolveOptions,
+  toBytesJson,
+  wrongType,
+} from '@dsys/codec';
 import { murmur64aLanes } from '@dsys/hash';
 import { BloomError } from '../errors.js';
 import { modulo64 } from '../modulo.js';
@@ -198,6 +206,24 @@ export class RedisBloomFilter {
         iterator += data.length;
         yield { iterator, data };
       }
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson & Record<'headerBytes', number> {
+    const chunks = Array.from(this.chunks(), ({ data }) => data);
+    return { ...toBytesJson('dsys-redisbloom', joinBytes(chunks)), headerBytes: chunks[0]!.length };
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson & Record<'headerBytes', number>): RedisBloomFilter {
+    const bytes = fromBytesJson('dsys-redisbloom', json);
+    const { headerBytes } = json;
+    if (!Number.isInteger(headerBytes)) throw wrongType('json.headerBytes', 'an integer', headerBytes);
+    const bits = bytes.subarray(headerBytes);
+    return RedisBloomFilter.fromChunks([
+      { iterator: 1, data: bytes.subarray(0, headerBytes) },
+      { iterator: 1 + bits.length, data: bits },
+    ]);
   }
 }
 

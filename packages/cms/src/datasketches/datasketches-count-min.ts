@@ -1,15 +1,18 @@
 import {
   ByteReader,
+  type BytesJson,
   ByteWriter,
+  fromBytesJson,
   readFixedBytes,
-  readU8,
   readU16,
   readU32,
   readU64,
-  writeU8,
+  readU8,
+  toBytesJson,
   writeU16,
   writeU32,
   writeU64,
+  writeU8,
 } from '@dsys/codec';
 import { type Key, keyBytes, murmur3_x64_128Lanes } from '@dsys/hash';
 import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';
@@ -271,6 +274,26 @@ export class DataSketchesCountMin {
     let column = (upper * 65_536 + (hash[0]! >>> 16)) % this.width;
     column = (column * 65_536 + (hash[0]! & 0xffff)) % this.width;
     return column < 0 ? column + this.width : column;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson & Record<'seed' | 'rows', string> {
+    return {
+      ...toBytesJson('dsys-datasketches-cms', this.toBytes()),
+      seed: String(this.seed),
+      rows: String(this.rows),
+    };
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson & Record<'seed' | 'rows', string>): DataSketchesCountMin {
+    const bytes = fromBytesJson('dsys-datasketches-cms', json);
+    const { seed, rows } = json;
+    if (typeof seed !== 'string' || !/^\d{1,20}$/.test(seed)) throw wrongType('json.seed', 'a decimal string', seed);
+    if (typeof rows !== 'string' || !/^(?:cpp|java|-?\d{1,20}(?:,-?\d{1,20}){0,126})$/.test(rows))
+      throw wrongType('json.rows', '"cpp", "java" or seeds separated by commas', rows);
+    const rule = rows === 'cpp' || rows === 'java' ? rows : rows.split(',').map(BigInt);
+    return DataSketchesCountMin.fromBytes(bytes, { seed: BigInt(seed), rows: rule });
   }
 }
 

@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import { murmur2 } from '@dsys/hash';
 import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Count, checkCount, countOf, MAX_CELLS, shapeFor } from '../shape.js';
@@ -208,6 +209,16 @@ export class RedisBloomCountMin {
     writeUnsigned(writer, this.#total);
     writeBlob(writer, blob);
     return finishDump(writer, rdbVersion);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-redisbloom-cms', this.toDump());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): RedisBloomCountMin {
+    return RedisBloomCountMin.fromDump(fromBytesJson('dsys-redisbloom-cms', json));
   }
 }
 

@@ -1,3 +1,4 @@
+import { toBytesJson, type BytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import { type ErrorOptions, type ShapeOptions, tableFor } from '../base.js';
 import { checkSame, resolveOptions } from '../errors.js';
@@ -146,5 +147,10 @@ export class CountMinTopK extends BaseTopK {
   clear(): void {
     this.candidates = new Candidates(this.k);
     clearTable(this.table);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `TopK.fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-top-k', this.toBytes());
   }
 }

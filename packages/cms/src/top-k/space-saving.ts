@@ -1,3 +1,4 @@
+import { toBytesJson, type BytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import { checkSame, resolveOptions } from '../errors.js';
 import type { Count } from '../shape.js';
@@ -134,6 +135,11 @@ export class SpaceSaving extends BaseTopK {
   clear(): void {
     this.candidates = new Candidates(this.capacity);
     this.#total = 0;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `TopK.fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-top-k', this.toBytes());
   }
 }
 

@@ -1,4 +1,5 @@
 /** Factories for the two top-k algorithms. */
+import { fromBytesJson, type BytesJson } from '@dsys/codec';
 import type { ErrorOptions, ShapeOptions } from '../base.js';
 import { CountMinTopK, type KOption } from './count-min-top-k.js';
 import { SpaceSaving, type SpaceSavingOptions } from './space-saving.js';
@@ -27,9 +28,12 @@ export const TopK: {
   countMin(options: KOption & (ErrorOptions | ShapeOptions)): CountMinTopK;
   /** Restores either kind of list from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   fromBytes(bytes: Uint8Array): TopK;
+  /** Restores either kind of list from the parsed output of `toJSON`. Throws `TypeError` or `DecodeError` if it is invalid. */
+  fromJSON(json: BytesJson): TopK;
 } = {
   spaceSaving: (options) => SpaceSaving.create(options),
   countMin: (options) => ('epsilon' in options ? CountMinTopK.forError(options) : CountMinTopK.create(options)),
+  fromJSON: (json) => TopK.fromBytes(fromBytesJson('dsys-top-k', json)),
   fromBytes(bytes) {
     const { candidates, total, table } = decodeTopK(bytes);
     return table === null ? new SpaceSaving(candidates, total) : new CountMinTopK(candidates, table);

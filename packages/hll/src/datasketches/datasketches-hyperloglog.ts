@@ -1,4 +1,4 @@
-import { isUint8Array } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, isUint8Array, toBytesJson } from '@dsys/codec';
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
@@ -296,6 +296,18 @@ export class DataSketchesHyperLogLog {
     const { type = this.type } = resolveOptions('DataSketchesHyperLogLog.toBytes', options, { type: true });
     checkType(type);
     return writeSketch(this.#precision, type, { coupons: this.#coupons, registers: this.#registers });
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson & Pick<DataSketchesOptions, 'strings'> {
+    return { ...toBytesJson('dsys-datasketches-hll', this.toBytes()), strings: this.strings };
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson & Pick<DataSketchesOptions, 'strings'>): DataSketchesHyperLogLog {
+    const bytes = fromBytesJson('dsys-datasketches-hll', json);
+    if (json.strings === undefined) throw wrongType('json.strings', '"utf8" or "utf16"', json.strings);
+    return DataSketchesHyperLogLog.fromBytes(bytes, { strings: json.strings });
   }
 }
 

@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
@@ -274,6 +275,16 @@ export class PostgresHyperLogLog {
         `the sketch is ${this.representation}, and can't be written as ${representation}`,
       );
     return writeStorage(representation, this.parameters, state);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-postgres-hll', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): PostgresHyperLogLog {
+    return PostgresHyperLogLog.fromBytes(fromBytesJson('dsys-postgres-hll', json));
   }
 }
 

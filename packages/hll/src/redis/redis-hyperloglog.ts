@@ -1,3 +1,4 @@
+import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
 import type { PackedKeys } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
 import { checkDialect, type Dialect, HllError, resolveOptions, wrongType } from '../errors.js';
@@ -173,5 +174,15 @@ export class RedisHyperLogLog {
         );
     }
     return writeHyll(this.#registers, 'dense', count)!;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-redis-hll', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): RedisHyperLogLog {
+    return RedisHyperLogLog.fromBytes(fromBytesJson('dsys-redis-hll', json));
   }
 }

@@ -1,18 +1,18 @@
 /** Base64 (RFC 4648 §4), implemented here because some runtimes have no Base64 API for byte arrays. */
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
+/** @internal Encodes bytes as base64, with padding. */
 export function encodeBase64(bytes: Uint8Array): string {
-  const quads: string[] = [];
-  for (let i = 0; i < bytes.length; i += 3) {
+  const text = new Uint8Array(4 * Math.ceil(bytes.length / 3));
+  for (let i = 0, at = 0; i < bytes.length; i += 3) {
     const group = (bytes[i]! << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
-    const quad = [18, 12, 6, 0].map((shift) => ALPHABET[(group >>> shift) & 63]);
-    const missing = Math.max(0, i + 3 - bytes.length);
-    quads.push(quad.slice(0, 4 - missing).join('') + '='.repeat(missing));
+    for (let shift = 18; shift >= 0; shift -= 6) text[at++] = ALPHABET.charCodeAt((group >>> shift) & 63);
   }
-  return quads.join('');
+  const padding = (3 - (bytes.length % 3)) % 3;
+  return new TextDecoder().decode(text.fill('='.charCodeAt(0), text.length - padding));
 }
 
-/** Decodes base64. Returns `null` for invalid text or padding. */
+/** @internal Decodes base64 with padding. Returns null if the text is invalid. */
 export function decodeBase64(text: string): Uint8Array | null {
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   if (text.length % 4 !== 0) return null;
