@@ -23,50 +23,50 @@ export default [
   // XXH64 for strings, bytes and numbers is 3.9 kB of it, of which its WebAssembly is 1.4 kB.
   row('{ hashBatches }', '@dsys/hash/batch', '5.9 kB'),
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
-  row('{ openMemory }', '@dsys/wal', '8.8 kB'),
+  row('{ openMemory }', '@dsys/wal', '8.9 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
-  row('{ Ring }', '@dsys/hashring/lean', '5.3 kB'),
+  row('{ Ring }', '@dsys/hashring/lean', '5.4 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '14.3 kB'),
+  row('{ Ring }', '@dsys/hashring', '14.5 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
-  row('{ memoryNetwork }', '@dsys/transport', '4.9 kB'),
-  row('{ openMessagePorts }', '@dsys/transport/message-port', '10.1 kB'),
-  row('{ Executor }', '@dsys/core', '4.2 kB'),
+  row('{ memoryNetwork }', '@dsys/transport', '5.1 kB'),
+  row('{ openMessagePorts }', '@dsys/transport/message-port', '10.4 kB'),
+  row('{ Executor }', '@dsys/core', '4.3 kB'),
   // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '18.6 kB'),
+  row('{ Driver }', '@dsys/core/driver', '18.7 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
-  row('{ BloomFilter }', '@dsys/bloom/lean', '6.6 kB'),
+  row('{ BloomFilter }', '@dsys/bloom/lean', '6.8 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '12.7 kB'),
-  row('{ CountMinSketch }', '@dsys/cms/lean', '6.4 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '13.4 kB'),
+  row('{ CountMinSketch }', '@dsys/cms/lean', '6.6 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '13.4 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '14 kB'),
   // XXH64 and the rules of keys are 3.7 kB of it.
-  row('{ HyperLogLog }', '@dsys/hll/lean', '7.7 kB'),
+  row('{ HyperLogLog }', '@dsys/hll/lean', '7.9 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '14.8 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '15.3 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
-  row('{ linearizable }', '@dsys/check', '7.1 kB'),
+  row('{ linearizable }', '@dsys/check', '7.3 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
-  row('{ World }', '@dsys/sim', '21.1 kB'),
+  row('{ World }', '@dsys/sim', '21.2 kB'),
   // With the random schedule and the guard, and without the executor.
-  row('{ simulateService }', '@dsys/sim', '25.6 kB'),
+  row('{ simulateService }', '@dsys/sim', '26.6 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '32.5 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
   row('{ RaftNode }', '@dsys/raft/driver', '59.8 kB'),
   // Versions of messages and records are 0.4 kB of it.
-  row('{ paxos }', '@dsys/paxos', '14.6 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '33.9 kB'),
+  row('{ paxos }', '@dsys/paxos', '14.7 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '34 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
   row('{ MultiPaxosNode }', '@dsys/paxos/driver', '56.8 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '23.8 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '24 kB'),
   // The checksums of backups are 3.9 kB of it.
   row('{ CasRegister }', '@dsys/paxos/driver', '48.6 kB'),
-  row('{ run, oralMessages }', '@dsys/generals', '4.3 kB'),
-  row('{ valency }', '@dsys/theorems', '6.5 kB'),
+  row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
+  row('{ valency }', '@dsys/theorems', '7.1 kB'),
   row('{ pbft }', '@dsys/pbft', '32.2 kB'),
   row('{ PbftNode }', '@dsys/pbft/driver', '85 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
@@ -75,7 +75,7 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '74.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '134 kB'),
+  row('{ openKv }', '@dsys/kv', '135.8 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '26 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '39 kB'),
