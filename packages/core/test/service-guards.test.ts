@@ -1,0 +1,95 @@
+/** Checks in the service layer that only rare interleavings reach. `tests/service` has the scenarios. */
+import { expect, test } from 'vitest';
+import { ManualClock } from '../src/driver/index.js';
+import { Forwarder } from '../src/service/forwarder.js';
+import { answerMembership, type LeaderContext } from '../src/service/leader-tasks.js';
+import { encodeEntry } from '../src/service/log-format.js';
+import { applySystemCommand, EMPTY_REGISTRY, type SystemCommand } from '../src/service/registry.js';
+import { nextStep, type StartupStatus } from '../src/service/startup-rules.js';
+
+const ORIGIN = 7;
+const COMMAND = Uint8Array.of(1);
+
+/** Returns a follower's forwarder with one call, which it has tried to send to the leader. */
+function forwardedCall(sendResult = 'queued') {
+  const clock = new ManualClock();
+  let receive!: (from: string, frame: Uint8Array) => void;
+  const channel = { self: 'n1', send: () => sendResult, receive: (onFrame: typeof receive) => (receive = onFrame) };
+  const forwarder = new Forwarder(channel as never, clock, ORIGIN);
+  forwarder.attach({} as never);
+  forwarder.setLeader('n2');
+  const outcome = forwarder
+    .submit(COMMAND, { atMs: 60_000, signal: undefined })
+    .catch(({ name, code }) => `${name} ${code}`);
+  clock.turn();
+  // Version 1, the kind `refused`, the origin, the call's number, and the leader's size limit.
+  const refuse = (origin: number) => receive('n2', Uint8Array.of(1, 2, origin, 1, 1, 9));
+  return { clock, forwarder, outcome, refuse };
+}
+
+test.each([
+  ['could not be sent', 'unknown-peer', 0, null, 'NotApplied closed'],
+  ['was refused', 'queued', 0, ORIGIN, 'NotApplied too-large'],
+  ["shares its number with an earlier process's refused call", 'queued', 0, ORIGIN + 1, 'OutcomeUnknown closed'],
+  ['was sent twice and refused once', 'queued', 1_100, ORIGIN, 'OutcomeUnknown closed'],
+])('the outcome of a forwarded call that %s', async (_, sendResult, waitMs, refusedOrigin, expected) => {
+  const { clock, forwarder, outcome, refuse } = forwardedCall(sendResult);
+  clock.advance(waitMs);
+  if (refusedOrigin !== null) refuse(refusedOrigin);
+  forwarder.close();
+  expect(await outcome).toBe(expected);
+});
+
+test('the result of a call that was sent twice is not from its only attempt', async () => {
+  const { clock, forwarder, outcome } = forwardedCall();
+  clock.advance(1_100);
+  forwarder.applied(encodeEntry(ORIGIN, 1, COMMAND), COMMAND);
+  expect(await outcome).toMatchObject({ isOnlyAttempt: false });
+});
+
+const publication = (diskId: string): SystemCommand => ({
+  type: 'publish',
+  id: 'n2',
+  address: 'b:1',
+  diskId,
+  incarnation: 1,
+  clusterId: 'c',
+  sessionKey: 'k',
+  commands: [],
+});
+const PUBLISHED = applySystemCommand(EMPTY_REGISTRY, publication('old'), 1);
+
+test("a publication from another disk than the member's has no effect", () => {
+  expect(applySystemCommand(PUBLISHED, publication('other'), 2)).toBe(PUBLISHED);
+});
+
+test.each([
+  ['its claim is applied', 'c', true, { type: 'member', incarnation: 6 }],
+  ['its claim is not applied', 'c', false, { reason: 'unavailable' }],
+  ['the registry still belongs to the cluster of a backup', 'restored', true, { reason: 'not-leader' }],
+])("the leader's answer to an empty disk if %s", async (_, clusterId, isApplied, expected) => {
+  let registry = PUBLISHED;
+  const context = {
+    id: 'n1',
+    clusterId,
+    node: { status: () => ({ leader: 'n1', members: null, followers: [] }) },
+    levels: { objectionTo: async () => null },
+    registry: () => registry,
+    sync: async () => true,
+    async trySystem(command: SystemCommand) {
+      if (isApplied) registry = applySystemCommand(registry, command, 5);
+      return isApplied;
+    },
+  } as unknown as LeaderContext;
+  const disk = { id: 'n2', address: 'b:1', diskId: 'new', isEmpty: true, mayReplace: true, waitedMs: 0 };
+  expect(await answerMembership(context, { type: 'membership', ...disk })).toMatchObject(expected);
+});
+
+test('a member that has recorded the initial members does not wait for a disk that was replaced', () => {
+  const initialMembers = ['n1', 'n2'].map((id) => ({ id, address: id, diskId: id }));
+  const common = { listed: ['n1', 'n2'], mayCreate: true };
+  const status: StartupStatus = { ...common, diskId: 'n1', stage: 'recorded', clusterId: 'c', initialMembers };
+  const replaced: StartupStatus = { ...common, diskId: 'new', stage: 'empty', clusterId: '', initialMembers: [] };
+  const node = { id: 'n1', members: initialMembers, status, previousDisks: undefined };
+  expect(nextStep(node, new Map([['n2', replaced]]))).toEqual({ type: 'bootstrap' });
+});
