@@ -7,6 +7,7 @@ import { grouped, listOption } from './command.js';
 import type { Context } from './context.js';
 import { inputError, usageError } from './exit.js';
 import { readOrThrow } from './file.js';
+import { linesOf } from './secret-file.js';
 import { showText } from './key.js';
 
 export interface OperatorOptions {
@@ -228,7 +229,9 @@ const REASONS: readonly [RegExp, string][] = [
 
 /** Reads the admin API token. It has no flag of its own, because other users can see a process's arguments. */
 function tokenOf(context: Context, file: string | undefined): string | null {
-  const token = (file === undefined ? (context.io.env[TOKEN_VARIABLE] ?? '') : readOrThrow(file).toString()).trim();
+  const token = (file === undefined ? [context.io.env[TOKEN_VARIABLE] ?? ''] : linesOf(file).map(({ text }) => text))
+    .join('\n')
+    .trim();
   if (file === undefined && token === '') return null;
   if (/^[!-~]+$/.test(token)) return token;
   throw inputError(

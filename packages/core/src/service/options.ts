@@ -90,6 +90,11 @@ export function commonSettingsOf(options: CommonOptions): CommonSettings {
   const { name, id, create, replaceDisk = true, log = logToConsole, metrics, nodeOptions = {}, signal } = options;
   checkName(name);
   const members = peersOf(options.members);
+  for (const member of members) {
+    const first = members.find(({ address }) => address === member.address)!;
+    if (first !== member)
+      throw outOfRange(`members.${member.id}`, `different from the address of "${first.id}"`, member.address);
+  }
   const self = members.find((member) => member.id === id);
   if (self === undefined)
     throw outOfRange('id', `this node's key in members (${members.map((member) => member.id).join(', ')})`, id);
@@ -208,5 +213,7 @@ export const deadlineOf = (clock: Clock, defaultMs: number, { timeoutMs, signal 
 const logToConsole: Log = (level, message, fields) => {
   if (level !== 'warn' && level !== 'error') return;
   const { console } = globalThis as { console?: { error(line: string): void } };
-  console?.error(`dsys ${level}: ${message} ${JSON.stringify(fields)}`);
+  // Messages quote remote nodes, which must not be able to forge a line or to control the terminal.
+  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  console?.error(`dsys ${level}: ${message} ${JSON.stringify(fields)}`.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, escaped));
 };

@@ -134,7 +134,8 @@ export function checkAddress(option: string, address: string, security: Security
     );
 }
 
+/** A host name can resolve to either address family, and `[::]` accepts both. */
 export function defaultListenAddress(address: string): string {
   const { host, port } = parseAddress('members', address, { lowestPort: 1 });
-  return isLoopback(host) ? address : `${host.includes(':') ? '[::]' : '0.0.0.0'}:${port}`;
+  return isLoopback(host) ? address : `${/^[\d.]+$/.test(host) ? '0.0.0.0' : '[::]'}:${port}`;
 }

@@ -203,7 +203,9 @@ async function listenForAdmin<N>(
   const http = nodeModule<{ createServer(listener: HttpListener): HttpServer }>('node:http');
   const server = http.createServer((request, response) => listener(request, response));
   await new Promise<void>((resolve, reject) =>
-    server.on('error', (error) => reject(listenError(error, 'admin', listen))).listen(address, resolve),
+    server
+      .on('error', (error) => reject(listenError(error, 'admin', listen)))
+      .listen({ ...address, exclusive: true }, resolve),
   );
   return {
     serve(node) {

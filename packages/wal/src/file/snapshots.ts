@@ -116,7 +116,11 @@ export class FileSnapshots implements SnapshotStore {
     const infos: SnapshotInfo[] = [];
     for (const fileName of names) {
       const name = fileName.slice(0, -SUFFIX.length);
-      const file = await this.openSnapshot(name);
+      // A snapshot can be removed between the listing of the folder and this call.
+      const file = await this.files
+        .open(join(this.folder, fileName), 'read')
+        .catch((error: unknown) => (errorCode(error) === 'ENOENT' ? null : Promise.reject(error)));
+      if (file === null) continue;
       try {
         const trailer = await readTrailer(file);
         infos.push(

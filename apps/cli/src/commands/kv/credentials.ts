@@ -2,6 +2,7 @@
 import type { Context } from '../../shared/context.js';
 import { usageError } from '../../shared/exit.js';
 import { readOrThrow } from '../../shared/file.js';
+import { linesOf } from '../../shared/secret-file.js';
 
 type PemName = 'cert' | 'key' | 'ca';
 
@@ -19,10 +20,10 @@ export function readPemFiles(
   return Object.fromEntries(given.map((name) => [name, readOrThrow(paths[name]!)]));
 }
 
-/** Returns the file's text without its last line break, or else the variable's value. */
+/** Returns the file's text without blank lines and its last line break, or else the variable's value. */
 export const secretFrom = ({ io }: Context, file: string | undefined, variable: string): string | undefined =>
   file === undefined
     ? io.env[variable]
-    : readOrThrow(file)
-        .toString()
-        .replace(/\r?\n$/, '');
+    : linesOf(file)
+        .map(({ text }) => text)
+        .join('\n');

@@ -8,7 +8,8 @@ import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { TOKEN_VARIABLE } from '../../shared/operators.js';
 import { DEFAULT_ENDPOINT } from './connection.js';
-import { readPemFiles, secretFrom } from './credentials.js';
+import { secretsIn } from '../../shared/secret-file.js';
+import { readPemFiles } from './credentials.js';
 import type { Flags } from './errors.js';
 
 export interface ServeOptions {
@@ -138,7 +139,10 @@ const defined = <T extends object>(options: { readonly [K in keyof T]: T[K] | un
 export function memberOptionsOf(context: Context, options: ServeOptions): KvOptions {
   const { id, dir, create, replaceDisk, quotaBytes, maxRequestBytes, electionTimeoutMs: min, historySeconds } = options;
   const { peerCert: cert, peerKey: key, peerCa: ca, admin } = options;
-  const secret = secretFrom(context, options.secretFile, SECRET_VARIABLE);
+  const secret =
+    options.secretFile === undefined
+      ? context.io.env[SECRET_VARIABLE]?.trim().split(/\s*\n\s*/)
+      : secretsIn(options.secretFile);
   const tls = readPemFiles({ cert, key, ca }, ['cert', 'ca'], '--peer-') as KvOptions['tls'];
   if (secret !== undefined && tls !== undefined)
     throw usageError(
@@ -155,7 +159,7 @@ export function memberOptionsOf(context: Context, options: ServeOptions): KvOpti
     create,
     replaceDisk,
     listen: options.peerListen,
-    secret: secret?.trim().split(/\s*\n\s*/),
+    secret,
     tls,
     insecure: options.insecurePeers,
     admin: admin !== undefined && token ? { listen: admin, token } : admin,

@@ -68,9 +68,12 @@ export class Port {
   /** Rejects with the system's error, such as `EADDRINUSE`, if it cannot listen. */
   static async open(options: PortOptions): Promise<Port> {
     const address = parseAddress('listen', options.listen, { lowestPort: 1 });
+    // Without a host, Node.js binds `::` if the machine has IPv6, and `0.0.0.0` otherwise. Without `exclusive`, the
+    // workers of `node:cluster` could share the port, and run as the same member.
+    const binding = { ...(address.host === '::' ? { port: address.port } : address), exclusive: true };
     const port = new Port(options);
     // The handler also keeps a failed accept, such as EMFILE, from stopping the process.
-    await new Promise<void>((resolve, reject) => port.server.on('error', reject).listen(address, resolve));
+    await new Promise<void>((resolve, reject) => port.server.on('error', reject).listen(binding, resolve));
     return port;
   }
 

@@ -15,6 +15,13 @@ export interface PortError extends Error {
 
 const failure = (code: PortError['code'], message: string): PortError => Object.assign(new Error(message), { code });
 
+/** A secret needs TLS with pre-shared keys. Where a runtime lacks them, equal secrets fail like different ones. */
+function runtimeHintFor(tls: TlsPolicy | null): string {
+  const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
+  if (runtime === undefined || tls === null || tls.usesCertificates) return '';
+  return `, probably because ${runtime} lacks the TLS pre-shared keys that the secret option needs: run on Node.js`;
+}
+
 /** A request that is abandoned after this much silence closes its connection, which may be dead. */
 const SILENCE_MS = 1_500;
 
@@ -59,6 +66,7 @@ class Connection {
   private readonly onEnd: () => void;
   private readonly pending = new Map<number, Pending>();
   private readonly timer: NodeJS.Timeout;
+  private readonly runtimeHint: string;
   private socket: Socket;
   private state: 'connecting' | 'open' | 'ended' = 'connecting';
   private lastNumber = 0;
@@ -67,13 +75,15 @@ class Connection {
   constructor(id: NodeId, address: string, tls: TlsPolicy | null, onEnd: () => void) {
     const raw = connect({ ...parseAddress('address', address, { lowestPort: 1 }), noDelay: true, keepAlive: true });
     this.onEnd = onEnd;
+    this.runtimeHint = runtimeHintFor(tls);
     this.socket = this.watched(raw);
     this.timer = setTimeout(() => this.end('unreachable', `connecting to ${address} timed out`), HANDSHAKE_TIMEOUT_MS);
     raw.write(prefaceOf(tls), (error) => {
       if (error || this.state === 'ended') return;
       if (tls !== null) this.socket = this.watched(connectTls({ socket: raw, ...tls.clientOptions() }), true);
       void readExactly(this.socket, 1).then(([reply]) => {
-        if (reply !== ACCEPTED) return this.end('unauthorized', 'it rejected the credentials, or uses another kind');
+        if (reply !== ACCEPTED)
+          return this.end('unauthorized', `it rejected the credentials, or uses another kind${this.runtimeHint}`);
         if (tls?.usesCertificates && !shownOn(this.socket as TLSSocket).names.includes(id))
           return this.end('unreachable', `the certificate at ${address} does not name ${id}`);
         this.open();
@@ -130,7 +140,8 @@ class Connection {
   private watched(socket: Socket, isTls = false): Socket {
     socket.on('error', ({ code = '', message }: NodeJS.ErrnoException) => {
       // System errors are named like ECONNRESET. OpenSSL and certificate errors have underscores, or no code.
-      if (isTls && !/^E[A-Z]+$/.test(code)) this.end('unauthorized', `the TLS handshake failed (${code || message})`);
+      if (isTls && !/^E[A-Z]+$/.test(code))
+        this.end('unauthorized', `the TLS handshake failed (${code || message})${this.runtimeHint}`);
       else this.end('unreachable', message || code);
     });
     // Deferred, so that a rejection that was received just before is read first.

@@ -1,0 +1,40 @@
+/** Reads files with secrets, passwords and tokens, as editors and configuration tools save them. */
+import { usageError } from './exit.js';
+import { readOrThrow } from './file.js';
+
+/** A line that is not blank. `number` starts at 1. */
+interface Line {
+  readonly text: string;
+  readonly number: number;
+}
+
+/** Returns the lines that are not blank. A byte order mark selects UTF-8 or UTF-16, and is dropped. */
+export function linesOf(file: string): Line[] {
+  const bytes = readOrThrow(file);
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+  return new TextDecoder(encoding)
+    .decode(bytes)
+    .split(/\r\n|\r|\n/)
+    .map((text, i) => ({ text, number: i + 1 }))
+    .filter(({ text }) => text.trim() !== '');
+}
+
+/** Returns the secrets in a file, one per line. Every line is a key to the cluster, so guessable text is refused. */
+export function secretsIn(file: string): string[] {
+  const lines = linesOf(file).filter(({ text }) => !text.trimStart().startsWith('#'));
+  if (lines.length === 0) throw usageError(`${file} does not contain a secret`, REMEDY);
+  return lines.map(({ text, number }) => {
+    const secret = text.trim();
+    // Base64 has `=` only at its end.
+    const fault = /\s/.test(secret)
+      ? 'contains spaces'
+      : /^[A-Za-z_]\w*=[^=]/.test(secret)
+        ? 'has the form NAME=value'
+        : null;
+    if (fault !== null) throw usageError(`line ${number} of ${file} is not a secret, because it ${fault}`, REMEDY);
+    return secret;
+  });
+}
+
+const REMEDY =
+  'Put each secret alone on a line, such as the output of openssl rand -hex 32, and start comments with #.';
