@@ -1212,6 +1212,9 @@ importers:
       '@dsys/hll':
         specifier: workspace:^
         version: link:../../packages/hll
+      '@dsys/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../machine-kit

@@ -49,6 +49,13 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     earlier: ['35d365c'],
     compiledSnippets: true,
   },
+  '0ece5630': {
+    parts: ['node', 'data', 'programs', 'exports'],
+    node: { module: 'service-api.ts' },
+    dataWriter: ['write-data-0ece5630.ts', 'clusters-0ece5630.ts', 'clusters-89dfd511.ts', 'service-api.ts'],
+    earlier: ['35d365c', '89dfd511'],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -135,7 +142,7 @@ async function writeData(): Promise<void> {
 
 function writePrograms(): void {
   const files = git('ls-files').split('\n');
-  writeExamples(files.filter((name) => /^examples\/(?!test\/).+\.ts$/.test(name) && !name.includes('config')));
+  writeExamples(files.filter((name) => /^examples\/(?!test\/).+\.ts$/.test(name) && !name.endsWith('.config.ts')));
   writeSnippets(files.filter((name) => /(?:^|\/)README\.md$|^apps\/docs\/guide\/.+\.md$/.test(name)));
 }
 

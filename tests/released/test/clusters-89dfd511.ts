@@ -53,6 +53,16 @@ export const PLAIN_KEYS: readonly string[] = keysOf('plain', 20);
 export const DELETED_KEYS: readonly string[] = keysOf('deleted', 6);
 export const HINTED_KEYS: readonly string[] = keysOf('hinted', 6);
 
+/** Returns the result of a call, or throws if the call has a different outcome. */
+export async function must<Result extends { readonly outcome: string }, Outcome extends Result['outcome']>(
+  outcome: Outcome,
+  call: Promise<Result>,
+): Promise<Extract<Result, { outcome: Outcome }>> {
+  const result = await call;
+  if (result.outcome !== outcome) throw new Error(`Expected the outcome ${outcome}, got ${result.outcome}.`);
+  return result as Extract<Result, { outcome: Outcome }>;
+}
+
 /** Polls `check` until it returns a truthy value. The caller's timeout ends a wait that hangs. */
 export async function until<T>(check: () => T | undefined | false | Promise<T | undefined | false>): Promise<T> {
   for (;;) {

@@ -20,6 +20,7 @@ import {
   FOUR,
   HINTED_KEYS,
   membersOf,
+  must,
   NEXT_NODES,
   PBFT_CLIENTS,
   PBFT_CLUSTER,
@@ -203,14 +204,4 @@ function writeBackup(name: string, parts: readonly { readonly bytes: AsyncIterab
     for (const part of parts) yield* part.bytes;
   }
   return pipeline(chunks, createWriteStream(join(folder, `${name}.backup`)));
-}
-
-/** Returns the result of a call, or throws if the call has a different outcome. */
-async function must<Result extends { readonly outcome: string }, Outcome extends Result['outcome']>(
-  outcome: Outcome,
-  call: Promise<Result>,
-): Promise<Extract<Result, { outcome: Outcome }>> {
-  const result = await call;
-  if (result.outcome !== outcome) throw new Error(`Expected the outcome ${outcome}, got ${result.outcome}.`);
-  return result as Extract<Result, { outcome: Outcome }>;
 }

@@ -1,0 +1,221 @@
+/** Upgrades three members from release 0ece5630 to the current code, under load, over TLS and on files. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { newScratch } from '@dsys/machine-kit';
+import { freePort } from '@dsys/machine-kit/ports';
+import { expect, onTestFinished } from 'vitest';
+import { SEGMENT_BYTES } from './clusters-0ece5630.js';
+import { THREE, until } from './clusters-89dfd511.js';
+import { loadBundle } from './released-bundle.js';
+import * as current from './service-api.js';
+
+export const APIS = { released: await loadBundle<typeof current>('0ece5630'), current };
+export type Version = keyof typeof APIS;
+export const VERSIONS: readonly Version[] = ['released', 'current'];
+
+/**
+ * Each step restarts one member. n1 is rolled back in the middle. In the last step, a member reopens what the current
+ * code has written since the whole cluster was upgraded.
+ */
+const STEPS: readonly (readonly [id: string, version: Version])[] = [
+  ['n1', 'current'],
+  ['n2', 'current'],
+  ['n1', 'released'],
+  ['n1', 'current'],
+  ['n3', 'current'],
+  ['n2', 'current'],
+];
+
+/** Pause between the operations of a worker. It bounds the amount of data that each step verifies. */
+const THINK_MS = 200;
+/** Long enough that no call times out on a slow machine. */
+export const NO_TIMEOUT_MS = 600_000;
+
+/** The options that all kinds of members take. */
+export interface CommonOptions {
+  readonly name: string;
+  readonly id: string;
+  readonly dir: string;
+  readonly members: Readonly<Record<string, string>>;
+  readonly secret: string;
+  readonly timeoutMs: number;
+  readonly log: (level: string, message: string) => void;
+}
+
+interface Member {
+  on(name: 'closed', listener: (event: { readonly error: Error | null }) => void): unknown;
+  close(): Promise<void>;
+}
+
+interface Scenario<M> {
+  start(version: Version, options: CommonOptions): Promise<M>;
+  /** The operations that run in a loop on each member while it is up. */
+  workers(member: M): readonly Operation[];
+}
+
+/** Resolves with `false` if the operation does not count as progress. */
+type Operation = () => Promise<unknown>;
+
+interface Worker {
+  readonly owner: string;
+  isStopping: boolean;
+  completed: number;
+  ended: Promise<void>;
+}
+
+/** Returns a free loopback address for each of the three members. */
+export const freeAddresses = async (): Promise<Record<string, string>> =>
+  Object.fromEntries(await Promise.all(THREE.map(async (id) => [id, `127.0.0.1:${await freePort()}`])));
+
+export class RollingUpgrade<M extends Member> {
+  /** The running members. */
+  readonly members = new Map<string, M>();
+  readonly addresses: Readonly<Record<string, string>>;
+  private readonly scenario: Scenario<M>;
+  private readonly folder = newScratch('released-upgrade-');
+  private readonly workers = new Set<Worker>();
+  /** Logged errors, members that stopped by themselves, and failed operations. */
+  private readonly problems: unknown[] = [];
+
+  /** Starts a cluster of the release. It is stopped when the test ends. */
+  static async start<M extends Member>(scenario: Scenario<M>): Promise<RollingUpgrade<M>> {
+    const cluster = new RollingUpgrade(scenario, await freeAddresses());
+    onTestFinished(async () => {
+      for (const worker of cluster.workers) worker.isStopping = true;
+      await Promise.all([...cluster.members.keys()].map((id) => cluster.stopMember(id)));
+      await rm(cluster.folder, { recursive: true, force: true });
+    });
+    // Only `openLog` takes a segment size, and preallocating the default one would take most of the time.
+    for (const id of THREE)
+      await (await APIS.released.openLog(join(cluster.folder, id), { segmentBytes: SEGMENT_BYTES })).close();
+    await Promise.all(THREE.map((id) => cluster.startMember(id, 'released')));
+    return cluster;
+  }
+
+  private constructor(scenario: Scenario<M>, addresses: Readonly<Record<string, string>>) {
+    this.scenario = scenario;
+    this.addresses = addresses;
+  }
+
+  /**
+   * Runs all steps. Every worker must make progress both while a member is down, when a quorum needs both others, and
+   * after its restart.
+   *
+   * @param afterStep - Called with the member that has restarted.
+   * @param whileDown - Called before it restarts.
+   */
+  async run(afterStep: (restarted: M) => Promise<void>, whileDown?: () => Promise<void>): Promise<void> {
+    await this.awaitProgress();
+    for (const [id, version] of STEPS) {
+      await this.stopMember(id);
+      await this.awaitProgress();
+      await whileDown?.();
+      await this.startMember(id, version);
+      await afterStep(this.members.get(id)!);
+      await this.awaitProgress();
+    }
+  }
+
+  /** Repeats an operation until its owner, a member or a client, is stopped. */
+  addWorker(owner: string, operation: Operation): void {
+    const worker: Worker = { owner, isStopping: false, completed: 0, ended: Promise.resolve() };
+    const loop = async (): Promise<void> => {
+      while (!worker.isStopping) {
+        if ((await operation()) !== false) worker.completed++;
+        await setTimeout(THINK_MS);
+      }
+    };
+    // Stopping a member interrupts its calls.
+    worker.ended = loop().catch((error: unknown) => void (worker.isStopping || this.problems.push(error)));
+    this.workers.add(worker);
+  }
+
+  /** Lets all operations finish, and starts no more. */
+  async stopLoad(): Promise<void> {
+    await this.stopWorkers([...this.workers]);
+    this.expectNoProblems();
+  }
+
+  /** Waits for a condition, and fails as soon as there is a problem. */
+  async until(condition: () => boolean | Promise<boolean>): Promise<void> {
+    await until(async () => this.problems.length > 0 || (await condition()));
+    this.expectNoProblems();
+  }
+
+  private expectNoProblems(): void {
+    expect(this.problems).toEqual([]);
+  }
+
+  private async awaitProgress(): Promise<void> {
+    // The first operation may have started before the step.
+    const goals = [...this.workers].map((worker) => ({ worker, goal: worker.completed + 2 }));
+    await this.until(() => goals.every(({ worker, goal }) => worker.completed >= goal));
+  }
+
+  private async startMember(id: string, version: Version): Promise<void> {
+    const member = await this.scenario.start(version, {
+      name: 'upgrade',
+      id,
+      dir: join(this.folder, id),
+      members: this.addresses,
+      secret: 'a secret that only the members of this test know',
+      timeoutMs: NO_TIMEOUT_MS,
+      log: (level, message) => void (level === 'error' && this.problems.push(`${version} ${id}: ${message}`)),
+    });
+    member.on('closed', ({ error }) => error !== null && this.problems.push(error));
+    this.members.set(id, member);
+    for (const operation of this.scenario.workers(member)) this.addWorker(id, operation);
+  }
+
+  private async stopMember(id: string): Promise<void> {
+    const member = this.members.get(id)!;
+    this.members.delete(id);
+    await Promise.all([this.stopWorkers([...this.workers].filter(({ owner }) => owner === id)), member.close()]);
+  }
+
+  private async stopWorkers(workers: readonly Worker[]): Promise<void> {
+    for (const worker of workers) {
+      worker.isStopping = true;
+      this.workers.delete(worker);
+    }
+    await Promise.all(workers.map(({ ended }) => ended));
+  }
+}
+
+/** Records the outcome of each write of a unique item, and checks the stored items against them. */
+export class Writes {
+  private readonly acknowledged = new Set<string>();
+  private readonly refused = new Set<string>();
+  private count = 0;
+
+  /** Returns an operation that writes the next item. It passes on the error of a write that fails. */
+  operation(write: (item: string) => Promise<unknown>): Operation {
+    return async () => {
+      const item = `item/${++this.count}`;
+      try {
+        await write(item);
+        this.acknowledged.add(item);
+      } catch (error) {
+        // The two versions have different error classes.
+        if ((error as Error).name === 'NotApplied') this.refused.add(item);
+        throw error;
+      }
+    };
+  }
+
+  /** Checks that a read has every item that was acknowledged before it, no refused item, and no item twice. */
+  async expectStored(reader: string, read: () => Promise<readonly string[]>): Promise<void> {
+    const acknowledged = [...this.acknowledged];
+    const items = await read();
+    const stored = new Set(items);
+    expect(
+      {
+        lost: acknowledged.filter((item) => !stored.has(item)),
+        refused: items.filter((item) => this.refused.has(item)),
+        repeated: items.length - stored.size,
+      },
+      reader,
+    ).toEqual({ lost: [], refused: [], repeated: 0 });
+  }
+}

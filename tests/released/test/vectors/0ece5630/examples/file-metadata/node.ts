@@ -1,0 +1,29 @@
+/** One member of the metadata service. Its environment is the same on every start; see the container guide. */
+import { replicate } from '@dsys/raft/service';
+import { metadata } from './metadata.js';
+
+const { NODE_ID, MEMBERS = '', DATA_DIR, CLUSTER_SECRET, CLIENT_SECRET } = process.env;
+
+// Stopping must also work while the node is waiting for the other members.
+const stopping = new AbortController();
+for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
+
+try {
+  const service = await replicate({
+    ...metadata,
+    name: 'metadata',
+    id: NODE_ID,
+    dir: DATA_DIR,
+    members: Object.fromEntries(MEMBERS.split(',').map((member) => member.trim().split('='))),
+    secret: CLUSTER_SECRET,
+    clientSecret: CLIENT_SECRET,
+    signal: stopping.signal,
+  });
+  stopping.signal.addEventListener('abort', () => void service.close());
+  service.on('closed', ({ error }) => {
+    if (error !== null) throw error;
+  });
+  console.log(`${service.id} is ready`);
+} catch (error) {
+  if (!stopping.signal.aborted) throw error;
+}

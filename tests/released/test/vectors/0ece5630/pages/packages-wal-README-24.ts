@@ -1,0 +1,17 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openLog } from '@dsys/wal/file';
+
+const folder = await mkdtemp(join(tmpdir(), 'log-'));
+const log = await openLog(folder, { segmentBytes: 1 << 20 });
+const bytes = (text: string) => new TextEncoder().encode(text);
+
+for await (const { position, bytes } of log.load()) console.log(position, bytes); // a new log is empty
+await Promise.all([log.append([bytes('term 1')]), log.append([bytes('x = 1'), bytes('x = 2')])]); // group commit
+const { last } = await log.append([bytes('x = 3')]);
+console.log(last); // → 4
+await log.compact(4, [bytes('term 1')]); // appends the term again, then deletes records 1 to 3
+console.log(log.status().firstPosition); // → 4
+await log.close();
+await rm(folder, { recursive: true });
