@@ -25,7 +25,7 @@ export function track<T>(promise: Promise<T>): Outcome<T> {
   return outcome;
 }
 
-export async function virtualCluster(options: TestKvClusterOptions = {}) {
+export async function virtualCluster(options: TestKvClusterOptions = {}, start = testKvCluster) {
   const clock = new ManualClock();
 
   async function until(isDone: () => boolean) {
@@ -46,7 +46,7 @@ export async function virtualCluster(options: TestKvClusterOptions = {}) {
     return until(() => clock.now() >= endMs);
   }
 
-  const cluster = await finish(testKvCluster({ clock, ...options }));
+  const cluster = await finish(start({ clock, ...options }));
   const members = ['n1', 'n2', 'n3'].map((id) => cluster.member(id));
   onTestFinished(async () => {
     await finish(Promise.allSettled([...members, cluster].map((each) => each.close())));

@@ -15,6 +15,7 @@ import { Replica } from './replica.js';
 import { listenerOf, type Responder } from './request-handler.js';
 import { raiseRestoredIndex } from './restored-index.js';
 import { checkNotSplit, isSplitFrom, secondCluster, splitWarnings } from './split-cluster.js';
+import { STALL_TICK_MS } from './stall-detector.js';
 import { Startup } from './startup.js';
 import { removed } from './startup-errors.js';
 import type { StartupStatus } from './startup-rules.js';
@@ -75,6 +76,7 @@ export class Member<N extends ServiceNode> implements Responder {
       this.stateCheck = stateCheck;
       this.repeat(() => stateCheck.tick(), TICK_MS);
       this.repeat(() => replica.levels.tick(), TICK_MS);
+      this.repeat(async () => replica.stall.tick(), STALL_TICK_MS);
       this.isReady = true;
       return replica;
     } catch (error) {
@@ -111,6 +113,8 @@ export class Member<N extends ServiceNode> implements Responder {
         ...this.discovery!.warnings(),
         ...splitWarnings(this.settings, configuredMembers(this.replica.node)),
       );
+    const stalls = this.isReady && own.live ? this.replica!.stall.reasons() : [];
+    if (stalls.length > 0) return { live: true, ready: false, reasons: [...own.reasons, ...stalls], warnings };
     if (this.isReady || !own.live) return { ...own, warnings };
     const reason = this.closing === null ? { code: 'starting', detail: `waiting for ${this.waits.reason}` } : STOPPING;
     return { live: true, ready: false, reasons: [reason, ...own.reasons], warnings };

@@ -49,6 +49,12 @@ export interface ServiceNodeStatus {
   readonly appliedIndex: number;
   /** The latest configuration, or `null` if the node has not received one. */
   readonly members: Configuration | null;
+  /** The index of the last entry that is durable on this node. */
+  readonly durableIndex?: number;
+  /** In Raft, the highest index that this node knows to be committed. */
+  readonly commitIndex?: number;
+  /** In Multi-Paxos, the index up to which this node knows all entries to be chosen. */
+  readonly chosenIndex?: number;
   /** On the leader, each other member's progress and the time since its last response. */
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: number; readonly silentMs: number }[];
 }

@@ -21,6 +21,7 @@ import { mergePeers } from './peer-queries.js';
 import type { ServiceNode, ServiceNodeOptions, ServiceProtocol } from './protocol.js';
 import type { Registry, SystemCommand } from './registry.js';
 import { ServiceMachine } from './service-machine.js';
+import { StallDetector } from './stall-detector.js';
 import type { ServiceEvents } from './types.js';
 import { UnlistedPeers } from './unlisted-peers.js';
 import { MAX_PAYLOAD_BYTES } from './wire-format.js';
@@ -61,6 +62,7 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
   readonly caller: Caller;
   readonly levels: LevelNegotiation;
   readonly maxCommandBytes: number;
+  readonly stall: StallDetector = new StallDetector(this);
   node!: N;
   leader: NodeId | null = null;
   /** Called when the state is at the index of a state check. */
@@ -88,7 +90,7 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
       members: initialMembers.map((member) => ({ id: member.id, address: member.address })),
       transport,
       storage: withoutRecords(storage),
-      stateMachine: replica.machine,
+      stateMachine: replica.stall.observe(replica.machine),
       commandBytes: replica.maxCommandBytes + OVERHEAD_BYTES,
       clock,
       log,

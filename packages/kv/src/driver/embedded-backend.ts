@@ -49,6 +49,10 @@ export class EmbeddedBackend implements LocalBackend {
     return this.parts.local.store.revision;
   }
 
+  get isStalled(): boolean {
+    return this.parts.replica.stall.isStalled;
+  }
+
   async execute<R extends KvRequest>(request: R, options: ReadOptions = {}): Promise<ResponseTo<R>> {
     const { local, replica, settings } = this.parts;
     const { quotaBytes, maxRequestBytes } = settings;
@@ -109,8 +113,17 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   async renewLease(id: bigint, options: CallOptions = {}): Promise<number | null> {
+    const { leases, local, replica } = this.parts;
     checkLeaseId(id);
-    const answer = await this.parts.leases.send(id, true, this.deadline(options));
+    const deadline = this.deadline(options);
+    // The holder would not see its turn in a queue, or the deletion of its key, and would keep all others waiting.
+    const ttlMs = 1_000 * (local.store.leases.get(id)?.ttlSeconds ?? MAX_TTL_SECONDS);
+    if (!replica.signal.aborted && (this.isStalled || replica.stall.behindMs >= ttlMs))
+      throw new NotApplied(
+        'unavailable',
+        `The lease was not renewed, because the member "${replica.id}" is stalled. Check its disk.`,
+      );
+    const answer = await leases.send(id, true, deadline);
     return answer.type === 'alive' ? answer.ttlSeconds : null;
   }
 

@@ -37,6 +37,11 @@ export interface StoreHash {
 export interface LocalBackend extends KvBackend {
   /** This member's latest revision. */
   readonly revision: number;
+  /**
+   * Whether this member has stopped applying the log, for example because its disk is full. It then renews no leases,
+   * and its watches wait.
+   */
+  readonly isStalled: boolean;
   /** Returns the size and position of this member's copy. */
   status(): StoreStatus;
   /** Returns a checksum of this member's copy up to a revision, which defaults to the latest. */

@@ -5,6 +5,7 @@
  * A contender is first if one linearizable transaction finds both its own key and no earlier one. Later keys have
  * higher create revisions, so it stays first while its key exists, and that revision is its fencing token.
  */
+import * as shared from '@dsys/core/service/internal';
 import { type Context, isOutage, retry } from '../api/context.js';
 import { grantLease, type HeldLease, isLeaseNotFound, LeaseEnded, type Timing } from '../api/lease.js';
 import { Scope } from '../api/scope.js';
@@ -95,6 +96,26 @@ const isVersionOf =
   (entry: KeyValue): boolean =>
     entry.createRevision === createRevision && entry.lease === lease;
 
+/**
+ * Resolves when the predecessor has left, or after `maxMs`. A watch on a stalled member stays silent, so the waiter then
+ * checks its place again with a linearizable read.
+ */
+function watchPredecessor(
+  context: Context,
+  { key, createRevision, lease }: KeyValue,
+  revision: number,
+  maxMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadline = shared.deadlineIn(context.clock, maxMs, signal);
+  return shared.withSignal(context.clock, deadline, (limit) =>
+    untilGone(context, key, revision, isVersionOf(createRevision, lease), limit).catch((error: unknown) => {
+      signal.throwIfAborted();
+      if (!limit.aborted) throw error;
+    }),
+  );
+}
+
 async function waitInQueue(context: Context, contender: Contender, lease: HeldLease): Promise<Ticket | null> {
   const { signal, waits } = contender;
   const persistently = <T>(attempt: () => Promise<T>): Promise<T> =>
@@ -111,7 +132,7 @@ async function waitInQueue(context: Context, contender: Contender, lease: HeldLe
     const { found, revision } = await persistently(() => findPredecessor(context, contender, ticket));
     if (found === undefined) break;
     if (!waits) return null;
-    await untilGone(context, found.key, revision, isVersionOf(found.createRevision, found.lease), signal);
+    await watchPredecessor(context, found, revision, lease.ttlSeconds * 1000, signal);
   }
   // The response may be old, if it was delayed or the process was paused.
   if (!lease.isAlive()) throw lease.signal.reason;

@@ -1,7 +1,7 @@
 /** Classifies the failure of one attempt. The class decides whether a request may be sent again. */
 import { BrandedError } from '@dsys/codec';
 import type { KvError } from '../../errors.js';
-import { type EtcdErrorName, etcdErrorName, GrpcError, Status, toKvError } from '../grpc/index.js';
+import { type EtcdErrorName, etcdErrorName, GrpcError, STALLED_MEMBER, Status, toKvError } from '../grpc/index.js';
 
 /**
  * - `unavailable`: the request had no effect, and another member or a later attempt may succeed.
@@ -81,6 +81,7 @@ export function failureOfStatus(code: number, received: string): Failure {
   const remedy = name && REMEDIES[name];
   // A member without a leader drops a proposal before it enters the log (go.etcd.io/raft, ErrProposalDropped).
   if (text === 'raft proposal dropped') return new Failure('unavailable', text, status);
+  if (text === STALLED_MEMBER) return new Failure('unavailable', text, status);
   return new Failure(kind, remedy === undefined ? text : `${text} (${remedy})`, status);
 }
 

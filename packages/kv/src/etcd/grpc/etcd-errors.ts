@@ -64,6 +64,9 @@ export const EMPTY_WATCH_RANGE = 'mvcc: watcher range is empty';
 /** The `cancel_reason` of a watch whose ID is in use. */
 export const DUPLICATE_WATCH_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 
+/** The text with which a stalled member refuses a call or ends a stream. etcd has no such error. */
+export const STALLED_MEMBER = 'the member is stalled, and its copy is outdated (check its disk)';
+
 export function etcdError(name: EtcdErrorName): GrpcError {
   const [status, text] = ERRORS[name];
   return new GrpcError(Status[status], PREFIX + text);

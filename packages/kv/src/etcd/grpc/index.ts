@@ -4,6 +4,7 @@ export {
   type EtcdErrorName,
   etcdError,
   etcdErrorName,
+  STALLED_MEMBER,
   toGrpcError,
   toKvError,
 } from './etcd-errors.js';

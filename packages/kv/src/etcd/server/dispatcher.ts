@@ -1,6 +1,6 @@
 /** The routes of a server, and the limits that apply to all of its calls together. */
 import type { KvMember } from '../../driver/kv-member.js';
-import { etcdError, type GrpcError } from '../grpc/index.js';
+import { etcdError, GrpcError, STALLED_MEMBER, Status } from '../grpc/index.js';
 import { grpcPathOf, METHODS, type MessageName, type MethodName } from '../proto/index.js';
 import type { BufferBudget } from './buffer-budget.js';
 import type { Handlers } from './handlers.js';
@@ -28,6 +28,10 @@ export interface OpenCall {
 const TICK_MS = 1000;
 /** A stream that requires a leader survives an ordinary election. etcd also waits for three of these ticks. */
 const MAX_TICKS_WITHOUT_LEADER = 3;
+
+/** Watches and keep-alives, which are the duplex calls, would otherwise stay on a stalled member without an error. */
+const isLongLived = ({ route }: OpenCall): boolean => route.kind === 'duplex';
+const stalled = (): GrpcError => new GrpcError(Status.UNAVAILABLE, STALLED_MEMBER);
 
 export class Dispatcher {
   readonly member: KvMember;
@@ -63,6 +67,7 @@ export class Dispatcher {
     if (this.isClosed) throw etcdError('stopped');
     if (this.calls.length >= this.limits.maxCalls) throw etcdError('too-many-requests');
     if (call.requiresLeader && this.member.leader === null) throw etcdError('no-leader');
+    if ((call.requiresLeader || isLongLived(call)) && this.member.backend.isStalled) throw stalled();
     call.slot = this.calls.push(call) - 1;
   }
 
@@ -94,6 +99,7 @@ export class Dispatcher {
 
   private tick(): void {
     this.buffers.resetStalled();
+    if (this.member.backend.isStalled) for (const call of this.calls.filter(isLongLived)) call.end(stalled());
     this.ticksWithoutLeader = this.member.leader === null ? this.ticksWithoutLeader + 1 : 0;
     if (this.ticksWithoutLeader < MAX_TICKS_WITHOUT_LEADER) return;
     // Clients repeat a write after this error, so a unary call that is already running must not get it.
