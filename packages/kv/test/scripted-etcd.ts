@@ -83,7 +83,7 @@ export async function scriptedEtcd(script: Script, { version = '3.5.16', cluster
 /** Connects for the current test, with a timeout that no machine is slow enough to reach. */
 export async function connectTo(servers: readonly { url: string }[], options: Partial<ConnectOptions> = {}) {
   const kv = await connectKv({ endpoints: servers.map(({ url }) => url), timeoutMs: 120_000, ...options });
-  onTestFinished(() => kv.close());
+  onTestFinished(() => kv.close({ drainTimeoutMs: 0 }));
   return kv;
 }
 

@@ -123,12 +123,27 @@ export function recipeTests(f: Fixture): void {
       expect((await f.kv.txn({ if: [lock.guard] })).succeeded).toBe(true);
     });
 
+    test('closing the store keeps a lock until its callback has stopped', async () => {
+      let closed!: Promise<void>;
+      const isHeldWhileClosing = await f.other.withLock(
+        k('l'),
+        async ({ signal, guard }) => {
+          closed = f.other.close({ drainTimeoutMs: 600_000 });
+          expect([signal.aborted, await f.kv.tryLock(k('l'))]).toEqual([true, null]);
+          return (await f.other.txn({ if: [guard] })).succeeded;
+        },
+        LONG,
+      );
+      await closed;
+      expect([isHeldWhileClosing, await f.kv.count({ prefix: k('l/') })]).toEqual([true, 0]);
+    });
+
     test('closing the store releases its lock and rejects its waiters', async () => {
       const held = await f.other.lock(k('l'), LONG);
       const rejected = f.other.lock(k('l'), LONG).catch((error) => error);
       await untilKeys('l', 2);
       const next = f.kv.lock(k('l'), LONG);
-      await f.other.close();
+      await f.other.close({ drainTimeoutMs: 10 });
       expect(held.signal.reason).toMatchObject({ code: 'closed' });
       expect(await rejected).toMatchObject({ name: 'NotApplied', code: 'closed' });
       expect((await next).token).toBeGreaterThan(held.token);

@@ -37,7 +37,7 @@ export function kvSuite({ open, openSecond = open, prefix = 'suite/', withExpiry
       fixture.other = await openSecond();
     });
     afterEach(async () => {
-      await Promise.all([fixture.kv.close(), fixture.other.close()]);
+      await Promise.all([fixture.kv, fixture.other].map((kv) => kv.close({ drainTimeoutMs: 0 })));
     });
     apiTests(fixture);
     recipeTests(fixture);

@@ -49,7 +49,7 @@ export async function virtualCluster(options: TestKvClusterOptions = {}, start =
   const cluster = await finish(start({ clock, ...options }));
   const members = ['n1', 'n2', 'n3'].map((id) => cluster.member(id));
   onTestFinished(async () => {
-    await finish(Promise.allSettled([...members, cluster].map((each) => each.close())));
+    await finish(Promise.allSettled([...members.map((each) => each.close({ drainTimeoutMs: 0 })), cluster.close()]));
   });
   await finish(cluster.member('n1').put('started', ''));
   const leader = cluster.member(cluster.member('n1').leader!);
@@ -58,7 +58,7 @@ export async function virtualCluster(options: TestKvClusterOptions = {}, start =
   /** Returns a client of follower `a` with its own clock, and with some methods of the backend replaced. */
   function client(changes: Partial<KvBackend> = {}, ownClock: Clock = clock) {
     const kv = new Kv(borrow(a!.backend, changes), ownClock);
-    onTestFinished(() => finish(kv.close()));
+    onTestFinished(() => finish(kv.close({ drainTimeoutMs: 0 })));
     return kv;
   }
   return { clock, cluster, leader, a: a!, b: b!, client, until, finish, elapse };

@@ -52,6 +52,30 @@ test('K6: a full queue holds whole revisions, and the watch continues from the h
   expect(hub.queuedBytes).toBe(0);
 });
 
+test('each watch receives its own bytes, unless it shares them by choice', async () => {
+  const { machine, hub, watch } = setUp();
+  machine.run(put('a', 'old'));
+  const sharing = () => hub.open({ key: bytes('a'), end: bytes('z'), previous: true }, true);
+  const watchers = [watch({ previous: true }), sharing(), watch({ previous: true }), sharing()];
+  machine.run(put('a', 'new'));
+  const [first, ...others] = await Promise.all(watchers.map(async (each) => (await each.next())!.changes[0]!));
+  for (const { key, value } of [first!.entry, first!.previous!]) for (const each of [key, value]) each.fill(0);
+  for (const { entry, previous } of others)
+    expect([entry.key, entry.value, previous!.value].map(text)).toEqual(['a', 'new', 'old']);
+  expect(others[0]).toBe(others[2]);
+});
+
+test('K18: a watch that fills its queue during a dispatch continues after the last dispatched revision', async () => {
+  const { machine, hub, watch, next } = setUp(1);
+  const watcher = watch();
+  machine.onChanged = () => {};
+  for (const key of 'abc') machine.run(put(key));
+  hub.update(machine.store);
+  expect(await next(watcher)).toEqual(['2 put a']);
+  expect(watcher.progress).toBe(2);
+  expect([await next(watcher), await next(watcher)]).toEqual([['3 put b'], ['4 put c']]);
+});
+
 test('a stalled watch is cancelled with the first revision that it did not deliver', async () => {
   const { machine, clock, hub, watch, next } = setUp(1);
   const watcher = watch();

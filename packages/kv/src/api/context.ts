@@ -9,8 +9,8 @@ export interface Context {
   readonly clock: Clock;
   /** Aborts when `close` is called. */
   readonly closing: AbortSignal;
-  /** The leases that `close` must revoke. */
-  readonly leases: Set<{ revokeOnce(timeoutMs: number): Promise<void> }>;
+  /** The leases that `close` must revoke. Each first waits for the work that runs under it, until `timeout` aborts. */
+  readonly leases: Set<{ close(timeout: AbortSignal): Promise<void> }>;
 }
 
 const FIRST_RETRY_MS = 50;

@@ -2,7 +2,7 @@ import type { KeyValue } from '../model.js';
 import { textOf } from './bytes.js';
 
 /**
- * One version of a key. Readers may share its bytes, so do not modify them.
+ * One version of a key. Every read and every watch receives its own copy of the bytes.
  *
  * @example
  * ```ts

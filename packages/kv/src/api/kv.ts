@@ -27,11 +27,12 @@ import {
   QUERY_NAMES,
 } from './requests.js';
 import { DEFAULT_PAGE_SIZE, scanEntries } from './scan.js';
-import { Scope } from './scope.js';
+import { Deferred, Scope, wakeAt } from './scope.js';
 import { compareAndSetRequest, transactionStep } from './transaction.js';
 import type { Transaction, TransactionResult } from './transaction-types.js';
 import type {
   AtRevision,
+  CloseOptions,
   DeleteResult,
   KeySelector,
   Page,
@@ -54,8 +55,8 @@ const NAMES = {
   lease: { ...CALL_NAMES, ...TIMING_NAMES, keepAlive: true },
 } as const;
 
-/** Bounds the time for which `close` waits for an unreachable store. The leases then expire by themselves. */
-const CLOSE_TIMEOUT_MS = 2000;
+/** With the releases and a leadership transfer, it fits into the 10 s that are commonly allowed after SIGTERM. */
+const DRAIN_TIMEOUT_MS = 3000;
 
 /**
  * A key-value store with etcd's data model, and the locks, elections, schedules and service discovery built on it.
@@ -77,9 +78,11 @@ const CLOSE_TIMEOUT_MS = 2000;
 export class Kv {
   readonly #context: Context;
   readonly #lifetime = new Scope();
+  /** Aborts when `close` stops waiting for the holders of locks. */
+  readonly #draining = new Scope();
   /** The watches that must be open before a write is sent. */
   readonly #opening = new Set<Promise<unknown>>();
-  #closed: Promise<void> | undefined;
+  readonly #closed = new Deferred();
   /** The byte-level API, with the rest of etcd's options, such as sorting by revision and inspecting leases. */
   readonly backend: KvBackend;
 
@@ -347,12 +350,30 @@ export class Kv {
   }
 
   /**
-   * Ends all watches and recipes, aborts the signals of all locks and leases, releases them, and closes the backend. It
-   * does not wait for running jobs, and waits at most 2 s for the releases.
+   * Ends all watches and recipes, aborts the signals of all locks and leases, releases them, and closes the backend.
+   *
+   * A lock stays held and renewed until its work has stopped: until the callback of `withLock` or `every` returns, or
+   * the holder calls `release()` or `resign()`. Reads and writes still work meanwhile. After `drainTimeoutMs`, the lock
+   * of a callback that still runs is left to expire, and all others are released. The releases take at most 2 s more.
+   *
+   * Inside such a callback, `await kv.close()` takes the whole `drainTimeoutMs`. A further call can shorten the wait.
+   *
+   * @example
+   * ```ts
+   * declare const kv: import('@dsys/kv').Kv;
+   * process.once('SIGTERM', () => kv.close({ drainTimeoutMs: 20_000 }));
+   * ```
    */
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
+  async close(options?: CloseOptions): Promise<void> {
+    // As a listener, it receives an event or a signal name, so other properties are not errors.
+    const timeoutMs = integerOf('drainTimeoutMs', options?.drainTimeoutMs ?? DRAIN_TIMEOUT_MS, 0);
+    const { clock } = this.#context;
+    const giveUp = (): void => this.#draining.abort();
+    if (timeoutMs === 0) giveUp();
+    else shared.onAbort(this.#draining.signal, wakeAt(clock, clock.now() + timeoutMs, giveUp));
+    // A listener of a lock's signal may call this method again before `#close` has returned.
+    if (!this.#lifetime.signal.aborted) this.#close().then(this.#closed.resolve, this.#closed.reject);
+    return this.#closed.promise;
   }
 
   /** Calls `close()`, for `await using`. */
@@ -362,7 +383,8 @@ export class Kv {
 
   async #close(): Promise<void> {
     this.#lifetime.abort(new NotApplied('closed', 'The store has been closed.'));
-    await Promise.allSettled([...this.#context.leases].map((lease) => lease.revokeOnce(CLOSE_TIMEOUT_MS)));
+    await Promise.all([...this.#context.leases].map((lease) => lease.close(this.#draining.signal)));
+    this.#draining.abort();
     await this.backend.close();
   }
 

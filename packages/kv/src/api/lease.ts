@@ -3,7 +3,11 @@
  *
  * The store does not expire a lease until its time to live has passed since the *start* of the last successful grant or
  * renewal. The holder measures the same interval on its monotonic clock, and gives up a fraction of it earlier. It
- * therefore learns of the loss first, even if it cannot reach the store.
+ * therefore learns of the loss first, even if it cannot reach the store. A reply counts from the start of its own
+ * request, however late it arrives.
+ *
+ * Closing the store aborts the signal at once. If the lease protects a lock, it is still renewed, so that the holder can
+ * stop its work before the next one starts.
  */
 import { BrandedError, type OptionNames, outOfRange } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
@@ -12,7 +16,7 @@ import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';
 import { type Context, retry } from './context.js';
-import { wakeAt } from './scope.js';
+import { Scope, wakeAt } from './scope.js';
 
 /** The timing of a lease, including the lease behind a lock or registration. */
 export interface LeaseTiming {
@@ -122,7 +126,16 @@ export function timingOf({ ttlSeconds = 10, maxClockDrift = 0.1 }: LeaseTiming):
 export const isLeaseNotFound = (error: unknown): boolean =>
   error instanceof KvError && error.code === 'lease-not-found';
 
-/** Also bounds each attempt to renew, so that one lost request leaves time for another. */
+/**
+ * The kind of work that runs under a lock. The library sees when a `callback` ends. The owner of a `handle` reports that
+ * by releasing it, but may also leave that to `close`.
+ */
+export type Holder = 'callback' | 'handle';
+
+/** Bounds the time for which `close` waits for an unreachable store. The lease then expires by itself. */
+const LAST_REVOCATION_MS = 2000;
+
+/** A renewal starts at this interval even if the previous one has no reply yet, because it may have been lost. */
 const renewalIntervalMs = (ttlSeconds: number): number => Math.min(Math.floor((ttlSeconds * 1000) / 3), 3_600_000);
 
 export async function grantLease(
@@ -152,10 +165,16 @@ export class HeldLease implements Lease {
   readonly #context: Context;
   readonly #maxClockDrift: number;
   readonly #controller = new AbortController();
+  /** Aborts with `signal`, except while the holder of a lock is stopping because the store is closing. */
+  readonly #renewing = new Scope();
+  /** Aborts when `revoke` is called. */
+  readonly #released = new Scope();
   readonly #unsubscribe: () => void;
-  #deadlineMs = 0;
+  #holder: Holder | null = null;
+  #deadlineMs = Number.NEGATIVE_INFINITY;
   #cancelDeadline: (() => void) | undefined;
   #revoked: Promise<boolean> | undefined;
+  #lastRevocation: Promise<boolean> | undefined;
   readonly id: bigint;
   readonly ttlSeconds: number;
   readonly signal: AbortSignal = this.#controller.signal;
@@ -178,27 +197,35 @@ export class HeldLease implements Lease {
     return !this.signal.aborted;
   }
 
+  /** Records that work runs under this lease until `revoke` is called. */
+  heldBy(holder: Holder): void {
+    this.#holder = holder;
+  }
+
   /** Fires the signal and stops renewing. It does not revoke, so that the holder has the remaining time to stop. */
   end(code: LeaseEndedCode): void {
+    const isDraining = code === 'closed' && this.#holder !== null && this.#context.closing.aborted;
+    if (!isDraining) this.#stopRenewing();
     if (this.signal.aborted) return;
     // A lost lease expires by itself, and its holder may never call `revoke`.
     if (code !== 'closed') this.#context.leases.delete(this);
-    this.#cancelDeadline?.();
     this.#unsubscribe();
     this.#controller.abort(new LeaseEnded(code));
   }
 
   revoke(): Promise<boolean> {
-    this.end('released');
-    if (this.#revoked !== undefined) return this.#revoked;
     const { closing, leases } = this.#context;
+    this.end('released');
+    this.#released.abort();
+    if (this.#revoked !== undefined) return this.#revoked;
+    if (closing.aborted) return this.#revokeLast();
     leases.add(this);
-    // A new leader restarts the time to live of every lease, so a retry after an outage frees the keys sooner.
+    // Time without a leader does not count against a lease, so a retry after an outage frees the keys sooner.
     this.#revoked = new Promise((resolve) => {
       retry(
         this.#context,
         closing,
-        () => this.revokeOnce(),
+        () => this.#revokeOnce(),
         () => resolve(false),
       ).then(
         () => resolve(true),
@@ -208,7 +235,27 @@ export class HeldLease implements Lease {
     return this.#revoked;
   }
 
-  async revokeOnce(timeoutMs?: number): Promise<void> {
+  async close(timeout: AbortSignal): Promise<void> {
+    const released = this.#released.signal;
+    if (this.#holder !== null) await shared.whenAborted(new Scope(released, timeout).signal);
+    this.#stopRenewing();
+    // A callback that still runs keeps the lock until the lease expires, as after a crash.
+    if (this.#holder !== 'callback' || released.aborted) await this.#revokeLast();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.revoke();
+  }
+
+  #revokeLast(): Promise<boolean> {
+    this.#lastRevocation ??= this.#revokeOnce(LAST_REVOCATION_MS).then(
+      () => true,
+      () => false,
+    );
+    return this.#lastRevocation;
+  }
+
+  async #revokeOnce(timeoutMs?: number): Promise<void> {
     try {
       await this.#context.backend.revokeLease(this.id, { timeoutMs });
     } catch (error) {
@@ -217,30 +264,41 @@ export class HeldLease implements Lease {
     this.#context.leases.delete(this);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.revoke();
+  #stopRenewing(): void {
+    this.#cancelDeadline?.();
+    this.#renewing.abort();
   }
 
   #extend(startMs: number, ttlSeconds: number): void {
-    this.#deadlineMs = startMs + ttlSeconds * 1000 * (1 - this.#maxClockDrift);
+    // Replies can arrive out of order.
+    this.#deadlineMs = Math.max(this.#deadlineMs, startMs + ttlSeconds * 1000 * (1 - this.#maxClockDrift));
     this.#cancelDeadline?.();
     this.#cancelDeadline = wakeAt(this.#context.clock, this.#deadlineMs, () => this.end('not-renewed'));
   }
 
   /** Rejects once the lease has ended or the store has closed. */
   async #keepAlive(grantedMs: number): Promise<void> {
-    const { backend, clock } = this.#context;
-    const { signal } = this;
+    const { clock } = this.#context;
+    const { signal } = this.#renewing;
     const intervalMs = renewalIntervalMs(this.ttlSeconds);
     for (let startMs = grantedMs; ; ) {
       await shared.pause(clock, startMs + intervalMs - clock.now(), signal);
-      const ttlSeconds = await retry(this.#context, signal, () => {
-        if (!this.isAlive()) throw signal.reason;
+      await retry(this.#context, signal, () => {
         startMs = clock.now();
-        return backend.renewLease(this.id, { signal, timeoutMs: intervalMs });
+        // After two intervals, the previous renewal has run out.
+        const renewed = this.#renew(startMs, 2 * intervalMs);
+        return shared.withSignal(clock, shared.deadlineIn(clock, intervalMs, signal), (nextIsDue) =>
+          Promise.race([renewed, shared.whenAborted(nextIsDue)]),
+        );
       });
-      if (ttlSeconds === null) this.end('expired');
-      else if (!signal.aborted) this.#extend(startMs, ttlSeconds);
     }
+  }
+
+  async #renew(startMs: number, timeoutMs: number): Promise<void> {
+    const { signal } = this.#renewing;
+    if (startMs >= this.#deadlineMs) return this.end('not-renewed');
+    const ttlSeconds = await this.#context.backend.renewLease(this.id, { signal, timeoutMs });
+    if (ttlSeconds === null) this.end('expired');
+    else if (!signal.aborted) this.#extend(startMs, ttlSeconds);
   }
 }

@@ -125,3 +125,13 @@ export interface DeleteResult {
   /** The deleted versions, if they were requested. */
   readonly previous: Entry[];
 }
+
+/** Options of {@link Kv.close}. */
+export interface CloseOptions {
+  /**
+   * Maximum time to wait for the holders of locks and leaderships to stop their work, in milliseconds.
+   *
+   * @defaultValue 3,000
+   */
+  readonly drainTimeoutMs?: number | undefined;
+}

@@ -7,11 +7,10 @@
  * restore of the same backup.
  */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import { REVISIONS_PER_MS } from '../revisions.js';
 import type { Embedded } from './embedded.js';
 
 const CLUSTER_ID = 'cluster-id';
-/** The revisions of a cluster stay below a later restore's if it averages fewer than 100,000 per second. */
-const REVISIONS_PER_MS = 100;
 /** The increment if the clock is behind the backup's revision. */
 const FALLBACK_INCREMENT = 1e9;
 /** The limit of `bumpRevision`. */

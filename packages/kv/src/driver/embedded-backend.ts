@@ -85,7 +85,7 @@ export class EmbeddedBackend implements LocalBackend {
     await this.submit({ type: 'compact', revision: checkInteger('revision', revision, 0) }, this.deadline(options));
   }
 
-  async watch(request: WatchRequest, options: CallOptions = {}): Promise<ChangeStream> {
+  async watch(request: WatchRequest, options: CallOptions = {}, isSharing = false): Promise<ChangeStream> {
     const { local, replica } = this.parts;
     checkRange(request);
     if (request.fromRevision !== undefined) checkInteger('fromRevision', request.fromRevision, 0);
@@ -95,7 +95,11 @@ export class EmbeddedBackend implements LocalBackend {
     const key = request.key.length === 0 ? ZERO_BYTE : new Uint8Array(request.key);
     const own = { ...request, key, end: request.end && new Uint8Array(request.end) };
     if (!isSingleKey(own) && !isOpenEnded(own) && compareBytes(key, own.end!) >= 0) throw refusalError('empty-range');
-    return local.watches.open(own);
+    return local.watches.open(own, isSharing);
+  }
+
+  watchShared(request: WatchRequest): Promise<ChangeStream> {
+    return this.watch(request, {}, true);
   }
 
   async grantLease(

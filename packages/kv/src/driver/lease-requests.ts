@@ -2,6 +2,7 @@
 import * as f from '@dsys/codec/schema';
 import * as shared from '@dsys/core/service/internal';
 import { type RequestReply, requestReply } from '@dsys/transport';
+import { Scope } from '../api/scope.js';
 import { LEASE_ID } from '../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';
 
@@ -16,8 +17,8 @@ const ANSWERS = f.kinds<LeaseAnswer>('lease answer', {
 });
 
 const MAX_IN_FLIGHT = 16_384;
-/** Timeout of the first attempt. It doubles with each further one, so that slow networks work too. */
-const FIRST_ATTEMPT_MS = 500;
+/** Time after which an unanswered request is sent again. It doubles with each further attempt. */
+const FIRST_RESEND_MS = 500;
 const RETRY_MS = 20;
 const RETRY: LeaseAnswer = { type: 'retry' };
 
@@ -51,26 +52,36 @@ export class LeaseRequests {
   /** Retries until the leader answers. Rejects with `NotApplied` at the deadline. */
   async send(id: bigint, renews: boolean, deadline: shared.Deadline): Promise<Exclude<LeaseAnswer, { type: 'retry' }>> {
     const { clock, signal } = this.replica;
-    for (let timeoutMs = FIRST_ATTEMPT_MS; ; ) {
-      const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
-      if (reason !== null) throw shared.interrupted(reason);
-      const atMs = Math.min(deadline.atMs, clock.now() + timeoutMs);
-      const attempt = (limit: AbortSignal): Promise<LeaseAnswer> => this.attempt({ type: 'lease', id, renews }, limit);
-      const answer = await shared.withSignal(clock, { atMs, signal: deadline.signal }, attempt, this.leadership.signal);
-      if (answer.type !== 'retry') return answer;
-      if (clock.now() >= atMs) timeoutMs = Math.min(2 * timeoutMs, 8 * FIRST_ATTEMPT_MS);
-      else await shared.pause(clock, RETRY_MS, deadline.signal);
+    // An earlier attempt stays open, because its reply may only be late.
+    const attempts = new Map<Scope, Promise<LeaseAnswer>>();
+    try {
+      for (let resendMs = FIRST_RESEND_MS; ; ) {
+        const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
+        if (reason !== null) throw shared.interrupted(reason);
+        const scope = new Scope(this.leadership.signal);
+        const attempt = this.attempt({ type: 'lease', id, renews }, scope.signal).then((answer) => {
+          if (answer.type === 'retry') attempts.delete(scope);
+          scope.abort();
+          return answer;
+        });
+        attempts.set(scope, attempt);
+        const atMs = Math.min(deadline.atMs, clock.now() + resendMs);
+        const answer = await shared.withSignal(clock, { atMs, signal: deadline.signal }, (over) =>
+          Promise.race([...attempts.values(), retryOnAbort(over)]),
+        );
+        if (answer.type !== 'retry') return answer;
+        if (clock.now() >= atMs) resendMs = Math.min(2 * resendMs, 8 * FIRST_RESEND_MS);
+        else await shared.pause(clock, RETRY_MS, deadline.signal);
+      }
+    } finally {
+      for (const scope of attempts.keys()) scope.abort();
     }
   }
 
   private async attempt(request: Request, signal: AbortSignal): Promise<LeaseAnswer> {
     const { id, leader } = this.replica;
     if (leader === null) return RETRY;
-    if (leader === id)
-      return Promise.race([
-        this.timers.answer(request.id, request.renews),
-        shared.whenAborted(signal).then(() => RETRY),
-      ]);
+    if (leader === id) return Promise.race([this.timers.answer(request.id, request.renews), retryOnAbort(signal)]);
     try {
       const reply = await this.endpoint.request(leader, f.encodeVersioned(REQUESTS, VERSION, request), { signal });
       return f.decodeVersioned(ANSWERS, VERSION, reply);
@@ -79,3 +90,5 @@ export class LeaseRequests {
     }
   }
 }
+
+const retryOnAbort = (signal: AbortSignal): Promise<LeaseAnswer> => shared.whenAborted(signal).then(() => RETRY);

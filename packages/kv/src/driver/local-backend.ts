@@ -1,5 +1,6 @@
 /** The additions of an embedded member to {@link KvBackend}. The etcd server and the operations build on them. */
-import type { CallOptions, KvBackend } from '../backend.js';
+import type { CallOptions, ChangeStream, KvBackend } from '../backend.js';
+import type { WatchRequest } from '../model.js';
 
 /** The size and position of a member's copy of the store. */
 export interface StoreStatus {
@@ -46,6 +47,12 @@ export interface LocalBackend extends KvBackend {
   status(): StoreStatus;
   /** Returns a checksum of this member's copy up to a revision, which defaults to the latest. */
   hash(revision?: number): Promise<StoreHash>;
+  /**
+   * Opens a watch that shares its changes with other such watches, to save memory. The caller must not modify them.
+   *
+   * @internal
+   */
+  watchShared(request: WatchRequest): Promise<ChangeStream>;
   /** Resolves once this member has applied every write that completed before the call. */
   sync(options?: CallOptions): Promise<void>;
   /**

@@ -72,7 +72,7 @@ export async function testKvCluster(options: TestKvClusterOptions = {}): Promise
         started: starting.started.then(async (embedded) => (kv = await kvMemberOf(embedded))),
         async abandon() {
           await starting.member.abandon();
-          await kv?.close().catch(() => undefined);
+          await kv?.close({ drainTimeoutMs: 0 }).catch(() => undefined);
         },
       };
     },

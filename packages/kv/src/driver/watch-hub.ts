@@ -50,8 +50,8 @@ export class WatchHub implements WatcherOwner {
     this.dispatched = store.pin(store.revision);
   }
 
-  open(request: WatchRequest): Watcher {
-    const watcher = new Watcher(this, request, this.store.revision);
+  open(request: WatchRequest, isSharing = false): Watcher {
+    const watcher = new Watcher(this, request, this.store.revision, isSharing);
     this.watchers.add(watcher);
     this.resume(watcher);
     return watcher;
@@ -140,17 +140,19 @@ export class WatchHub implements WatcherOwner {
         history.slot(position),
         history.isDelete(position),
       ];
-      const changes: (Change | undefined)[] = [];
+      const sharedChanges: (Change | undefined)[] = [];
       const ofKey = this.byKey.size === 0 ? undefined : this.byKey.get(xxh32(versions.keyView(slot)));
       for (const watcher of ofKey === undefined ? this.ofRanges : [...ofKey, ...this.ofRanges]) {
         cost += MATCH_COST;
         if (revision < watcher.from || !watcher.matches(versions, slot, isDelete)) continue;
         const variant = watcher.request.previous ? 1 : 0;
-        if (changes[variant] === undefined) {
-          changes[variant] = changeAt(store, position, variant === 1);
-          cost += sizeOf(changes[variant]);
+        let change = watcher.isSharing ? sharedChanges[variant] : undefined;
+        if (change === undefined) {
+          change = changeAt(store, position, variant === 1);
+          cost += sizeOf(change);
         }
-        watcher.stage(changes[variant]);
+        if (watcher.isSharing) sharedChanges[variant] = change;
+        watcher.stage(change);
         inRevision.add(watcher);
       }
       if (++position === history.end || history.revision(position) > revision) {

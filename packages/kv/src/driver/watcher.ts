@@ -27,6 +27,8 @@ export const sizeOf = ({ entry, previous }: Change): number =>
 export class Watcher implements ChangeStream {
   readonly request: WatchRequest;
   readonly createdAt: number;
+  /** Whether it may receive the same `Change` objects as other watchers, because its consumer never modifies them. */
+  readonly isSharing: boolean;
   /** No change before this revision is wanted, or all such changes have been queued. */
   from: number;
   /** A `synced` watcher receives new changes. One that is `behind` has to read the history first. */
@@ -42,8 +44,9 @@ export class Watcher implements ChangeStream {
   private error: Error | null = null;
   private cancelStallTimer: (() => void) | null = null;
 
-  constructor(owner: WatcherOwner, request: WatchRequest, revision: number) {
+  constructor(owner: WatcherOwner, request: WatchRequest, revision: number, isSharing: boolean) {
     this.owner = owner;
+    this.isSharing = isSharing;
     this.request = request;
     this.createdAt = revision;
     this.from = request.fromRevision || revision + 1;

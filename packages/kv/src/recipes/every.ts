@@ -100,7 +100,8 @@ class Scheduler {
     }
     if (isCurrent) return;
     // Waiting for the lock, instead of giving up, lets this instance run the tick if the holder dies before its claim.
-    const ticket = (await contend(this.#context, { name, value: NO_BYTES, timing, signal, waits: true }))!;
+    const contender = { name, value: NO_BYTES, timing, holder: 'callback', signal, waits: true } as const;
+    const ticket = (await contend(this.#context, contender))!;
     const scope = new Scope(signal, ticket.lease.signal);
     try {
       const tick = await retry(

@@ -80,6 +80,7 @@ export async function acquire(
   const { timeoutMs, signal } = options;
   const timing = timingOf(options);
   const waits = caller !== 'tryLock';
+  const holder = caller === 'withLock' ? 'callback' : 'handle';
   const failed = `${caller} did not acquire ${JSON.stringify(name)}`;
   const scope = new Scope(closing, signal);
   const timeOut = (): void => scope.abort(new NotApplied('timeout', `${failed} within ${timeoutMs} ms.`));
@@ -88,7 +89,7 @@ export async function acquire(
     return await retry(
       context,
       scope.signal,
-      () => contend(context, { name, value, timing, signal: scope.signal, waits }),
+      () => contend(context, { name, value, timing, holder, signal: scope.signal, waits }),
       (error) => {
         if (!isRecoverable(error)) throw error;
         if (!waits) throw new NotApplied('timeout', `${failed}: ${shared.messageOf(error)}`);

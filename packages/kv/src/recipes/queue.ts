@@ -7,7 +7,7 @@
  */
 import * as shared from '@dsys/core/service/internal';
 import { type Context, isOutage, retry } from '../api/context.js';
-import { grantLease, type HeldLease, isLeaseNotFound, LeaseEnded, type Timing } from '../api/lease.js';
+import { grantLease, type HeldLease, type Holder, isLeaseNotFound, LeaseEnded, type Timing } from '../api/lease.js';
 import { Scope } from '../api/scope.js';
 import type { Comparison, KeyValue, RangeRequest, RangeResponse } from '../model.js';
 import { untilGone } from './key-monitor.js';
@@ -24,6 +24,7 @@ export interface Contender {
   readonly name: string;
   readonly value: Uint8Array;
   readonly timing: Timing;
+  readonly holder: Holder;
   /** Stops waiting. It must abort when the store closes. */
   readonly signal: AbortSignal;
   /** Whether to wait for earlier contenders and through outages. */
@@ -137,6 +138,7 @@ async function waitInQueue(context: Context, contender: Contender, lease: HeldLe
   // The response may be old, if it was delayed or the process was paused.
   if (!lease.isAlive()) throw lease.signal.reason;
   signal.throwIfAborted();
+  lease.heldBy(contender.holder);
   return ticket;
 }
 

@@ -1,7 +1,9 @@
 /** Chooses the endpoint for each attempt. All calls use one endpoint until it fails, and then the next one in the list. */
 import type { Clock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
+import type { ResponseOf } from '../proto/index.js';
 import { Call, encodeRequest } from './call.js';
+import { ClusterIdentity, type ClusterInfo } from './cluster-identity.js';
 import { Connection } from './connection.js';
 import type { Endpoint } from './endpoints.js';
 import { Failure, failureOfConnect } from './failure.js';
@@ -12,6 +14,8 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const CONNECT_STAGGER_MS = 1_000;
 /** Minimum time between a failed handshake and the next one, however many callers are waiting. */
 const RECONNECT_DELAY_MS = 100;
+/** Time for which the client looks for its cluster before it moves to another one. */
+const PROBE_TIMEOUT_MS = 3_000;
 
 interface Slot {
   readonly endpoint: Endpoint;
@@ -21,23 +25,24 @@ interface Slot {
   /** The latest failure of a handshake, unless one has succeeded since. */
   failure: Failure | null;
   failedAtMs: number;
-  clusterId: bigint | null;
 }
 
 export class Pool {
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
   private readonly slots: ReadonlyMap<Endpoint, Slot>;
+  private readonly identity: ClusterIdentity;
+  private readonly closing = new AbortController();
   private index = 0;
-  private clusterId: bigint | null = null;
 
   constructor(settings: ClientSettings, clock: Clock) {
     this.settings = settings;
     this.clock = clock;
+    this.identity = new ClusterIdentity(clock);
     this.slots = new Map(
       settings.endpoints.map((endpoint) => [
         endpoint,
-        { endpoint, connections: [], opening: null, failure: null, failedAtMs: 0, clusterId: null },
+        { endpoint, connections: [], opening: null, failure: null, failedAtMs: 0 },
       ]),
     );
   }
@@ -75,6 +80,7 @@ export class Pool {
   }
 
   close(): void {
+    this.closing.abort();
     for (const { connections, opening } of this.slots.values())
       for (const connection of [...connections, opening?.connection]) connection?.destroy('the client was closed');
   }
@@ -104,12 +110,11 @@ export class Pool {
   /** Checks that the server speaks gRPC and belongs to the same cluster as the others, and records its version. */
   private async handshake(slot: Slot, connection: Connection): Promise<void> {
     await connection.ready;
-    let clusterId: bigint | undefined;
+    let cluster: ClusterInfo | null;
     try {
-      const call = new Call(connection, 'Status', { isRepeatable: true, requiresLeader: false, token: null });
-      const status = await call.exchange(encodeRequest('Status', {}));
-      connection.version = status.version;
-      clusterId = status.header?.cluster_id;
+      const { version, header } = await statusOf(connection);
+      connection.version = version;
+      cluster = header ? { id: header.cluster_id, revision: header.revision } : null;
     } catch (error) {
       const { kind, message } = error as Failure;
       // A server may restrict Status to some users.
@@ -117,16 +122,35 @@ export class Pool {
       if (connection.error !== null) throw failureOfConnect(connection.error, slot.endpoint.isTls);
       throw new Failure(kind === 'unreadable' ? 'rejected' : 'unavailable', message);
     }
-    if (clusterId === undefined) return;
-    // If an endpoint of our cluster reports another ID, the cluster was restored or created again.
-    if (slot.clusterId === this.clusterId || this.clusterId === null) this.clusterId = clusterId;
-    if (clusterId !== this.clusterId)
-      throw new Failure(
-        'rejected',
-        'it belongs to another cluster (list the members of only one cluster in endpoints)',
-      );
-    slot.clusterId = clusterId;
+    if (cluster === null || !(await this.identity.admit(slot.endpoint, cluster, (id) => this.isAnswering(id, slot))))
+      return;
+    // The old cluster may only have been silent, and must not receive calls when it resumes.
+    for (const { connections } of this.slots.values())
+      for (const old of connections) old.destroy('the cluster was replaced');
   }
+
+  /** Returns whether a cluster answers at another endpoint, or on an earlier connection to this one. */
+  private async isAnswering(id: bigint, asking: Slot): Promise<boolean> {
+    const others = this.settings.endpoints.filter((endpoint) => endpoint !== asking.endpoint);
+    const probes = others.map((endpoint) => new Connection(endpoint, this.settings, this.clock, () => undefined));
+    const ask = async (connection: Connection): Promise<true> => {
+      await connection.ready;
+      if ((await statusOf(connection)).header?.cluster_id !== id) throw new Failure('rejected', 'another ID');
+      return true;
+    };
+    const answered = Promise.any([...probes, ...asking.connections].map(ask)).catch(() => false);
+    const deadline = shared.deadlineIn(this.clock, PROBE_TIMEOUT_MS, this.closing.signal);
+    const isAnswering = await shared.withSignal(this.clock, deadline, (over) =>
+      Promise.race([answered, shared.whenAborted(over).then(() => false)]),
+    );
+    for (const probe of probes) probe.destroy('the probe has ended');
+    return isAnswering;
+  }
+}
+
+function statusOf(connection: Connection): Promise<ResponseOf<'Status'>> {
+  const call = new Call(connection, 'Status', { isRepeatable: true, requiresLeader: false, token: null });
+  return call.exchange(encodeRequest('Status', {}));
 }
 
 const noResponse = (): Failure =>

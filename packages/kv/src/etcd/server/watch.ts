@@ -133,7 +133,7 @@ class WatchStream implements Inbox<Message<'WatchRequest'>> {
   }
 
   private async open(watch: Watch, fromRevision: number | undefined): Promise<void> {
-    watch.changes = await this.shared.context.member.backend.watch({ ...watch.request, fromRevision });
+    watch.changes = await this.shared.context.member.backend.watchShared({ ...watch.request, fromRevision });
     if (!this.isOpen(watch)) watch.changes.close();
   }
 
