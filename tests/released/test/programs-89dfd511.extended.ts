@@ -1,4 +1,4 @@
-/** Programs that are new or changed in release 89dfd511. The unchanged ones run in `programs.test.ts`. */
+/** Programs that are new or changed in release 89dfd511. The unchanged ones run in `programs-35d365c.extended.ts`. */
 import { testPrograms } from './program-tests.js';
 
 testPrograms('89dfd511', {
