@@ -13,17 +13,6 @@ import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { encode, Store } from '../../../examples/http-kv/store.js';
 import {
-  CLIENT_KEYS,
-  FOUR,
-  must,
-  PBFT_CLIENTS,
-  PBFT_CLUSTER,
-  PLAIN_KEYS,
-  replicaKey,
-  THREE,
-  until,
-} from './clusters-89dfd511.js';
-import {
   ADDED_CLIENT_KEY,
   addressesOf,
   addressOf,
@@ -42,6 +31,17 @@ import {
   toJson,
   valueOfEveryType,
 } from './clusters-0ece5630.js';
+import {
+  CLIENT_KEYS,
+  FOUR,
+  must,
+  PBFT_CLIENTS,
+  PBFT_CLUSTER,
+  PLAIN_KEYS,
+  replicaKey,
+  THREE,
+  until,
+} from './clusters-89dfd511.js';
 import { connect, openKv, openQuorum } from './service-api.js';
 
 const folder = process.argv[2]!;
