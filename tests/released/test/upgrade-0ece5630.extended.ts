@@ -177,9 +177,10 @@ test('an upgrade of @dsys/kv keeps locks exclusive, leases alive, and writes and
       const { lease } = (await kv.list({ prefix: `held-by-${version}/` })).entries[0]!;
       const watched = (async () => {
         const items: string[] = [];
-        for await (const { key } of kv.watch({ prefix: 'item/', fromRevision: 1 }))
+        for await (const { key } of kv.watch({ prefix: 'item/', fromRevision: 1 })) {
           if (key === 'item/end') break;
-          else items.push(key);
+          items.push(key);
+        }
         return items;
       })();
       watched.catch(() => undefined); // It is awaited at the end, unless the test fails earlier.
