@@ -5,18 +5,18 @@ import {
   fromBytesJson,
   outOfRange,
   readFixedBytes,
-  readU32,
   readU8,
+  readU32,
   resolveOptions,
   toBytesJson,
-  writeU32,
   writeU8,
+  writeU32,
 } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { answersInBatches } from './answers.js';
 import { insertAll, searchAll } from './bits.js';
-import { type BloomFilterParts, CoreBloomFilter, type MadeOfParts } from './core-bloom-filter.js';
+import { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
 import { openSketch, readWords, sealSketch, writeWords } from './format.js';
 import { insertBySimd } from './kernel.js';
 import {
@@ -71,7 +71,7 @@ export interface FromBytesOptions {
  */
 export class BloomFilter extends CoreBloomFilter {
   /** Creates the smallest filter that meets `falsePositiveRate` with `expected` items. Warns about unknown options. */
-  static override forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
+  static override forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
     // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
     return super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
   }

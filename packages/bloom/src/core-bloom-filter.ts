@@ -27,7 +27,7 @@ export interface BloomFilterParts {
 }
 
 /** Type of `this` in static factories, so that calling one on a subclass returns an instance of that subclass. */
-export type MadeOfParts<F> = new (parts: BloomFilterParts) => F;
+export type FilterConstructor<F> = new (parts: BloomFilterParts) => F;
 
 /**
  * The two 32-bit halves of the current key's hash. They are stored as int32, because V8 boxes a uint32 of 2^31 or more
@@ -63,12 +63,15 @@ export class CoreBloomFilter implements BloomParameters {
    * Creates an empty filter for a number of items and a false positive rate. Throws `RangeError` for an invalid option,
    * or a size above 2^32 bits.
    */
-  static forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
+  static forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
     return CoreBloomFilter.#alone(new this(emptyParts(computePlan(options))));
   }
 
   /** Creates an empty filter with explicit parameters. Throws `RangeError` if one is invalid. */
-  static create<F extends CoreBloomFilter>(this: MadeOfParts<F>, parameters: LooseParameters | BloomParameters): F {
+  static create<F extends CoreBloomFilter>(
+    this: FilterConstructor<F>,
+    parameters: LooseParameters | BloomParameters,
+  ): F {
     return CoreBloomFilter.#alone(new this(emptyParts(checkParameters(parameters))));
   }
 
@@ -207,7 +210,7 @@ export class CoreBloomFilter implements BloomParameters {
   }
 
   #like(words: Uint32Array): this {
-    return CoreBloomFilter.#alone(new (this.constructor as MadeOfParts<this>)(this.#parts(words)));
+    return CoreBloomFilter.#alone(new (this.constructor as FilterConstructor<this>)(this.#parts(words)));
   }
 
   #both(other: CoreBloomFilter): [ours: Uint32Array, theirs: Uint32Array] {

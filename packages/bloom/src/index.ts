@@ -11,7 +11,7 @@
  */
 export { BinaryFuseFilter, type FuseOptions, type FuseParts } from './binary-fuse-filter.js';
 export { BloomFilter, type FromBytesOptions } from './bloom-filter.js';
-export { type BloomFilterParts, CoreBloomFilter, type MadeOfParts } from './core-bloom-filter.js';
+export { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
 export {
   type CounterBits,
   CountingBloomFilter,
@@ -19,6 +19,7 @@ export {
   type CountingParameters,
   type CountingParts,
 } from './counting-bloom-filter.js';
+export type { MadeOfParts } from './deprecated.js';
 export { BloomError, type BloomErrorCode } from './errors.js';
 export type { FuseShape } from './fuse-hash.js';
 export { RotatingBloomFilter, type RotatingOptions, type RotatingParts } from './rotating-bloom-filter.js';

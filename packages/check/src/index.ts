@@ -5,7 +5,7 @@
  * @module
  */
 
-export { leastUnder } from './deprecated.js';
+export { leastUnder, type SessionBreach } from './deprecated.js';
 export type { Witness } from './explain.js';
 export {
   type Exploration,
@@ -31,7 +31,7 @@ export { queue } from './models/queue.js';
 export { casRegister, keyValue, register } from './models/register.js';
 export { type Members, set } from './models/set.js';
 export { type SequentialVerdict, sequentiallyConsistent } from './sequential.js';
-export { type SessionBreach, type SessionOptions, sessionGuarantees } from './sessions.js';
+export { type SessionOptions, type SessionViolation, sessionGuarantees } from './sessions.js';
 export {
   canonicalUnder,
   leastOf,

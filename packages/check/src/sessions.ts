@@ -15,7 +15,7 @@ export interface SessionOptions {
 }
 
 /** A read that returned an older version than its session had already written or read. */
-export interface SessionBreach {
+export interface SessionViolation {
   readonly guarantee: 'read-your-writes' | 'monotonic-reads';
   /** The earlier write or read in the session. */
   readonly earlier: Operation;
@@ -35,9 +35,9 @@ export interface SessionBreach {
  * for (const { guarantee, later } of sessionGuarantees(history)) console.log(guarantee, later.id);
  * ```
  */
-export function sessionGuarantees(history: readonly HistoryEvent[], options: SessionOptions = {}): SessionBreach[] {
+export function sessionGuarantees(history: readonly HistoryEvent[], options: SessionOptions = {}): SessionViolation[] {
   const { version = versionOf } = resolveOptions('sessionGuarantees', options, OPTION_NAMES);
-  const breaches: SessionBreach[] = [];
+  const breaches: SessionViolation[] = [];
   const written = new Map<string, { operation: Operation; version: number }>();
   const read = new Map<string, { operation: Operation; version: number }>();
   for (const operation of operationsOf(history)) {

@@ -33,7 +33,7 @@ export {
   writeList,
   writeNullable,
 } from './compose.js';
-export { optionsOf, writers } from './deprecated.js';
+export { type Kept, optionsOf, writers } from './deprecated.js';
 export {
   type Envelope,
   type EnvelopeHead,
@@ -72,7 +72,7 @@ export {
   writeU64Number,
 } from './fixed.js';
 export { joinBytes } from './join-bytes.js';
-export { type Kept, keepFrom } from './kept-bytes.js';
+export { keepFrom, type RetainedBytes } from './kept-bytes.js';
 export { decodeOfKind } from './of-kind.js';
 export { type OptionNames, resolveOptions, type UnknownOptionPolicy } from './option-names.js';
 export { ByteReader, type Read, type Scope } from './reader.js';

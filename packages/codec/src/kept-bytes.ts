@@ -15,7 +15,7 @@ let chunk: Uint8Array<ArrayBuffer> | undefined;
 let used = 0;
 
 /** The location of bytes that are safe to retain, as returned by {@link keepFrom}. */
-export interface Kept {
+export interface RetainedBytes {
   /** The buffer that holds the bytes. */
   readonly buffer: ArrayBufferLike;
   /** Offset to add to an index: byte `i` of the input is at `shift + i` in `buffer`. */
@@ -26,7 +26,7 @@ export interface Kept {
  * Prepares the bytes from `start` onward for long-term retention. They stay in place if they fill more than half of
  * their buffer, and are copied otherwise, so that a small view does not retain a large buffer.
  */
-export function keepFrom(bytes: Uint8Array, start: number): Kept {
+export function keepFrom(bytes: Uint8Array, start: number): RetainedBytes {
   const { buffer, byteOffset } = bytes;
   const length = bytes.length - start;
   if (length * 2 > buffer.byteLength) return { buffer, shift: byteOffset };

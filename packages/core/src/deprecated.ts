@@ -1,7 +1,9 @@
 /** Deprecated names of `@dsys/core`. */
+
 import { incrementalRecovery, type RecoveryGenerator, runToCompletion } from './incremental-recovery.js';
 import { WrongProtocolLog } from './other-log.js';
 import type { ProtocolTypes } from './protocol-types.js';
+import type { PositionMismatch } from './storage-out-of-order.js';
 
 /** @deprecated Use {@link ProtocolTypes}. */
 export type Vocabulary = ProtocolTypes;
@@ -20,3 +22,6 @@ export const OtherLog: typeof WrongProtocolLog = WrongProtocolLog;
 
 /** @deprecated Use {@link WrongProtocolLog}. */
 export type OtherLog = WrongProtocolLog;
+
+/** @deprecated Use {@link PositionMismatch}. */
+export type Misplaced = PositionMismatch;

@@ -8,7 +8,7 @@
  */
 export type { ApplyWork } from './apply-queue.js';
 export type { Core, CoreOf, Rename } from './core.js';
-export { type BeginsRecovery, inOneGo, inPieces, OtherLog, type Vocabulary } from './deprecated.js';
+export { type BeginsRecovery, inOneGo, inPieces, type Misplaced, OtherLog, type Vocabulary } from './deprecated.js';
 export { Executor, type ExecutorOptions } from './executor.js';
 export type { ExecutorLimits, Host } from './host.js';
 export { type Identity, isSameIdentity, readIdentity, WrongDisk, writeIdentity } from './identity.js';
@@ -44,7 +44,7 @@ export type { Protocol, Recovered, Recovery } from './protocol.js';
 export type { ProtocolTypes } from './protocol-types.js';
 export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from './random.js';
 export type { StateMachine } from './state-machine.js';
-export { type Misplaced, StorageOutOfOrder } from './storage-out-of-order.js';
+export { type PositionMismatch, StorageOutOfOrder } from './storage-out-of-order.js';
 export { suspendResumeHooks, suspendResumeInput } from './suspend-resume.js';
 export {
   type DiskBackoffState,

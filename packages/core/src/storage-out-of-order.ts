@@ -2,7 +2,7 @@ import { BrandedError } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
 
 /** The expected and the reported positions of a flush's records. */
-export interface Misplaced {
+export interface PositionMismatch {
   /** The expected position of the first record. */
   readonly expectedFirst: Position;
   /** The expected position of the last record. */
@@ -31,7 +31,7 @@ export class StorageOutOfOrder extends BrandedError {
   override readonly name: string = 'StorageOutOfOrder';
   readonly code = 'storage-out-of-order';
 
-  constructor({ expectedFirst, expectedLast, first, last }: Misplaced) {
+  constructor({ expectedFirst, expectedLast, first, last }: PositionMismatch) {
     super(
       `the storage put records at ${first}..${last} that belong at ${expectedFirst}..${expectedLast}: ` +
         'it completes appends out of order, or something else writes to it; run the tests in @dsys/wal/testing against it',

@@ -1,13 +1,19 @@
 /** Deprecated names of exports, kept for compatibility. */
+
 import type { CoinShares } from './common-coin.js';
 import { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
 import type { ExchangeTypes } from './exchange/exchange.js';
 import { type Counterexample, hexagonAttack } from './hexagon.js';
+import type { InRoundsState } from './in-rounds.js';
+import type { OralState } from './oral-messages.js';
 import { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
-import type { RoundsTypes } from './over-a-network/types.js';
+import type { Rejected, RoundsTypes, StartInput } from './over-a-network/types.js';
+import type { FindSuspectsResult, OrderReport } from './question.js';
 import { type FindSuspectsOptions, findSuspects } from './question.js';
 import type { Attack } from './quorum-register.js';
-import type { Value } from './rounds.js';
+import type { SendContext, Value } from './rounds.js';
+import type { SentMessage } from './run.js';
+import type { SignedState } from './signed-messages.js';
 import type { AdversaryView } from './strategies.js';
 
 /** @deprecated Use {@link exploreAll}. */
@@ -55,3 +61,30 @@ export type ExchangeWords<Message = unknown, V extends Value = Value, Own extend
   V,
   Own
 >;
+
+/** @deprecated Use {@link OralState}. */
+export type Told<V extends Value = Value> = OralState<V>;
+
+/** @deprecated Use {@link SignedState}. */
+export type Seen<V extends Value = Value> = SignedState<V>;
+
+/** @deprecated Use {@link InRoundsState}. */
+export type HeardSoFar<D extends Value> = InRoundsState<D>;
+
+/** @deprecated Use {@link SentMessage}. */
+export type Said<Message> = SentMessage<Message>;
+
+/** @deprecated Use {@link SendContext}. */
+export type Place<Message, V extends Value = Value> = SendContext<Message, V>;
+
+/** @deprecated Use {@link Rejected}. */
+export type NotTaken = Rejected;
+
+/** @deprecated Use {@link StartInput}. */
+export type Begin = StartInput;
+
+/** @deprecated Use {@link OrderReport}. */
+export type Testimony<V extends Value = Value> = OrderReport<V>;
+
+/** @deprecated Use {@link FindSuspectsResult}. */
+export type Findings = FindSuspectsResult;

@@ -14,7 +14,7 @@ import { checkInteger, checkNodes, valuesOf } from './checked.js';
 import { GeneralsError } from './errors.js';
 import { guarded } from './guarded.js';
 import { keyOf } from './plain.js';
-import { Keyring, type Place, type Rounds, type Value } from './rounds.js';
+import { Keyring, type Rounds, type SendContext, type Value } from './rounds.js';
 import { type Execution, run } from './run.js';
 import { dueValue, verdictOn } from './verdict.js';
 
@@ -254,7 +254,7 @@ class Cast<State, Message, V extends Value> {
     );
     const canSay = (message: Message): boolean => branch.keys.canSay(message);
     const choices = traitors.flatMap((from) => {
-      const place: Place<Message, V> = { round, from, to, nodes, traitors, values, canSay };
+      const place: SendContext<Message, V> = { round, from, to, nodes, traitors, values, canSay };
       return protocol.lies!(place).map((versions) => {
         const possible = versions.filter((message) => message === null || canSay(message));
         // As in `run`, a forged message is dropped, which is equivalent to silence.

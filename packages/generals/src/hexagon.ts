@@ -17,7 +17,7 @@ import { checkInteger, checkNodes, valuesOf } from './checked.js';
 import { GeneralsError } from './errors.js';
 import { guarded } from './guarded.js';
 import type { Rounds, Value } from './rounds.js';
-import { type Execution, run, type Said } from './run.js';
+import { type Execution, run, type SentMessage } from './run.js';
 
 const OPTION_NAMES: OptionNames<HexagonOptions> = { nodes: true, traitors: true };
 
@@ -44,7 +44,7 @@ export interface Counterexample<Message, V extends Value = Value> {
   /** The violated property. */
   readonly breaks: 'agreement' | 'validity';
   /** The traitors' messages in round order. Replaying them reproduces the execution. */
-  readonly script: readonly Said<Message>[];
+  readonly script: readonly SentMessage<Message>[];
   readonly execution: Execution<Message, V>;
   /** Positions of the loyal pair on the ring A0, B0, C0, A1, B1, C1. For example, `[1, 2]` is B0 and C0. */
   readonly ring: readonly [number, number];

@@ -7,12 +7,12 @@
  * rebuilt from that list, which keeps states plain data.
  */
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { Protocol, Vocabulary } from '@dsys/core';
+import type { Protocol, ProtocolTypes } from '@dsys/core';
 import { type ApplyWork, type CoreOf, Executor, type Flush, type Host, type Input, type Ref } from '@dsys/core';
 import { checkInteger, checkValues, MAX_NODES } from './checked.js';
 import type { Rounds, Value } from './rounds.js';
 
-const OPTION_NAMES: OptionNames<InRoundsOptions<Vocabulary, Value>> = {
+const OPTION_NAMES: OptionNames<InRoundsOptions<ProtocolTypes, Value>> = {
   nodes: true,
   rounds: true,
   values: true,
@@ -23,7 +23,7 @@ const OPTION_NAMES: OptionNames<InRoundsOptions<Vocabulary, Value>> = {
 };
 
 /** Options of {@link inRounds}. */
-export interface InRoundsOptions<V extends Vocabulary, D extends Value> {
+export interface InRoundsOptions<V extends ProtocolTypes, D extends Value> {
   /** IDs of the generals, in order. */
   readonly nodes: readonly string[];
   /** Number of rounds after which every node should have decided, from 1 to 64. */
@@ -53,7 +53,7 @@ export interface InRoundsOptions<V extends Vocabulary, D extends Value> {
 }
 
 /** A node's state under {@link inRounds}: its input, and the frames that it received by round and sender. */
-export interface HeardSoFar<D extends Value> {
+export interface InRoundsState<D extends Value> {
   readonly me: number;
   readonly value: D;
   readonly heard: readonly (readonly (readonly RoundBytes[])[])[];
@@ -69,19 +69,19 @@ export type RoundBytes = readonly number[];
  * @throws TypeError or RangeError if an option is invalid.
  * @example
  * ```ts
- * import type { CoreOf, Protocol, Vocabulary } from '@dsys/core';
+ * import type { CoreOf, Protocol, ProtocolTypes } from '@dsys/core';
  * import { hexagonAttack, inRounds } from '@dsys/generals';
  *
- * declare const protocol: Protocol<Vocabulary>;
- * declare const decided: (core: CoreOf<Vocabulary>) => string | null;
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * declare const decided: (core: CoreOf<ProtocolTypes>) => string | null;
  * const rounds = inRounds(protocol, { nodes: ['n1', 'n2', 'n3'], rounds: 12, values: ['a', 'b'], decided });
  * console.log(hexagonAttack(rounds).length);
  * ```
  */
-export function inRounds<V extends Vocabulary, D extends Value>(
+export function inRounds<V extends ProtocolTypes, D extends Value>(
   protocol: Protocol<V>,
   options: InRoundsOptions<V, D>,
-): Rounds<HeardSoFar<D>, RoundBytes, D | 'undecided'> {
+): Rounds<InRoundsState<D>, RoundBytes, D | 'undecided'> {
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a Protocol from @dsys/core', protocol);
   const {
     nodes,
@@ -100,8 +100,8 @@ export function inRounds<V extends Vocabulary, D extends Value>(
   for (const [name, value] of Object.entries({ decided, options: optionsFor, ask }))
     if (typeof value !== 'function') throw wrongType(name, 'a function', value);
   const values = checkValues(options.values, []);
-  const played = new WeakMap<HeardSoFar<D>, PlayedNode<V>>();
-  const nodeOf = (told: HeardSoFar<D>): PlayedNode<V> => {
+  const played = new WeakMap<InRoundsState<D>, PlayedNode<V>>();
+  const nodeOf = (told: InRoundsState<D>): PlayedNode<V> => {
     let node = played.get(told);
     if (node === undefined) {
       const id = nodes[told.me]!;
@@ -135,7 +135,7 @@ const ignore = (): void => undefined;
 const MAX_TIMEOUTS = 100;
 
 /** A node whose disk and state machine complete immediately. */
-class PlayedNode<V extends Vocabulary> implements Host<V> {
+class PlayedNode<V extends ProtocolTypes> implements Host<V> {
   readonly executor: Executor<V>;
   /** The frames of the latest round, by receiver. */
   frames: ReadonlyMap<string, readonly RoundBytes[]> = new Map();

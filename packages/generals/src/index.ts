@@ -9,6 +9,7 @@ export { type AgreementMessage, type BinaryAgreementOptions, binaryAgreement, ty
 export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.js';
 export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './common-coin.js';
 export {
+  type Begin,
   type Betrayal,
   type CoinHand,
   type Deception,
@@ -16,32 +17,40 @@ export {
   type EveryResult,
   type ExchangeWords,
   every,
+  type Findings,
+  type HeardSoFar,
   hexagon,
+  type NotTaken,
   type OverANetworkOptions,
   overANetwork,
+  type Place,
   type QuestionOptions,
   question,
   type RoundsWords,
+  type Said,
+  type Seen,
+  type Testimony,
+  type Told,
   type Treason,
 } from './deprecated.js';
 export { GeneralsError, type GeneralsErrorCode } from './errors.js';
 export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
 export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './exchange/exchange.js';
 export { type Counterexample, type HexagonOptions, hexagonAttack } from './hexagon.js';
-export { type HeardSoFar, type InRoundsOptions, inRounds, type RoundBytes } from './in-rounds.js';
-export { type OralOptions, oralMessages, type Report, type Told } from './oral-messages.js';
+export { type InRoundsOptions, type InRoundsState, inRounds, type RoundBytes } from './in-rounds.js';
+export { type OralOptions, type OralState, oralMessages, type Report } from './oral-messages.js';
 export { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
 export type {
-  Begin,
   Decided,
   Keys,
-  NotTaken,
+  Rejected,
   RoundFrame,
   RoundsOptions,
   RoundsTypes,
+  StartInput,
 } from './over-a-network/types.js';
 export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './phase-king.js';
-export { type Findings, type FindSuspectsOptions, findSuspects, type Testimony } from './question.js';
+export { type FindSuspectsOptions, type FindSuspectsResult, findSuspects, type OrderReport } from './question.js';
 export {
   type Attack,
   type QuorumKind,
@@ -51,8 +60,8 @@ export {
   type Version,
 } from './quorum-register.js';
 export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from './reliable-broadcast.js';
-export type { Place, Rounds, Signature, Value } from './rounds.js';
-export { type Execution, type RunOptions, run, type Said } from './run.js';
-export { type Seen, type SignedOptions, type SignedOrder, signedMessages } from './signed-messages.js';
+export type { Rounds, SendContext, Signature, Value } from './rounds.js';
+export { type Execution, type RunOptions, run, type SentMessage } from './run.js';
+export { type SignedOptions, type SignedOrder, type SignedState, signedMessages } from './signed-messages.js';
 export type { AdversaryView, Strategy, StrategyName } from './strategies.js';
 export type { Verdict } from './verdict.js';

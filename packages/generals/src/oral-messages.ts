@@ -14,7 +14,7 @@ import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues, isListOfGenerals, isValue, MAX_NODES } from './checked.js';
 import { majority } from './majority.js';
 import { COMMANDER, generalsOutside, pathsTo } from './paths.js';
-import type { Place, Rounds, Value } from './rounds.js';
+import type { Rounds, SendContext, Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<OralOptions<Value>> = { traitors: true, values: true };
 
@@ -25,7 +25,7 @@ export interface Report<V extends Value = Value> {
 }
 
 /** A general's state in {@link oralMessages}. */
-export interface Told<V extends Value = Value> {
+export interface OralState<V extends Value = Value> {
   readonly me: number;
   readonly nodes: number;
   /** The commander's order. Lieutenants hold the default value here. */
@@ -65,7 +65,7 @@ const MAX_MESSAGES = 500_000;
  */
 export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   options: OralOptions<V>,
-): Rounds<Told<V>, Report<V>, V> {
+): Rounds<OralState<V>, Report<V>, V> {
   const { traitors } = resolveOptions('oralMessages', options, OPTION_NAMES);
   const rounds = checkInteger('traitors', traitors, 0, 4) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
@@ -74,7 +74,7 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   while (messagesOf(mostNodes, rounds) > MAX_MESSAGES) mostNodes--;
 
   /** Resolves the order for a path by recursive majority. */
-  const settled = ({ me, nodes, told }: Told<V>, path: readonly number[]): V => {
+  const settled = ({ me, nodes, told }: OralState<V>, path: readonly number[]): V => {
     const own = told[path.join('.')] ?? otherwise;
     if (path.length === rounds) return own;
     const others = generalsOutside([...path, me], nodes);
@@ -109,7 +109,7 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
       return { ...state, told };
     },
     decide: (state) => (state.me === COMMANDER ? state.order : settled(state, [COMMANDER])),
-    lies: ({ round, from, to, nodes }: Place<Report<V>, V>) =>
+    lies: ({ round, from, to, nodes }: SendContext<Report<V>, V>) =>
       pathsTo(round, from, to, nodes).map((path) => values.map((order) => ({ path, order }))),
   };
 }

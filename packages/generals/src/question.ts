@@ -13,7 +13,7 @@ import type { Value } from './rounds.js';
 const OPTION_NAMES: OptionNames<FindSuspectsOptions<Value>> = { nodes: true, traitors: true, testimony: true };
 
 /** General `by` reports the order that it received from general `of`. */
-export interface Testimony<V extends Value = Value> {
+export interface OrderReport<V extends Value = Value> {
   readonly by: number;
   readonly of: number;
   /** The reported order, or null if none was received. */
@@ -37,11 +37,11 @@ export interface FindSuspectsOptions<V extends Value> {
    */
   readonly traitors?: number;
   /** The generals' reports. */
-  readonly testimony: readonly Testimony<V>[];
+  readonly testimony: readonly OrderReport<V>[];
 }
 
 /** The result of {@link findSuspects}. */
-export interface Findings {
+export interface FindSuspectsResult {
   /** The minimal sets of traitors that explain all reports. Empty if more than `traitors` would be needed. */
   readonly explanations: readonly (readonly number[])[];
   /** Generals that are traitors in every explanation. */
@@ -64,7 +64,7 @@ export interface Findings {
  * console.log(findSuspects({ nodes: 3, testimony }).convicted); // → [ 0 ]
  * ```
  */
-export function findSuspects<V extends Value = Value>(options: FindSuspectsOptions<V>): Findings {
+export function findSuspects<V extends Value = Value>(options: FindSuspectsOptions<V>): FindSuspectsResult {
   const { nodes, testimony, traitors = nodes - 1 } = resolveOptions('findSuspects', options, OPTION_NAMES);
   checkInteger('nodes', nodes, 2, 16);
   checkInteger('traitors', traitors, 0, nodes);
@@ -80,7 +80,7 @@ export function findSuspects<V extends Value = Value>(options: FindSuspectsOptio
   return { explanations, convicted: first.filter((general) => others.every((set) => set.includes(general))) };
 }
 
-function checkTestimony({ by, of, order, signed = false }: Testimony, nodes: number): void {
+function checkTestimony({ by, of, order, signed = false }: OrderReport, nodes: number): void {
   checkInteger('testimony.by', by, 0, nodes - 1);
   checkInteger('testimony.of', of, 0, nodes - 1);
   if (order !== null && !isValue(order)) throw wrongType('testimony.order', 'a value or null', order);
@@ -94,7 +94,7 @@ function checkTestimony({ by, of, order, signed = false }: Testimony, nodes: num
 }
 
 /** Returns whether the reports are consistent with exactly these traitors. */
-function explains(traitors: readonly number[], testimony: readonly Testimony[]): boolean {
+function explains(traitors: readonly number[], testimony: readonly OrderReport[]): boolean {
   const given = new Map<number, Value | null>();
   for (const { by, of, order, signed } of testimony) {
     const isTrue = signed === true || !traitors.includes(by);

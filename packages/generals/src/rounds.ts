@@ -53,7 +53,7 @@ export interface Rounds<State, Message, V extends Value = Value> {
    * {@link exploreAll} tries all combinations and nothing else. If `hear` accepts several messages from one general,
    * list each of them.
    */
-  lies?(place: Place<Message, V>): readonly (readonly (Message | null)[])[];
+  lies?(place: SendContext<Message, V>): readonly (readonly (Message | null)[])[];
   /**
    * Returns the signatures in a message. A traitor can reuse signatures that any traitor has received, but cannot forge
    * a loyal general's.
@@ -68,7 +68,7 @@ export interface Signature {
 }
 
 /** The context in which a traitor sends to a loyal general. */
-export interface Place<Message, V extends Value = Value> {
+export interface SendContext<Message, V extends Value = Value> {
   readonly round: number;
   /** The traitor. */
   readonly from: number;

@@ -44,7 +44,7 @@ export interface RunOptions<Message, V extends Value = Value> {
 }
 
 /** A message that was sent. */
-export interface Said<Message> {
+export interface SentMessage<Message> {
   readonly round: number;
   readonly from: number;
   readonly to: number;
@@ -57,7 +57,7 @@ export interface Execution<Message, V extends Value = Value> extends Verdict {
   readonly traitors: readonly number[];
   readonly inputs: readonly V[];
   /** All messages in round order, except messages between traitors. */
-  readonly said: readonly Said<Message>[];
+  readonly said: readonly SentMessage<Message>[];
   /** The decision of each general, or `null` for a traitor. */
   readonly decisions: readonly (V | null)[];
   /** Number of messages that were dropped because of a forged signature. */
@@ -99,7 +99,7 @@ export function run<State, Message, V extends Value = Value>(
   const generals = [...inputs.keys()];
   const loyal = generals.filter((general) => !traitors.includes(general));
   const { commander } = protocol;
-  const said: Said<Message>[] = [];
+  const said: SentMessage<Message>[] = [];
   let states = generals.map((general) => {
     const isTold = commander === undefined || general === commander;
     return watched.begin(general, isTold ? inputs[general]! : values[0]!, nodes);

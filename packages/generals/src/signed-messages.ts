@@ -14,7 +14,7 @@
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues, isListOfGenerals, isValue } from './checked.js';
 import { COMMANDER, generalsOutside, pathsTo } from './paths.js';
-import type { Place, Rounds, Signature, Value } from './rounds.js';
+import type { Rounds, SendContext, Signature, Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<SignedOptions<Value>> = { traitors: true, values: true };
 
@@ -25,7 +25,7 @@ export interface SignedOrder<V extends Value = Value> {
 }
 
 /** A general's state in {@link signedMessages}: the orders that it has accepted, and the orders to relay next. */
-export interface Seen<V extends Value = Value> {
+export interface SignedState<V extends Value = Value> {
   readonly me: number;
   readonly nodes: number;
   /** The commander's order. Lieutenants hold the default value here. */
@@ -64,7 +64,7 @@ const MAX_CHAINS = 64;
  */
 export function signedMessages<V extends Value = 'retreat' | 'attack'>(
   options: SignedOptions<V>,
-): Rounds<Seen<V>, SignedOrder<V>, V> {
+): Rounds<SignedState<V>, SignedOrder<V>, V> {
   const { traitors } = resolveOptions('signedMessages', options, OPTION_NAMES);
   const rounds = checkInteger('traitors', traitors, 0, 16) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
@@ -99,7 +99,7 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
       if (me === COMMANDER) return order;
       return orders.length === 1 ? orders[0]! : values[0]!;
     },
-    lies: (place: Place<SignedOrder<V>, V>) =>
+    lies: (place: SendContext<SignedOrder<V>, V>) =>
       chainsOf(place)
         .flatMap((signers) => values.map((order) => ({ order, signers })))
         .filter(place.canSay)
@@ -113,7 +113,14 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
  * at `MAX_CHAINS`. This does not make `exploreAll` incomplete, because that many choices already exceed any step
  * limit.
  */
-function chainsOf<V extends Value>({ round, from, to, nodes, values, canSay }: Place<SignedOrder<V>, V>): number[][] {
+function chainsOf<V extends Value>({
+  round,
+  from,
+  to,
+  nodes,
+  values,
+  canSay,
+}: SendContext<SignedOrder<V>, V>): number[][] {
   if (from === COMMANDER || to === COMMANDER || round === 1) return pathsTo(round, from, to, nodes);
   const canSign = (signers: readonly number[]): boolean => values.some((order) => canSay({ order, signers }));
   let chains = [[COMMANDER]].filter(canSign);

@@ -1,9 +1,9 @@
 import { wrongType } from '@dsys/codec';
 import { below, type Random } from '@dsys/core';
-import type { Place, Value } from './rounds.js';
+import type { SendContext, Value } from './rounds.js';
 
 /** The information available to a traitor when it sends to a loyal general. */
-export interface AdversaryView<Message, V extends Value = Value> extends Place<Message, V> {
+export interface AdversaryView<Message, V extends Value = Value> extends SendContext<Message, V> {
   /** The messages that a loyal general in its place would send. */
   readonly honest: readonly Message[];
   /** The messages that it could send, each as a list of alternatives in which `null` means omission. */

@@ -23,7 +23,7 @@ export interface HyperLogLogOptions {
 }
 
 /** The constructor type that lets a static factory return an instance of the subclass it was called on. */
-export type MadeOfParts<S> = new (parts: never) => S;
+export type SketchConstructor<S> = new (parts: never) => S;
 
 const DSYS: Dialect = {
   name: 'dsys',
@@ -57,7 +57,7 @@ export class CoreHyperLogLog {
   }
 
   /** Creates an empty sketch. Throws `RangeError` or `TypeError` for invalid options. */
-  static create<S extends CoreHyperLogLog>(this: MadeOfParts<S>, options: HyperLogLogOptions = {}): S {
+  static create<S extends CoreHyperLogLog>(this: SketchConstructor<S>, options: HyperLogLogOptions = {}): S {
     const { precision = 14, hash = 'xxh64' } = requireOptions(options);
     checkPrecision(precision);
     if (hash !== 'xxh64' && hash !== 'other') throw wrongType('hash', '"xxh64" or "other"', hash);
@@ -161,7 +161,7 @@ export class CoreHyperLogLog {
 
   /** Returns an independent copy. */
   copy(): this {
-    return new (this.constructor as MadeOfParts<this>)(copyParts(this.parts) as never);
+    return new (this.constructor as SketchConstructor<this>)(copyParts(this.parts) as never);
   }
 
   /** Resets the sketch to empty. */

@@ -1,4 +1,5 @@
 /** Deprecated names of the main entry point. */
+import type { SketchConstructor } from './core-hyperloglog.js';
 import { fromTransferable, type HyperLogLogMessage, type TransferableMessage, toTransferable } from './hand-over.js';
 
 /** @deprecated Use {@link toTransferable}. */
@@ -9,3 +10,6 @@ export const takeOver: typeof fromTransferable = fromTransferable;
 
 /** @deprecated Use {@link TransferableMessage}. */
 export type HandedOver<M = HyperLogLogMessage> = TransferableMessage<M>;
+
+/** @deprecated Use {@link SketchConstructor}. */
+export type MadeOfParts<S> = SketchConstructor<S>;

@@ -1,4 +1,4 @@
-import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import {
@@ -6,7 +6,7 @@ import {
   checkPrecision,
   foreign,
   type HyperLogLogOptions,
-  type MadeOfParts,
+  type SketchConstructor,
 } from './core-hyperloglog.js';
 import { outOfRange, resolveOptions } from './errors.js';
 import { decodeParts, encodeParts } from './hll-bytes.js';
@@ -36,7 +36,7 @@ import { LEAST_PRECISION, MOST_PRECISION } from './small.js';
  */
 export class HyperLogLog extends CoreHyperLogLog {
   /** Creates an empty sketch. Throws `RangeError` for an invalid option value, and warns about unknown options. */
-  static override create<S extends CoreHyperLogLog>(this: MadeOfParts<S>, options: HyperLogLogOptions = {}): S {
+  static override create<S extends CoreHyperLogLog>(this: SketchConstructor<S>, options: HyperLogLogOptions = {}): S {
     resolveOptions(
       'HyperLogLog.create',
       options,

@@ -8,8 +8,8 @@
  * @module
  */
 
-export { CoreHyperLogLog, type HyperLogLogOptions, type MadeOfParts } from './core-hyperloglog.js';
-export { type HandedOver, handOver, takeOver } from './deprecated.js';
+export { CoreHyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './core-hyperloglog.js';
+export { type HandedOver, handOver, type MadeOfParts, takeOver } from './deprecated.js';
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
 export {
   fromTransferable,

@@ -4,7 +4,8 @@
  *
  * @module
  */
-export { CoreHyperLogLog as HyperLogLog, type HyperLogLogOptions, type MadeOfParts } from './core-hyperloglog.js';
+export { CoreHyperLogLog as HyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './core-hyperloglog.js';
+export type { MadeOfParts } from './deprecated.js';
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
 export type { Bounds } from './improved.js';
 export type { HashSource } from './parts.js';

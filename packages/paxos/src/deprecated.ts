@@ -1,10 +1,14 @@
 /** Deprecated names of the main entry point. */
+
 import type { CasTypes } from './cas/types.js';
 import { NonIntersectingQuorums } from './disjoint-quorums.js';
 import { QuorumConfigMismatch } from './errors.js';
+import type { InitialMember } from './multi/group.js';
+import type { ConfigurationEpoch, MemberInput, MembersInput } from './multi/members.js';
 import type { LogMessageBody } from './multi/message.js';
 import { AcceptorStateLost } from './multi/recover.js';
 import type { MultiPaxosTypes } from './multi/types.js';
+import type { ExplicitQuorums, ThresholdQuorums } from './quorums.js';
 import type { PaxosTypes } from './single/types.js';
 
 /** @deprecated Use {@link PaxosTypes}. */
@@ -30,3 +34,21 @@ export type OtherQuorums = QuorumConfigMismatch;
 export const LostVotes: typeof AcceptorStateLost = AcceptorStateLost;
 /** @deprecated Use {@link AcceptorStateLost}. */
 export type LostVotes = AcceptorStateLost;
+
+/** @deprecated Use {@link ConfigurationEpoch}. */
+export type Era = ConfigurationEpoch;
+
+/** @deprecated Use {@link MemberInput}. */
+export type GivenMember = MemberInput;
+
+/** @deprecated Use {@link MembersInput}. */
+export type GivenMembers = MembersInput;
+
+/** @deprecated Use {@link InitialMember}. */
+export type FirstMember = InitialMember;
+
+/** @deprecated Use {@link ThresholdQuorums}. */
+export type Counted = ThresholdQuorums;
+
+/** @deprecated Use {@link ExplicitQuorums}. */
+export type Listed = ExplicitQuorums;

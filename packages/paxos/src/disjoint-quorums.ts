@@ -8,7 +8,7 @@
 import { BrandedRangeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { checkQuorumSystem } from './quorum-checks.js';
-import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
+import { type ExplicitQuorums, type Grid, hasQuorum, membersOf, type QuorumSystem } from './quorums.js';
 import { isWeighed, partitionByWeight } from './weighted-intersection.js';
 
 /** A phase 1 quorum and a phase 2 quorum that share no member. */
@@ -109,7 +109,7 @@ function smallestWithin(system: QuorumSystem, members: readonly NodeId[]): NodeI
 }
 
 /** Enumerates quorums such that every quorum of the system contains one of them. */
-function quorumsOf(system: Grid | Listed): readonly (readonly NodeId[])[] {
+function quorumsOf(system: Grid | ExplicitQuorums): readonly (readonly NodeId[])[] {
   if (system.kind === 'listed') return system.quorums;
   const { rows, quorum } = system;
   const columns = rows[0]!.map((_, column) => rows.map((row) => row[column]!));

@@ -49,6 +49,12 @@ export {
 } from './cas/index.js';
 export {
   type CasWords,
+  type Counted,
+  type Era,
+  type FirstMember,
+  type GivenMember,
+  type GivenMembers,
+  type Listed,
   LostVotes,
   type MultiPaxosWords,
   OtherQuorums,
@@ -70,12 +76,10 @@ export {
   AcceptorStateLost,
   type Attempt as LogAttempt,
   type Change,
-  type Era,
-  type FirstMember,
-  type GivenMember,
-  type GivenMembers,
+  type ConfigurationEpoch,
   type Group,
   type InFlight,
+  type InitialMember,
   type Leading,
   type LogBackup,
   type LogBase,
@@ -91,6 +95,8 @@ export {
   type LogState,
   type LogTarget,
   type Mark,
+  type MemberInput,
+  type MembersInput,
   type MessageHead,
   type MultiPaxosAnswer,
   MultiPaxosCore,
@@ -113,12 +119,12 @@ export {
   WrongLogBackup,
 } from './multi/index.js';
 export {
-  type Counted,
+  type ExplicitQuorums,
   type Grid,
   hasQuorum,
-  type Listed,
   type Majority,
   type QuorumSystem,
+  type ThresholdQuorums,
   type Weighted,
 } from './quorums.js';
 export { type Choice, choose, type Vote } from './single/choose.js';

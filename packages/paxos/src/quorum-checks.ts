@@ -1,7 +1,7 @@
 /** Validates quorum systems from a caller or a file, including their size, before they are used. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import type { Grid, Listed, QuorumSystem, Weighted } from './quorums.js';
+import type { ExplicitQuorums, Grid, QuorumSystem, Weighted } from './quorums.js';
 
 /** Maximum number of members in a quorum system. */
 export const MAX_QUORUM_MEMBERS = 1_000;
@@ -71,7 +71,7 @@ function checkGrid({ rows, quorum }: Grid, option: string): void {
     throw outOfRange(`${option}.quorum`, "'row', 'column' or 'row-and-column'", quorum);
 }
 
-function checkListed({ quorums }: Listed, option: string): void {
+function checkListed({ quorums }: ExplicitQuorums, option: string): void {
   checkList(quorums, `${option}.quorums`, MAX_NAMES);
   let names = 0;
   for (let i = 0; i < quorums.length; i++) {

@@ -17,7 +17,7 @@ import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 
 /** Defines which sets of members form a quorum. Plain data that can be serialized as JSON. */
-export type QuorumSystem = Majority | Counted | Weighted | Grid | Listed;
+export type QuorumSystem = Majority | ThresholdQuorums | Weighted | Grid | ExplicitQuorums;
 
 /** More than half of the members. */
 export interface Majority {
@@ -26,7 +26,7 @@ export interface Majority {
 }
 
 /** Any `needed` of the members. */
-export interface Counted {
+export interface ThresholdQuorums {
   readonly kind: 'counted';
   readonly members: readonly NodeId[];
   /** 1 to the number of members. */
@@ -56,7 +56,7 @@ export interface Grid {
 }
 
 /** An explicit list of quorums, with at most 4,000 node IDs in total. */
-export interface Listed {
+export interface ExplicitQuorums {
   readonly kind: 'listed';
   readonly quorums: readonly (readonly NodeId[])[];
 }

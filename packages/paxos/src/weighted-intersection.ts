@@ -5,9 +5,9 @@
  * count times `needed` of the first system, at most 10⁷ steps.
  */
 import type { NodeId } from '@dsys/transport';
-import { type Counted, type Majority, majorityOf, type QuorumSystem, type Weighted } from './quorums.js';
+import { type Majority, majorityOf, type QuorumSystem, type ThresholdQuorums, type Weighted } from './quorums.js';
 
-type Weighed = Majority | Counted | Weighted;
+type Weighed = Majority | ThresholdQuorums | Weighted;
 
 export const isWeighed = (system: QuorumSystem): system is Weighed =>
   system.kind === 'majority' || system.kind === 'counted' || system.kind === 'weighted';

@@ -18,8 +18,8 @@ import {
   type ConflictPolicy,
   checkCopies,
   copiesOf,
-  type PlacedRange,
   type PrefixConfig,
+  type ResolvedPrefixConfig,
   rangesOf,
   sortedRanges,
   spanOfCopies,
@@ -126,7 +126,7 @@ export interface Placement extends RingPlan {
   readonly mostCopies: number;
   readonly hasZones: boolean;
   /** Prefix configurations, longest prefix first. */
-  readonly ranges: readonly PlacedRange[];
+  readonly ranges: readonly ResolvedPrefixConfig[];
   /** XXH64 of the immutable settings: the replication factor and the initial prefixes. */
   readonly rules: bigint;
   /** XXH64 of this ring, chained with the hashes of all earlier rings. */
@@ -156,7 +156,7 @@ export const rulesOf = ({ copies, ranges }: Pick<Placement, 'copies' | 'ranges'>
   xxh64(JSON.stringify([copies, ranges]));
 
 /** Returns the placement with the prefixes that were added after bootstrap. */
-export const withPrefixes = (placement: Placement, added: readonly PlacedRange[]): Placement =>
+export const withPrefixes = (placement: Placement, added: readonly ResolvedPrefixConfig[]): Placement =>
   added.length === 0
     ? placement
     : placementOf({ ...placement, ranges: sortedRanges([...placement.ranges, ...added]) }, placement);

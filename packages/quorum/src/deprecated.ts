@@ -1,8 +1,9 @@
 /** Deprecated names of the main entry point. */
+
 import { InvalidBackup } from './backup.js';
 import type { GcState, ReplicaHistory } from './disk-record.js';
-import type { MessageBody, TreeNodeHash } from './message.js';
-import type { ConflictPolicy, CrdtType, PrefixConfig } from './prefix-config.js';
+import type { GcPhase, MessageBody, TreeNodeHash } from './message.js';
+import type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './prefix-config.js';
 import type { RequestId, Timestamp } from './record.js';
 import { ClusterConfigMismatch } from './recover.js';
 import type { RingPosition } from './ring-transition.js';
@@ -43,3 +44,9 @@ export type Memory = ReplicaHistory;
 export type Collected = GcState;
 /** @deprecated Use {@link Timestamp}. */
 export type Stamp = Timestamp;
+
+/** @deprecated Use {@link GcPhase}. */
+export type CollectStep = GcPhase;
+
+/** @deprecated Use {@link ResolvedPrefixConfig}. */
+export type PlacedRange = ResolvedPrefixConfig;

@@ -9,11 +9,13 @@ export { InvalidBackup, openStoreBackup, type StoreBackup } from './backup.js';
 export type { QuorumCluster, QuorumMember, RingPlan } from './cluster.js';
 export {
   type Collected,
+  type CollectStep,
   type KeyRange,
   type Memory,
   type MergingRule,
   OtherRing,
   type Place,
+  type PlacedRange,
   type PlacedSum,
   type QuorumWords,
   type Rule,
@@ -24,8 +26,8 @@ export {
 } from './deprecated.js';
 export type { GcState, QuorumRecord, ReplicaHistory } from './disk-record.js';
 export type {
-  CollectStep,
   Fence,
+  GcPhase,
   KeyDigest,
   ListedKey,
   MessageBody,
@@ -35,7 +37,7 @@ export type {
 } from './message.js';
 export type { QuorumOptions } from './options.js';
 export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.js';
-export type { ConflictPolicy, CrdtType, PlacedRange, PrefixConfig } from './prefix-config.js';
+export type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './prefix-config.js';
 export { quorum } from './protocol.js';
 export { type DiskState, readDisk } from './read-disk.js';
 export type { KeyRecord, Register, RequestId, Timestamp } from './record.js';

@@ -23,7 +23,7 @@ export interface TreeNodeHash {
 }
 
 /** The four phases in which all nodes agree to garbage-collect tombstones. */
-export type CollectStep = 'have' | 'stop' | 'fence' | 'drop';
+export type GcPhase = 'have' | 'stop' | 'fence' | 'drop';
 
 /** A barrier against delayed messages that could resurrect a deleted value. */
 export interface Fence {
@@ -102,7 +102,7 @@ export type MessageBody =
   | {
       readonly type: 'collect';
       readonly ticket: RequestId;
-      readonly step: CollectStep;
+      readonly step: GcPhase;
       readonly keys: readonly KeyDigest[];
       readonly fences: readonly Fence[];
     }

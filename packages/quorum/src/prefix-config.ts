@@ -41,7 +41,11 @@ export interface PrefixConfig {
  * A normalized prefix configuration. `copies` is present only if it differs from the cluster's `n`, so that equivalent
  * settings have the same hash.
  */
-export type PlacedRange = readonly [prefix: string, rule: Exclude<ConflictPolicy, 'last-write-wins'>, copies?: number];
+export type ResolvedPrefixConfig = readonly [
+  prefix: string,
+  rule: Exclude<ConflictPolicy, 'last-write-wins'>,
+  copies?: number,
+];
 
 const MERGING: readonly Rule[] = ['counter', 'set', 'map'];
 const RULES: readonly ConflictPolicy[] = ['siblings', 'last-write-wins', 'newest', 'linearizable', ...MERGING];
@@ -53,7 +57,7 @@ export const ruleOf = (placement: Placement, key: string): Rule => rangeOf(place
 export const copiesOf = (placement: Placement, key: string): number =>
   Math.min(rangeOf(placement, key)?.[2] ?? placement.copies, placement.ids.length);
 
-function rangeOf({ ranges }: Placement, key: string): PlacedRange | null {
+function rangeOf({ ranges }: Placement, key: string): ResolvedPrefixConfig | null {
   for (const range of ranges) if (key.startsWith(range[0])) return range;
   return null;
 }
@@ -64,7 +68,7 @@ export const isCrdt = (rule: Rule): rule is CrdtType => MERGING.includes(rule);
 /** Returns the lowest and highest replication factor of any key. */
 export function spanOfCopies(
   copies: number,
-  ranges: readonly PlacedRange[],
+  ranges: readonly ResolvedPrefixConfig[],
 ): Pick<Placement, 'leastCopies' | 'mostCopies'> {
   const all = new Set(ranges.map(([, , own = copies]) => own));
   // The empty prefix sorts last. It matches every key, so the cluster's `n` then applies to none.
@@ -83,21 +87,21 @@ export function checkNodesSuffice({ nodes, n, prefixes = {} }: QuorumCluster): v
 export function rangesOf(
   ranges: Readonly<Record<string, ConflictPolicy | PrefixConfig>>,
   copies: number,
-): PlacedRange[] {
+): ResolvedPrefixConfig[] {
   if (typeof ranges !== 'object' || ranges === null || Array.isArray(ranges))
     throw wrongType('prefixes', 'an object that maps prefixes to rules', ranges);
   return sortedRanges(Object.entries(ranges).map(([prefix, range]) => checkRange(prefix, range, copies)));
 }
 
 /** Sorts prefixes in place, longest first. */
-export const sortedRanges = (ranges: PlacedRange[]): PlacedRange[] =>
+export const sortedRanges = (ranges: ResolvedPrefixConfig[]): ResolvedPrefixConfig[] =>
   ranges.sort(([a], [b]) => b.length - a.length || (a < b ? -1 : 1));
 
 /** Whether adding `prefix` would change the key's rule, because it is longer than the prefix that matches now. */
-export const isGovernedBy = (placement: Placement, [prefix]: PlacedRange, key: string): boolean =>
+export const isGovernedBy = (placement: Placement, [prefix]: ResolvedPrefixConfig, key: string): boolean =>
   key.startsWith(prefix) && prefix.length > (rangeOf(placement, key)?.[0].length ?? -1);
 
-function checkRange(prefix: string, range: ConflictPolicy | PrefixConfig, copies: number): PlacedRange {
+function checkRange(prefix: string, range: ConflictPolicy | PrefixConfig, copies: number): ResolvedPrefixConfig {
   if (prefix !== '') checkText('prefixes', prefix, MAX_KEY_BYTES);
   const option = optionOf(prefix);
   if (typeof range !== 'object' || range === null) return [prefix, checkRule(option, range)];

@@ -5,7 +5,7 @@ import type { Placement } from './cluster.js';
 import type { GcState, ReplicaHistory } from './disk-record.js';
 import type { Listing } from './listing.js';
 import { cloneTree, type Tree } from './merkle-tree.js';
-import type { CollectStep, KeyDigest, MessageBody } from './message.js';
+import type { GcPhase, KeyDigest, MessageBody } from './message.js';
 import type { Settings } from './options.js';
 import type { Moving } from './rebalance.js';
 import type { KeyRecord, RequestId } from './record.js';
@@ -95,7 +95,7 @@ export interface Request {
 /** A tombstone collection that this node coordinates. Immutable. */
 export interface Collection {
   readonly number: number;
-  readonly step: CollectStep;
+  readonly step: GcPhase;
   /** The keys to which all responders so far have agreed. */
   readonly keys: readonly KeyDigest[];
   /** The last request ID that each responder had issued. */

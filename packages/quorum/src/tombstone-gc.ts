@@ -18,7 +18,7 @@ import { homeOf } from './cluster.js';
 import { ticketOf } from './coordinator.js';
 import { digestOf } from './digest.js';
 import { sendWhenKept } from './durability.js';
-import type { CollectStep, KeyDigest, MessageBody } from './message.js';
+import type { GcPhase, KeyDigest, MessageBody } from './message.js';
 import { ruleOf } from './prefix-config.js';
 import { compareTickets, isDeleted, type RequestId } from './record.js';
 import { isAtRest, isServing } from './ring-transition.js';
@@ -32,7 +32,7 @@ type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>
 const KEYS = 256;
 const KEY_BYTES = 32 << 10;
 const LOOKS = 4_096;
-const STEPS: readonly CollectStep[] = ['have', 'stop', 'fence', 'drop'];
+const STEPS: readonly GcPhase[] = ['have', 'stop', 'fence', 'drop'];
 
 /** If a collection is due, starts one for the tombstones whose primary replica is this node. */
 export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
@@ -61,7 +61,7 @@ function keysToForget(s: QuorumState): KeyDigest[] {
 
 function ask(
   s: QuorumState,
-  step: CollectStep,
+  step: GcPhase,
   keys: readonly KeyDigest[],
   fences: Of<'collect'>['fences'],
   now: number,

@@ -4,7 +4,7 @@ import type { QuorumMember } from './cluster.js';
 import type { QuorumRecord } from './disk-record.js';
 import type { QuorumMessage } from './message.js';
 import type { QuorumOptions } from './options.js';
-import type { PlacedRange } from './prefix-config.js';
+import type { ResolvedPrefixConfig } from './prefix-config.js';
 import type { RingStep } from './ring-transition.js';
 import type { Dot } from './version-vector.js';
 
@@ -98,7 +98,7 @@ export type QuorumInput =
       readonly after: string | null;
       readonly limit: number;
     }
-  | { readonly type: 'addPrefix'; readonly ref: Ref; readonly range: PlacedRange };
+  | { readonly type: 'addPrefix'; readonly ref: Ref; readonly range: ResolvedPrefixConfig };
 
 /** The type parameters of this protocol, for `Protocol` from `@dsys/core`. */
 export type QuorumTypes = {

@@ -1,7 +1,7 @@
 /** Saved runs: JSON that reproduces a run in Node.js or a browser, without the random scheduler. */
 
 import { DecodeError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { Violation, Vocabulary } from '@dsys/core';
+import type { ProtocolTypes, Violation } from '@dsys/core';
 import { parseAction } from './action.js';
 import { checkHas } from './checked.js';
 import { atOnce, type ReplayedIn, replaying } from './replaying.js';
@@ -34,7 +34,7 @@ export interface RunOptions {
 }
 
 /** The result of {@link replay}. */
-export interface Replayed<V extends Vocabulary> extends ReplayedIn<World<V>> {}
+export interface Replayed<V extends ProtocolTypes> extends ReplayedIn<World<V>> {}
 
 /** Options of {@link replay}. */
 export interface ReplayOptions {
@@ -51,10 +51,10 @@ export interface ReplayOptions {
  *
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { runOf, simulate, type System } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const json = JSON.stringify(runOf(system, simulate(system, { seed: 7, record: true })));
  * ```
  */
@@ -76,15 +76,15 @@ export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
  * @throws RangeError if an action is malformed. The message contains its index.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { replay, type Run, type System } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * declare const run: Run;
  * console.log(replay(system, run, { strict: true }).violation);
  * ```
  */
-export function replay<V extends Vocabulary>(
+export function replay<V extends ProtocolTypes>(
   system: System<V>,
   run: Replayable,
   options: ReplayOptions = {},
@@ -118,7 +118,7 @@ export function refuseSkipped({ skipped, happened }: ReplayedIn<unknown>, action
 }
 
 /** Replays parsed actions. See `replaying` for `guess`. */
-export function replayActions<V extends Vocabulary>(
+export function replayActions<V extends ProtocolTypes>(
   system: System<V>,
   { fused, clocks }: RunOptions,
   actions: readonly TimedAction[],

@@ -6,7 +6,7 @@
  * Cheap simplifications are tried first: instant disks and state machines, exact clocks, and no time between actions.
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { named } from './action.js';
 import { checkHas } from './checked.js';
 import type { ReplayedIn } from './replaying.js';
@@ -44,15 +44,15 @@ export interface Shrinkable {
  * @throws RangeError if the run was not recorded, does not fail on replay, or failed only `checkAfterRecovery`.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { shrink, simulate, type System } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const result = simulate(system, { seed: 7, record: true });
  * if (result.violation !== null) console.log(shrink(system, result).actions);
  * ```
  */
-export function shrink<V extends Vocabulary>(system: System<V>, run: Shrinkable, options: ShrinkOptions = {}): Run {
+export function shrink<V extends ProtocolTypes>(system: System<V>, run: Shrinkable, options: ShrinkOptions = {}): Run {
   checkHas('system', system, 'protocol');
   const steps = shrinking(system.name, run, options);
   let next = steps.next();

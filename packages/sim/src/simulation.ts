@@ -1,5 +1,5 @@
 /** Synchronous simulation of protocol cores. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { Schedule } from './schedule.js';
 import type { SimNode } from './sim-node.js';
 import type { SimulateOptions } from './simulate-options.js';
@@ -13,19 +13,22 @@ import { World } from './world.js';
  * @throws RangeError if an option is invalid.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { simulate, type System } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const { violation, acknowledged } = simulate(system, { seed: 1, scaleUs: 150_000 });
  * ```
  */
-export function simulate<V extends Vocabulary, Op>(system: System<V, Op>, options: SimulateOptions): SimulationResult {
+export function simulate<V extends ProtocolTypes, Op>(
+  system: System<V, Op>,
+  options: SimulateOptions,
+): SimulationResult {
   return new Simulation(system, options).run();
 }
 
 /** A seeded run of a {@link System}. Use it instead of {@link simulate} to inspect `world` after the run. */
-export class Simulation<V extends Vocabulary, Op> extends Schedule<SimNode<V>, World<V, Op>> {
+export class Simulation<V extends ProtocolTypes, Op> extends Schedule<SimNode<V>, World<V, Op>> {
   constructor(system: System<V, Op>, options: SimulateOptions) {
     super(
       options,

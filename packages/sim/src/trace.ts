@@ -6,7 +6,7 @@
  */
 
 import { outOfRange } from '@dsys/codec';
-import type { CommonInput, CoreOf, Input, Output, Vocabulary } from '@dsys/core';
+import type { CommonInput, CoreOf, Input, Output, ProtocolTypes } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
 import { checkHas, checkObject } from './checked.js';
@@ -21,7 +21,7 @@ import { type VectorClock, VectorClocks } from './vector-clocks.js';
 import { World, type WorldOptions } from './world.js';
 
 /** Formatters for a protocol's trace. Each should return a short string. */
-export interface TraceFormatters<V extends Vocabulary> {
+export interface TraceFormatters<V extends ProtocolTypes> {
   /** Formats a message. The default is the protocol's `fingerprintMessage`. */
   message?(message: V['message']): string;
   /** Formats a node's state, which is shown whenever it changes. By default, no state is shown. */
@@ -58,17 +58,17 @@ export interface TraceEvent {
  *
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { parseAction, type System, Tracer, transcript, World } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const tracer = new Tracer(new World(system));
  * tracer.world.boot();
  * tracer.perform(parseAction('crash n1 0'));
  * console.log(transcript(tracer.events));
  * ```
  */
-export class Tracer<V extends Vocabulary, Op = unknown> {
+export class Tracer<V extends ProtocolTypes, Op = unknown> {
   readonly world: World<V, Op>;
   /** The events recorded so far. */
   readonly events: TraceEvent[] = [];
@@ -266,15 +266,15 @@ export type Traceable = Omit<Replayable, 'actions'> & {
  * @throws RangeError if an action is malformed.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { type Run, type System, traceOf } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * declare const run: Run;
  * const crashes = traceOf(system, run).filter(({ type }) => type === 'crash');
  * ```
  */
-export function traceOf<V extends Vocabulary, Op>(
+export function traceOf<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   run: Traceable,
   show: TraceFormatters<V> = {},

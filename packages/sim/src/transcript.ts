@@ -1,7 +1,7 @@
 /** Text formats for traces. */
 
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { knownOptions } from './simulate-options.js';
 import type { System } from './system.js';
 import { type Traceable, type TraceEvent, type TraceFormatters, traceOf } from './trace.js';
@@ -70,15 +70,15 @@ export function transcript(events: readonly TraceEvent[], options: TranscriptOpt
  *
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { type Run, type System, transcriptOf } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * declare const run: Run;
  * console.log(transcriptOf(system, run));
  * ```
  */
-export function transcriptOf<V extends Vocabulary, Op>(
+export function transcriptOf<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   run: Traceable,
   options: TranscriptOptions & {

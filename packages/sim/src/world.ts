@@ -1,7 +1,7 @@
 /** The simulated cluster for protocol cores. */
 
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { Answer, Ref, Rename, Violation, Vocabulary, World as WorldFace } from '@dsys/core';
+import type { Answer, ProtocolTypes, Ref, Rename, Violation, World as WorldFace } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
 import { type Budget, Spending } from './budget.js';
@@ -81,10 +81,10 @@ const OPTION_NAMES: OptionNames<WorldOptions> = {
  *
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { type System, World } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const world = new World(system, { budget: { crashes: 1 } }).boot();
  * for (const action of world.enabled()) {
  *   const next = world.fork();
@@ -93,7 +93,7 @@ const OPTION_NAMES: OptionNames<WorldOptions> = {
  * }
  * ```
  */
-export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimAction>, ScheduledWorld<SimNode<V>> {
+export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<SimAction>, ScheduledWorld<SimNode<V>> {
   readonly system: System<V, Op>;
   readonly options: WorldOptions<Op>;
   readonly nodes: ReadonlyMap<NodeId, SimNode<V>>;

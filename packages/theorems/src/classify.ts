@@ -3,7 +3,7 @@
  * Design*, 2012).
  */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { below, seededRandom, type Vocabulary } from '@dsys/core';
+import { below, type ProtocolTypes, seededRandom } from '@dsys/core';
 import { acceptsClients } from './accepts-clients.js';
 import { TheoremsError } from './errors.js';
 import {
@@ -85,18 +85,21 @@ export interface Classification {
  * @throws TheoremsError if the store does not work even without a partition.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { classify, type Store } from '@dsys/theorems';
  *
- * declare const store: Store<Vocabulary, string>;
+ * declare const store: Store<ProtocolTypes, string>;
  * console.log(classify(store, { delayMs: 25 }).pacelc);
  * ```
  */
-export function classify<V extends Vocabulary, Op>(store: Store<V, Op>, options: ClassifyOptions = {}): Classification {
+export function classify<V extends ProtocolTypes, Op>(
+  store: Store<V, Op>,
+  options: ClassifyOptions = {},
+): Classification {
   return withOptions('classify', options, OPTION_NAMES, (resolved) => measure(store, resolved));
 }
 
-function measure<V extends Vocabulary, Op>(store: Store<V, Op>, options: ClassifyOptions): Classification {
+function measure<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: ClassifyOptions): Classification {
   const settings = settingsOf(store, options);
   const { nodes } = store.system;
   const { side = nodes.slice(Math.ceil(nodes.length / 2)), requests = 400, seed = 0 } = options;
@@ -158,7 +161,7 @@ function measure<V extends Vocabulary, Op>(store: Store<V, Op>, options: Classif
 }
 
 /** Waits until every node returns the latest write, so that only the partition can cause later stale reads. */
-function settle<V extends Vocabulary, Op>(
+function settle<V extends ProtocolTypes, Op>(
   clients: Clients<V, Op>,
   places: readonly string[],
   { clientTimeoutMs }: Settings,
@@ -193,7 +196,7 @@ const unanswered = (which: string): TheoremsError =>
   );
 
 /** Runs one closed-loop client per node while some messages are delayed. */
-function overlapping<V extends Vocabulary, Op>(
+function overlapping<V extends ProtocolTypes, Op>(
   store: Store<V, Op>,
   settings: Settings,
   places: readonly string[],

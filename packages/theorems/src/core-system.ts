@@ -4,12 +4,12 @@
  */
 import { type TransitionSystem, worldSystem } from '@dsys/check';
 import { isMap, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import type { CoreOf, Input, Protocol, Vocabulary } from '@dsys/core';
+import type { CoreOf, Input, Protocol, ProtocolTypes } from '@dsys/core';
 import { type SimAction, type System, World } from '@dsys/sim';
 import { checkFunction } from './configurations.js';
 import { withOptions } from './with-options.js';
 
-const OPTION_NAMES: OptionNames<CoreSystemOptions<Vocabulary>> = {
+const OPTION_NAMES: OptionNames<CoreSystemOptions<ProtocolTypes>> = {
   nodes: true,
   options: true,
   ask: true,
@@ -20,7 +20,7 @@ const OPTION_NAMES: OptionNames<CoreSystemOptions<Vocabulary>> = {
 };
 
 /** Options of {@link coreSystem}. */
-export interface CoreSystemOptions<V extends Vocabulary> {
+export interface CoreSystemOptions<V extends ProtocolTypes> {
   /** The value that each node eventually proposes, or null, by node ID. */
   readonly nodes: Readonly<Record<string, string | null>>;
   /**
@@ -64,21 +64,21 @@ export interface CoreSystemOptions<V extends Vocabulary> {
  * @throws TypeError or RangeError if an option is invalid.
  * @example
  * ```ts
- * import type { Protocol, Vocabulary } from '@dsys/core';
+ * import type { Protocol, ProtocolTypes } from '@dsys/core';
  * import { coreSystem } from '@dsys/theorems';
  *
- * declare const protocol: Protocol<Vocabulary>;
+ * declare const protocol: Protocol<ProtocolTypes>;
  * const system = coreSystem(protocol, { nodes: { n1: 'yes', n2: 'no' }, timeouts: 1 });
  * ```
  */
-export function coreSystem<V extends Vocabulary>(
+export function coreSystem<V extends ProtocolTypes>(
   protocol: Protocol<V>,
   options: CoreSystemOptions<V>,
 ): TransitionSystem<World<V, string>> {
   return withOptions('coreSystem', options, OPTION_NAMES, (resolved) => createSystem(protocol, resolved));
 }
 
-function createSystem<V extends Vocabulary>(
+function createSystem<V extends ProtocolTypes>(
   protocol: Protocol<V>,
   options: CoreSystemOptions<V>,
 ): TransitionSystem<World<V, string>> {
@@ -126,14 +126,14 @@ const propose = (value: string, ref: number) =>
  *
  * @example
  * ```ts
- * import type { Protocol, Vocabulary } from '@dsys/core';
+ * import type { Protocol, ProtocolTypes } from '@dsys/core';
  * import { coreSystem, coresOf } from '@dsys/theorems';
  *
- * declare const protocol: Protocol<Vocabulary>;
+ * declare const protocol: Protocol<ProtocolTypes>;
  * for (const state of coreSystem(protocol, { nodes: { n1: 'yes' } }).initial()) console.log(coresOf(state));
  * ```
  */
-export function coresOf<V extends Vocabulary>(world: World<V, string>): CoreOf<V>[] {
+export function coresOf<V extends ProtocolTypes>(world: World<V, string>): CoreOf<V>[] {
   if (!isMap(world?.nodes)) throw wrongType('world', 'a state of a system created by coreSystem()', world);
   return [...world.nodes.values()].flatMap(({ executor }) => (executor === null ? [] : [executor.core]));
 }

@@ -1,8 +1,10 @@
 /** Deprecated names of exports, kept for compatibility. */
+
 import type { Assumption } from './assumptions.js';
 import type { Trace } from './configurations.js';
 import { checkConsensus } from './consensus.js';
 import { runStoreScenario, type StoreScenarioOptions } from './try-store.js';
+import type { ThreeProcessState } from './without-one.js';
 import { protocolWithout } from './without-one.js';
 
 /** @deprecated Use {@link Trace}. */
@@ -22,3 +24,6 @@ export const judgeConsensus: typeof checkConsensus = checkConsensus;
 
 /** @deprecated Use {@link Assumption}. */
 export type Escape = Assumption;
+
+/** @deprecated Use {@link ThreeProcessState}. */
+export type Trio = ThreeProcessState;

@@ -10,7 +10,7 @@
  */
 import { same } from '@dsys/check';
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
 import { acceptsClients } from './accepts-clients.js';
 import { checkFunction } from './configurations.js';
@@ -90,22 +90,25 @@ export interface Partition<Op> {
  *
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import type { System } from '@dsys/sim';
  * import { gilbertLynch } from '@dsys/theorems';
  *
- * declare const system: System<Vocabulary, string>;
+ * declare const system: System<ProtocolTypes, string>;
  * console.log(gilbertLynch(system, { write: 'set 1', read: 'get', side: ['n1', 'n2'] }).broken);
  * ```
  */
-export function gilbertLynch<V extends Vocabulary, Op>(
+export function gilbertLynch<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   options: GilbertLynchOptions<Op>,
 ): Partition<Op> {
   return withOptions('gilbertLynch', options, OPTION_NAMES, (resolved) => runSchedule(system, resolved));
 }
 
-function runSchedule<V extends Vocabulary, Op>(system: System<V, Op>, options: GilbertLynchOptions<Op>): Partition<Op> {
+function runSchedule<V extends ProtocolTypes, Op>(
+  system: System<V, Op>,
+  options: GilbertLynchOptions<Op>,
+): Partition<Op> {
   const { write, read, side, clientTimeoutMs = 60_000, maxSteps = 100_000, hint = hintIn } = options;
   if (typeof system?.protocol?.recover !== 'function') throw wrongType('system', 'a System from @dsys/sim', system);
   if (system.workload === undefined) throw wrongType('system.workload', 'a Workload from @dsys/sim', undefined);
@@ -171,7 +174,7 @@ const PAUSE_MS = 100;
  * Sends a request to the reachable nodes. Each round tries every node once, hinted nodes first, because hints can form
  * a cycle. Rounds repeat until the timeout, because the leader may change.
  */
-function request<V extends Vocabulary, Op>(
+function request<V extends ProtocolTypes, Op>(
   simulation: FaultFreeWorld<V, Op>,
   nodes: readonly string[],
   op: Op,

@@ -1,7 +1,7 @@
 /** Runs scripted requests and partitions against a store, and checks the history for linearizability. */
 import { type HistoryEvent, linearizable, register } from '@dsys/check';
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { type Random, seededRandom, type Vocabulary } from '@dsys/core';
+import { type ProtocolTypes, type Random, seededRandom } from '@dsys/core';
 import type { System } from '@dsys/sim';
 import { checkFunction } from './configurations.js';
 import { hintIn } from './gilbert-lynch.js';
@@ -18,7 +18,7 @@ const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
 };
 
 /** One register of a simulated system. */
-export interface Store<V extends Vocabulary, Op> {
+export interface Store<V extends ProtocolTypes, Op> {
   /** The system. Its workload must report the result of a read as the written number, or null. */
   readonly system: System<V, Op>;
   /** Returns the operation that writes this number. Numbers increase with each write. */
@@ -104,14 +104,14 @@ export interface StoreTrial {
  * @throws TheoremsError if a node fails or `maxSteps` is reached.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { runStoreScenario, type Store } from '@dsys/theorems';
  *
- * declare const store: Store<Vocabulary, string>;
+ * declare const store: Store<ProtocolTypes, string>;
  * const { contradiction } = runStoreScenario(store, [{ cut: ['n3'] }, { write: 'n1' }, { read: 'n3' }]);
  * ```
  */
-export function runStoreScenario<V extends Vocabulary, Op>(
+export function runStoreScenario<V extends ProtocolTypes, Op>(
   store: Store<V, Op>,
   steps: readonly StoreStep[],
   options: StoreScenarioOptions = {},
@@ -119,7 +119,7 @@ export function runStoreScenario<V extends Vocabulary, Op>(
   return withOptions('runStoreScenario', options, OPTION_NAMES, (resolved) => runSteps(store, steps, resolved));
 }
 
-function runSteps<V extends Vocabulary, Op>(
+function runSteps<V extends ProtocolTypes, Op>(
   store: Store<V, Op>,
   steps: readonly StoreStep[],
   options: StoreScenarioOptions,
@@ -139,7 +139,7 @@ function runSteps<V extends Vocabulary, Op>(
 export type Settings = Required<Omit<StoreScenarioOptions, 'seed' | 'patienceMs'>>;
 
 /** Checks the store, and fills in the defaults. */
-export function settingsOf<V extends Vocabulary, Op>(store: Store<V, Op>, options: StoreScenarioOptions): Settings {
+export function settingsOf<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: StoreScenarioOptions): Settings {
   const { delayMs = 25, clientTimeoutMs = 5_000, maxSteps = 200_000, hint = hintIn } = options;
   if (typeof store !== 'object' || store === null) throw wrongType('store', '{ system, write, read }', store);
   const { system } = store;
@@ -158,7 +158,7 @@ export function settingsOf<V extends Vocabulary, Op>(store: Store<V, Op>, option
 const PAUSE_US = 100_000;
 
 /** Simulated clients and their history. */
-export class Clients<V extends Vocabulary, Op> {
+export class Clients<V extends ProtocolTypes, Op> {
   private readonly store: Store<V, Op>;
   private readonly settings: Settings;
   private readonly timed: TimedWorld<V, Op>;

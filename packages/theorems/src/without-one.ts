@@ -6,7 +6,7 @@ import type { Consensus } from './consensus.js';
 type Bit = 0 | 1;
 
 /** The state of the three processes. */
-export interface Trio extends Consensus {
+export interface ThreeProcessState extends Consensus {
   readonly inputs: readonly (0 | 1)[];
   readonly decisions: readonly (0 | 1 | null)[];
   /** For each process, a bit mask of the processes whose inputs it knows. */
@@ -36,7 +36,7 @@ const PROCESSES = [0, 1, 2];
  * console.log(checkConsensus(protocolWithout('validity')).validity !== null); // → true
  * ```
  */
-export function protocolWithout(property: Property): TransitionSystem<Trio> {
+export function protocolWithout(property: Property): TransitionSystem<ThreeProcessState> {
   if (typeof property !== 'string' || !Object.hasOwn(RULES, property))
     throw outOfRange('property', 'agreement, validity or termination', property);
   const rule = RULES[property];
@@ -62,7 +62,7 @@ export function protocolWithout(property: Property): TransitionSystem<Trio> {
   };
 }
 
-const begin = (inputs: readonly Bit[]): Trio => ({
+const begin = (inputs: readonly Bit[]): ThreeProcessState => ({
   inputs,
   decisions: [null, null, null],
   crashed: [false, false, false],

@@ -1,4 +1,5 @@
 /** Deprecated names of `@dsys/transport`. */
+import type { FrameFilter } from './memory/network.js';
 import { TransportStats } from './stats.js';
 import type { DuplicateNodeId, TransportWarning } from './warning.js';
 
@@ -12,3 +13,6 @@ export type Trouble = TransportWarning;
 
 /** @deprecated Use {@link DuplicateNodeId}. */
 export type IdClaimedTwice = DuplicateNodeId;
+
+/** @deprecated Use {@link FrameFilter}. */
+export type WhichFrames = FrameFilter;

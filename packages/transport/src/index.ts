@@ -6,16 +6,16 @@
  * @module
  */
 
-export { type IdClaimedTwice, Ledger, type Trouble } from './deprecated.js';
+export { type IdClaimedTwice, Ledger, type Trouble, type WhichFrames } from './deprecated.js';
 export type { DropReason, TransportCounters, TransportEvents, WatchedTransport } from './events.js';
 export { FrameQueue } from './frame-queue.js';
 export { checkedLimits, LARGEST_FRAME_BYTES, type Limits, type TransportLimits } from './limits.js';
 export {
+  type FrameFilter,
   MemoryNetwork,
   type MemoryNetworkOptions,
   memoryNetwork,
   type WaitingFrame,
-  type WhichFrames,
 } from './memory/network.js';
 export {
   MAX_CHANNEL_NAME_BYTES,

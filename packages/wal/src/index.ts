@@ -5,13 +5,15 @@
  *
  * @module
  */
+
+export type { Claims } from './deprecated.js';
 export { type Damage, DamagedLog, type RecordTooLarge, WalError, type WalErrorCode } from './errors.js';
 export {
   bytesOnDisk,
-  type Claims,
   DATA,
   MARK,
   MARK_BYTES,
+  type MarkPayload,
   RECORD_HEADER_BYTES,
   type RecordPlace,
   RecordReader,

@@ -1,6 +1,7 @@
 /** Project conventions that no standard tool checks. Each rule is a function in this folder. */
 import type { Check, Finding } from '../check.js';
 import { type Repository, readRepository } from '../workspace.js';
+import { noDeprecatedNamesShown } from './deprecated-names.js';
 import { noClockTimerOrRandom } from './determinism.js';
 import { dependenciesInImports } from './imports.js';
 import { oneInstallCommand } from './install-instructions.js';
@@ -32,12 +33,13 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
   mutantsApply,
   noMachinePaths,
   standardTerminology,
+  noDeprecatedNamesShown,
 ];
 
 export const conventions: Check = {
   name: 'conventions',
   holds:
-    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, manifests are complete, and text uses standard terms.',
+    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, manifests are complete, text uses standard terms, and examples use no deprecated names.',
   needsBuild: false,
   async run(root, note) {
     const repository = readRepository(root);

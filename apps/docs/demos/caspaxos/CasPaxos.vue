@@ -1,12 +1,12 @@
 <script setup lang="ts">
-import type { CasWords } from '@dsys/paxos';
+import type { CasTypes } from '@dsys/paxos';
 import NextThing from '../kit/NextThing.vue';
 import { askedCount } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import { casPaxosScene } from './scene.js';
 
-const sumsHeard = ({ world }: Stage<CasWords>): string[] =>
+const sumsHeard = ({ world }: Stage<CasTypes>): string[] =>
   world.history().flatMap(({ type, value }) => (type === 'ok' ? [String(value)] : []));
 </script>
 

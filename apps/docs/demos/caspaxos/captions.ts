@@ -1,5 +1,5 @@
 /** Captions and labels for CASPaxos. Values and rounds are both small numbers, so every number is named. */
-import { type Ballot, type CasPart, type CasWords, compareBallots } from '@dsys/paxos';
+import { type Ballot, type CasPart, type CasTypes, compareBallots } from '@dsys/paxos';
 import type { Brief } from '../player/captions.js';
 import type { NodeLook } from '../player/scene.js';
 import { type Step, stepsBy } from '../player/states.js';
@@ -8,7 +8,7 @@ import { numberIn } from './system.js';
 
 const roundOf = ({ round, id }: Ballot): string => `round ${round} of ${id}`;
 
-export const brief: Brief<CasWords> = {
+export const brief: Brief<CasTypes> = {
   headline: (before, after, act) =>
     stepsBy(before, after, registerIn, act)
       .map((step) => ofProposer(step) ?? ofReceiver(step))
@@ -49,7 +49,7 @@ export function labelsOf({ promised, vote, work, attempt }: Register): Pick<Node
   };
 }
 
-function ofProposer(step: Step<CasWords, Register>): string | null {
+function ofProposer(step: Step<CasTypes, Register>): string | null {
   const { was, is } = step;
   const { id, attempt } = is;
   const decided = decidedIn(step);
@@ -69,7 +69,7 @@ function ofProposer(step: Step<CasWords, Register>): string | null {
   return `${id} reads value ${value - answers.length} from a majority, and proposes value ${value}.`;
 }
 
-function ofReceiver({ is: { id, promised, vote }, got }: Step<CasWords, Register>): string | null {
+function ofReceiver({ is: { id, promised, vote }, got }: Step<CasTypes, Register>): string | null {
   const part = got?.parts[0];
   if ((part?.type !== 'prepare' && part?.type !== 'accept') || promised === null) return null;
   const { ballot } = part.type === 'accept' ? part.vote : part;

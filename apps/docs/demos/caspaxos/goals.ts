@@ -1,5 +1,5 @@
 /** The goals of the register, one thing after the other. */
-import type { CasVote, CasWords } from '@dsys/paxos';
+import type { CasTypes, CasVote } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { stepsBy } from '../player/states.js';
 import { decidedIn, isShort, type Register, registerIn } from './narration.js';
@@ -9,14 +9,14 @@ export const add = (node: string): string => `ask ${node} 1 "add"`;
 
 /** A goal that is reached when such a vote is decided. `proposer` is its node just before. */
 const decides =
-  (isWanted: (decision: { vote: CasVote; proposer: Register; stage: Stage<CasWords> }) => boolean) =>
-  (before: Stage<CasWords>, _action: string, stage: Stage<CasWords>): boolean =>
+  (isWanted: (decision: { vote: CasVote; proposer: Register; stage: Stage<CasTypes> }) => boolean) =>
+  (before: Stage<CasTypes>, _action: string, stage: Stage<CasTypes>): boolean =>
     stepsBy(before, stage, registerIn).some((step) => {
       const vote = decidedIn(step);
       return vote !== null && isWanted({ vote, proposer: step.was, stage });
     });
 
-export const goals: readonly SceneGoal<CasWords>[] = [
+export const goals: readonly SceneGoal<CasTypes>[] = [
   {
     id: 'again',
     title: 'Add 1 in a single round trip.',

@@ -3,8 +3,8 @@ import {
   type CasAttempt,
   type CasPart,
   type CasPaxosCore,
+  type CasTypes,
   type CasVote,
-  type CasWords,
   type Cell,
   compareBallots,
   type Work,
@@ -27,9 +27,9 @@ export interface Register extends Cell {
   readonly decided: CasVote | null;
 }
 
-type RegisterStep = Step<CasWords, Register>;
+type RegisterStep = Step<CasTypes, Register>;
 
-export function registerIn({ id, executor }: SimNode<CasWords>): Register {
+export function registerIn({ id, executor }: SimNode<CasTypes>): Register {
   const { slots, works, owned } = (executor!.core as CasPaxosCore).state;
   const { promised = null, vote = null } = slots.get(KEY)?.saved ?? {};
   const work = works.get(KEY) ?? null;
@@ -85,7 +85,7 @@ export function labelOfPart(part: CasPart): string {
 }
 
 /** The reasons of what nodes do, and what clients hear. */
-export function changesOf(before: Stage<CasWords>, after: Stage<CasWords>, act: Act | null): string[] {
+export function changesOf(before: Stage<CasTypes>, after: Stage<CasTypes>, act: Act | null): string[] {
   const steps = act === null ? [] : stepsBy(before, after, registerIn, act);
   return [...steps.flatMap((step) => reasonOf(step) ?? []), ...heardByClients(before, after)];
 }

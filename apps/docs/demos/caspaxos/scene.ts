@@ -1,5 +1,5 @@
 /** The CASPaxos scene for the player: three identical nodes. */
-import type { CasWords } from '@dsys/paxos';
+import type { CasTypes } from '@dsys/paxos';
 import { askedCount, historySince } from '../player/clients.js';
 import type { Scene, Stage } from '../player/scene.js';
 import { statesBy } from '../player/states.js';
@@ -10,7 +10,7 @@ import { changesOf, labelOfPart, lookOf, registerIn } from './narration.js';
 import { threeNodes } from './system.js';
 
 /** A node that waits tries again. Otherwise clients ask each node twice in turn: two round trips, then one. */
-function begin(stage: Stage<CasWords>): string | null {
+function begin(stage: Stage<CasTypes>): string | null {
   const up = [...statesBy(stage, registerIn).values()];
   if (up.length < 2) return null;
   const waiting = up.filter(({ work }) => work !== null).map(({ id }) => id);
@@ -18,7 +18,7 @@ function begin(stage: Stage<CasWords>): string | null {
   return first === null ? add(up[Math.floor(askedCount(stage, 'add') / 2) % up.length]!.id) : `timeout ${first}`;
 }
 
-export const casPaxosScene: Scene<CasWords> = {
+export const casPaxosScene: Scene<CasTypes> = {
   name: 'caspaxos',
   version: 1,
   from: '../demos/caspaxos/system.js',

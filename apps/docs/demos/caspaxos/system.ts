@@ -1,5 +1,5 @@
 /** The simulated CASPaxos system: one register on three nodes, which clients increment. */
-import { type CasWords, casPaxos, encodeRequest } from '@dsys/paxos';
+import { type CasTypes, casPaxos, encodeRequest } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
 import { textOf } from '../paxos/labels.js';
 
@@ -20,7 +20,7 @@ interface Sums {
 }
 
 /** Each answer is new, above all answers before its request, and no higher than the number of requests. */
-const eachCountsOnce: Monitor<CasWords, Sums> = {
+const eachCountsOnce: Monitor<CasTypes, Sums> = {
   name: 'Each addition counts once',
   init: { heard: [], askedCount: 0, floors: {} },
   observe(sums, event, report) {
@@ -43,7 +43,7 @@ const eachCountsOnce: Monitor<CasWords, Sums> = {
   },
 };
 
-export const threeNodes: System<CasWords, 'add'> = {
+export const threeNodes: System<CasTypes, 'add'> = {
   name: 'caspaxos',
   protocol: casPaxos({ cluster: 'demo', members: NODES.map((id) => ({ id })) }),
   nodes: NODES,

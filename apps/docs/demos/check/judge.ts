@@ -4,7 +4,7 @@ import {
   type Operation,
   operationsOf,
   type SequentialVerdict,
-  type SessionBreach,
+  type SessionViolation,
   sequentiallyConsistent,
   sessionGuarantees,
   type Verdict,
@@ -23,7 +23,7 @@ export interface Judgement {
   readonly linear: Verdict;
   readonly sequential: SequentialVerdict;
   /** Null where what is read are no versions. */
-  readonly breaches: readonly SessionBreach[] | null;
+  readonly breaches: readonly SessionViolation[] | null;
   /** With the bar that each is. */
   readonly operations: readonly { readonly operation: Operation; readonly drawn: Drawn }[];
 }
@@ -137,7 +137,7 @@ export interface Line {
 /** All verdicts, the strongest first. */
 export function lines(board: Board): Line[] {
   const { linear, sequential, breaches } = judge(board);
-  const session = (guarantee: SessionBreach['guarantee'], name: string, fine: string): Line => {
+  const session = (guarantee: SessionViolation['guarantee'], name: string, fine: string): Line => {
     if (breaches === null)
       return {
         id: guarantee,

@@ -6,11 +6,11 @@
  *       ╱ ╲         has at most one message on it.
  *     B ──► y
  */
-import { type Ballot, type PaxosCore, type PaxosMessage, type PaxosState, type PaxosWords, paxos } from '@dsys/paxos';
+import { type Ballot, type PaxosCore, type PaxosMessage, type PaxosState, type PaxosTypes, paxos } from '@dsys/paxos';
 import { named, type World } from '@dsys/sim';
 import { type CoreSystemOptions, coreSystem, coresOf } from '@dsys/theorems';
 
-export type Net = World<PaxosWords, string>;
+export type Net = World<PaxosTypes, string>;
 
 export const PROPOSERS: readonly string[] = ['A', 'B'];
 export const ACCEPTORS: readonly string[] = ['x', 'y'];
@@ -57,9 +57,9 @@ export const numberOf = ({ round, id }: Ballot): number => 2 * round - (id === '
 
 const isAnswered = (net: Net, id: string): boolean => !lettersIn(net).some(({ from, to }) => from === id || to === id);
 
-type System = ReturnType<typeof coreSystem<PaxosWords>>;
+type System = ReturnType<typeof coreSystem<PaxosTypes>>;
 
-const systemWith = (more: Partial<CoreSystemOptions<PaxosWords>>): System =>
+const systemWith = (more: Partial<CoreSystemOptions<PaxosTypes>>): System =>
   coreSystem(protocol, {
     nodes: { ...WISHES, x: null, y: null },
     options: () => ({ retryMs: { min: 1, max: 1 } }),

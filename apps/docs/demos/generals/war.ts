@@ -1,5 +1,12 @@
 /** The whole war behind a state of the demo, run by the package, and what can be read off it. */
-import { type Execution, oralMessages, run, type Said, signedMessages, type Treason } from '@dsys/generals';
+import {
+  type AdversaryView,
+  type Execution,
+  oralMessages,
+  run,
+  type SentMessage,
+  signedMessages,
+} from '@dsys/generals';
 import { counted } from '../kit/format.js';
 import { type Order, type State, wordOf } from './state.js';
 
@@ -11,7 +18,7 @@ export type War = Execution<Ordered, Order>;
 
 /** Runs the protocol with these traitors, which send the orders that the user chose. */
 export function warOf({ nodes, order, traitors, turned, means, withstands }: State): War {
-  const strategy = <M extends Ordered>({ choices, from, to }: Treason<M, Order>): M[] =>
+  const strategy = <M extends Ordered>({ choices, from, to }: AdversaryView<M, Order>): M[] =>
     choices.flatMap((versions) => versions.filter((each): each is M => each?.order === wordOf({ turned }, from, to)));
   const options = { nodes, input: order, traitors, strategy };
   const given = { traitors: withstands };
@@ -27,7 +34,7 @@ export interface Arrow {
 }
 
 export function arrowsOf({ said }: War, round: number): Arrow[] {
-  const arrows = new Map<string, Said<Ordered>[]>();
+  const arrows = new Map<string, SentMessage<Ordered>[]>();
   for (const each of said)
     if (each.round === round) {
       const name = `${each.from}>${each.to}`;

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The slots of each node. */
-import type { MultiPaxosWords } from '@dsys/paxos';
+import type { MultiPaxosTypes } from '@dsys/paxos';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
 import { colourOf, type Stage } from '../player/scene.js';
 import { slotTable } from './slots.js';
 
-const props = defineProps<{ stage: Stage<MultiPaxosWords> }>();
+const props = defineProps<{ stage: Stage<MultiPaxosTypes> }>();
 const table = computed(() => slotTable(props.stage));
 </script>
 

@@ -1,11 +1,11 @@
 /** Short captions for Multi-Paxos. */
-import { compareBallots, type LogState, type MultiPaxosWords } from '@dsys/paxos';
+import { compareBallots, type LogState, type MultiPaxosTypes } from '@dsys/paxos';
 import { ballotNumber } from '../paxos/labels.js';
 import type { Brief } from '../player/captions.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { chosenIn, inSlots, isRecovered, labelOfMessage, shortSlots, stateIn } from './narration.js';
 
-export const brief: Brief<MultiPaxosWords> = {
+export const brief: Brief<MultiPaxosTypes> = {
   headline: (before, after, act) =>
     stepsBy(before, after, stateIn, act)
       .map((step) => (step.is.role === 'leader' ? ofLeader(step) : ofOthers(step)))
@@ -18,7 +18,7 @@ export const brief: Brief<MultiPaxosWords> = {
   },
 };
 
-type LogStep = Step<MultiPaxosWords, LogState>;
+type LogStep = Step<MultiPaxosTypes, LogState>;
 
 function ofLeader(step: LogStep): string | null {
   const { was, is } = step;

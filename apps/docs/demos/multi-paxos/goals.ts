@@ -1,10 +1,10 @@
 /** The goals of the log, one thing after the other. */
-import type { LogState, MultiPaxosWords, SlotEntry } from '@dsys/paxos';
+import type { LogState, MultiPaxosTypes, SlotEntry } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { stepsBy } from '../player/states.js';
 import { chosenIn, isRecovered, stateIn } from './narration.js';
 
-type LogStage = Stage<MultiPaxosWords>;
+type LogStage = Stage<MultiPaxosTypes>;
 
 /** A goal that is reached when a leader finds such a slot to be chosen. */
 const chooses =
@@ -15,7 +15,7 @@ const chooses =
 const N1_LEADS = ['timeout n1', 'quiet'];
 const propose = (letter: string): string => `ask n1 1 "${letter}"`;
 
-export const goals: readonly SceneGoal<MultiPaxosWords>[] = [
+export const goals: readonly SceneGoal<MultiPaxosTypes>[] = [
   {
     id: 'second',
     title: 'Have a second command chosen with no new promises.',

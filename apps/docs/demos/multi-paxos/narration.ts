@@ -4,7 +4,7 @@ import {
   type LogMessage,
   type LogState,
   type MultiPaxosCore,
-  type MultiPaxosWords,
+  type MultiPaxosTypes,
   type SlotEntry,
 } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
@@ -15,9 +15,9 @@ import type { Stage } from '../player/scene.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { valueIn } from './system.js';
 
-type LogStep = Step<MultiPaxosWords, LogState>;
+type LogStep = Step<MultiPaxosTypes, LogState>;
 
-export const stateIn = ({ executor }: SimNode<MultiPaxosWords>): LogState => (executor!.core as MultiPaxosCore).state;
+export const stateIn = ({ executor }: SimNode<MultiPaxosTypes>): LogState => (executor!.core as MultiPaxosCore).state;
 
 /** The slots that a leader has found to be chosen in this step. */
 export const chosenIn = ({ was, is }: LogStep): SlotEntry[] =>
@@ -53,7 +53,7 @@ export function labelOfMessage(message: LogMessage): string {
 }
 
 /** The reasons of what nodes do, and what clients hear. */
-export function changesOf(before: Stage<MultiPaxosWords>, after: Stage<MultiPaxosWords>, act: Act | null): string[] {
+export function changesOf(before: Stage<MultiPaxosTypes>, after: Stage<MultiPaxosTypes>, act: Act | null): string[] {
   const steps = stepsBy(before, after, stateIn, act);
   const told = steps.flatMap((step) => {
     const chosen = chosenIn(step);

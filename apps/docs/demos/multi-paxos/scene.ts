@@ -1,5 +1,5 @@
 /** Multi-Paxos in the player: three nodes, of which one leads. */
-import type { MultiPaxosWords } from '@dsys/paxos';
+import type { MultiPaxosTypes } from '@dsys/paxos';
 import { named } from '@dsys/sim';
 import { shortBallot } from '../paxos/labels.js';
 import { nextLetter } from '../player/clients.js';
@@ -16,10 +16,10 @@ const TONES = { follower: 'plain', candidate: 'asks', leader: 'leads' } as const
 const TIMEOUTS = { follower: 'Time out', candidate: 'Ask again', leader: 'Heartbeat' } as const;
 
 /** A capital, so that a sentence does not read “has accepted a in slot 1”. */
-const nextCommand = (stage: Stage<MultiPaxosWords>): string => nextLetter(stage).toUpperCase();
+const nextCommand = (stage: Stage<MultiPaxosTypes>): string => nextLetter(stage).toUpperCase();
 
 /** A leader with no open slot gets the next command. Otherwise a timer runs out, as long as a majority is up. */
-function begin(stage: Stage<MultiPaxosWords>): string | null {
+function begin(stage: Stage<MultiPaxosTypes>): string | null {
   const states = statesBy(stage, stateIn);
   if (states.size < 2) return null;
   const idle = [...states.values()].find(
@@ -30,7 +30,7 @@ function begin(stage: Stage<MultiPaxosWords>): string | null {
   return first === null ? null : `timeout ${first}`;
 }
 
-export const multiPaxosScene: Scene<MultiPaxosWords> = {
+export const multiPaxosScene: Scene<MultiPaxosTypes> = {
   name: 'multi-paxos',
   version: 1,
   from: '../demos/multi-paxos/system.js',

@@ -1,5 +1,5 @@
 /** The logs of all nodes side by side, as plain data: a row a node, a column a slot. */
-import type { LogState, MultiPaxosWords } from '@dsys/paxos';
+import type { LogState, MultiPaxosTypes } from '@dsys/paxos';
 import { ballotNumber } from '../paxos/labels.js';
 import type { Stage } from '../player/scene.js';
 import { statesBy } from '../player/states.js';
@@ -20,7 +20,7 @@ export interface SlotTable {
 /** The number of slots that fit on a phone. A longer log scrolls. */
 const LEAST_SLOTS = 3;
 
-export function slotTable(stage: Stage<MultiPaxosWords>): SlotTable {
+export function slotTable(stage: Stage<MultiPaxosTypes>): SlotTable {
   const states = statesBy(stage, stateIn);
   const length = Math.max(LEAST_SLOTS, ...[...states.values()].map(({ log }) => log.lastIndex));
   const slots = Array.from({ length }, (_, i) => i + 1);

@@ -1,5 +1,5 @@
 /** The simulated Multi-Paxos system: a log on three nodes, and the invariants on its slots. */
-import { type MultiPaxosCore, type MultiPaxosWords, multiPaxos, type SlotEntry } from '@dsys/paxos';
+import { type MultiPaxosCore, type MultiPaxosTypes, multiPaxos, type SlotEntry } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
 import { textOf } from '../paxos/labels.js';
 
@@ -9,7 +9,7 @@ const NODES = ['n1', 'n2', 'n3'];
 export const valueIn = ({ kind, bytes }: SlotEntry): string => (kind === 'command' ? textOf(bytes) : 'no-op');
 
 /** Remembers the values that any node has known as chosen, from slot 1 on. */
-const oneValueEach: Monitor<MultiPaxosWords, readonly string[]> = {
+const oneValueEach: Monitor<MultiPaxosTypes, readonly string[]> = {
   name: 'One value is chosen for each slot',
   init: [],
   observe(chosen, event, report) {
@@ -24,7 +24,7 @@ const oneValueEach: Monitor<MultiPaxosWords, readonly string[]> = {
 };
 
 /** A client's request is the command that it wants in the log. */
-export const threeNodes: System<MultiPaxosWords, string> = {
+export const threeNodes: System<MultiPaxosTypes, string> = {
   name: 'multi-paxos',
   protocol: multiPaxos({ cluster: 'demo', members: NODES.map((id) => ({ id })) }),
   nodes: NODES,

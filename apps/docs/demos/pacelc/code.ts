@@ -12,7 +12,7 @@ export function codeFor({ delayMs, afterMs, points }: State): string {
     return `  ${STORES[setting] ?? `quorumStore({ r: ${r}, w: ${w} })`},`;
   });
   return [
-    "import { classify, tryStore } from '@dsys/theorems';",
+    "import { classify, runStoreScenario } from '@dsys/theorems';",
     '// One register in each store, 20 lines: examples/classify/stores.ts',
     "import { quorumStore, raftStore } from './stores.js';",
     '',
@@ -26,7 +26,7 @@ export function codeFor({ delayMs, afterMs, points }: State): string {
     ...stores,
     '];',
     'for (const store of stores) {',
-    `  const { requests } = tryStore(store, steps, { delayMs: ${delayMs}, seed: 1 });`,
+    `  const { requests } = runStoreScenario(store, steps, { delayMs: ${delayMs}, seed: 1 });`,
     "  const old = requests.filter(({ f, value }, i) => f === 'read' && value !== requests[i - 1].value);",
     `  console.log(classify(store).pacelc, old.length, 'of ${PAIRS} reads are stale');`,
     '}',

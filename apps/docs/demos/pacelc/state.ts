@@ -1,6 +1,6 @@
 /** The state of the demo: one network, and what each setting that was measured costs and gives in it. */
 import { quorumStore, raftStore } from '@dsys/examples/classify/stores.js';
-import { classify, type StoreStep, type StoreTrial, tryStore } from '@dsys/theorems';
+import { classify, runStoreScenario, type StoreStep, type StoreTrial } from '@dsys/theorems';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 
 /** The settings, in the order in which they are measured. */
@@ -74,7 +74,9 @@ function measure(setting: Setting, network: Network): Point {
   const steps = stepsOf(network);
   const options = { delayMs: network.delayMs, seed: 1 };
   const { requests } =
-    setting === 'raft' ? tryStore(raftStore(), steps, options) : tryStore(SETTINGS[setting].store(), steps, options);
+    setting === 'raft'
+      ? runStoreScenario(raftStore(), steps, options)
+      : runStoreScenario(SETTINGS[setting].store(), steps, options);
   return { ...figuresOf(requests.slice(1)), letters: lettersOf(setting) };
 }
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Each acceptor's promise and vote, which together decide what can still be chosen. */
-import type { PaxosWords } from '@dsys/paxos';
+import type { PaxosTypes } from '@dsys/paxos';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
 import type { Stage } from '../player/scene.js';
@@ -9,7 +9,7 @@ import { colourOfValue } from './colours.js';
 import { shortBallot, textOf } from './labels.js';
 import { ballotInWords, stateIn } from './narration.js';
 
-const props = defineProps<{ stage: Stage<PaxosWords> }>();
+const props = defineProps<{ stage: Stage<PaxosTypes> }>();
 const rows = computed(() =>
   [...props.stage.world.nodes.values()]
     .filter(({ id }) => id.startsWith('a'))

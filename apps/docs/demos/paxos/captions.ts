@@ -1,5 +1,5 @@
 /** Short captions and labels for Paxos. */
-import type { Ballot, PaxosCore, PaxosWords } from '@dsys/paxos';
+import type { Ballot, PaxosCore, PaxosTypes } from '@dsys/paxos';
 import type { Brief } from '../player/captions.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { shortBallot, textOf } from './labels.js';
@@ -9,7 +9,7 @@ type State = PaxosCore['state'];
 
 const roundOf = (ballot: Ballot): string => (ballot.round === 0 ? 'the fast round' : `ballot ${shortBallot(ballot)}`);
 
-export const brief: Brief<PaxosWords> = {
+export const brief: Brief<PaxosTypes> = {
   headline(before, after, act) {
     if (act.type === 'restart' && after.variant.fault !== null)
       return `${act.node} restarts without its promise and its vote.`;
@@ -33,7 +33,7 @@ export function pictureLabelOf(state: State): string {
   return attempt === null && saved.promised !== null ? `promised ${shortBallot(saved.promised)}` : roleOf(state);
 }
 
-function headlineOf({ was, is, got }: Step<PaxosWords, State>): string | null {
+function headlineOf({ was, is, got }: Step<PaxosTypes, State>): string | null {
   const { id, saved, attempt, own } = is;
   if (saved.chosen !== null) {
     if (was.saved.chosen !== null) return null;

@@ -1,5 +1,5 @@
 /** Colours nodes and messages by the value that they hold or carry. */
-import type { PaxosWords } from '@dsys/paxos';
+import type { PaxosTypes } from '@dsys/paxos';
 import type { Scene } from '../player/scene.js';
 import { textOf } from './labels.js';
 import { stateIn } from './narration.js';
@@ -10,7 +10,7 @@ export function colourOfValue(value: Uint8Array | null | undefined): string {
   return text === 'red' || text === 'blue' ? `var(--paxos-${text})` : 'var(--node-9)';
 }
 
-export const colours: NonNullable<Scene<PaxosWords>['colours']> = {
+export const colours: NonNullable<Scene<PaxosTypes>['colours']> = {
   node(node) {
     if (!node.isUp) return colourOfValue(null);
     const { saved, attempt, own } = stateIn(node);

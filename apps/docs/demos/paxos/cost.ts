@@ -2,7 +2,7 @@
  * Measures the cost of one decision by running the protocols on three simulated nodes, delivering messages in rounds.
  * Paxos is compared with Raft, both with an established leader and with an election first.
  */
-import type { Protocol, Vocabulary } from '@dsys/core';
+import type { Protocol, ProtocolTypes } from '@dsys/core';
 import { paxos } from '@dsys/paxos';
 import { raft } from '@dsys/raft';
 import { named, type System, World } from '@dsys/sim';
@@ -16,7 +16,7 @@ export interface Cost {
   readonly roundTrips: number;
 }
 
-class Counted<V extends Vocabulary> {
+class Counted<V extends ProtocolTypes> {
   private readonly world: World<V, string>;
   private messages = 0;
   private rounds = 0;

@@ -1,18 +1,18 @@
 /** The goals of Paxos, one thing after the other. */
-import type { PaxosWords } from '@dsys/paxos';
+import type { PaxosTypes } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { textOf } from './labels.js';
 import { statesOf } from './narration.js';
 import { accepts, ask, duel, prepares } from './scenarios.js';
 
-const isChosen = (stage: Stage<PaxosWords>): boolean =>
+const isChosen = (stage: Stage<PaxosTypes>): boolean =>
   [...statesOf(stage).values()].some(({ saved }) => saved.chosen !== null);
 
 /** The number of ballots that proposers have started. */
-const ballots = (stage: Stage<PaxosWords>): number =>
+const ballots = (stage: Stage<PaxosTypes>): number =>
   [...statesOf(stage).values()].reduce((sum, { attempts }) => sum + attempts, 0);
 
-export const goals: readonly SceneGoal<PaxosWords>[] = [
+export const goals: readonly SceneGoal<PaxosTypes>[] = [
   {
     id: 'majority',
     title: 'Have red chosen before a3 receives any message.',

@@ -1,5 +1,5 @@
 /** Describes Paxos node states, messages and the reason for each event. */
-import type { Ballot, PaxosCore, PaxosWords } from '@dsys/paxos';
+import type { Ballot, PaxosCore, PaxosTypes } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
 import { type Act, listed } from '../player/acts.js';
 import { historySince } from '../player/clients.js';
@@ -9,17 +9,17 @@ import { shortBallot, textOf } from './labels.js';
 
 type State = PaxosCore['state'];
 
-export const stateIn = ({ executor }: SimNode<PaxosWords>): State => (executor!.core as PaxosCore).state;
+export const stateIn = ({ executor }: SimNode<PaxosTypes>): State => (executor!.core as PaxosCore).state;
 
 /** The states of all nodes that are up. */
-export const statesOf = (stage: Stage<PaxosWords>): ReadonlyMap<string, State> => statesBy(stage, stateIn);
+export const statesOf = (stage: Stage<PaxosTypes>): ReadonlyMap<string, State> => statesBy(stage, stateIn);
 
-export const knows = (stage: Stage<PaxosWords>, id: string): boolean =>
+export const knows = (stage: Stage<PaxosTypes>, id: string): boolean =>
   (statesOf(stage).get(id)?.saved.chosen ?? null) !== null;
-export const isProposing = (stage: Stage<PaxosWords>, id: string): boolean =>
+export const isProposing = (stage: Stage<PaxosTypes>, id: string): boolean =>
   (statesOf(stage).get(id)?.attempt ?? null) !== null;
 
-export function labelOfMessage(message: PaxosWords['message']): string {
+export function labelOfMessage(message: PaxosTypes['message']): string {
   switch (message.type) {
     case 'prepare':
       return `prepare ${shortBallot(message.ballot)}`;
@@ -78,7 +78,7 @@ export function toneOf({ saved, attempt }: State): NodeLook['tone'] {
 }
 
 /** The reasons of what nodes do, and what clients hear. */
-export function changesOf(before: Stage<PaxosWords>, after: Stage<PaxosWords>, act: Act | null): string[] {
+export function changesOf(before: Stage<PaxosTypes>, after: Stage<PaxosTypes>, act: Act | null): string[] {
   const told: string[] = [];
   const known = statesOf(before);
   for (const [id, is] of statesOf(after)) {
@@ -115,7 +115,7 @@ function enough({ instance }: State, phase: 'phase1' | 'phase2'): string {
 }
 
 /** The meaning of a message to its receiver. */
-function meaningOf(before: Stage<PaxosWords>, id: string, after: Stage<PaxosWords>): string[] {
+function meaningOf(before: Stage<PaxosTypes>, id: string, after: Stage<PaxosTypes>): string[] {
   const { to, bytes } = before.world.network.get(id)!;
   const [was, is] = [statesOf(before).get(to)!, statesOf(after).get(to)!];
   const message = before.variant.system.protocol.decodeMessage(bytes);

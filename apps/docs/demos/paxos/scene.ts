@@ -1,5 +1,5 @@
 /** Paxos in the player: proposers above, acceptors in the middle, a learner below. */
-import type { PaxosWords } from '@dsys/paxos';
+import type { PaxosTypes } from '@dsys/paxos';
 import { named, type System, World } from '@dsys/sim';
 import type { NodeLook, Scene, Stage, Variant } from '../player/scene.js';
 import { firstToFire } from '../player/timers.js';
@@ -14,7 +14,7 @@ import { tour } from './tour.js';
 const ALL = ['p1', 'p2', 'l1'];
 
 /** Before the demo starts, each node has queried once for a decision, and the queries were dropped. */
-function openingOf(system: System<PaxosWords, unknown>): string[] {
+function openingOf(system: System<PaxosTypes, unknown>): string[] {
   const world = new World(system, { network: 'bag', budget: { drops: 100 }, fused: true }).boot();
   const timeouts = world.enabled().filter(({ type }) => type === 'timeout');
   for (const action of timeouts) world.perform(action);
@@ -22,16 +22,16 @@ function openingOf(system: System<PaxosWords, unknown>): string[] {
   return [...timeouts, ...drops].map(({ id }) => id);
 }
 
-const opened = (variant: Omit<Variant<PaxosWords>, 'opening'>): Variant<PaxosWords> => ({
+const opened = (variant: Omit<Variant<PaxosTypes>, 'opening'>): Variant<PaxosTypes> => ({
   ...variant,
   opening: openingOf(variant.system),
 });
 
-const isAsked = (stage: Stage<PaxosWords>, value: string): boolean =>
+const isAsked = (stage: Stage<PaxosTypes>, value: string): boolean =>
   stage.world.history().some((event) => event.type === 'invoke' && event.value === value);
 
 /** First a client asks for red, later another one for blue. In between the proposer that has waited longest tries again. */
-function begin(stage: Stage<PaxosWords>): string | null {
+function begin(stage: Stage<PaxosTypes>): string | null {
   const ask = (node: string, op: string): string | null =>
     isAsked(stage, op) || !stage.world.canAsk(node) ? null : named({ type: 'ask', node, client: 1, op }).id;
   const waiting = [...stage.world.nodes.keys()].filter((id) => isProposing(stage, id));
@@ -39,7 +39,7 @@ function begin(stage: Stage<PaxosWords>): string | null {
   return first === null ? (ask('p1', 'red') ?? ask('p2', 'blue')) : `timeout ${first}`;
 }
 
-export const paxosScene: Scene<PaxosWords> = {
+export const paxosScene: Scene<PaxosTypes> = {
   name: 'paxos',
   version: 1,
   from: '../demos/paxos/system.js',

@@ -1,8 +1,8 @@
 /**
  * Simulated Paxos systems: the real protocol with several quorum systems, and an acceptor that loses its durable state.
  */
-import type { Protocol, Vocabulary } from '@dsys/core';
-import { type PaxosInstance, type PaxosWords, paxos } from '@dsys/paxos';
+import type { Protocol, ProtocolTypes } from '@dsys/core';
+import { type PaxosInstance, type PaxosTypes, paxos } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
 import { textOf } from './labels.js';
 
@@ -12,7 +12,7 @@ export type Op = string;
 /** Learners ask for the decision at their start, and then once a day: it comes without that. */
 const OPTIONS = { learnMs: 86_400_000, retryMs: { min: 300, max: 5_000 } };
 
-const oneValue: Monitor<PaxosWords, string | null> = {
+const oneValue: Monitor<PaxosTypes, string | null> = {
   name: 'One value is chosen',
   init: null,
   observe(chosen, event, report) {
@@ -42,7 +42,7 @@ const GRID: readonly (readonly string[])[] = [
   ['a3', 'a4'],
 ];
 
-function paxosSystem(of: PaxosInstance, change = (right: Protocol<PaxosWords>) => right): System<PaxosWords, Op> {
+function paxosSystem(of: PaxosInstance, change = (right: Protocol<PaxosTypes>) => right): System<PaxosTypes, Op> {
   const { proposers = [], acceptors, learners = [] } = of;
   return {
     name: 'paxos',
@@ -64,20 +64,20 @@ function paxosSystem(of: PaxosInstance, change = (right: Protocol<PaxosWords>) =
 }
 
 /** A node that is restarted finds nothing of what it had written. */
-export const forgets = <V extends Vocabulary>(right: Protocol<V>): Protocol<V> => ({
+export const forgets = <V extends ProtocolTypes>(right: Protocol<V>): Protocol<V> => ({
   ...right,
   recover: (options, recovery, _records, now) => right.recover(options, recovery, [], now),
 });
 
-export const threeAcceptors: System<PaxosWords, Op> = paxosSystem(ROLES);
+export const threeAcceptors: System<PaxosTypes, Op> = paxosSystem(ROLES);
 /** Any three of four are enough in the fast round and after it. */
-export const fastRound: System<PaxosWords, Op> = paxosSystem({
+export const fastRound: System<PaxosTypes, Op> = paxosSystem({
   ...ROLES,
   acceptors: ['a1', 'a2', 'a3', 'a4'],
   fast: true,
 });
 /** A row promises, a column votes: two of four are enough for either. */
-export const gridOfFour: System<PaxosWords, Op> = paxosSystem({
+export const gridOfFour: System<PaxosTypes, Op> = paxosSystem({
   ...ROLES,
   acceptors: ['a1', 'a2', 'a3', 'a4'],
   quorums: {
@@ -85,4 +85,4 @@ export const gridOfFour: System<PaxosWords, Op> = paxosSystem({
     phase2: { kind: 'grid', rows: GRID, quorum: 'column' },
   },
 });
-export const forgetfulAcceptors: System<PaxosWords, Op> = paxosSystem(ROLES, forgets);
+export const forgetfulAcceptors: System<PaxosTypes, Op> = paxosSystem(ROLES, forgets);

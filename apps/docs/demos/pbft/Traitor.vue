@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A traitor has no ledger worth a look: its place shows what it has signed, and whether that convicts it. */
-import { convicts, type Statement } from '@dsys/pbft';
+import { type Statement, verifyEquivocation } from '@dsys/pbft';
 import { verifyClaim } from '@dsys/pbft/keys';
 import { computed } from 'vue';
 import { CLUSTER, type State } from './state.js';
@@ -10,7 +10,7 @@ const props = defineProps<{ state: State; id: string }>();
 
 const accusation = computed(() => props.state.accusations.find(({ replica }) => replica === props.id) ?? null);
 /** With the package's own function, and the public keys alone. */
-const isProven = computed(() => accusation.value !== null && convicts(CLUSTER, accusation.value, verifyClaim));
+const isProven = computed(() => accusation.value !== null && verifyEquivocation(CLUSTER, accusation.value, verifyClaim));
 
 const KINDS: Partial<Record<Statement['type'], string>> = { prePrepare: 'PRE-PREPARE', prepare: 'PREPARE', commit: 'COMMIT' };
 const signed = computed(() =>

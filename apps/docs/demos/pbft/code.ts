@@ -1,4 +1,4 @@
-/** The lines that convict the traitors of this run: anybody can check them. */
+/** Generates a program that finds and verifies this run's equivocation proofs. */
 import type { Statement } from '@dsys/pbft';
 import type { State } from './state.js';
 import { clusterOf } from './system.js';
@@ -16,7 +16,7 @@ function lineOf(statement: Statement): string {
 export function codeFor({ accusations }: State): string {
   const said = accusations.flatMap(({ statements }) => statements).filter(({ type }) => type !== 'viewChange');
   return [
-    "import { checkCluster, convicts, evidence } from '@dsys/pbft';",
+    "import { checkCluster, verifyEquivocation, findEquivocations } from '@dsys/pbft';",
     "import { verifyClaim } from '@dsys/pbft/keys';",
     '',
     'const cluster = checkCluster({',
@@ -32,7 +32,7 @@ export function codeFor({ accusations }: State): string {
       ? '// No replica has equivocated yet. `node.statements()` returns a replica’s signed statements.'
       : '// Signed in this run:',
     `const statements = [${said.length === 0 ? '' : '\n'}${said.map(lineOf).join('\n')}${said.length === 0 ? '' : '\n'}];`,
-    'for (const accusation of evidence(cluster, statements, verifyClaim))',
-    '  console.log(accusation.replica, convicts(cluster, accusation, verifyClaim));',
+    'for (const proof of findEquivocations(cluster, statements, verifyClaim))',
+    '  console.log(proof.replica, verifyEquivocation(cluster, proof, verifyClaim));',
   ].join('\n');
 }

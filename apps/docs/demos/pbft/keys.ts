@@ -1,12 +1,12 @@
 /** The keys of replicas and buyers, and signatures as a guard makes and checks them. */
 import {
-  type Claim,
   checkCluster,
-  claimsIn,
   encodeRequest,
   type PbftCluster,
   type Request,
   requestText,
+  type SignedPayload,
+  signaturesIn,
   signFrame,
 } from '@dsys/pbft';
 import { SigningKey } from '@dsys/pbft/keys';
@@ -33,7 +33,7 @@ export function requestOf(of: PbftCluster, buyer: string): { readonly request: R
 }
 
 /** Whether the owner of the key has signed this text. */
-const isTrue = ({ signer, text, signature }: Claim): boolean =>
+const isTrue = ({ signer, text, signature }: SignedPayload): boolean =>
   KEYS.get(signer.type === 'replica' ? signer.id : signer.client)?.publicKey.verify(text, signature) === true;
 
 /** All who hear a broadcast, and all branches of a run, share its bytes: each frame is signed and checked once. */
@@ -55,7 +55,7 @@ export function guardOf(of: PbftCluster, id: string): WorldGuard {
     open(_from, frame) {
       let isValid = OPENED.get(frame);
       if (isValid === undefined) {
-        isValid = claimsIn(cluster, frame).every(isTrue);
+        isValid = signaturesIn(cluster, frame).every(isTrue);
         OPENED.set(frame, isValid);
       }
       return isValid ? frame : null;

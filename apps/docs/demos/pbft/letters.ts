@@ -2,12 +2,12 @@
  * The in-flight messages to honest replicas, as displayed. The user delivers votes, suspicions and view changes. Catch-up
  * messages, vouches and messages to Byzantine replicas are delivered immediately.
  */
-import type { PbftCore, PbftMessage, PbftState, PbftWords, Signature } from '@dsys/pbft';
+import type { PbftCore, PbftMessage, PbftState, PbftTypes, Signature } from '@dsys/pbft';
 import { type Frame, named, type World } from '@dsys/sim';
 import type { Ledger } from './ledger.js';
 import { buyerOf, clusterOf, protocol, REPLICAS } from './system.js';
 
-export type Net = World<PbftWords, string>;
+export type Net = World<PbftTypes, string>;
 
 /** In the order in which a round delivers them. `REPLY` goes to the client. */
 export const KINDS = ['NEW-VIEW', 'PRE-PREPARE', 'PREPARE', 'COMMIT', 'REPLY', 'SUSPECT', 'VIEW-CHANGE'] as const;

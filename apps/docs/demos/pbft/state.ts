@@ -1,5 +1,5 @@
 /** The demo's state and actions. */
-import { type Accusation, checkCluster, evidence, type Statement, statementsOf } from '@dsys/pbft';
+import { checkCluster, type EquivocationProof, findEquivocations, type Statement, statementsOf } from '@dsys/pbft';
 import { named, World } from '@dsys/sim';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
 import {
@@ -25,7 +25,7 @@ export interface State {
   /** Messages delivered to honest replicas, excluding automatic deliveries. */
   readonly delivered: number;
   /** Equivocation proofs, built from all statements that the honest replicas hold. */
-  readonly accusations: readonly Accusation[];
+  readonly accusations: readonly EquivocationProof[];
 }
 
 export interface Options {
@@ -212,7 +212,7 @@ function judged(state: State): State {
   for (const id of honestIn(state))
     for (const statement of statementsOf(stateIn(net, id)))
       if ('digest' in statement) said.set(`${statement.type} ${statement.replica} ${statement.digest}`, statement);
-  return { ...state, accusations: evidence(CLUSTER, [...said.values()]) };
+  return { ...state, accusations: findEquivocations(CLUSTER, [...said.values()]) };
 }
 
 /** An action from a link. Throws `RangeError` on anything else. */

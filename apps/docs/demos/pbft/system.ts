@@ -7,7 +7,7 @@
  *
  * A Byzantine replica runs the same core, but its outgoing messages are altered: see `Scene`.
  */
-import { type PbftCluster, type PbftCore, type PbftMessage, type PbftWords, pbft, UNSIGNED } from '@dsys/pbft';
+import { type PbftCluster, type PbftCore, type PbftMessage, type PbftTypes, pbft, UNSIGNED } from '@dsys/pbft';
 import type { OutgoingFrame, System, Tamper } from '@dsys/sim';
 import { guardOf, publicKeyOf, requestOf } from './keys.js';
 import { Ledger } from './ledger.js';
@@ -85,7 +85,7 @@ const TAMPERS: Readonly<Record<Scene, Tamper | null>> = {
 };
 
 /** The four replicas of a scene. */
-export function systemOf(scene: Scene): System<PbftWords, Buyer> {
+export function systemOf(scene: Scene): System<PbftTypes, Buyer> {
   const tamper = TAMPERS[scene];
   return {
     name: 'house',

@@ -1,6 +1,6 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /** Warns that the run uses a protocol with an injected bug, and states the lesson once an invariant is violated. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Variant } from './scene.js';
 
 defineProps<{ variant: Variant<V>; violation: object | null }>();

@@ -1,9 +1,9 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /**
  * Nodes on a circle, with their in-flight messages. Drawing a line across links cuts them. Every pointer action also
  * has a button elsewhere. The slot is placed directly below the nodes.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed, ref } from 'vue';
 import { actorsOf, readAct, severing } from './acts.js';

@@ -1,6 +1,6 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /** Creates partitions and one-way cuts without a pointer: choose the nodes on one side and the directions to cut. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { computed, ref } from 'vue';
 import { cutLinks, linksBetween, severing } from './acts.js';
 import { type Scene, type Stage, shownNodes } from './scene.js';

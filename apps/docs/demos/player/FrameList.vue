@@ -1,6 +1,6 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /** The in-flight messages, each with its buttons. Delayed messages come last. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed } from 'vue';
 import FrameButtons from './FrameButtons.vue';

@@ -1,6 +1,6 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /** One node: its in-memory state, its durable state and its available actions. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
 import { computed, ref, watch } from 'vue';
 import type { Scene, Stage } from './scene.js';

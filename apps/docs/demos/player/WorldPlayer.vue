@@ -1,10 +1,10 @@
-<script setup lang="ts" generic="V extends Vocabulary">
+<script setup lang="ts" generic="V extends ProtocolTypes">
 /**
  * The player shared by all protocol pages. It shows nodes, their disks, in-flight messages, a button per available
  * action, and a space-time diagram that serves as the scrubber. A scene with a tour starts with the picture alone, and
  * opens the rest on demand.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed, nextTick, ref, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';

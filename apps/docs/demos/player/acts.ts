@@ -7,7 +7,7 @@
  *     hold n1>n2:5f3a90c1   delays this message: it stays in flight and is not delivered automatically
  *     release …             ends the delay
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { named, parseAction, type SimAction, type World } from '@dsys/sim';
 
 /** A directed link. */
@@ -62,7 +62,7 @@ export function readAct(id: string): Act {
  * The simulator actions for a user action, in order. `hasOneClock` comes from the variant. Throws `RangeError` for
  * unknown links.
  */
-export function worldActions<V extends Vocabulary>(
+export function worldActions<V extends ProtocolTypes>(
   world: World<V, unknown>,
   act: Act,
   { hasOneClock = false }: { readonly hasOneClock?: boolean } = {},
@@ -89,7 +89,7 @@ export function worldActions<V extends Vocabulary>(
 }
 
 /** A timeout moves the clock of its node to the deadline. These actions move the other clocks as far. */
-function jumpsUntilTimeout<V extends Vocabulary>({ nodes, now }: World<V, unknown>, id: string): SimAction[] {
+function jumpsUntilTimeout<V extends ProtocolTypes>({ nodes, now }: World<V, unknown>, id: string): SimAction[] {
   const node = nodes.get(id);
   const ms = node?.isUp === true ? (node.deadline() ?? 0) - node.nowMs(now) : 0;
   const others = [...nodes.keys()].filter((other) => other !== id);
@@ -97,14 +97,14 @@ function jumpsUntilTimeout<V extends Vocabulary>({ nodes, now }: World<V, unknow
 }
 
 /** The nodes that the picture marks before this act. A message that is about to arrive or get lost travels instead. */
-export function actorsOf<V extends Vocabulary>(world: World<V, unknown>, act: Act): string[] {
+export function actorsOf<V extends ProtocolTypes>(world: World<V, unknown>, act: Act): string[] {
   if ('node' in act) return [act.node];
   if (act.type === 'hold') return [world.network.get(act.frame)!.from];
   return worldActions(world, act).flatMap((action) => ('from' in action ? [action.from] : []));
 }
 
 /** The links that are cut. */
-export function cutLinks<V extends Vocabulary>({ nodes, network }: World<V, unknown>): Link[] {
+export function cutLinks<V extends ProtocolTypes>({ nodes, network }: World<V, unknown>): Link[] {
   const ids = [...nodes.keys()];
   return ids.flatMap((from) => ids.filter((to) => to !== from && network.isCut(from, to)).map((to) => ({ from, to })));
 }

@@ -1,13 +1,13 @@
 /** Automatic events: disk and state machine operations complete, and messages arrive in send order. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Stage } from './scene.js';
 
 /** The name of the next disk or state machine operation to complete, or null if none is pending. */
-export const nextLocalWork = <V extends Vocabulary>({ world }: Stage<V>): string | null =>
+export const nextLocalWork = <V extends ProtocolTypes>({ world }: Stage<V>): string | null =>
   world.enabled().find(({ type }) => type === 'flushed' || type === 'applied' || type === 'snapshot')?.id ?? null;
 
 /** The name of the next automatic event, or null when idle. Delayed messages are skipped. */
-export function nextByItself<V extends Vocabulary>(stage: Stage<V>): string | null {
+export function nextByItself<V extends ProtocolTypes>(stage: Stage<V>): string | null {
   const { world, held } = stage;
   const work = nextLocalWork(stage);
   if (work !== null) return work;

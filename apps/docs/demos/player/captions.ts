@@ -1,5 +1,5 @@
 /** Captions: one idea per event, short enough to read while the run plays. `sentences.ts` has the full narration. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant } from '@dsys/sim';
 import type { Act } from './acts.js';
 import { historySince } from './clients.js';
@@ -8,7 +8,7 @@ import { what } from './sentences.js';
 
 const MAX_CAPTION_WORDS = 15;
 
-export interface Brief<V extends Vocabulary> {
+export interface Brief<V extends ProtocolTypes> {
   /** The event's most important effect on the protocol, as a sentence, or null if it has none. */
   headline(before: Stage<V>, after: Stage<V>, act: Act): string | null;
   /** A message's label in the picture. Default: the scene's label. */
@@ -17,11 +17,11 @@ export interface Brief<V extends Vocabulary> {
 
 const wordCount = (text: string): number => text.trim().split(/\s+/).length;
 
-export const briefLabelOf = <V extends Vocabulary>(scene: Scene<V>, message: V['message']): string =>
+export const briefLabelOf = <V extends ProtocolTypes>(scene: Scene<V>, message: V['message']): string =>
   scene.brief?.label?.(message) ?? scene.label(message);
 
 /** The caption of one event, or undefined for a scene that shows its full narration. */
-export function captionOf<V extends Vocabulary>(
+export function captionOf<V extends ProtocolTypes>(
   scene: Scene<V>,
   before: Stage<V>,
   act: Act,
@@ -35,7 +35,7 @@ export function captionOf<V extends Vocabulary>(
   return candidates.find((text) => text !== null && wordCount(text) <= MAX_CAPTION_WORDS) ?? summaryOf(act);
 }
 
-function responseIn<V extends Vocabulary>(before: Stage<V>, after: Stage<V>): string | null {
+function responseIn<V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): string | null {
   const response = historySince(before, after).findLast(({ type }) => type === 'ok' || type === 'fail');
   if (response === undefined) return null;
   const outcome = response.type === 'ok' ? 'The client receives' : 'The request fails';

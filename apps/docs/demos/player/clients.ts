@@ -1,14 +1,14 @@
 /** A scene's client requests, and descriptions of the responses. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { HistoryEvent } from '@dsys/sim';
 import type { Stage } from './scene.js';
 
 /** The requests and answers from one stage to a later one. */
-export const historySince = <V extends Vocabulary>(before: Stage<V>, after: Stage<V>): HistoryEvent[] =>
+export const historySince = <V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): HistoryEvent[] =>
   after.world.history().slice(before.world.history().length);
 
 /** The answers from one stage to a later one, as clauses. */
-export function heardByClients<V extends Vocabulary>(before: Stage<V>, after: Stage<V>): string[] {
+export function heardByClients<V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): string[] {
   const events = historySince(before, after);
   const told = events.flatMap(({ type, value }) => {
     if (type === 'ok') return [`the client receives: ${String(value)}`];
@@ -21,11 +21,11 @@ export function heardByClients<V extends Vocabulary>(before: Stage<V>, after: St
 }
 
 /** How many requests of this kind were made. */
-export const askedCount = <V extends Vocabulary>({ world }: Stage<V>, kind: string): number =>
+export const askedCount = <V extends ProtocolTypes>({ world }: Stage<V>, kind: string): number =>
   world.history().filter(({ type, f }) => type === 'invoke' && f === kind).length;
 
 /** The next letter that no client has proposed. */
-export function nextLetter<V extends Vocabulary>(stage: Stage<V>): string {
+export function nextLetter<V extends ProtocolTypes>(stage: Stage<V>): string {
   const count = askedCount(stage, 'propose');
   return String.fromCharCode(97 + (count % 26)) + (count < 26 ? '' : Math.floor(count / 26));
 }

@@ -2,7 +2,7 @@
  * A run as a space-time diagram: one lane per node, one row per event and one arrow per message. Plain data,
  * independent of the DOM.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Arrow, Diagram, Down, Row } from '@dsys/drawing';
 import { type Act, readAct } from './acts.js';
 import type { Scene, Stage } from './scene.js';
@@ -26,7 +26,7 @@ const MARKS: Partial<Record<Act['type'], string>> = {
 };
 
 /** `stages[0]` is the start, `stages[i]` what action `i − 1` led to. */
-export function diagramOf<V extends Vocabulary>(
+export function diagramOf<V extends ProtocolTypes>(
   scene: Scene<V>,
   stages: readonly Stage<V>[],
   actions: readonly string[],

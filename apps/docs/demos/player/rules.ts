@@ -1,12 +1,12 @@
 /** The playback rules of a scene. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Rules } from '../kit/use-play.js';
 import { nextByItself } from './by-itself.js';
 import { choices, type Scene, type Stage, shownNodes } from './scene.js';
 import { firstToFire } from './timers.js';
 
 /** Stops at the scene's stop condition (by default, a new leader), at an invariant violation, or when idle. */
-export function rulesOf<V extends Vocabulary>(scene: Scene<V>): Rules<string, Stage<V>> {
+export function rulesOf<V extends ProtocolTypes>(scene: Scene<V>): Rules<string, Stage<V>> {
   const leading = ({ world }: Stage<V>): string[] =>
     [...world.nodes.values()].filter((node) => node.isUp && scene.look(node).tone === 'leads').map(({ id }) => id);
   const begin = (stage: Stage<V>): string | null =>
@@ -24,7 +24,7 @@ export function rulesOf<V extends Vocabulary>(scene: Scene<V>): Rules<string, St
 }
 
 /** When idle, fire the earliest timer. If there is none, send a client request. */
-export function beginning<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): string | null {
+export function beginning<V extends ProtocolTypes>(scene: Scene<V>, stage: Stage<V>): string | null {
   const enabled = choices(scene, stage);
   const canFire = enabled.flatMap((each) => (each.type === 'timeout' ? [each.node] : []));
   const first = firstToFire(

@@ -6,7 +6,7 @@
  *     quiet                                  all automatic events, until idle
  *     on                                     the same, up to the event at which the scene stops Play
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { nextByItself } from './by-itself.js';
 import type { Scene, Stage } from './scene.js';
 import { labelOf } from './sentences.js';
@@ -17,7 +17,7 @@ export interface Scenario {
 }
 
 /** Resolves these scenario steps to action names, starting from this state. `step` applies one action. */
-export function actsOf<V extends Vocabulary>(
+export function actsOf<V extends ProtocolTypes>(
   scene: Scene<V>,
   begin: Stage<V>,
   wishes: readonly string[],
@@ -46,7 +46,7 @@ export function actsOf<V extends Vocabulary>(
  * Resolves a scenario step to an action name. If no message matches, throws a `RangeError` that lists the available
  * ones.
  */
-export function actOf<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>, wish: string): string {
+export function actOf<V extends ProtocolTypes>(scene: Scene<V>, stage: Stage<V>, wish: string): string {
   const [, type, link, label] = /^(deliver|drop|repeat|hold|release) (\S+) (.*)$/.exec(wish) ?? [];
   if (type === undefined) return wish;
   const on = stage.world.network.inOrder().filter(({ from, to }) => `${from}>${to}` === link);

@@ -2,7 +2,7 @@
  * A protocol definition for the player: an `@dsys/sim` system, deliberately broken variants, and how to display nodes
  * and messages. Every event is a simulator action, so a run is a list of action names.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { type Budget, named, parseAction, type SimAction, type SimNode, type System, World } from '@dsys/sim';
 import type { Demo, Goal } from '../kit/run.js';
 import { type Act, readAct, shortLabel, worldActions } from './acts.js';
@@ -50,7 +50,7 @@ export interface LogCell {
 }
 
 /** A protocol variant. */
-export interface Variant<V extends Vocabulary> {
+export interface Variant<V extends ProtocolTypes> {
   readonly id: string;
   readonly title: string;
   /** The injected bug, or null for the correct system. */
@@ -70,7 +70,7 @@ export interface Variant<V extends Vocabulary> {
 }
 
 /** See the top of `scene.ts`. */
-export interface Scene<V extends Vocabulary> {
+export interface Scene<V extends ProtocolTypes> {
   readonly name: string;
   readonly version: number;
   /** Where a file of `apps/docs/test` imports the systems from. */
@@ -133,7 +133,7 @@ export interface Scene<V extends Vocabulary> {
 }
 
 /** The state of a run. It is immutable: each step forks the `World`. */
-export interface Stage<V extends Vocabulary> {
+export interface Stage<V extends ProtocolTypes> {
   readonly world: World<V, unknown>;
   readonly variant: Variant<V>;
   /** How many events it took to get here. */
@@ -146,7 +146,7 @@ export interface Stage<V extends Vocabulary> {
 }
 
 /** A goal, with a solution that a test replays. */
-export interface SceneGoal<V extends Vocabulary> extends Omit<Goal<string, Stage<V>>, 'solution'> {
+export interface SceneGoal<V extends ProtocolTypes> extends Omit<Goal<string, Stage<V>>, 'solution'> {
   readonly solution?: Scenario;
 }
 
@@ -155,13 +155,13 @@ export interface SceneOptions {
   readonly variant: string;
 }
 
-export type SceneDemo<V extends Vocabulary> = Demo<SceneOptions, string, Stage<V>>;
+export type SceneDemo<V extends ProtocolTypes> = Demo<SceneOptions, string, Stage<V>>;
 
 /** By default, the user may repeat any action without limit. */
 const FREE = { crashes: 1_000, drops: 1_000, repeats: 1_000 };
 
 /** The initial `World` for this variant. */
-export function worldOf<V extends Vocabulary>(
+export function worldOf<V extends ProtocolTypes>(
   { budget = FREE, isFused = false }: Scene<V>,
   { system, opening = [] }: Variant<V>,
 ): World<V, unknown> {
@@ -171,7 +171,7 @@ export function worldOf<V extends Vocabulary>(
 }
 
 /** Converts the scene to a demo definition. */
-export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
+export function demoOf<V extends ProtocolTypes>(scene: Scene<V>): SceneDemo<V> {
   const variantOf = (id: unknown): Variant<V> => {
     const found = scene.variants.find((each) => each.id === id);
     if (found === undefined) throw new RangeError('This link names a variant that this demo does not have.');
@@ -210,7 +210,7 @@ export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
 }
 
 /** The state after this action. Throws `RangeError` if the action is not possible. */
-function stepped<V extends Vocabulary>({ world, variant, events, held, timers }: Stage<V>, id: string): Stage<V> {
+function stepped<V extends ProtocolTypes>({ world, variant, events, held, timers }: Stage<V>, id: string): Stage<V> {
   const act = readAct(id);
   const after = world.fork();
   if (world.violation() !== null) throw new RangeError('An invariant is violated: step back, or start again.');
@@ -231,7 +231,7 @@ function stepped<V extends Vocabulary>({ world, variant, events, held, timers }:
   };
 }
 
-function heldAfter<V extends Vocabulary>(
+function heldAfter<V extends ProtocolTypes>(
   held: ReadonlySet<string>,
   act: Act,
   world: World<V, unknown>,
@@ -244,35 +244,35 @@ function heldAfter<V extends Vocabulary>(
 }
 
 /** A scenario as a run: its options, and the names of its acts. */
-function played<V extends Vocabulary>(scene: Scene<V>, begin: Stage<V>, { variant, wishes }: Scenario) {
+function played<V extends ProtocolTypes>(scene: Scene<V>, begin: Stage<V>, { variant, wishes }: Scenario) {
   return { options: { variant }, actions: actsOf(scene, begin, wishes, stepped) };
 }
 
 /** A node in one line: `n1: leader; term 2, votedFor n1, log to 2`. */
-export function nodeSentence<V extends Vocabulary>(scene: Scene<V>, node: SimNode<V>): string {
+export function nodeSentence<V extends ProtocolTypes>(scene: Scene<V>, node: SimNode<V>): string {
   if (node.state === 'down' || node.state === 'failed') return `${node.id}: down`;
   const { role, memory, disk, facts = [] } = scene.look(node);
   return [`${node.id}: ${role}`, memory, `on disk ${disk}`, ...facts.map((fact) => fact.join(' '))].join('; ');
 }
 
 /** The nodes that are shown. */
-export const shownNodes = <V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): SimNode<V>[] =>
+export const shownNodes = <V extends ProtocolTypes>(scene: Scene<V>, stage: Stage<V>): SimNode<V>[] =>
   [...stage.world.nodes.values()].filter(({ id }) => scene.isShown?.(stage, id) ?? true);
 
 /** The node's colour index, which does not depend on which nodes are displayed. */
-export const colourOf = <V extends Vocabulary>({ world }: Stage<V>, id: string): number =>
+export const colourOf = <V extends ProtocolTypes>({ world }: Stage<V>, id: string): number =>
   [...world.nodes.keys()].indexOf(id);
 
 /** The node's CSS colour. */
-export const cssColourOf = <V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>, node: SimNode<V>): string =>
+export const cssColourOf = <V extends ProtocolTypes>(scene: Scene<V>, stage: Stage<V>, node: SimNode<V>): string =>
   scene.colours?.node(node) ?? `var(--node-${colourOf(stage, node.id)})`;
 
 /** Whether the timer of this node, which is up, is shown. */
-export const isWaiting = <V extends Vocabulary>(scene: Scene<V>, { world }: Stage<V>, id: string): boolean =>
+export const isWaiting = <V extends ProtocolTypes>(scene: Scene<V>, { world }: Stage<V>, id: string): boolean =>
   scene.isWaiting?.(world.nodes.get(id)!) ?? true;
 
 /** All available actions, including those that only the user can trigger. */
-export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): readonly SimAction[] {
+export function choices<V extends ProtocolTypes>(scene: Scene<V>, stage: Stage<V>): readonly SimAction[] {
   const { world } = stage;
   if (world.violation() !== null || scene.budget?.asks !== undefined) return world.enabled();
   const nodes = shownNodes(scene, stage);
@@ -294,7 +294,7 @@ export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>):
  * On a node that is down, the newest intact record known to be durable can be corrupted. Later records would count as a
  * torn tail.
  */
-function rotOf<V extends Vocabulary>({ id, state, disk }: SimNode<V>): SimAction[] {
+function rotOf<V extends ProtocolTypes>({ id, state, disk }: SimNode<V>): SimAction[] {
   if (state !== 'down') return [];
   const { recordedPosition } = disk.status();
   const record = disk.inspect().findLast(({ position }) => position <= recordedPosition);

@@ -1,5 +1,5 @@
 /** Chooses the next action with a seeded generator. */
-import { pick, seededRandom, type Vocabulary } from '@dsys/core';
+import { type ProtocolTypes, pick, seededRandom } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import type { Stage } from './scene.js';
 
@@ -16,7 +16,7 @@ const RESTLESS: Readonly<Record<Weather, number>> = { none: 0, some: 1, many: 4 
  * The name of the next action, or null if there is none. Delayed messages are skipped, and no disk is lost or
  * corrupted.
  */
-export function chosenBySeed<V extends Vocabulary>(
+export function chosenBySeed<V extends ProtocolTypes>(
   { held }: Stage<V>,
   enabled: readonly SimAction[],
   weather: Weather,

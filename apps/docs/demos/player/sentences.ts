@@ -1,5 +1,5 @@
 /** The last event, in one sentence. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant, type Frame } from '@dsys/sim';
 import { type Act, cutSentence, listed } from './acts.js';
 import { askTitle } from './ask.js';
@@ -7,7 +7,7 @@ import { restartedAs } from './restarts.js';
 import type { Scene, Stage } from './scene.js';
 
 /** The narration of one step. An invariant violation takes precedence. */
-export function sentence<V extends Vocabulary>(
+export function sentence<V extends ProtocolTypes>(
   scene: Scene<V>,
   before: Stage<V>,
   action: Act,
@@ -19,7 +19,7 @@ export function sentence<V extends Vocabulary>(
 }
 
 /** The action itself, without its effects. */
-export function what<V extends Vocabulary>(scene: Scene<V>, before: Stage<V>, action: Act): string {
+export function what<V extends ProtocolTypes>(scene: Scene<V>, before: Stage<V>, action: Act): string {
   switch (action.type) {
     case 'deliver':
     case 'repeat':
@@ -80,7 +80,7 @@ export function what<V extends Vocabulary>(scene: Scene<V>, before: Stage<V>, ac
  * Describes an action's effects (role changes, writes, messages), with a leading space. `act` is null for a span of
  * events, in which case only the main effects are reported.
  */
-export function consequence<V extends Vocabulary>(
+export function consequence<V extends ProtocolTypes>(
   scene: Scene<V>,
   before: Stage<V>,
   after: Stage<V>,
@@ -109,7 +109,7 @@ export function consequence<V extends Vocabulary>(
 }
 
 /** A frame's message in a word or two. */
-export function labelOf<V extends Vocabulary>(scene: Scene<V>, { variant }: Stage<V>, frame: Frame): string {
+export function labelOf<V extends ProtocolTypes>(scene: Scene<V>, { variant }: Stage<V>, frame: Frame): string {
   return scene.label(variant.system.protocol.decodeMessage(frame.bytes));
 }
 

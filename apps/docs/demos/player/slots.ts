@@ -2,7 +2,7 @@
  * A node's buttons. Each keeps its position: unavailable actions are disabled and new ones are appended, so a second
  * press on the same spot never triggers a different action.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
 import { askTitle } from './ask.js';
 import { restartedAs } from './restarts.js';
@@ -21,7 +21,7 @@ export interface Slot {
 const FAULTS = ['crash', 'restart', 'wipe', 'rot'];
 
 /** Updates the slots for the node's currently available actions. */
-export function slotsAfter<V extends Vocabulary>(
+export function slotsAfter<V extends ProtocolTypes>(
   before: readonly Slot[],
   scene: Scene<V>,
   stage: Stage<V>,

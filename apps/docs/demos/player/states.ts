@@ -1,17 +1,17 @@
 /** The states of the cores in a scene, for its sentences and goals. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { named, type SimNode } from '@dsys/sim';
 import type { Act } from './acts.js';
 import type { Stage } from './scene.js';
 
-type StateIn<V extends Vocabulary, S> = (node: SimNode<V>) => S;
+type StateIn<V extends ProtocolTypes, S> = (node: SimNode<V>) => S;
 
 /** The states of all nodes that are up, by node. */
-export const statesBy = <V extends Vocabulary, S>({ world }: Stage<V>, stateIn: StateIn<V, S>): Map<string, S> =>
+export const statesBy = <V extends ProtocolTypes, S>({ world }: Stage<V>, stateIn: StateIn<V, S>): Map<string, S> =>
   new Map([...world.nodes].flatMap(([id, node]) => (node.isUp ? [[id, stateIn(node)] as const] : [])));
 
 /** A node before and after an event. */
-export interface Step<V extends Vocabulary, S> {
+export interface Step<V extends ProtocolTypes, S> {
   readonly was: S;
   readonly is: S;
   /** The message that it got in the event, and its sender; both null for none. */
@@ -20,7 +20,7 @@ export interface Step<V extends Vocabulary, S> {
 }
 
 /** The steps of all nodes that are up both before and after. `act` is null for a span of events. */
-export function stepsBy<V extends Vocabulary, S>(
+export function stepsBy<V extends ProtocolTypes, S>(
   before: Stage<V>,
   after: Stage<V>,
   stateIn: StateIn<V, S>,
@@ -36,7 +36,7 @@ export function stepsBy<V extends Vocabulary, S>(
 }
 
 /** The node itself if it is up. Otherwise the node as it would recover from its disk, or null if it cannot restart. */
-export function recovered<V extends Vocabulary>(stage: Stage<V>, id: string): SimNode<V> | null {
+export function recovered<V extends ProtocolTypes>(stage: Stage<V>, id: string): SimNode<V> | null {
   const { world, beforeViolation = world } = stage;
   if (world.nodes.get(id)!.isUp) return world.nodes.get(id)!;
   const fork = beforeViolation.fork();

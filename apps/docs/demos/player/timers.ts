@@ -5,7 +5,7 @@
  *     n1 ██████░░░ 326 ms      n1 times out first, and the others have 326 ms less to wait:
  *     n2 ████████░ 424 ms      n2 98 ms, n3 204 ms. A message from the leader resets a node's timer.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { World } from '@dsys/sim';
 
 export interface Timer {
@@ -22,7 +22,7 @@ export type Timers = ReadonlyMap<string, Timer>;
 const LONGEST_MS = 10_000;
 
 /** The timers in this `World`. `before`: the timers before the event. `fired`: the node that timed out. */
-export function timersIn<V extends Vocabulary>(
+export function timersIn<V extends ProtocolTypes>(
   { nodes, now }: World<V, unknown>,
   before: Timers = new Map(),
   fired: string | null = null,

@@ -7,7 +7,7 @@
  * repeats that move until no message is in flight. Disk and state machine operations complete at the end of each move.
  * The caption appears after the step's first move.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import type { Move } from '../kit/use-play.js';
 import { nextLocalWork } from './by-itself.js';
 import { actOf } from './scenario.js';
@@ -37,7 +37,7 @@ export interface TourMove extends Move<string> {
 }
 
 /** Runs the scene's tour once to resolve its moves to action names. Empty if the scene has no tour. */
-export function movesOf<V extends Vocabulary>(scene: Scene<V>): TourMove[] {
+export function movesOf<V extends ProtocolTypes>(scene: Scene<V>): TourMove[] {
   if (scene.tour === undefined) return [];
   const demo = demoOf(scene);
   let stage = demo.start(demo.defaults);

@@ -1,5 +1,5 @@
 /** Tracks whether a run follows its scene's tour, and guides Play along it. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { type ComputedRef, computed, shallowRef } from 'vue';
 import { type History, line, pathTo, START } from '../kit/history.js';
 import type { Guide } from '../kit/use-play.js';
@@ -19,7 +19,10 @@ export interface Tour extends Guide<string> {
   goTo(chapter: number): void;
 }
 
-export function useTour<V extends Vocabulary>(scene: Scene<V>, run: RunInPage<SceneOptions, string, Stage<V>>): Tour {
+export function useTour<V extends ProtocolTypes>(
+  scene: Scene<V>,
+  run: RunInPage<SceneOptions, string, Stage<V>>,
+): Tour {
   const moves = movesOf(scene);
   const script = moves.flatMap(({ actions }) => actions);
   /** The history's steps after the tour last moved. While they are unchanged, the tour outranks newer branches. */

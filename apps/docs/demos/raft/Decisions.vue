@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The voters and which of them have agreed. A joint configuration adds a row for the outgoing voters. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
 import { listed } from '../player/acts.js';
 import { colourOf, type Stage } from '../player/scene.js';
 import { decisionsOf } from './deciding.js';
 
-const props = defineProps<{ stage: Stage<RaftWords> }>();
+const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const decisions = computed(() => decisionsOf(props.stage));
 </script>
 

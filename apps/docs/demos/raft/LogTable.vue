@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** All logs in one table, so that equal indexes line up. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
 import { colourOf, type LogCell, type Stage } from '../player/scene.js';
 import { logTable } from './logs.js';
 
-const props = defineProps<{ stage: Stage<RaftWords> }>();
+const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const table = computed(() => logTable(props.stage));
 
 /** A node that is down has no commit index, so its entries are neither committed nor uncommitted. */

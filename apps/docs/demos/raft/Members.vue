@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The requests to a leader: to change the members, and to hand on the lead. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { computed, ref, watch } from 'vue';
 import MorePart from '../kit/MorePart.vue';
 import type { Stage } from '../player/scene.js';
 import { leaderOf } from './deciding.js';
 import { configurationText, offersOf, type Target, targetOf } from './members.js';
 
-const props = defineProps<{ stage: Stage<RaftWords> }>();
+const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const emit = defineEmits<{ act: [id: string] }>();
 
 type Part = 'votes' | 'learns' | 'none';

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Each node's release, and the format version in use. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
 import { colourOf, type Stage } from '../player/scene.js';
 import { releasesOf } from './releases.js';
 
-const props = defineProps<{ stage: Stage<RaftWords> }>();
+const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const releases = computed(() => releasesOf(props.stage));
 </script>
 

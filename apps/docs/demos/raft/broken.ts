@@ -1,16 +1,16 @@
 /** Three incorrect Raft variants, each a wrapper that injects one bug into the real core. */
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
-import { RaftCore, type RaftState, type RaftWords } from '@dsys/raft';
+import { RaftCore, type RaftState, type RaftTypes } from '@dsys/raft';
 import { hasQuorum, matchedBy } from './quorum.js';
 
-type Step = (inner: RaftCore, input: Input<RaftWords>, now: number) => Output<RaftWords>[];
+type Step = (inner: RaftCore, input: Input<RaftTypes>, now: number) => Output<RaftTypes>[];
 
 /** The state of a core, whether wrapped or not. */
-export const stateOf = (core: CoreOf<RaftWords>): Readonly<RaftState> =>
+export const stateOf = (core: CoreOf<RaftTypes>): Readonly<RaftState> =>
   (core instanceof Faulty ? core.inner : (core as RaftCore)).state;
 
 /** A leader that commits entries from any term by counting replicas: the bug in Figure 8 (Raft §5.4.2). */
-export function countsOldTerms(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
+export function countsOldTerms(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
   return around(protocol, (inner, input, now) => {
     const outputs = inner.step(input, now);
     const s = inner.state as RaftState;
@@ -31,7 +31,7 @@ function replicated(state: RaftState): number {
 }
 
 /** A node that does not persist its vote, and so can vote again after a restart. */
-export function forgetsItsVote(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
+export function forgetsItsVote(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
   return {
     ...protocol,
     recover(options, recovery, records, now) {
@@ -44,7 +44,7 @@ export function forgetsItsVote(protocol: Protocol<RaftWords>): Protocol<RaftWord
 }
 
 /** A node that treats a write as durable once it is issued, and sends messages without waiting for the disk. */
-export function speaksEarly(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
+export function speaksEarly(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
   const early: Step = (inner, input, now) => {
     if (input.type === 'persisted') return [];
     return withEarly(inner, inner.step(input, now), now);
@@ -60,7 +60,7 @@ export function speaksEarly(protocol: Protocol<RaftWords>): Protocol<RaftWords> 
 }
 
 /** These outputs, plus the core's outputs after their writes are reported durable, which may include further writes. */
-function withEarly(inner: RaftCore, outputs: readonly Output<RaftWords>[], now: number): Output<RaftWords>[] {
+function withEarly(inner: RaftCore, outputs: readonly Output<RaftTypes>[], now: number): Output<RaftTypes>[] {
   const all = [...outputs];
   for (let done = 0; ; ) {
     const last = all.reduce((most, output) => (output.type === 'persist' ? Math.max(most, output.id) : most), 0);
@@ -70,7 +70,7 @@ function withEarly(inner: RaftCore, outputs: readonly Output<RaftWords>[], now: 
   }
 }
 
-function around(protocol: Protocol<RaftWords>, step: Step): Protocol<RaftWords> {
+function around(protocol: Protocol<RaftTypes>, step: Step): Protocol<RaftTypes> {
   return {
     ...protocol,
     recover(options, recovery, records, now) {
@@ -80,7 +80,7 @@ function around(protocol: Protocol<RaftWords>, step: Step): Protocol<RaftWords> 
   };
 }
 
-class Faulty implements CoreOf<RaftWords> {
+class Faulty implements CoreOf<RaftTypes> {
   readonly inner: RaftCore;
   private readonly how: Step;
 
@@ -89,7 +89,7 @@ class Faulty implements CoreOf<RaftWords> {
     this.how = how;
   }
 
-  step(input: Input<RaftWords>, now: number): Output<RaftWords>[] {
+  step(input: Input<RaftTypes>, now: number): Output<RaftTypes>[] {
     return this.how(this.inner, input, now);
   }
 

@@ -1,11 +1,11 @@
 /** Short captions and message labels for Raft. */
-import type { RaftMessage, RaftState, RaftWords } from '@dsys/raft';
+import type { RaftMessage, RaftState, RaftTypes } from '@dsys/raft';
 import type { Brief } from '../player/captions.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { stateOf } from './broken.js';
 import { firstFallen, labelOfMessage } from './narration.js';
 
-export const brief: Brief<RaftWords> = {
+export const brief: Brief<RaftTypes> = {
   headline: (before, after, act) =>
     stepsBy(before, after, ({ executor }) => stateOf(executor!.core), act)
       .map((step) => roleChange(step) ?? logChange(step) ?? voteChange(step))
@@ -17,7 +17,7 @@ export const brief: Brief<RaftWords> = {
   },
 };
 
-type RaftStep = Step<RaftWords, Readonly<RaftState>>;
+type RaftStep = Step<RaftTypes, Readonly<RaftState>>;
 
 function roleChange({ was, is }: RaftStep): string | null {
   const { id, role, term } = is;

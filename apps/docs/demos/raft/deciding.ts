@@ -3,7 +3,7 @@
  *
  *     n1 leads term 2. On disk, entry 5:      n1 ✓  n2 ✓  n3 ·        2 of 3: enough
  */
-import type { RaftState, RaftWords } from '@dsys/raft';
+import type { RaftState, RaftTypes } from '@dsys/raft';
 import type { Stage } from '../player/scene.js';
 import { statesOf } from './narration.js';
 import { type Half, halvesOf, matchedBy } from './quorum.js';
@@ -20,7 +20,7 @@ export interface Decision {
 }
 
 /** All pending decisions, newest term first. */
-export function decisionsOf(stage: Stage<RaftWords>): Decision[] {
+export function decisionsOf(stage: Stage<RaftTypes>): Decision[] {
   const states = [...statesOf(stage).values()];
   const inDoubt = states.filter(({ doubt }) => doubt !== null).map(({ id }) => id);
   return states
@@ -49,7 +49,7 @@ function askedBy(state: Readonly<RaftState>): { question: string; agrees: (id: s
 }
 
 /** The leader of the newest term; null where no node leads. */
-export function leaderOf(stage: Stage<RaftWords>): Readonly<RaftState> | null {
+export function leaderOf(stage: Stage<RaftTypes>): Readonly<RaftState> | null {
   const leaders = [...statesOf(stage).values()].filter(({ role }) => role === 'leader');
   return leaders.sort((a, b) => b.term - a.term)[0] ?? null;
 }

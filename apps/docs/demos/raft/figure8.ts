@@ -1,6 +1,6 @@
 /** Sees Figure 8 happen: an entry is on the disks of a majority, was not committed, and gives way to another. */
 
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import type { Monitor } from '@dsys/sim';
 import { stateOf } from './broken.js';
 import { hasQuorum } from './quorum.js';
@@ -15,7 +15,7 @@ interface Seen {
 }
 
 /** Breaks nothing. */
-export const figure8: Monitor<RaftWords, Seen> = {
+export const figure8: Monitor<RaftTypes, Seen> = {
   name: 'Figure 8',
   init: { disks: {}, common: [] },
   sometimes: [OVERWRITTEN],

@@ -1,5 +1,5 @@
 /** The goals of Raft. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { cutLinks } from '../player/acts.js';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { OVERWRITTEN } from './figure8.js';
@@ -20,10 +20,10 @@ import {
 } from './scenarios.js';
 import { wordsOf } from './word-list.js';
 
-const leads = (stage: Stage<RaftWords>): boolean => [...statesOf(stage).values()].some(({ role }) => role === 'leader');
+const leads = (stage: Stage<RaftTypes>): boolean => [...statesOf(stage).values()].some(({ role }) => role === 'leader');
 
 /** A majority, by the log of one of them, has applied a word. */
-function isApplied(stage: Stage<RaftWords>): boolean {
+function isApplied(stage: Stage<RaftTypes>): boolean {
   const { nodes } = stage.world;
   const has = (id: string): boolean => nodes.get(id)!.isUp && wordsOf(nodes.get(id)!.machine).length > 0;
   return [...statesOf(stage).values()].some(({ id, configuration }) => has(id) && hasQuorum(configuration, has));
@@ -33,7 +33,7 @@ function isApplied(stage: Stage<RaftWords>): boolean {
 const SPLIT_WITHIN = 10;
 
 /** The newest term has several candidates, all votes are on disk, and no candidate has a majority. */
-function isSplit(stage: Stage<RaftWords>): boolean {
+function isSplit(stage: Stage<RaftTypes>): boolean {
   const states = statesOf(stage);
   const [newest] = [...states.values()].sort((a, b) => b.term - a.term);
   if (newest === undefined) return false; // All nodes are down.
@@ -49,7 +49,7 @@ function isSplit(stage: Stage<RaftWords>): boolean {
 }
 
 /** A follower's entries were overwritten. */
-const hasHealed = (before: Stage<RaftWords>, after: Stage<RaftWords>): boolean => {
+const hasHealed = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean => {
   const known = statesOf(before);
   return [...statesOf(after)].some(([id, is]) => {
     const was = known.get(id);
@@ -58,13 +58,13 @@ const hasHealed = (before: Stage<RaftWords>, after: Stage<RaftWords>): boolean =
   });
 };
 
-const times = (world: Stage<RaftWords>['world']): number => world.sometimes()[OVERWRITTEN] ?? 0;
+const times = (world: Stage<RaftTypes>['world']): number => world.sometimes()[OVERWRITTEN] ?? 0;
 
 /**
  * The node elected after a commit was acknowledged to a client, while another node is down or partitioned. Null if
  * there is none.
  */
-function electedInSpite(before: Stage<RaftWords>, after: Stage<RaftWords>): string | null {
+function electedInSpite(before: Stage<RaftTypes>, after: Stage<RaftTypes>): string | null {
   const { world } = after;
   const isCommitted = world.history().some(({ type, f }) => type === 'ok' && f === 'propose');
   const isHurt = cutLinks(world).length > 0 || [...world.nodes.values()].some(({ isUp }) => !isUp);
@@ -76,7 +76,7 @@ function electedInSpite(before: Stage<RaftWords>, after: Stage<RaftWords>): stri
 }
 
 /** None of the first members decides any more, that is committed, and a command was answered on the way. */
-function hasMoved({ world }: Stage<RaftWords>): boolean {
+function hasMoved({ world }: Stage<RaftTypes>): boolean {
   const seen = world.history();
   const asked = seen.findLastIndex(({ type, f }) => type === 'invoke' && f === 'change');
   const answered = seen.findIndex(({ type, f }, i) => i > asked && type === 'ok' && f === 'change');
@@ -86,13 +86,13 @@ function hasMoved({ world }: Stage<RaftWords>): boolean {
   return isServed && voters!.every((id) => !isFounder(world.system, id));
 }
 
-const isRepaired = (before: Stage<RaftWords>, after: Stage<RaftWords>): boolean => {
+const isRepaired = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean => {
   const known = statesOf(before);
   return [...statesOf(after)].some(([id, { doubt }]) => doubt === null && (known.get(id)?.doubt ?? null) !== null);
 };
 
 /** Every voter speaks the bytes of the next release. */
-const isUpgraded = (stage: Stage<RaftWords>): boolean => {
+const isUpgraded = (stage: Stage<RaftTypes>): boolean => {
   const states = statesOf(stage);
   const [first] = states.values();
   return first?.configuration.voters.every(({ id }) => states.get(id)?.version.spoken === 2) ?? false;
@@ -101,7 +101,7 @@ const isUpgraded = (stage: Stage<RaftWords>): boolean => {
 /** The invariants that detect this. */
 const LOST = ['Leader Completeness', 'State Machine Safety'];
 
-export const goals: readonly SceneGoal<RaftWords>[] = [
+export const goals: readonly SceneGoal<RaftTypes>[] = [
   {
     id: 'elect',
     title: 'Have a leader elected.',

@@ -1,5 +1,5 @@
 /** The logs of all nodes, aligned by index. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { type LogCell, type Stage, shownNodes } from '../player/scene.js';
 import { recovered } from '../player/states.js';
 import { stateOf } from './broken.js';
@@ -16,7 +16,7 @@ export interface LogRow {
 /** The tour's log length, which also fits on a phone. A longer log scrolls. */
 const MIN_COLUMNS = 6;
 
-export function logTable(stage: Stage<RaftWords>): { indexes: number[]; rows: LogRow[] } {
+export function logTable(stage: Stage<RaftTypes>): { indexes: number[]; rows: LogRow[] } {
   const logs = shownNodes(raftScene, stage).map(({ id, isUp }) => {
     const node = recovered(stage, id);
     const { firstIndex = 1, lastIndex = 0 } = node === null ? {} : stateOf(node.executor!.core).log;

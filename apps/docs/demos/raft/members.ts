@@ -1,5 +1,5 @@
 /** The displayed members. Spare nodes are hidden until a membership change adds them. */
-import type { Configuration, RaftState, RaftWords } from '@dsys/raft';
+import type { Configuration, RaftState, RaftTypes } from '@dsys/raft';
 import type { System } from '@dsys/sim';
 import { listed } from '../player/acts.js';
 import type { Stage } from '../player/scene.js';
@@ -15,7 +15,7 @@ export interface Target {
 export const SPARES = 3;
 
 /** Whether this node is an initial member. */
-export const isFounder = ({ nodes }: Pick<System<RaftWords>, 'nodes'>, id: string): boolean =>
+export const isFounder = ({ nodes }: Pick<System<RaftTypes>, 'nodes'>, id: string): boolean =>
   nodes.indexOf(id) < nodes.length - SPARES;
 
 const idsOf = (members: Configuration['voters']): string[] => members.map(({ id }) => id);
@@ -27,7 +27,7 @@ export const targetOf = ({ voters, learners }: Configuration): Target => ({
 });
 
 /** The first members, and whom a client has named since. */
-export function isKnown({ world }: Stage<RaftWords>, id: string): boolean {
+export function isKnown({ world }: Stage<RaftTypes>, id: string): boolean {
   return (
     isFounder(world.system, id) ||
     world

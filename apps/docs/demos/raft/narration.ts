@@ -1,5 +1,5 @@
 /** Raft in a few words: its messages, and what changed in a step. */
-import type { RaftMessage, RaftState, RaftWords, Role, Version } from '@dsys/raft';
+import type { RaftMessage, RaftState, RaftTypes, Role, Version } from '@dsys/raft';
 import type { Act } from '../player/acts.js';
 import { heardByClients } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
@@ -57,7 +57,7 @@ function saidBy(message: RaftMessage): string {
 }
 
 /** The states of the known running nodes, by ID. */
-export const statesOf = (stage: Stage<RaftWords>): ReadonlyMap<string, Readonly<RaftState>> =>
+export const statesOf = (stage: Stage<RaftTypes>): ReadonlyMap<string, Readonly<RaftState>> =>
   new Map(
     [...stage.world.nodes].flatMap(([id, node]) =>
       node.isUp && isKnown(stage, id) ? [[id, stateOf(node.executor!.core)] as const] : [],
@@ -65,7 +65,7 @@ export const statesOf = (stage: Stage<RaftWords>): ReadonlyMap<string, Readonly<
   );
 
 /** Describes votes, terms, commits, log truncation, membership, corruption and client responses. */
-export function changesOf(before: Stage<RaftWords>, after: Stage<RaftWords>, act: Act | null): string[] {
+export function changesOf(before: Stage<RaftTypes>, after: Stage<RaftTypes>, act: Act | null): string[] {
   const told: string[] = [];
   const known = statesOf(before);
   for (const [id, is] of statesOf(after)) {

@@ -6,7 +6,7 @@
  * bundle a second copy of the core, with a different class identity. These monitors check the five properties
  * separately, in the paper's terms.
  */
-import type { LogEntry, RaftState, RaftWords } from '@dsys/raft';
+import type { LogEntry, RaftState, RaftTypes } from '@dsys/raft';
 import type { Monitor, Report } from '@dsys/sim';
 import { stateOf } from './broken.js';
 
@@ -32,7 +32,7 @@ function looking<S>(
   init: S,
   look: (seen: S, node: string, state: Readonly<RaftState>, report: Report) => S,
   crashed: (seen: S, node: string) => S = (seen) => seen,
-): Monitor<RaftWords, S> {
+): Monitor<RaftTypes, S> {
   return {
     name,
     init,
@@ -114,7 +114,7 @@ const leaderCompleteness = looking<Committed>('Leader Completeness', [], (commit
 });
 
 type Applied = Readonly<Record<number, string>>;
-const stateMachineSafety: Monitor<RaftWords, Applied> = {
+const stateMachineSafety: Monitor<RaftTypes, Applied> = {
   name: 'State Machine Safety',
   init: {},
   observe(applied, event, report) {
@@ -136,7 +136,7 @@ const stateMachineSafety: Monitor<RaftWords, Applied> = {
 
 /** In the order of Figure 3. */
 // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-export const properties: readonly Monitor<RaftWords, any>[] = [
+export const properties: readonly Monitor<RaftTypes, any>[] = [
   electionSafety,
   leaderAppendOnly,
   logMatching,

@@ -2,7 +2,7 @@
  * A cluster with two releases: which release each node runs, its restart options, and the progress of the format
  * upgrade. The next release is a mock from `@dsys/raft/upgrade-testing`.
  */
-import type { RaftState, RaftWords } from '@dsys/raft';
+import type { RaftState, RaftTypes } from '@dsys/raft';
 import { mockUpgrade, needsNewer } from '@dsys/raft/upgrade-testing';
 import type { NodeStart } from '@dsys/sim';
 import type { Restart } from '../player/restarts.js';
@@ -20,14 +20,14 @@ const THIS: Restart = { what: 'this release' };
 export const softwareOf = (_id: string, { as }: NodeStart) => (as === null ? RELEASES.older : RELEASES.newer);
 export const maxVersionOf = ({ as }: NodeStart): number | null => (as === NEXT_IN_1.as ? 1 : null);
 
-const hasTwo = ({ variant }: Stage<RaftWords>): boolean => variant.system.software !== undefined;
+const hasTwo = ({ variant }: Stage<RaftTypes>): boolean => variant.system.software !== undefined;
 
 /** Whether this release refuses the disk. Records behind damage are not read, so they bind no release. */
-const needsNext = ({ world }: Stage<RaftWords>, id: string): boolean =>
+const needsNext = ({ world }: Stage<RaftTypes>, id: string): boolean =>
   needsNewer(world.nodes.get(id)!.disk.clone().load().records);
 
 /** As what a node that is down can be started: its disk may need the next release. Null where there is but one. */
-export function restartsOf(stage: Stage<RaftWords>, id: string): readonly Restart[] | null {
+export function restartsOf(stage: Stage<RaftTypes>, id: string): readonly Restart[] | null {
   if (!hasTwo(stage)) return null;
   const isBound = needsNext(stage, id);
   const isRaised = isBound || [...statesOf(stage).values()].some(({ version }) => version.readable > 1);
@@ -43,7 +43,7 @@ interface Running {
 
 /** The release of each node, and the version of the cluster; null where there is but one release. */
 export function releasesOf(
-  stage: Stage<RaftWords>,
+  stage: Stage<RaftTypes>,
 ): { readonly nodes: readonly Running[]; readonly step: string } | null {
   if (!hasTwo(stage)) return null;
   const states = statesOf(stage);
@@ -53,7 +53,7 @@ export function releasesOf(
   return { nodes, step: stepOf([...states.values()]) };
 }
 
-function releaseOf(stage: Stage<RaftWords>, id: string, state: Readonly<RaftState> | undefined): string {
+function releaseOf(stage: Stage<RaftTypes>, id: string, state: Readonly<RaftState> | undefined): string {
   if (state !== undefined) return state.highestVersion === 1 ? 'this release' : 'next release';
   return needsNext(stage, id) ? 'down; its disk needs the next release' : 'down';
 }

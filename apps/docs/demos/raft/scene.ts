@@ -1,5 +1,5 @@
 /** Raft in the player. */
-import type { RaftWords } from '@dsys/raft';
+import type { RaftTypes } from '@dsys/raft';
 import { nextLetter } from '../player/clients.js';
 import type { NodeLook, Scene, Variant } from '../player/scene.js';
 import { stateOf } from './broken.js';
@@ -22,7 +22,7 @@ import { tour } from './tour.js';
 import { wordsOf } from './word-list.js';
 
 /** Before the demo starts, each node has persisted its first entry, the cluster configuration. */
-const opened = (variant: Omit<Variant<RaftWords>, 'opening'>): Variant<RaftWords> => ({
+const opened = (variant: Omit<Variant<RaftTypes>, 'opening'>): Variant<RaftTypes> => ({
   ...variant,
   opening: variant.system.nodes.map((id) => `flushed ${id}`),
 });
@@ -33,7 +33,7 @@ const TONES = { follower: 'plain', preCandidate: 'asks', candidate: 'asks', lead
 const saved = ({ term, votedFor }: { readonly term: number; readonly votedFor: string | null }, lastIndex: number) =>
   `term ${term}, votedFor ${votedFor ?? '–'}, log to ${lastIndex}`;
 
-export const raftScene: Scene<RaftWords> = {
+export const raftScene: Scene<RaftTypes> = {
   name: 'raft',
   version: 1,
   from: '../demos/raft/system.js',

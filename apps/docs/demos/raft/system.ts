@@ -3,7 +3,7 @@
  * properties.
  */
 import type { Protocol } from '@dsys/core';
-import { type Member, type RaftOptions, type RaftWords, raft } from '@dsys/raft';
+import { type Member, type RaftOptions, type RaftTypes, raft } from '@dsys/raft';
 import type { System } from '@dsys/sim';
 import { listed } from '../player/acts.js';
 import { countsOldTerms, forgetsItsVote, speaksEarly } from './broken.js';
@@ -25,7 +25,7 @@ export type Op =
 
 const memberOf = (id: string): Member => ({ id, incarnation: 1, address: id });
 
-const CORRECT: Protocol<RaftWords> = raft({ cluster: 'demo' });
+const CORRECT: Protocol<RaftTypes> = raft({ cluster: 'demo' });
 
 /** As in Figure 2: no pre-vote, and a leader steps down only when it sees a higher term. One entry per message. */
 const PAPER: Partial<RaftOptions> = {
@@ -45,8 +45,8 @@ const PAPER: Partial<RaftOptions> = {
 export function raftSystem(
   founderCount: number,
   options: Partial<RaftOptions> = {},
-  protocol: Protocol<RaftWords> = CORRECT,
-): System<RaftWords, Op> {
+  protocol: Protocol<RaftTypes> = CORRECT,
+): System<RaftTypes, Op> {
   const nodes = Array.from({ length: founderCount + SPARES }, (_, i) => `n${i + 1}`);
   const founders = nodes.slice(0, founderCount);
   const bootstrap = { voters: founders.map(memberOf), outgoing: null, learners: [] };
@@ -98,16 +98,16 @@ export function raftSystem(
   };
 }
 
-export const threeNodes: System<RaftWords, Op> = raftSystem(3);
-export const fiveNodes: System<RaftWords, Op> = raftSystem(5);
+export const threeNodes: System<RaftTypes, Op> = raftSystem(3);
+export const fiveNodes: System<RaftTypes, Op> = raftSystem(5);
 /** As the package is by default. */
-export const withPreVote: System<RaftWords, Op> = raftSystem(3, { preVote: true, checkQuorum: true });
+export const withPreVote: System<RaftTypes, Op> = raftSystem(3, { preVote: true, checkQuorum: true });
 /** Its nodes can be restarted as the next release, and back. */
-export const twoReleases: System<RaftWords, Op> = {
+export const twoReleases: System<RaftTypes, Op> = {
   ...raftSystem(3, {}, RELEASES.newer),
   software: softwareOf,
   options: (id, start) => ({ ...threeNodes.options(id, start), maxVersion: maxVersionOf(start) }),
 };
-export const oldTermsCounted: System<RaftWords, Op> = raftSystem(3, {}, countsOldTerms(CORRECT));
-export const voteForgotten: System<RaftWords, Op> = raftSystem(3, {}, forgetsItsVote(CORRECT));
-export const spokenEarly: System<RaftWords, Op> = raftSystem(3, {}, speaksEarly(CORRECT));
+export const oldTermsCounted: System<RaftTypes, Op> = raftSystem(3, {}, countsOldTerms(CORRECT));
+export const voteForgotten: System<RaftTypes, Op> = raftSystem(3, {}, forgetsItsVote(CORRECT));
+export const spokenEarly: System<RaftTypes, Op> = raftSystem(3, {}, speaksEarly(CORRECT));

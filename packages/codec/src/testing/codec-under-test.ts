@@ -34,7 +34,7 @@ export interface CodecUnderTest<T> {
    *
    * @defaultValue none
    */
-  readonly inside?: Inside;
+  readonly inside?: ChecksummedPart;
   /**
    * Whether a truncated or extended encoding can be valid, for example because the last field extends to the end of the
    * input.
@@ -51,7 +51,7 @@ export interface CodecUnderTest<T> {
 }
 
 /** The part of an encoding that a checksum covers. */
-export interface Inside {
+export interface ChecksummedPart {
   /** Extracts the payload from a valid encoding. */
   readonly open: (bytes: Uint8Array) => Uint8Array;
   /** Replaces the payload in the original encoding, and recomputes the checksum. */

@@ -1,10 +1,10 @@
 import { peekEnvelope, sealEnvelope } from '../envelope.js';
-import type { Inside } from './codec-under-test.js';
+import type { ChecksummedPart } from './codec-under-test.js';
 
 const HEADER_BYTES = 16;
 
 /** Gives the fuzzer access to the payload of `sealEnvelope`. Pass it as `inside`, together with `checksummed: true`. */
-export const insideEnvelope: Inside = {
+export const insideEnvelope: ChecksummedPart = {
   open(bytes) {
     const { payloadBytes } = headOf(bytes);
     return bytes.slice(HEADER_BYTES, HEADER_BYTES + payloadBytes);

@@ -23,7 +23,7 @@ export interface RoundFrame<Message = unknown> {
 }
 
 /** The input that starts the agreement, unless it is already running. It is answered with the decision. */
-export interface Begin {
+export interface StartInput {
   readonly type: 'begin';
   readonly ref: Ref;
 }
@@ -38,7 +38,7 @@ export interface Decided<V extends Value = Value> {
  * A rejection: the protocol accepts no commands (`no-commands`), or the node has restarted and lost its state
  * (`restarted`).
  */
-export interface NotTaken {
+export interface Rejected {
   readonly outcome: 'no-commands' | 'restarted';
 }
 
@@ -47,11 +47,11 @@ export type RoundsTypes<Message = unknown, V extends Value = Value> = {
   options: RoundsOptions<V>;
   message: RoundFrame<Message>;
   writes: never;
-  answer: Decided<V> | NotTaken;
+  answer: Decided<V> | Rejected;
   event:
     | { readonly type: 'decided'; readonly value: V }
     | { readonly type: 'late'; readonly from: string; readonly round: number };
-  input: Begin;
+  input: StartInput;
 };
 
 /** Signs for the local node and verifies all nodes' signatures. Both functions must be deterministic, as Ed25519 is. */

@@ -1,4 +1,5 @@
 /** Deprecated names of `@dsys/hash/batch`. */
+import type { HashReceiver } from './waiting.js';
 import { deferKey, flushKeys } from './waiting.js';
 
 /** @deprecated Use {@link deferKey}. */
@@ -6,3 +7,6 @@ export const waits: typeof deferKey = deferKey;
 
 /** @deprecated Use {@link flushKeys}. */
 export const settleKeys: typeof flushKeys = flushKeys;
+
+/** @deprecated Use {@link HashReceiver}. */
+export type HashTaker = HashReceiver;

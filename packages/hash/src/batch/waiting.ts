@@ -18,7 +18,7 @@ import { encode, FEW } from './hash-keys.js';
 import { type Scratch, withScratch } from './scratch.js';
 
 /** A sketch that receives deferred hashes. */
-export interface HashTaker {
+export interface HashReceiver {
   /**
    * Receives the hashes of the deferred keys, in order: `lanes[2 * i]` is the lower half of hash i, and `lanes[2 * i +
    * 1]` the upper half. `lanes` is valid only during the call. This method must not throw.
@@ -39,7 +39,7 @@ const TURNED_AWAY = 256;
  * old object triggers the garbage collector's write barrier, which costs 6 ns per key.
  */
 interface Turn {
-  readonly taker: HashTaker;
+  readonly taker: HashReceiver;
   text: string;
   count: number;
 }
@@ -60,13 +60,13 @@ let toTurnAway = 0;
  * @returns Whether the key was buffered. If it was not, call {@link flushKeys} and hash the key yourself.
  * @example
  * ```ts
- * import { deferKey, flushKeys, type HashTaker } from '@dsys/hash/batch';
+ * import { deferKey, flushKeys, type HashReceiver } from '@dsys/hash/batch';
  *
- * const taker: HashTaker = { takeHashes: (lanes, count) => console.log(lanes.slice(0, 2 * count)) };
+ * const taker: HashReceiver = { takeHashes: (lanes, count) => console.log(lanes.slice(0, 2 * count)) };
  * if (deferKey(taker, 'user:42')) flushKeys(taker);
  * ```
  */
-export function deferKey(taker: HashTaker, key: string): boolean {
+export function deferKey(taker: HashReceiver, key: string): boolean {
   let now = turn;
   if (now === undefined || now.taker !== taker) {
     now = moveIn(taker);
@@ -93,17 +93,17 @@ export function deferKey(taker: HashTaker, key: string): boolean {
  *
  * @example
  * ```ts
- * import { flushKeys, type HashTaker } from '@dsys/hash/batch';
+ * import { flushKeys, type HashReceiver } from '@dsys/hash/batch';
  *
- * declare const sketch: HashTaker;
+ * declare const sketch: HashReceiver;
  * flushKeys(sketch); // call before every read
  * ```
  */
-export function flushKeys(taker: HashTaker): void {
+export function flushKeys(taker: HashReceiver): void {
   if (turn !== undefined && turn.taker === taker && turn.count > 0) endTurn(turn);
 }
 
-function moveIn(taker: HashTaker): Turn | undefined {
+function moveIn(taker: HashReceiver): Turn | undefined {
   if (turn !== undefined && turn.count > 0) endTurn(turn);
   if (toTurnAway > 0) {
     toTurnAway--;

@@ -24,7 +24,7 @@ import { encodeLogBackupHead } from '../multi/backup.js';
 import type { MultiPaxosCore } from '../multi/core.js';
 import type { LogSnapshot } from '../multi/entry.js';
 import { isBehind } from '../multi/follower.js';
-import { type FirstMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
+import { type InitialMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
 import { hasRoom } from '../multi/leader.js';
 import { type LogMembers, partsOf } from '../multi/members.js';
 import { newestEra } from '../multi/membership.js';
@@ -56,7 +56,7 @@ export interface MultiPaxosRestartOptions
 /** Options for {@link MultiPaxosNode.bootstrap}. `members` and `quorums` must be the same on all initial nodes. */
 export interface MultiPaxosNodeOptions extends MultiPaxosRestartOptions, MultiPaxosGroup {
   /** The initial members, up to 100, including this node. */
-  readonly members: readonly FirstMember[];
+  readonly members: readonly InitialMember[];
 }
 
 /** `join` and `restart` also accept `members` and `quorums`, so that one options object serves every start. */
@@ -208,7 +208,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   static async bootstrap(options: MultiPaxosNodeOptions): Promise<MultiPaxosNode> {
     const { id, incarnation = 1, members } = checkNames(options);
     if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
-    const self = members.find((member: FirstMember | null) => member?.id === id) as FirstMember | undefined;
+    const self = members.find((member: InitialMember | null) => member?.id === id) as InitialMember | undefined;
     if (self === undefined)
       throw outOfRange(
         'members',

@@ -8,14 +8,14 @@ import { checkGroup as checkRegisters, identityOf as registerIdentity } from '..
 import { voteOn } from '../cas/vote.js';
 import { type LogBackup, WrongLogBackup } from '../multi/backup.js';
 import { encodeRecords } from '../multi/codec/records.js';
-import { checkGroup, type FirstMember, identityOf } from '../multi/group.js';
+import { checkGroup, type InitialMember, identityOf } from '../multi/group.js';
 
 /** The new cluster that a restore creates. It has one member; others can join once it runs. */
 export interface RestoreTarget {
   /** Name of the new cluster. It must differ from the old name, so that nodes of the two clusters never communicate. */
   readonly cluster: string;
   /** The only initial member. */
-  readonly member: FirstMember;
+  readonly member: InitialMember;
 }
 
 const TARGET_NAMES: OptionNames<RestoreTarget> = { cluster: true, member: true };

@@ -1,7 +1,7 @@
 import type { Entry } from '@dsys/core';
 import type { SnapshotHead } from '@dsys/core/snapshots';
 import type { Ballot } from '../ballot.js';
-import type { Era } from './members.js';
+import type { ConfigurationEpoch } from './members.js';
 
 /** A log entry: this node's latest vote in a slot. Immutable. */
 export interface SlotEntry extends Entry {
@@ -30,7 +30,7 @@ export interface LogSnapshot extends SnapshotHead {
   /** The highest timestamp in the covered slots, in milliseconds. */
   readonly timeMs: number;
   /** The configurations for later slots that were chosen up to `index`. */
-  readonly eras: readonly Era[];
+  readonly eras: readonly ConfigurationEpoch[];
 }
 
 /** Overhead counted per slot, so that size limits also bound empty commands. */

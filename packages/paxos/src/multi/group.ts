@@ -7,7 +7,7 @@ import { MAX_CLUSTER_BYTES } from './codec/limits.js';
 import { checkMembers, type LogMember, type LogMembers, MAX_MEMBERS } from './members.js';
 
 /** An initial member of a Multi-Paxos cluster. */
-export interface FirstMember {
+export interface InitialMember {
   /** The node's ID. */
   readonly id: NodeId;
   /**
@@ -34,7 +34,7 @@ export interface MultiPaxosGroup {
    *
    * @defaultValue none
    */
-  readonly members?: readonly FirstMember[];
+  readonly members?: readonly InitialMember[];
   /**
    * Quorum systems for electing a leader (`phase1`) and choosing a command (`phase2`). They must intersect. For
    * example, five members can choose with two votes if an election needs four.

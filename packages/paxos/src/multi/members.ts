@@ -41,7 +41,7 @@ export interface LogMembers {
 }
 
 /** A configuration and the slots that it decides. */
-export interface Era {
+export interface ConfigurationEpoch {
   /** The first slot that the configuration decides. */
   readonly from: number;
   /** The slot of its reconfiguration entry, or 0 for the initial configuration. */
@@ -50,18 +50,18 @@ export interface Era {
 }
 
 /** A member as specified by a caller. */
-export type GivenMember = Omit<LogMember, 'since'> & { readonly since?: number };
+export type MemberInput = Omit<LogMember, 'since'> & { readonly since?: number };
 
 /** A configuration as specified by a caller. */
-export interface GivenMembers {
+export interface MembersInput {
   /** The members that vote, 1 to 100. */
-  readonly voters: readonly GivenMember[];
+  readonly voters: readonly MemberInput[];
   /**
    * Non-voting members that receive the log, up to 100.
    *
    * @defaultValue none
    */
-  readonly learners?: readonly GivenMember[];
+  readonly learners?: readonly MemberInput[];
   /**
    * Quorum systems for the two phases.
    *
@@ -78,7 +78,7 @@ export const MAX_ADDRESS_BYTES = 256;
  * `NonIntersectingQuorums`.
  */
 export function checkMembers(
-  { voters, learners = [], quorums }: GivenMembers,
+  { voters, learners = [], quorums }: MembersInput,
   option = 'voters',
 ): { readonly members: LogMembers; readonly mark: number } {
   const checked = { voters: listed(option, voters), learners: listed('learners', learners) };
@@ -90,7 +90,7 @@ export function checkMembers(
   return { members: { ...checked, phase1, phase2 }, mark };
 }
 
-function listed(option: string, members: readonly GivenMember[]): LogMember[] {
+function listed(option: string, members: readonly MemberInput[]): LogMember[] {
   if (!Array.isArray(members)) throw wrongType(option, 'an array of { id }', members);
   if (members.length > MAX_MEMBERS) throw outOfRange(option, `at most ${MAX_MEMBERS} members`, members.length);
   const checked = members.map((member: Partial<LogMember> | null, i) => {
@@ -152,21 +152,21 @@ export const votersHave = ({ voters }: LogMembers, quorum: QuorumSystem, has: (v
   hasQuorum(quorum, (id) => has(memberIn(voters, id)!));
 
 /** Returns the known configurations that decide slots after `index`, in slot order. */
-export function erasAfter(eras: readonly Era[], index: number): readonly Era[] {
+export function erasAfter(eras: readonly ConfigurationEpoch[], index: number): readonly ConfigurationEpoch[] {
   for (let i = eras.length - 1; i > 0; i--) if (eras[i]!.from <= index + 1) return i === 0 ? eras : eras.slice(i);
   return eras;
 }
 
 /** Adds a chosen configuration. It supersedes any earlier change that would take effect at the same slot or later. */
-export const withEra = (eras: readonly Era[], era: Era): readonly Era[] => [
-  ...eras.filter(({ from }) => from < era.from),
-  era,
-];
+export const withEra = (
+  eras: readonly ConfigurationEpoch[],
+  era: ConfigurationEpoch,
+): readonly ConfigurationEpoch[] => [...eras.filter(({ from }) => from < era.from), era];
 
 /**
  * Returns the first slot of the configuration in effect once all slots up to `index` are chosen, or 0 if none is known.
  */
-export function inForceAt(eras: readonly Era[], index: number): number {
+export function inForceAt(eras: readonly ConfigurationEpoch[], index: number): number {
   for (let i = eras.length - 1; i >= 0; i--) if (eras[i]!.from <= index + 1) return eras[i]!.from;
   return 0;
 }

@@ -12,9 +12,9 @@ import { decodeChange, encodeChange } from './codec/members.js';
 import { becomeFollower } from './follower.js';
 import { newPeer, put } from './leader.js';
 import {
+  type ConfigurationEpoch,
   checkMembers,
   diskOf,
-  type Era,
   erasAfter,
   isVoterIn,
   type LogMember,
@@ -192,7 +192,7 @@ function fillWithNoops(s: LogState, upTo: number, now: number, out: Outputs): vo
  * Whether the old members can be stopped. A candidate that has not persisted the switch to the new configuration needs
  * promises from the old members, so every new phase 1 quorum must include a node that has persisted it.
  */
-function isKnown({ leading, durable, id, disk }: LogState, { from, members }: Era): boolean {
+function isKnown({ leading, durable, id, disk }: LogState, { from, members }: ConfigurationEpoch): boolean {
   if (from === 1) return true;
   const knows = (voter: LogMember): boolean => {
     if (voter.id === id) return diskOf(voter) === disk && durable.inForce >= from;
@@ -203,7 +203,13 @@ function isKnown({ leading, durable, id, disk }: LogState, { from, members }: Er
 }
 
 /** Whether the target's new voters have almost all chosen slots. Fails the change if they make no progress. */
-function haveCaughtUp(s: LogState, change: Change, { members }: Era, now: number, out: Outputs): boolean {
+function haveCaughtUp(
+  s: LogState,
+  change: Change,
+  { members }: ConfigurationEpoch,
+  now: number,
+  out: Outputs,
+): boolean {
   const { log, settings } = s;
   const { peers } = s.leading!;
   const fresh = change.target.voters.filter(

@@ -3,7 +3,7 @@ import type { NodeId } from '@dsys/transport';
 import { decodeChange } from './codec/members.js';
 import type { LogSnapshot } from './entry.js';
 import { endLease } from './leases.js';
-import { type Era, erasAfter, inForceAt, type LogMember, memberIn, withEra } from './members.js';
+import { type ConfigurationEpoch, erasAfter, inForceAt, type LogMember, memberIn, withEra } from './members.js';
 import type { Accept } from './message.js';
 import type { LogState, Outputs } from './state.js';
 
@@ -30,7 +30,11 @@ export function learnEras(s: LogState, out: Outputs): void {
   emitConfiguration('inForce', s.eras.find(({ from }) => from === inForce)!, out);
 }
 
-function emitConfiguration(what: 'chosen' | 'inForce', { index, from, members }: Era, out: Outputs): void {
+function emitConfiguration(
+  what: 'chosen' | 'inForce',
+  { index, from, members }: ConfigurationEpoch,
+  out: Outputs,
+): void {
   out.push({ type: 'event', event: { type: 'configuration', what, index, from, configuration: members } });
 }
 
@@ -49,7 +53,7 @@ export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out
 }
 
 /** Returns the latest chosen configuration, or `null` if none is known. */
-export const newestEra = ({ eras }: Readonly<LogState>): Era | null => eras[eras.length - 1] ?? null;
+export const newestEra = ({ eras }: Readonly<LogState>): ConfigurationEpoch | null => eras[eras.length - 1] ?? null;
 
 /** Returns the voters and learners of all current and future configurations. */
 export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {

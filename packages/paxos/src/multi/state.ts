@@ -4,7 +4,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
-import { type Era, erasAfter, isVoterIn, type LogMembers } from './members.js';
+import { type ConfigurationEpoch, erasAfter, isVoterIn, type LogMembers } from './members.js';
 import type { LogSettings } from './options.js';
 import type { SlotLog } from './slot-log.js';
 import type { LogRole, MultiPaxosTypes } from './types.js';
@@ -220,7 +220,7 @@ export interface LogState extends SnapshotState<LogSnapshot>, Receiver<LogSnapsh
   /** Hash of the initial configuration, or 0 until it is received. */
   mark: number;
   /** The chosen configurations for the slots after the log's base. Empty until they are received. */
-  eras: readonly Era[];
+  eras: readonly ConfigurationEpoch[];
   /** The last slot scanned for reconfigurations. */
   erasIndex: number;
   /** Whether the transport's peers need an update. */

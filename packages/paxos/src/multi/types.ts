@@ -1,13 +1,13 @@
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
-import type { GivenMembers, LogMembers } from './members.js';
+import type { LogMembers, MembersInput } from './members.js';
 import type { LogMessage } from './message.js';
 import type { MultiPaxosOptions } from './options.js';
 import type { LogRecord } from './record.js';
 
 /** The target of a Multi-Paxos membership change. */
-export type LogTarget = Required<Pick<GivenMembers, 'voters' | 'learners'>> & Pick<GivenMembers, 'quorums'>;
+export type LogTarget = Required<Pick<MembersInput, 'voters' | 'learners'>> & Pick<MembersInput, 'quorums'>;
 
 /** Results of a Multi-Paxos request, in addition to `applied` and `unknown`, which every protocol can return. */
 export type MultiPaxosAnswer =

@@ -7,7 +7,7 @@ import { onRefused } from '../../src/multi/durability.js';
 import { becomeFollower, isBehind } from '../../src/multi/follower.js';
 import { hasRoom, onLeaderTimeout } from '../../src/multi/leader.js';
 import { followTransfer } from '../../src/multi/leadership-transfer.js';
-import { checkMembers, type Era, type LogMembers } from '../../src/multi/members.js';
+import { type ConfigurationEpoch, checkMembers, type LogMembers } from '../../src/multi/members.js';
 import { updateTransportPeers } from '../../src/multi/membership.js';
 import { cancelChange, settleMembers } from '../../src/multi/membership-change.js';
 import { campaign, maybeLead, onElectionTimeout, onPromise } from '../../src/multi/phase1.js';
@@ -27,7 +27,11 @@ const editPeer = (s: LogState, id: string, fields: Partial<Peer>): Peer =>
 const membersOf = (...ids: string[]): LogMembers =>
   checkMembers({ voters: ids.map((id) => ({ id, incarnation: 1, address: id })) }).members;
 
-const eraOf = (from: number, ...ids: string[]): Era => ({ from, index: from - 1, members: membersOf(...ids) });
+const eraOf = (from: number, ...ids: string[]): ConfigurationEpoch => ({
+  from,
+  index: from - 1,
+  members: membersOf(...ids),
+});
 
 function outputsOf(action: (out: Outputs) => void): Outputs {
   const out: Outputs = [];

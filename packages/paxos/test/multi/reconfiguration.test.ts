@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type MultiPaxosOptions, readLogDisk } from '../../src/index.js';
 import { hasRoom } from '../../src/multi/leader.js';
-import { type GivenMember, withEra } from '../../src/multi/members.js';
+import { type MemberInput, withEra } from '../../src/multi/members.js';
 import { Harness } from './harness.js';
 import {
   accept,
@@ -29,7 +29,7 @@ function joinable(options: MultiPaxosOptions = {}): Harness {
   return harness;
 }
 
-const member = (id: string, fields: Partial<GivenMember> = {}) => ({ id, incarnation: 1, address: id, ...fields });
+const member = (id: string, fields: Partial<MemberInput> = {}) => ({ id, incarnation: 1, address: id, ...fields });
 
 const change = (harness: Harness, voters: unknown, learners: unknown = [], quorums?: unknown): number =>
   harness.request('n1', { type: 'changeMembers', target: { voters, learners, quorums } });

@@ -1,5 +1,5 @@
 /** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
-import type { Ballot, Era, LogMember, LogMessage, LogRecord, Said, SlotEntry } from '../../src/index.js';
+import type { Ballot, ConfigurationEpoch, LogMember, LogMessage, LogRecord, Said, SlotEntry } from '../../src/index.js';
 import { encodeChange } from '../../src/multi/codec/members.js';
 import { checkMembers } from '../../src/multi/members.js';
 
@@ -37,7 +37,7 @@ const later = checkMembers({
   quorums: { phase1: counted(3), phase2: counted(2) },
 }).members;
 const change = encodeChange({ from: 300, members: later });
-const eras: Era[] = [
+const eras: ConfigurationEpoch[] = [
   { from: 1, index: 0, members: founders },
   { from: 300, index: 5, members: later },
 ];

@@ -2,7 +2,7 @@
 import * as f from '@dsys/codec/schema';
 import type { Ballot, Vote } from '@dsys/core/synod';
 import type { QuorumMember } from '../cluster.js';
-import type { PlacedRange, Rule } from '../prefix-config.js';
+import type { ResolvedPrefixConfig, Rule } from '../prefix-config.js';
 import { NEW, REST, STEPS } from '../ring-transition.js';
 import type { StoredTopology } from '../topology/state.js';
 import type { Disk, Epoch, Topology } from '../topology/topology.js';
@@ -37,7 +37,7 @@ const RULE = f.oneOf<Rule>(['siblings', 'newest', 'linearizable', 'counter', 'se
 const COPIES = f.upTo(MAX_COPIES);
 
 /** `prefix │ rule │ replication factor, or 0 for the cluster's` */
-const RANGE = f.nested<PlacedRange>(
+const RANGE = f.nested<ResolvedPrefixConfig>(
   (writer, [prefix, rule, copies = 0]) => {
     PREFIX.write(writer, prefix);
     RULE.write(writer, rule);

@@ -12,8 +12,8 @@ import {
   type CrdtType,
   copiesOf,
   isCrdt,
-  type PlacedRange,
   type PrefixConfig,
+  type ResolvedPrefixConfig,
   rangesOf,
   ruleOf,
 } from '../prefix-config.js';
@@ -126,7 +126,7 @@ export function checkPrefix(
   { placement, rings }: QuorumState,
   prefix: string,
   config: ConflictPolicy | PrefixConfig,
-): PlacedRange | null {
+): ResolvedPrefixConfig | null {
   if (prefix !== '') checkText('prefix', prefix, MAX_PREFIX_BYTES);
   if (Array.isArray(config)) throw wrongType('config', 'a rule or { rule, n }', config);
   const range = rangesOf({ [prefix]: config }, placement.copies)[0]!;

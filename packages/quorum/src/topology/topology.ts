@@ -14,7 +14,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { QuorumMember, RingPlan } from '../cluster.js';
-import type { PlacedRange } from '../prefix-config.js';
+import type { ResolvedPrefixConfig } from '../prefix-config.js';
 import { NEW, REST } from '../ring-transition.js';
 
 /** The disk that a node was admitted with. Messages from any other disk of that node are ignored. */
@@ -63,9 +63,9 @@ export interface Topology extends Epoch {
   /** The admitted disks, sorted by node ID. A lost node has none, and a joining node may have none yet. */
   readonly disks: readonly Disk[];
   /** The prefixes that were added after bootstrap. */
-  readonly prefixes: readonly PlacedRange[];
+  readonly prefixes: readonly ResolvedPrefixConfig[];
   /** A prefix that is being added. Writes to it are refused while the nodes verify that it has no keys. */
-  readonly reserved: PlacedRange | null;
+  readonly reserved: ResolvedPrefixConfig | null;
 }
 
 /** Returns a negative number if `a` precedes `b`, 0 if they are the same epoch, and a positive number otherwise. */

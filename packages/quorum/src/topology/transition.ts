@@ -11,7 +11,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { markOf, type QuorumMember, type RingPlan } from '../cluster.js';
-import type { PlacedRange } from '../prefix-config.js';
+import type { ResolvedPrefixConfig } from '../prefix-config.js';
 import { KNOWN, NEW, REST } from '../ring-transition.js';
 import {
   allMembersOf,
@@ -35,7 +35,7 @@ export type Command =
       readonly replace: boolean;
     }
   /** An operator's request for a rule for an unused prefix. */
-  | { readonly type: 'addPrefix'; readonly range: PlacedRange }
+  | { readonly type: 'addPrefix'; readonly range: ResolvedPrefixConfig }
   /** Admits the disk of a joining node, or the replacement of a lost disk. */
   | { readonly type: 'admit'; readonly id: NodeId; readonly diskId: number; readonly incarnation: number }
   /** All awaited nodes have finished their work for this epoch. `isPrefixUsed`: one has a key under the reserved prefix. */
@@ -101,14 +101,15 @@ function withAddress(member: QuorumMember, { members }: RingPlan): QuorumMember 
   return { ...member, ...(address !== undefined && { address }), ...(url !== undefined && { url }) };
 }
 
-function reserve(at: Topology, range: PlacedRange): Topology | Refusal {
+function reserve(at: Topology, range: ResolvedPrefixConfig): Topology | Refusal {
   const existing = at.prefixes.find(([prefix]) => prefix === range[0]) ?? at.reserved;
   if (existing !== null) return isSameRange(existing, range) ? at : 'other-change';
   return at.prefixes.length < MAX_ADDED_PREFIXES ? { ...at, reserved: range } : 'other-change';
 }
 
 /** Whether two prefix configurations are equal. */
-export const isSameRange = (a: PlacedRange, b: PlacedRange): boolean => a[0] === b[0] && a[1] === b[1] && a[2] === b[2];
+export const isSameRange = (a: ResolvedPrefixConfig, b: ResolvedPrefixConfig): boolean =>
+  a[0] === b[0] && a[1] === b[1] && a[2] === b[2];
 
 function admit(at: Topology, { id, diskId, incarnation }: Extract<Command, { type: 'admit' }>): Topology {
   const old = diskOf(at, id);

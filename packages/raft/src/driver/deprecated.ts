@@ -1,5 +1,7 @@
 /** Deprecated names of `@dsys/raft/driver`. */
+
 import { AlreadyInitialized, NotInitialized } from './errors.js';
+import type { InitialMember } from './options.js';
 import { restoreCluster } from './restore.js';
 
 /** @deprecated Use {@link restoreCluster}. */
@@ -14,3 +16,6 @@ export type AlreadyBegun = AlreadyInitialized;
 export const NotBegun: typeof NotInitialized = NotInitialized;
 /** @deprecated Use {@link NotInitialized}. */
 export type NotBegun = NotInitialized;
+
+/** @deprecated Use {@link InitialMember}. */
+export type FirstMember = InitialMember;

@@ -6,10 +6,10 @@
  */
 export type { ProposeOptions, ReadResult } from '@dsys/core/driver';
 export type { BackupResult } from './backup.js';
-export { AlreadyBegun, foundCluster, NotBegun } from './deprecated.js';
+export { AlreadyBegun, type FirstMember, foundCluster, NotBegun } from './deprecated.js';
 export { AlreadyInitialized, NotInitialized } from './errors.js';
 export type { RaftHealth, RaftHealthReason, RaftHealthWarning, RaftStatus } from './health.js';
-export type { BootstrapOptions, FirstMember, RestartOptions } from './options.js';
+export type { BootstrapOptions, InitialMember, RestartOptions } from './options.js';
 export {
   type ChangeResult,
   type ClusterMismatchEvent,

@@ -24,7 +24,7 @@ export interface RestartOptions
     LogNodeOptions<RaftTypes> {}
 
 /** An initial member of a new cluster. */
-export interface FirstMember {
+export interface InitialMember {
   /** The node's ID. */
   readonly id: NodeId;
   /**
@@ -45,14 +45,14 @@ export interface FirstMember {
 /** Options of {@link RaftNode.bootstrap}. */
 export interface BootstrapOptions extends RestartOptions {
   /** The initial voters, including this node. All of them must pass the same list, in any order. */
-  readonly members: readonly FirstMember[];
+  readonly members: readonly InitialMember[];
 }
 
 /** Builds the initial configuration. Throws a `RangeError` or `TypeError` that names the invalid option. */
 export function firstConfiguration(options: BootstrapOptions): Configuration {
   const { id, incarnation = 1, members } = options;
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
-  const voters = members.map((member: FirstMember) => {
+  const voters = members.map((member: InitialMember) => {
     if (typeof member !== 'object' || member === null) throw wrongType('members', '{ id, address }', member);
     return { id: member.id, incarnation: member.incarnation ?? 1, address: advertised(member.address ?? '') };
   });

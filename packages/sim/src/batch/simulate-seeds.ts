@@ -1,6 +1,6 @@
 /** Runs a batch of seeds from a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation()`. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
-import type { Violation, Vocabulary } from '@dsys/core';
+import type { ProtocolTypes, Violation } from '@dsys/core';
 import { simulateService } from '../services/simulate.js';
 import type { ServiceSystem } from '../services/system.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
@@ -68,15 +68,15 @@ export interface SeedFailure extends ReproducedSeed {
  * @throws RangeError if an option is invalid.
  * @example
  * ```ts
- * import type { Vocabulary } from '@dsys/core';
+ * import type { ProtocolTypes } from '@dsys/core';
  * import { simulateSeeds, summaryLines, type System } from '@dsys/sim';
  *
- * declare const system: System<Vocabulary>;
+ * declare const system: System<ProtocolTypes>;
  * const { totals, failure } = simulateSeeds(system, { seeds: 50 });
  * console.log(failure?.again ?? summaryLines(totals).join('\n'));
  * ```
  */
-export function simulateSeeds<V extends Vocabulary, Op>(
+export function simulateSeeds<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   options: SimulateSeedsOptions = {},
 ): SeedsResult {

@@ -36,7 +36,7 @@ export interface WaitingFrame {
 }
 
 /** Filter for queued frames. An omitted property matches every frame. */
-export interface WhichFrames {
+export interface FrameFilter {
   /** Selects frames from this node. */
   readonly from?: NodeId;
   /** Selects frames to this node. */
@@ -136,7 +136,7 @@ export class MemoryNetwork {
   }
 
   /** Returns the undelivered frames, grouped by link in round-robin order. */
-  waiting(which: Omit<WhichFrames, 'limit'> = {}): WaitingFrame[] {
+  waiting(which: Omit<FrameFilter, 'limit'> = {}): WaitingFrame[] {
     checkWhich(which);
     const found: WaitingFrame[] = [];
     for (const link of this.row) {
@@ -152,7 +152,7 @@ export class MemoryNetwork {
    * Delivers queued frames and returns their number. If a receiver throws, `deliver` rethrows the error. That frame is
    * consumed, and the rest stay queued.
    */
-  deliver(which: WhichFrames = {}): number {
+  deliver(which: FrameFilter = {}): number {
     checkWhich(which);
     return this.forEach(which, (link, lane) => {
       const frame = this.take(link, lane);
@@ -161,7 +161,7 @@ export class MemoryNetwork {
   }
 
   /** Drops queued frames and returns their number. The sender counts them with the reason `lost`. */
-  drop(which: WhichFrames = {}): number {
+  drop(which: FrameFilter = {}): number {
     checkWhich(which);
     return this.forEach(which, (link, lane) => {
       this.take(link, lane);
@@ -293,7 +293,7 @@ export class MemoryNetwork {
   }
 
   /** Calls `use` for each matching frame in round-robin order. Each call must dequeue exactly one frame. */
-  private forEach(which: WhichFrames, use: (link: Link, lane: Lane) => void): number {
+  private forEach(which: FrameFilter, use: (link: Link, lane: Lane) => void): number {
     const limit = which.limit ?? this.waitingCount;
     let count = 0;
     for (; count < limit; count++) {
@@ -305,7 +305,7 @@ export class MemoryNetwork {
   }
 
   /** Finds the next link with a matching frame and moves it to the back of the queue. Removes empty links. */
-  private nextTurn(which: WhichFrames): { link: Link; lane: Lane } | null {
+  private nextTurn(which: FrameFilter): { link: Link; lane: Lane } | null {
     for (let at = 0; at < this.row.length; at++) {
       const link = this.row.at(at);
       const lane = which.lane !== undefined && link.queue(which.lane).waiting > 0 ? which.lane : link.nextLane();
@@ -335,7 +335,7 @@ const LANES = ['control', 'bulk'] as const;
 
 const pair = (a: NodeId, b: NodeId): string => JSON.stringify(a < b ? [a, b] : [b, a]);
 
-function isMeant({ from, to }: Link, lane: Lane, which: WhichFrames): boolean {
+function isMeant({ from, to }: Link, lane: Lane, which: FrameFilter): boolean {
   return (which.from ?? from.self) === from.self && (which.to ?? to) === to && (which.lane ?? lane) === lane;
 }
 
@@ -343,7 +343,7 @@ function isMeant({ from, to }: Link, lane: Lane, which: WhichFrames): boolean {
 const FILTER_NAMES = { from: true, to: true, lane: true, limit: true, frame: true } as const;
 
 /** Rejects a bare node ID, which would otherwise select every frame. */
-function checkWhich(which: WhichFrames): void {
+function checkWhich(which: FrameFilter): void {
   warnIfUnknown('MemoryNetwork', which, FILTER_NAMES);
   if (typeof which !== 'object' || which === null || Array.isArray(which))
     throw wrongType('which', 'an object such as { from, to }', which);

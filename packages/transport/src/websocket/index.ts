@@ -5,11 +5,12 @@
  * @module
  */
 export { PIPE_REASONS, type PipeReason } from '../piped/reason.js';
+export type { Introduction } from './deprecated.js';
 export type { WebSocketConstructor } from './dialler.js';
 export type { WebSocketLike } from './socket.js';
 export {
   type AcceptOptions,
-  type Introduction,
+  type HandshakeCredentials,
   openWebSocket,
   type WebSocketOptions,
   type WebSocketTransport,

@@ -13,7 +13,7 @@ import { Dialler, type DialSettings, type WebSocketConstructor } from './dialler
 import { openSocket, type WebSocketLike } from './socket.js';
 
 /** The credentials of a connecting client, as passed to `authorize`. */
-export interface Introduction {
+export interface HandshakeCredentials {
   /** The node ID that the client presented. */
   readonly id: NodeId;
   /** The client's token, or `null` if it sent none. */
@@ -42,7 +42,7 @@ export interface WebSocketOptions extends PipedOptions {
    *
    * @defaultValue all clients are rejected
    */
-  readonly authorize?: (introduction: Introduction) => boolean | Promise<boolean>;
+  readonly authorize?: (introduction: HandshakeCredentials) => boolean | Promise<boolean>;
   /**
    * Constructor for outgoing sockets. Before Node.js 22, pass `WebSocket` from the `ws` package.
    *

@@ -7,7 +7,14 @@
  * An image is block-aligned. It repeats the durable bytes at the start of its first block, so a torn write cannot change them. It ends in at least 24 zeros, unless the segment ends there.
  */
 import { assert } from '@dsys/codec';
-import { bytesOnDisk, type Claims, MARK_BYTES, RECORD_HEADER_BYTES, writeData, writeMark } from '../format/record.js';
+import {
+  bytesOnDisk,
+  MARK_BYTES,
+  type MarkPayload,
+  RECORD_HEADER_BYTES,
+  writeData,
+  writeMark,
+} from '../format/record.js';
 import { BLOCK_BYTES, RECORDS_OFFSET } from '../format/segment.js';
 import { durably, type OpenSegment } from './pool.js';
 
@@ -129,7 +136,7 @@ export class LogTail {
   }
 
   /** Finalizes the pending flush by adding its marks and padding. Pass the result to `write`. */
-  seal(claims: Claims): Flush {
+  seal(claims: MarkPayload): Flush {
     const flush = this.gathering!;
     assert(flush !== null, 'a flush is pending when it is sealed');
     for (const image of flush.images) {

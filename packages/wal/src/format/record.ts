@@ -73,7 +73,7 @@ export function writeData(
 }
 
 /** The payload of a mark. */
-export interface Claims {
+export interface MarkPayload {
   /** All records up to this position are durable. */
   readonly frontier: number;
   /** No record before this position is needed. */
@@ -86,7 +86,7 @@ export function writeMark(
   view: DataView,
   at: number,
   { boot, position }: RecordPlace,
-  { frontier, start }: Claims,
+  { frontier, start }: MarkPayload,
   seed: Seed,
 ): number {
   setU64(view, at + RECORD_HEADER_BYTES, frontier);
@@ -170,7 +170,7 @@ export class RecordReader {
   }
 
   /** Returns the current mark's payload. */
-  claims(): Claims {
+  claims(): MarkPayload {
     const at = this.end - MARK_PAYLOAD_BYTES;
     return { frontier: getU64(this.view, at), start: getU64(this.view, at + 8) };
   }

@@ -7,7 +7,7 @@
  */
 import { wrongType } from '@dsys/codec';
 import type { Damage } from '../errors.js';
-import { type Claims, DATA, MARK, RECORD_HEADER_BYTES, RecordReader } from './record.js';
+import { DATA, MARK, type MarkPayload, RECORD_HEADER_BYTES, RecordReader } from './record.js';
 import { decodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from './segment.js';
 
 /** A segment's file. */
@@ -321,7 +321,7 @@ interface ScanState {
 }
 
 /** Updates `seen` from the current record, and returns the payload if it is a mark. */
-function learn(seen: ScanState, reader: RecordReader): Claims {
+function learn(seen: ScanState, reader: RecordReader): MarkPayload {
   if (reader.type === DATA) {
     seen.highest = Math.max(seen.highest, reader.position);
     return NO_CLAIMS;
@@ -332,7 +332,7 @@ function learn(seen: ScanState, reader: RecordReader): Claims {
   return claims;
 }
 
-const NO_CLAIMS: Claims = { frontier: 0, start: 1 };
+const NO_CLAIMS: MarkPayload = { frontier: 0, start: 1 };
 
 /**
  * Searches every 8-byte offset after `from`, in this and all later segments, and updates `seen` from each valid record.

@@ -18,7 +18,14 @@ import {
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
 import type { QuorumSystem } from '../../quorums.js';
-import { checkMembers, type Era, type LogMember, type LogMembers, MAX_ADDRESS_BYTES, MAX_MEMBERS } from '../members.js';
+import {
+  type ConfigurationEpoch,
+  checkMembers,
+  type LogMember,
+  type LogMembers,
+  MAX_ADDRESS_BYTES,
+  MAX_MEMBERS,
+} from '../members.js';
 
 /** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;
@@ -83,24 +90,24 @@ function canonicalQuorums(system: QuorumSystem): QuorumSystem {
 
 export const MEMBERS: f.Plain<LogMembers> = f.nested(writeMembers, readMembers);
 
-const ERA = f.struct<Era>({
+const ERA = f.struct<ConfigurationEpoch>({
   from: f.varint,
   index: f.checked(
     f.varint,
-    (index, { from }: Era) => index < from,
+    (index, { from }: ConfigurationEpoch) => index < from,
     ({ from }) => `a slot before ${from}`,
   ),
   members: MEMBERS,
 });
 
-export const ERAS: f.Plain<readonly Era[]> = f.checked(
+export const ERAS: f.Plain<readonly ConfigurationEpoch[]> = f.checked(
   f.list(ERA, { maxCount: MAX_ERAS, minItemBytes: 5 }),
   (eras) => eras.every(({ from }, i) => from > (eras[i - 1]?.from ?? 0)),
   'configurations in ascending slot order',
 );
 
 /** Encodes a reconfiguration entry: `from │ members`. */
-export function encodeChange({ from, members }: Pick<Era, 'from' | 'members'>): Uint8Array {
+export function encodeChange({ from, members }: Pick<ConfigurationEpoch, 'from' | 'members'>): Uint8Array {
   const writer = new ByteWriter();
   writeVarint(writer, from);
   writeMembers(writer, members);
@@ -108,7 +115,7 @@ export function encodeChange({ from, members }: Pick<Era, 'from' | 'members'>): 
 }
 
 /** Decodes the reconfiguration entry in slot `index`. Throws `DecodeError` if it is malformed. */
-export function decodeChange(bytes: Uint8Array, index: number): Era {
+export function decodeChange(bytes: Uint8Array, index: number): ConfigurationEpoch {
   const reader = new ByteReader(bytes);
   const from = readVarint(reader, 'from');
   if (from <= index) throw reader.invalid('from', `a slot above ${index}`, from);
