@@ -17,7 +17,10 @@ export type * from './service/types.js';
 
 /** Options of {@link openQuorum}. Those that `replicate` from `@dsys/raft/service` has too mean the same here. */
 export interface OpenQuorumOptions<V = unknown>
-  extends Omit<ReplicateOptions<QuorumTuningOptions>, 'maxCommandBytes' | 'checkIntervalMs' | 'clientSecret'>,
+  extends Omit<
+      ReplicateOptions<QuorumTuningOptions>,
+      'maxCommandBytes' | 'checkIntervalMs' | 'maxFormatLevel' | 'clientSecret' | 'memberNames'
+    >,
     StoreDefinition<V> {}
 
 /**
@@ -51,7 +54,8 @@ export interface OpenQuorumOptions<V = unknown>
  * ```
  */
 export async function openQuorum<V = unknown>(options: OpenQuorumOptions<V>): Promise<QuorumStore<V>> {
-  const names = { ...STORE_OPTION_NAMES, ...sharedTcp.HOST_OPTION_NAMES, id: true } as const;
+  const { memberNames: _, ...hostNames } = sharedTcp.HOST_OPTION_NAMES;
+  const names = { ...STORE_OPTION_NAMES, ...hostNames, id: true } as const;
   const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
   resolveOptions('openQuorum', requireOptions(options), names, { strict: true, suggestions });
   const settings = settingsOf(options);

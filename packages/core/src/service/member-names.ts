@@ -2,12 +2,16 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Credential } from './network.js';
-import type { ReplicateOptions } from './tcp-options.js';
+
+interface CredentialOptions {
+  readonly memberNames?: string | readonly string[] | undefined;
+  readonly tls?: unknown;
+}
 
 /** Validates the `memberNames` option, and returns a function that applies it to the credentials of a connection. */
 export function credentialRule(
   self: NodeId,
-  { memberNames, tls }: Pick<ReplicateOptions, 'memberNames' | 'tls'>,
+  { memberNames, tls }: CredentialOptions,
 ): (proved: Omit<Credential, 'isMember'>) => Credential {
   // Only members have `secret`, and a plaintext cluster trusts every sender.
   if (memberNames === undefined)

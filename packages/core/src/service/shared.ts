@@ -26,6 +26,7 @@ export { addressesOf, DEFAULT_MEMBERS, startMemoryCluster } from './memory-clust
 export { networkOver } from './network.js';
 export {
   COMMON_OPTION_NAMES,
+  type CommonOptions,
   type CommonSettings,
   checkName,
   checkSignal,

@@ -1,13 +1,11 @@
 /** Validates the options of a store before anything is opened. */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import type { MemberOptions } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { checkCluster, type QuorumCluster } from '../cluster.js';
 import { settingsOf as nodeSettingsOf } from '../options.js';
 import type { QuorumTuningOptions, StoreDefinition } from './types.js';
 
-type StoreOptions<V> = Omit<MemberOptions<QuorumTuningOptions>, 'maxCommandBytes' | 'checkIntervalMs'> &
-  StoreDefinition<V>;
+type StoreOptions<V> = shared.CommonOptions<QuorumTuningOptions> & StoreDefinition<V>;
 
 export interface Settings extends shared.CommonSettings {
   readonly replication: Pick<QuorumCluster, 'n' | 'prefixes'>;
