@@ -15,7 +15,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 160
     strategy:
       fail-fast: false
       matrix:
