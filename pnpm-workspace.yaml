@@ -98,3 +98,7 @@ catalog:
   ws: ^8.18.0
   xxhash-wasm: ^1.1.0
   yaml: ^2.9.1
+
+# To count assertions, vitest copies its whole state in every `expect()`: up to 40 % of a property test's time.
+patchedDependencies:
+  vitest@4.1.12: tools/patches/vitest@4.1.12.patch

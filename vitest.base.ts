@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
+import { configDefaults, defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
 
 /** The files of each part of `npm run test:long`, which sets `DSYS_PART` from its flags. */
 const EXTENDED = 'test/**/*.extended.ts';
@@ -15,11 +15,36 @@ const PARTS: Record<string, { include: string[]; exclude: string[] }> = {
 };
 
 /**
+ * Runs at the end of a module. It turns the exported functions and objects into data properties, and then uses the
+ * exports as a prototype, which makes V8 switch them from a hash table to a fixed layout.
+ */
+const SETTLE_EXPORTS = `(exports) => {
+  for (const [name, value] of Object.entries(exports))
+    if (Object(value) === value) Object.defineProperty(exports, name, { value, writable: true });
+  function Probe() {}
+  Probe.prototype = exports;
+  const probe = new Probe();
+  const read = () => probe.absent;
+  for (let i = 0; i < 20; i++) read();
+}`;
+
+/** Vitest reaches every import through a getter, which V8 cannot inline. This makes calls between source files cheap. */
+const plainExports: Plugin = {
+  name: 'plain-exports',
+  enforce: 'post',
+  transform(code, id) {
+    const hasLiveBindings = /^export (?:let|var) /m.test(code);
+    if (hasLiveBindings || !/\/packages\/[^/]+\/src\/.*\.ts$/.test(id)) return null;
+    return { code: `${code}\n;(${SETTLE_EXPORTS})(__vite_ssr_exports__);`, map: null };
+  },
+};
+
+/**
  * The test configuration of every workspace. Tests import sources through the `@dsys/source` condition, so they need
  * no build, and write their results as JSON for the totals. The script that runs selects the files:
  *
  *     test         *.test.ts        short tests
- *     test:built   *.built.ts       short tests that need `dist` or a browser
+ *     test:built   *.built.ts       short tests that need `dist`
  *     test:long    *.extended.ts    too slow for `npm test`; CI runs all of them
  *                  *.long.ts        minutes each; CI runs a selection
  */
@@ -33,6 +58,7 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
     // All workspaces share one root, because it is part of the `fsModuleCache` key. Watch mode uses the workspace
     // instead, to watch fewer files.
     root: process.argv.includes('run') ? import.meta.dirname : process.cwd(),
+    plugins: [plainExports],
     resolve: { conditions: ['@dsys/source'] },
     ssr: { resolve: { conditions: ['@dsys/source'] } },
     test: {
