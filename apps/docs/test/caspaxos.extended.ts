@@ -1,3 +1,2 @@
-/** What `npm test` has no time for. */
-import './caspaxos.built.js';
+/** Tests that are too slow for `npm test`. */
 import './caspaxos.test.js';

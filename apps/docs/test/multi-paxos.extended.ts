@@ -1,3 +1,2 @@
-/** What `npm test` has no time for. */
-import './multi-paxos.built.js';
+/** Tests that are too slow for `npm test`. */
 import './multi-paxos.test.js';

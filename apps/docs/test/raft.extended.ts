@@ -1,3 +1,2 @@
-/** What `npm test` has no time for. */
-import './raft.built.js';
+/** Tests that are too slow for `npm test`. */
 import './raft.test.js';

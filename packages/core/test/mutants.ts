@@ -2,7 +2,7 @@ import type { Mutant } from '@dsys/mutation-kit';
 
 const WORKED = '../../examples/ping-counter/core.ts';
 const PROTOCOL = ['test/ping-counter.test.ts'];
-const SEEDS = ['test/seeds.test.ts'];
+const SEEDS = ['test/seeds.extended.ts'];
 const ORDER = ['test/order.test.ts'];
 const QUEUES = ['test/queues.test.ts'];
 const APPLY = ['test/apply.test.ts'];

@@ -11,7 +11,7 @@ export function trySeeds(seeds: Iterable<number>): Record<string, number> {
     for (const [what, count] of Object.entries(world.sometimes)) sums[what] = (sums[what] ?? 0) + count;
     if (only !== undefined) console.log(world.trace.join('\n'));
     if (world.broken !== null)
-      throw new Error(`${world.broken} (seed ${seed}); again: DSYS_SEED=${seed} npx vitest run test/seeds.test.ts`);
+      throw new Error(`${world.broken} (seed ${seed}); again: DSYS_SEED=${seed} npx vitest run test/seeds.extended.ts`);
   }
   return sums;
 }

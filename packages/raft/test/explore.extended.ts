@@ -1,4 +1,4 @@
-/** Like `explore.test.ts`, with more state spaces of a few seconds each. */
+/** Like `explore-small.extended.ts`, with more state spaces of a few seconds each. */
 import { describe, test } from 'vitest';
 import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exploring-all.js';
 

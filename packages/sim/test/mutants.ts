@@ -3,7 +3,7 @@ import type { Mutant } from '@dsys/mutation-kit';
 
 const WORLD = ['test/world.test.ts'];
 const SIMULATION = ['test/simulation.test.ts'];
-const BATCH = ['test/batch.test.ts'];
+const BATCH = ['test/batch.extended.ts'];
 const SHRINK = ['test/shrink.test.ts'];
 
 /** Mutation tests: bugs that make the simulation unfaithful or hide violations. */

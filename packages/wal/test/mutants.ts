@@ -228,7 +228,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/file/lock.ts',
     find: "byProcess === 'dead' ? bySocket : byProcess",
     replace: 'bySocket',
-    killedBy: ['test/owners.test.ts'],
+    killedBy: ['test/owners.extended.ts'],
   },
   {
     id: 'W23',
@@ -236,6 +236,6 @@ export const mutants: readonly Mutant[] = [
     file: 'src/file/owner-liveness.ts',
     find: "if (errorCode(error) === 'EAGAIN') return 'alive';",
     replace: '',
-    killedBy: ['test/owners.test.ts'],
+    killedBy: ['test/owners.extended.ts'],
   },
 ];

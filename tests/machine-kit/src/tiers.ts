@@ -2,8 +2,8 @@
  * Splits a test file into short and extended tests. `npm test` runs those defined with `test`.
  * `npm run test:long -- --extended` runs those defined with `extended`, which it finds through a companion file:
  *
- *     ring.built.ts       test('by mouse', …); extended('by keyboard', …)
- *     ring.extended.ts    import './ring.built.js';
+ *     ring.test.ts        test('ten keys', …); extended('a million keys', …)
+ *     ring.extended.ts    import './ring.test.js';
  */
 import { test as vitest } from 'vitest';
 

@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { extended, HERE } from '@dsys/machine-kit';
-import { beforeAll, describe, expect } from 'vitest';
+import { HERE } from '@dsys/machine-kit';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
 import type { Project, Wanted } from './consumer.js';
 
@@ -29,7 +29,7 @@ export function simInVitest(projectOf: () => Project): void {
       write('counter.test.ts', suite!);
     });
 
-    extended("the README's suite finds the bug and prints a runnable vitest test", async () => {
+    test("the README's suite finds the bug and prints a runnable vitest test", async () => {
       const { status, output } = await vitest('counter.test.ts');
       expect(status, output).toBe(1);
       const [, seed] = /Seed (\d+) violates the invariant "no count is answered twice"/.exec(output) ?? [];
@@ -45,7 +45,7 @@ export function simInVitest(projectOf: () => Project): void {
       expect(kept.output).toMatch(/expected '1 after 1' to be undefined/);
     });
 
-    extended('the suite passes once each response waits for its own write', async () => {
+    test('the suite passes once each response waits for its own write', async () => {
       const mended = replaced(readFileSync(join(projectOf().folder, 'counter.ts'), 'utf8'), [
         [
           '  private writes = 0;',

@@ -1,7 +1,7 @@
 import type { Row } from '@dsys/mutation-kit';
 
 const MEMBERS = ['test/members.test.ts'];
-const EXPLORE = ['test/explore-members.test.ts'];
+const EXPLORE = ['test/explore-members.extended.ts'];
 const TRANSFER = ['test/transfer.test.ts'];
 
 /** Membership changes and leadership transfer. */

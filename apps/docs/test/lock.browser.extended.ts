@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.js';
 
 const PATH = 'demos/lock/index.html';
@@ -28,7 +28,7 @@ describeWith([CHROMIUM], 'the lock in a browser', () => {
     await close();
   });
 
-  extended('by keyboard, a paused holder overwrites newer data when tokens are not checked', async () => {
+  test('by keyboard, a paused holder overwrites newer data when tokens are not checked', async () => {
     const { page, close } = await openPage(site);
     await visitWithoutTime(page, site.url + PATH);
     const press = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter');

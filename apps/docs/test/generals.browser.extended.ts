@@ -1,6 +1,6 @@
 /** The Byzantine generals, in the built site: by Play, by mouse, by keyboard, on a phone. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/generals/index.html';
@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'the generals, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  extended('Play sends the commander’s orders immediately and continues to the decision', async () => {
+  test('Play sends the commander’s orders immediately and continues to the decision', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.click('.kit-play');

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { diff, Ring } from '@dsys/hashring';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DEFAULTS } from '../demos/hashring/state.js';
 import { openPage, openSite, overflow, type Site, textOf, visit, type Watched } from './browser.js';
 import { measure } from './ring-demo.js';
@@ -78,25 +78,22 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended(
-    'a link replays what was done, branches and all, and shows the digest that a test without a page gets',
-    async () => {
-      for (const name of readdirSync(new URL('runs/', import.meta.url))) {
-        const fixture = JSON.parse(readFileSync(new URL(`runs/${name}`, import.meta.url), 'utf8')) as {
-          link: string;
-          digest: string;
-          sentence: string;
-        };
-        const { page, close } = await open({}, `#run=${fixture.link}`);
-        await expect.poll(() => sentence(page)).toBe(fixture.sentence);
-        expect(await textOf(page, '.kit-share code')).toBe(fixture.digest);
-        expect(new URL(page.url()).hash).toBe(`#run=${fixture.link}`);
-        await close();
-      }
-    },
-  );
+  test('a link replays what was done, branches and all, and shows the digest that a test without a page gets', async () => {
+    for (const name of readdirSync(new URL('runs/', import.meta.url))) {
+      const fixture = JSON.parse(readFileSync(new URL(`runs/${name}`, import.meta.url), 'utf8')) as {
+        link: string;
+        digest: string;
+        sentence: string;
+      };
+      const { page, close } = await open({}, `#run=${fixture.link}`);
+      await expect.poll(() => sentence(page)).toBe(fixture.sentence);
+      expect(await textOf(page, '.kit-share code')).toBe(fixture.digest);
+      expect(new URL(page.url()).hash).toBe(`#run=${fixture.link}`);
+      await close();
+    }
+  });
 
-  extended('the address follows what is done, and the copied link opens the same run elsewhere', async () => {
+  test('the address follows what is done, and the copied link opens the same run elsewhere', async () => {
     const { page, close } = await open({ permissions: ['clipboard-read', 'clipboard-write'] });
     await page.click('[aria-label="Remove cache-2"]');
     await page.click('text=Add it');
@@ -112,7 +109,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('going back and doing something else keeps both futures', async () => {
+  test('going back and doing something else keeps both futures', async () => {
     const { page, close } = await open();
     await page.click('[aria-label="Remove cache-2"]');
     await page.click('.kit-time >> text=Back');
@@ -123,7 +120,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('a corrupt link shows an error and leaves the demo usable', async () => {
+  test('a corrupt link shows an error and leaves the demo usable', async () => {
     const { page, close } = await open({}, '#run=abc%00');
     expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
     await page.click('[aria-label="Remove cache-1"]');
@@ -131,7 +128,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('own keys are placed in the page: nothing is sent, and no link holds them', async () => {
+  test('own keys are placed in the page: nothing is sent, and no link holds them', async () => {
     const { page, close } = await open();
     await page.click('text=Use your own keys');
     await page.fill('textarea', 'secret-1\nsecret-2\nsecret-3\nsecret-2');
@@ -147,7 +144,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('a file can be dropped on the keys', async () => {
+  test('a file can be dropped on the keys', async () => {
     const { page, close } = await open();
     await page.locator('[aria-labelledby=ring-keys]').scrollIntoViewIfNeeded();
     const data = await page.evaluateHandle(() => {
@@ -160,7 +157,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('actions that a strategy does not support are disabled, with the reason', async () => {
+  test('actions that a strategy does not support are disabled, with the reason', async () => {
     const { page, close } = await open();
     await page.check('input[value=jump]');
     expect(await page.locator('[aria-label="Remove cache-2"]').isDisabled()).toBe(true);
@@ -173,7 +170,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('goals are reached by doing', async () => {
+  test('goals are reached by doing', async () => {
     const { page, close } = await open();
     await page.locator('[name=points][value="1"]').check();
     await page.click('[aria-label="Remove cache-1"]');
@@ -181,7 +178,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('a key can be followed: position, next point, and who HAProxy would ask', async () => {
+  test('a key can be followed: position, next point, and who HAProxy would ask', async () => {
     const { page, close } = await open();
     await page.fill('.ring-follow input', 'user:42');
     const { position, owner } = Ring.of(DEFAULTS.nodes, { pointsPerNode: DEFAULTS.pointsPerNode }).explain('user:42');
@@ -192,7 +189,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('nothing is wider than a phone, whatever was done', async () => {
+  test('nothing is wider than a phone, whatever was done', async () => {
     const { page, close } = await open({ viewport: { width: 360, height: 740 }, hasTouch: true });
     await page.fill('.ring-add input', 'a-node-with-a-rather-long-name.example.o');
     await page.tap('text=Add it');
@@ -204,7 +201,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  extended('its code is loaded on its page only', async () => {
+  test('its code is loaded on its page only', async () => {
     const { page, requests, close } = await openPage(site);
     for (const path of ['index.html', 'demos/index.html', 'guide/hash-ring.html']) {
       await page.goto(site.url + path, { waitUntil: 'networkidle' });

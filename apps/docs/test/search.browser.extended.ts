@@ -1,6 +1,6 @@
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, type Site, visit, type Watched } from './browser.js';
 
 /** Terms that practitioners search for, each with a pattern that an explanation of it must match. */
@@ -75,7 +75,7 @@ describeWith([CHROMIUM], 'search', () => {
     await site?.close();
   });
 
-  extended.each(Object.entries({ ...TERMS, ...OTHER_TERMS }))(
+  test.each(Object.entries({ ...TERMS, ...OTHER_TERMS }))(
     'one of the first three hits for "%s" explains it',
     async (term, explanation) => {
       const hits = (await search(page, term)).slice(0, 3).filter(({ url }) => url.includes('/guide/'));
@@ -83,17 +83,17 @@ describeWith([CHROMIUM], 'search', () => {
     },
   );
 
-  extended('every word must match', async () => {
+  test('every word must match', async () => {
     expect(await search(page, 'tombstone zebra')).toEqual([]);
   });
 
-  extended('a short word matches only itself', async () => {
+  test('a short word matches only itself', async () => {
     const hits = await search(page, 'CRDT');
     expect(hits.length).toBeGreaterThan(0);
     expect(hits.filter(({ title, excerpt }) => !/crdt/i.test(title + excerpt))).toEqual([]);
   });
 
-  extended('guides rank above symbols, and boilerplate headings are not results', async () => {
+  test('guides rank above symbols, and boilerplate headings are not results', async () => {
     expect((await search(page, 'ring'))[0]!.url).toContain('/guide/');
     const titles = (await search(page, 'returns')).map(({ title }) => title);
     expect(titles.filter((title) => title.endsWith('Returns'))).toEqual([]);

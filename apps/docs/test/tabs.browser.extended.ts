@@ -1,7 +1,7 @@
 /** Two pages and a worker of one browser, through the built site. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, overflow, type Site, textOf } from './browser.js';
 
 const PATH = 'demos/tabs/index.html';
@@ -104,7 +104,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await close();
   });
 
-  extended('a worker that is frozen while it is elected is deposed, and follows when it thaws', async () => {
+  test('a worker that is frozen while it is elected is deposed, and follows when it thaws', async () => {
     last = 0;
     const { page: first, close } = await openPage(site);
     await visitDemo(first);
@@ -128,7 +128,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await close();
   });
 
-  extended('a third tab waits for a seat and takes the first one that becomes free', async () => {
+  test('a third tab waits for a seat and takes the first one that becomes free', async () => {
     const { page: first, close } = await openPage(site);
     await visitDemo(first);
     const second = await first.context().newPage();
@@ -146,7 +146,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await close();
   });
 
-  extended('without a SharedWorker it is a tab and its worker', async () => {
+  test('without a SharedWorker it is a tab and its worker', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 360, height: 800 } });
     await page.addInitScript('delete globalThis.SharedWorker');
     await visitDemo(page);

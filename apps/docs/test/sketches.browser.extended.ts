@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { BloomFilter } from '@dsys/bloom';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DEFAULTS } from '../demos/bloom/state.js';
 import { openPage, openSite, overflow, type Site, textOf, type Watched } from './browser.js';
 
@@ -42,7 +42,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     await close();
   });
 
-  extended('Bloom: the requested size is in the link, and the trials meet its target rate', async () => {
+  test('Bloom: the requested size is in the link, and the trials meet its target rate', async () => {
     const { page, close } = await open('bloom');
     await page.locator('.bloom-items input').selectText();
     await page.keyboard.type('5000000');
@@ -95,7 +95,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     await close();
   });
 
-  extended.each(['bloom', 'hll', 'cms', 'explain'])('%s fits a phone after something was done', async (name) => {
+  test.each(['bloom', 'hll', 'cms', 'explain'])('%s fits a phone after something was done', async (name) => {
     const { page, close } = await open(name, { viewport: { width: 360, height: 740 }, hasTouch: true });
     await page.click(
       {

@@ -1,7 +1,7 @@
 /** The player, by mouse and by keyboard, in the built site. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/protocol/index.html';
@@ -23,7 +23,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     await press(page, 'Deliver vote 0 from n2 to n1');
   }
 
-  extended('an election by hand; back, forward, and to an event by its row', async () => {
+  test('an election by hand; back, forward, and to an event by its row', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -41,7 +41,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     await close();
   });
 
-  extended('a seed chooses, the same each time', async () => {
+  test('a seed chooses, the same each time', async () => {
     const sentences: string[] = [];
     for (let i = 0; i < 2; i++) {
       const { page, close } = await openPage(site, { viewport: { width: 360, height: 800 } });
@@ -55,7 +55,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     expect(sentences[0]).toBe(sentences[1]);
   });
 
-  extended('on a rotated phone, the diagram fills the width and the current event stays visible', async () => {
+  test('on a rotated phone, the diagram fills the width and the current event stays visible', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 844, height: 390 } });
     await visit(page, site.url + PATH);
     await openParts(page);

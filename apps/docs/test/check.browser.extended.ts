@@ -1,6 +1,6 @@
 /** *Check a history*, by mouse and by keyboard, in the built site. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/check/index.html';
@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  extended('an edge is dragged until the history is legal, judged as it moves; the link has it', async () => {
+  test('an edge is dragged until the history is legal, judged as it moves; the link has it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.getByRole('button', { name: 'sequentially consistent only', exact: true }).click();
@@ -51,7 +51,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     await close();
   });
 
-  extended('a pasted history is drawn, and invalid input reports the error position', async () => {
+  test('a pasted history is drawn, and invalid input reports the error position', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const lines = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 'p', type, f: 'dequeue', value: 7 }));

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { digestOf } from '../demos/kit/replay.js';
 import { decodeRun } from '../demos/kit/run.js';
 import { demoOf } from '../demos/player/scene.js';
@@ -45,7 +45,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('the keyboard jumps to a chapter and doubles the speed; a click on a node opens its controls', async () => {
+  test('the keyboard jumps to a chapter and doubles the speed; a click on a node opens its controls', async () => {
     const { page, close } = await openPage(site);
     await visitWithoutTime(page, site.url + PATH);
     await page.getByRole('list', { name: 'Guided tour' }).getByRole('button', { name: 'Crash' }).press('Enter');
@@ -60,7 +60,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('a link to a broken variant shows a banner, and a conclusion at its end', async () => {
+  test('a link to a broken variant shows a banner, and a conclusion at its end', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-lose`);
     expect(await textOf(page, '.player-banner')).toContain('This protocol is deliberately broken');
@@ -74,7 +74,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('with reduced motion, Play shows the events without animation', async () => {
+  test('with reduced motion, Play shows the events without animation', async () => {
     const { page, close } = await openPage(site, { reducedMotion: 'reduce' });
     await visitWithoutTime(page, site.url + PATH);
     await page.getByRole('button', { name: 'Play' }).click();
@@ -88,7 +88,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('five clicks elect a leader, and switching variants restarts the run', async () => {
+  test('five clicks elect a leader, and switching variants restarts the run', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -131,7 +131,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('a stroke across the picture is a partition; the menu does the same by keyboard, and one way', async () => {
+  test('a stroke across the picture is a partition; the menu does the same by keyboard, and one way', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -154,7 +154,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('touch input draws a cut once drawing mode is on', async () => {
+  test('touch input draws a cut once drawing mode is on', async () => {
     const { page, close } = await openPage(site, {
       viewport: { width: 360, height: 800 },
       hasTouch: true,
@@ -182,7 +182,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('a message that is clicked can be delivered, copied, lost and delayed', async () => {
+  test('a message that is clicked can be delivered, copied, lost and delayed', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -201,7 +201,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('an unreadable link shows an error, and the run continues', async () => {
+  test('an unreadable link shows an error, and the run continues', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#run=%`);
     expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
@@ -218,7 +218,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('a way to each goal is laid out, and stepped through', async () => {
+  test('a way to each goal is laid out, and stepped through', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -258,7 +258,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('disk corruption puts a node in recovery, and a leader repairs it', async () => {
+  test('disk corruption puts a node in recovery, and a leader repairs it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -273,7 +273,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('a guide links to a loaded solution, and a plausible failed attempt is explained', async () => {
+  test('a guide links to a loaded solution, and a plausible failed attempt is explained', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}guide/raft-members.html`);
     await page.getByRole('link', { name: 'Step through it' }).click();
@@ -290,7 +290,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  extended('each link that was sent once shows what it showed when it was made', async () => {
+  test('each link that was sent once shows what it showed when it was made', async () => {
     const folder = new URL('raft-runs/', import.meta.url);
     const { page, close } = await openPage(site);
     for (const name of readdirSync(folder)) {

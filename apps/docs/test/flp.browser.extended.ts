@@ -1,6 +1,6 @@
 /** FLP in the built site: the reader is the network, by mouse, by keyboard, on a phone. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/flp/index.html';
@@ -38,20 +38,17 @@ describeWith([CHROMIUM], 'FLP, in a browser', () => {
     await close();
   });
 
-  extended(
-    'by keyboard the two proposers are kept from deciding, and then a pause ends it; on a phone too',
-    async () => {
-      const { page, close } = await openPage(site, { viewport: { width: 360, height: 740 }, reducedMotion: 'reduce' });
-      await visit(page, `${site.url}${PATH}#goal-dance`);
-      await page.focus('input[name=flp-under]:checked');
-      for (let i = 0; i < 14; i++) await page.keyboard.press('f');
-      expect(await textOf(page, '.kit-sentence')).toContain('The state is the same as 8 deliveries ago');
-      await page.keyboard.press('ArrowRight');
-      for (let i = 0; i < 16; i++) await page.keyboard.press('f');
-      expect(await textOf(page, '.kit-sentence')).toContain('They decide: ');
-      expect(await textOf(page, '[data-goal=escape]')).toContain('Reached by event');
-      expect(await overflow(page)).toBeLessThanOrEqual(0);
-      await close();
-    },
-  );
+  test('by keyboard the two proposers are kept from deciding, and then a pause ends it; on a phone too', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 740 }, reducedMotion: 'reduce' });
+    await visit(page, `${site.url}${PATH}#goal-dance`);
+    await page.focus('input[name=flp-under]:checked');
+    for (let i = 0; i < 14; i++) await page.keyboard.press('f');
+    expect(await textOf(page, '.kit-sentence')).toContain('The state is the same as 8 deliveries ago');
+    await page.keyboard.press('ArrowRight');
+    for (let i = 0; i < 16; i++) await page.keyboard.press('f');
+    expect(await textOf(page, '.kit-sentence')).toContain('They decide: ');
+    expect(await textOf(page, '[data-goal=escape]')).toContain('Reached by event');
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
 });

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   openPage,
   openParts,
@@ -23,22 +23,19 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  extended(
-    'on a phone, one key press plays the tour, after which the nodes are coloured by the chosen value',
-    async () => {
-      const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
-      await visitWithoutTime(page, site.url + PATH);
-      await pressPlay(page);
-      expect(await textOf(page, '.kit-event')).toBe('Step 17 of 17');
-      expect(await textOf(page, '.kit-sentence')).toContain('it stays chosen');
-      const strokes = await page
-        .locator('.player-node:not(.down) .body')
-        .evaluateAll((all) => all.map((body) => body.style.getPropertyValue('--colour')));
-      expect(new Set(strokes)).toEqual(new Set(['var(--paxos-red)']));
-      expect(await overflow(page)).toBeLessThanOrEqual(0);
-      await close();
-    },
-  );
+  test('on a phone, one key press plays the tour, after which the nodes are coloured by the chosen value', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
+    await visitWithoutTime(page, site.url + PATH);
+    await pressPlay(page);
+    expect(await textOf(page, '.kit-event')).toBe('Step 17 of 17');
+    expect(await textOf(page, '.kit-sentence')).toContain('it stays chosen');
+    const strokes = await page
+      .locator('.player-node:not(.down) .body')
+      .evaluateAll((all) => all.map((body) => body.style.getPropertyValue('--colour')));
+    expect(new Set(strokes)).toEqual(new Set(['var(--paxos-red)']));
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
 
   test('the first press of Play immediately highlights the target node, which pulses unless motion is reduced', async () => {
     const { page, close } = await openPage(site);
@@ -71,7 +68,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  extended('the cost comparison with Raft is computed when opened, also by keyboard', async () => {
+  test('the cost comparison with Raft is computed when opened, also by keyboard', async () => {
     const { page, requests, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const before = requests.length;
@@ -89,7 +86,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  extended.each(['paxos', 'multi-paxos', 'caspaxos'])(
+  test.each(['paxos', 'multi-paxos', 'caspaxos'])(
     'each link to %s that was sent once shows what it showed when it was made',
     async (demo) => {
       const folder = new URL(`${demo}-runs/`, import.meta.url);
@@ -104,7 +101,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     },
   );
 
-  extended('an acceptor that loses its state lets two values be chosen, and the page reports it', async () => {
+  test('an acceptor that loses its state lets two values be chosen, and the page reports it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-forget`);
     await page.getByRole('button', { name: 'Play' }).focus();

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { demos, guides } from '../.vitepress/pages.js';
 import { DOCS } from '../build/paths.js';
 import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
@@ -33,7 +33,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  /** Each kind of page; the extended tests open all pages. */
+  /** One page of each kind. */
   const KINDS = ['index.html', 'guide/hash-ring.html', 'demos/raft/index.html', 'reference/hashring/classes/Ring.html'];
   const RICH = ['index.html', 'demos/hashring/index.html', 'reference/hashring/classes/Ring.html'];
   /**
@@ -76,7 +76,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     expect((await Promise.all(KINDS.map((path) => look(path, false)))).flat()).toEqual([]);
   });
 
-  extended(`all pages ${TITLE}`, async () => {
+  test(`all pages ${TITLE}`, async () => {
     const found: string[] = [];
     const left = [...PAGES];
     const worker = async (): Promise<void> => {
@@ -105,31 +105,28 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended(
-    'the sidebar has seven groups that open by keyboard, and every demo has a thumbnail on the landing page',
-    async () => {
-      const { page, close } = await openPage(site);
-      await visit(page, site.url);
-      expect(await page.locator('.gallery a:has(svg > *)').count()).toBe(demos().length);
-      await visit(page, `${site.url}guide/getting-started.html`);
-      const groups = page.locator('.VPSidebarItem.level-0');
-      expect(await groups.locator('> .item .text').allTextContents()).toEqual([
-        'Start',
-        'Recipes',
-        'Hashing and sketches',
-        'Consensus',
-        'Theory',
-        'Testing',
-        'Operations',
-      ]);
-      expect(await groups.locator('a').count()).toBe(guides().length + demos().length);
-      await groups.nth(3).getByRole('button').first().press('Enter');
-      await groups.nth(3).locator('a[href*="/demos/raft/"]').press('Enter');
-      await page.waitForSelector('#related-pages');
-      expect(await textOf(page, '#related-pages')).toBe('More in Consensus');
-      await close();
-    },
-  );
+  test('the sidebar has seven groups that open by keyboard, and every demo has a thumbnail on the landing page', async () => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url);
+    expect(await page.locator('.gallery a:has(svg > *)').count()).toBe(demos().length);
+    await visit(page, `${site.url}guide/getting-started.html`);
+    const groups = page.locator('.VPSidebarItem.level-0');
+    expect(await groups.locator('> .item .text').allTextContents()).toEqual([
+      'Start',
+      'Recipes',
+      'Hashing and sketches',
+      'Consensus',
+      'Theory',
+      'Testing',
+      'Operations',
+    ]);
+    expect(await groups.locator('a').count()).toBe(guides().length + demos().length);
+    await groups.nth(3).getByRole('button').first().press('Enter');
+    await groups.nth(3).locator('a[href*="/demos/raft/"]').press('Enter');
+    await page.waitForSelector('#related-pages');
+    expect(await textOf(page, '#related-pages')).toBe('More in Consensus');
+    await close();
+  });
 
   test('the first thing a keyboard reaches is the way past the navigation', async () => {
     const { page, close } = await openPage(site);
@@ -141,7 +138,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended('focus can be seen on everything that takes it', async () => {
+  test('focus can be seen on everything that takes it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url);
     const unseen: string[] = [];
@@ -160,7 +157,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended('the text is readable without JavaScript', async () => {
+  test('the text is readable without JavaScript', async () => {
     const { page, close } = await openPage(site, { javaScriptEnabled: false });
     for (const path of PAGES) {
       await page.goto(site.url + path);
@@ -169,7 +166,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended('nothing moves for a reader who asked for that', async () => {
+  test('nothing moves for a reader who asked for that', async () => {
     const { page, close } = await openPage(site, { reducedMotion: 'reduce' });
     await visit(page, site.url);
     const moving = await page.evaluate(
@@ -185,7 +182,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended('the landing page removes a node from its ring and adds it again', async () => {
+  test('the landing page removes a node from its ring and adds it again', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url);
     await page.click('text=Remove node 3');
@@ -197,7 +194,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  extended('an unknown URL shows a not-found page', async () => {
+  test('an unknown URL shows a not-found page', async () => {
     const { page } = await openPage(site);
     await visit(page, `${site.url}nowhere.html`);
     expect(await textOf(page, 'body')).toContain('404');

@@ -1,5 +1,5 @@
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.js';
 
 const PATH = 'demos/caspaxos/index.html';
@@ -21,7 +21,7 @@ describeWith([CHROMIUM], 'CASPaxos in a browser', () => {
     await close();
   });
 
-  extended('concurrent increments on two nodes both count, by mouse and by keyboard', async () => {
+  test('concurrent increments on two nodes both count, by mouse and by keyboard', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.getByRole('button', { name: 'Add 1 n1' }).click();
@@ -32,18 +32,15 @@ describeWith([CHROMIUM], 'CASPaxos in a browser', () => {
     await close();
   });
 
-  extended(
-    'on a phone Play takes two round trips, and then one; no timer is shown while no request waits',
-    async () => {
-      const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
-      await visitWithoutTime(page, site.url + PATH);
-      for (const trips of ['two round trips', 'one round trip']) {
-        await pressPlay(page);
-        expect(await textOf(page, '.kit-sentence')).toContain(trips);
-      }
-      expect(await page.locator('.timer').count()).toBe(0);
-      expect(await overflow(page)).toBeLessThanOrEqual(0);
-      await close();
-    },
-  );
+  test('on a phone Play takes two round trips, and then one; no timer is shown while no request waits', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
+    await visitWithoutTime(page, site.url + PATH);
+    for (const trips of ['two round trips', 'one round trip']) {
+      await pressPlay(page);
+      expect(await textOf(page, '.kit-sentence')).toContain(trips);
+    }
+    expect(await page.locator('.timer').count()).toBe(0);
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
 });

@@ -1,5 +1,5 @@
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.js';
 import filled from './multi-paxos-runs/a-hole-filled.json' with { type: 'json' };
 
@@ -21,7 +21,7 @@ describeWith([CHROMIUM], 'Multi-Paxos in a browser', () => {
     await close();
   });
 
-  extended('by keyboard the way to a hole shows the hole in the table, and then the no-op', async () => {
+  test('by keyboard the way to a hole shows the hole in the table, and then the no-op', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-hole`);
     await page.getByRole('button', { name: 'Play' }).focus();
@@ -32,23 +32,20 @@ describeWith([CHROMIUM], 'Multi-Paxos in a browser', () => {
     await close();
   });
 
-  extended(
-    'on a phone, after the tour each press of Play has a command chosen, and a long log scrolls to its newest slot',
-    async () => {
-      const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
-      await visitWithoutTime(page, site.url + PATH);
-      await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter');
-      await page.getByRole('combobox', { name: 'Speed' }).selectOption('4');
+  test('on a phone, after the tour each press of Play has a command chosen, and a long log scrolls to its newest slot', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
+    await visitWithoutTime(page, site.url + PATH);
+    await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter');
+    await page.getByRole('combobox', { name: 'Speed' }).selectOption('4');
+    await pressPlay(page);
+    expect(await textOf(page, '.kit-sentence')).toContain('All logs match');
+    for (const letter of 'EFG') {
       await pressPlay(page);
-      expect(await textOf(page, '.kit-sentence')).toContain('All logs match');
-      for (const letter of 'EFG') {
-        await pressPlay(page);
-        expect(await textOf(page, '.kit-sentence')).toContain(`Chosen by a majority: ${letter} in slot`);
-      }
-      const newest = (await page.locator('.multi-slots .chosen', { hasText: 'G 3.n1' }).boundingBox())!;
-      expect(newest.x + newest.width).toBeLessThanOrEqual(360);
-      expect(await overflow(page)).toBeLessThanOrEqual(0);
-      await close();
-    },
-  );
+      expect(await textOf(page, '.kit-sentence')).toContain(`Chosen by a majority: ${letter} in slot`);
+    }
+    const newest = (await page.locator('.multi-slots .chosen', { hasText: 'G 3.n1' }).boundingBox())!;
+    expect(newest.x + newest.width).toBeLessThanOrEqual(360);
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
 });

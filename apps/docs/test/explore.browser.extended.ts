@@ -1,6 +1,6 @@
 /** *Explore*, in the built site: the search in its worker, stopped and to its end. */
-import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/explore/index.html';
@@ -21,7 +21,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
     await close();
   });
 
-  extended('a link that the reader cuts leads to no state of the search', async () => {
+  test('a link that the reader cuts leads to no state of the search', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -31,7 +31,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
     await close();
   });
 
-  extended('the shortest trace to the violation is found in a worker and replayed', async () => {
+  test('the shortest trace to the violation is found in a worker and replayed', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);

@@ -1,0 +1,22 @@
+/** The quick case of `packed.extended.ts`: one package, installed from tarballs with its dependencies. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ROOT } from '../../../scripts/check/program.js';
+import { published, readMembers } from '../../../scripts/check/workspace.js';
+import { pack } from '../../../scripts/pack.js';
+import { install } from './consumer.js';
+
+test('@dsys/hashring places a key in a project that installed its tarball', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'dsys-tarball-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const tarballs = new Map<string, string>();
+  for (const member of published(readMembers(ROOT)))
+    if (['@dsys/hash', '@dsys/codec', '@dsys/hashring'].includes(member.manifest.name))
+      tarballs.set(member.manifest.name, await pack(member, folder));
+  const { app } = await install(join(folder, 'projects'), { app: { ours: ['@dsys/hashring'] } }, tarballs);
+  const code = `import { Ring } from '@dsys/hashring';
+    console.log(Ring.of(['cache-1', 'cache-2', 'cache-3']).owner('user:42'));`;
+  expect((await app.run(process.execPath, '--input-type=module', '-e', code)).output).toBe('cache-1\n');
+});
