@@ -41,3 +41,14 @@ test('each of the three claims on the landing page is a ratio from the README th
   for (const [, ratio, folder] of claims)
     expect(ratiosIn(sectionsOf(`packages/${folder}/README.md`).get('performance'))).toContain(ratio);
 });
+
+test('the bundle sizes in the README are the budgets that CI enforces', () => {
+  const budgets = read('.size-limit.js');
+  const rows = [...read('README.md').matchAll(/^\| `(\w+)` from `(\S+)` \| (\S+ kB) \| (\S+ kB) \|$/gm)];
+  expect(rows).toHaveLength(4);
+  for (const [, name, from, full, lean] of rows) {
+    expect(budgets).toContain(`row('{ ${name} }', '${from}', '${full}')`);
+    expect(budgets).toContain(`row('{ ${name} }', '${from}/lean', '${lean}')`);
+    expect(read(`${from.replace('@dsys', 'packages')}/README.md`)).toContain(`${lean}, and the full class ${full}`);
+  }
+});
