@@ -9,15 +9,15 @@ import {
   fromBytesJson,
   outOfRange,
   readFixedBytes,
+  readU8,
   readU32,
   readU64Lanes,
-  readU8,
   resolveOptions,
   toBytesJson,
   writeFixedBytes,
+  writeU8,
   writeU32,
   writeU64Lanes,
-  writeU8,
   wrongType,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';

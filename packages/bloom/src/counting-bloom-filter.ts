@@ -12,13 +12,13 @@ import {
   fromBytesJson,
   outOfRange,
   readFixedBytes,
-  readU32,
   readU8,
+  readU32,
   resolveOptions,
   toBytesJson,
   writeFixedBytes,
-  writeU32,
   writeU8,
+  writeU32,
   wrongType,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';

@@ -14,14 +14,14 @@ import {
   fromBytesJson,
   outOfRange,
   readF64,
-  readU64Number,
   readU8,
+  readU64Number,
   requireOptions,
   resolveOptions,
   toBytesJson,
   writeF64,
-  writeU64Number,
   writeU8,
+  writeU64Number,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';

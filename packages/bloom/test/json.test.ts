@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { GuavaBloomFilter } from '../src/guava/index.js';
 import { BloomFilter, CountingBloomFilter } from '../src/index.js';
-import { RedisBloomFilter } from '../src/redisbloom/index.js';
 import * as lean from '../src/lean.js';
+import { RedisBloomFilter } from '../src/redisbloom/index.js';
 
 interface Sketch {
   add(key: string): unknown;

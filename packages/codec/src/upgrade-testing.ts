@@ -10,9 +10,10 @@
  *
  * @module
  */
-import { isUint8Array } from './realms.js';
+
 import { wrongType } from './bad-option.js';
 import { ByteReader } from './reader.js';
+import { isUint8Array } from './realms.js';
 
 /** The number of the mock version. */
 export const NEXT_VERSION = 2;

@@ -7,8 +7,8 @@ import { grouped, listOption } from './command.js';
 import type { Context } from './context.js';
 import { inputError, usageError } from './exit.js';
 import { readOrThrow } from './file.js';
-import { linesOf } from './secret-file.js';
 import { showText } from './key.js';
+import { linesOf } from './secret-file.js';
 
 export interface OperatorOptions {
   readonly url?: readonly string[];

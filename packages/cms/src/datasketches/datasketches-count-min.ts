@@ -4,15 +4,15 @@ import {
   ByteWriter,
   fromBytesJson,
   readFixedBytes,
+  readU8,
   readU16,
   readU32,
   readU64,
-  readU8,
   toBytesJson,
+  writeU8,
   writeU16,
   writeU32,
   writeU64,
-  writeU8,
 } from '@dsys/codec';
 import { type Key, keyBytes, murmur3_x64_128Lanes } from '@dsys/hash';
 import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';

@@ -1,4 +1,4 @@
-import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import { murmur2 } from '@dsys/hash';
 import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Count, checkCount, countOf, MAX_CELLS, shapeFor } from '../shape.js';

@@ -1,4 +1,4 @@
-import { toBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import { checkSame, resolveOptions } from '../errors.js';
 import type { Count } from '../shape.js';

@@ -1,5 +1,5 @@
 /** Factories for the two top-k algorithms. */
-import { fromBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson } from '@dsys/codec';
 import type { ErrorOptions, ShapeOptions } from '../base.js';
 import { CountMinTopK, type KOption } from './count-min-top-k.js';
 import { SpaceSaving, type SpaceSavingOptions } from './space-saving.js';

@@ -1,5 +1,5 @@
-import { isError } from '../realms.js';
 import { isDecodeError } from '../errors.js';
+import { isError } from '../realms.js';
 import { AllocationMeter, AllocationRefused } from './allocation.js';
 import { CodecLawBroken, toHex } from './broken.js';
 import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';

@@ -5,6 +5,8 @@
  * @internal
  * @module
  */
+
+export { adminViewOf } from './admin-view.js';
 export {
   type Deadline,
   deadlineIn,
@@ -16,7 +18,6 @@ export {
   whenAborted,
   withSignal,
 } from './deadline.js';
-export { adminViewOf } from './admin-view.js';
 export { type DiskRecord, readRecord, withoutRecords, writeRecord } from './disk-record.js';
 export { Emitter } from './emitter.js';
 export { messageOf } from './errors.js';

@@ -1,4 +1,4 @@
-import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';

@@ -1,4 +1,4 @@
-import { fromBytesJson, toBytesJson, type BytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import type { PackedKeys } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
 import { checkDialect, type Dialect, HllError, resolveOptions, wrongType } from '../errors.js';

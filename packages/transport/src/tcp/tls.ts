@@ -17,8 +17,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls';
-import { isUint8Array, type OptionNames } from '@dsys/codec';
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '../transport.js';
 import { chainOf, type Validity, validityOf } from './expiry.js';
 

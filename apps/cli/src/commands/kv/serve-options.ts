@@ -7,8 +7,8 @@ import type { Context } from '../../shared/context.js';
 import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { TOKEN_VARIABLE } from '../../shared/operators.js';
-import { DEFAULT_ENDPOINT } from './connection.js';
 import { secretsIn } from '../../shared/secret-file.js';
+import { DEFAULT_ENDPOINT } from './connection.js';
 import { readPemFiles } from './credentials.js';
 import type { Flags } from './errors.js';
 

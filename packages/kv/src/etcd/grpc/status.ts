@@ -1,6 +1,7 @@
 /** gRPC's status codes, and the headers that carry a status or a deadline (grpc/grpc, doc/PROTOCOL-HTTP2.md). */
-import { BrandedError } from '@dsys/codec';
+
 import { Buffer } from 'node:buffer';
+import { BrandedError } from '@dsys/codec';
 
 export const Status = {
   OK: 0,

@@ -1,7 +1,8 @@
 /** Sends requests to ports. It keeps one connection per address, and opens it on demand. */
-import { isUint8Array } from '@dsys/codec';
+
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '../../transport.js';
 import { parseAddress } from '../address.js';
 import { shownOn, type TlsPolicy } from '../tls.js';
