@@ -144,6 +144,8 @@ describe('errors', () => {
     [{ secret: 'short' }, /openssl rand -hex 32/],
     [{ members: { n1: '127.0.0.1:1', n2: 'b.example:1' } }, /unless secret or tls is set/],
     [{ replicationFactor: 2 }, /replicationFactor.*\bn\b/],
+    [{ memberNames: 'n*' }, /memberNames/],
+    [{ maxFormatLevel: 1 }, /maxFormatLevel/],
     [{ nodeOptions: { incarnation: 2 } }, /incarnation/],
     [{ prefixes: { a: 'list' } }, /prefixes/],
     [{ resolve: 1 }, /resolve must be a function/],

@@ -29,7 +29,7 @@ const REFUSAL_MS = 30_000;
 /** Returns this member's view of its cluster. */
 export const viewOf = ({ clusterId, node }: Replica): ClusterView => ({
   clusterId,
-  lastIndex: node.status().lastIndex,
+  lastIndex: node.status().lastIndex ?? 0,
   members: configuredMembers(node),
 });
 
@@ -71,7 +71,8 @@ export class PeerDiscovery {
   /** Rules 1, 3 and 4. */
   private isNews({ clusterId, lastIndex }: ClusterView): boolean {
     const { replica } = this;
-    return clusterId === replica.clusterId && replica.leader === null && lastIndex > replica.node.status().appliedIndex;
+    const { appliedIndex = Number.POSITIVE_INFINITY } = replica.node.status();
+    return clusterId === replica.clusterId && replica.leader === null && lastIndex > appliedIndex;
   }
 
   private admit({ members }: ClusterView): void {

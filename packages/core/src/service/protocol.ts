@@ -44,11 +44,13 @@ export interface ServiceNodeStatus {
   /** The leader, or `null` if none is known. */
   readonly leader: NodeId | null;
   /** Index of the last entry in the node's log. */
-  readonly lastIndex: number;
+  readonly lastIndex?: number;
   /** Index of the last entry that the state machine has applied. */
-  readonly appliedIndex: number;
+  readonly appliedIndex?: number;
   /** The latest configuration, or `null` if the node has not received one. */
   readonly members: Configuration | null;
+  /** Index of the log entry that set `members`. It is at most 1 for the initial configuration. */
+  readonly configurationIndex?: number;
   /** The index of the last entry that is durable on this node. */
   readonly durableIndex?: number;
   /** In Raft, the highest index that this node knows to be committed. */

@@ -17,8 +17,11 @@ export interface CommandContext {
    * one `clockEpoch`.
    */
   readonly now: number;
-  /** The number of calls of `resetClock` so far. Times from different epochs are not comparable. */
-  readonly clockEpoch: number;
+  /**
+   * The number of calls of `resetClock` so far. Times from different epochs are not comparable. A member always sets it.
+   * It is optional so that a context that a unit test builds can omit it.
+   */
+  readonly clockEpoch?: number;
   /** Returns a pseudorandom number from 0 to below 1. It is predictable, so do not use it for secrets. */
   random(): number;
 }
