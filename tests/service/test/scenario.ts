@@ -235,6 +235,7 @@ export async function scenario(
     followers: () => ids.filter((id) => id !== leader()),
     storage: (address: string) => processes.get(address)!.storage,
     replica: (address: string) => processes.get(address)!.member.replica!,
+    listener: (address: string) => listeners.get(address)!,
     health: (address: string) => processes.get(address)!.member.health(),
     async wipe(address: string) {
       await run(crash(address));

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { encodeRequest } from '../../../packages/core/src/service/wire-format.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
 import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
 
 describe.each(PROTOCOLS)('a cluster that grew from one member, on %s', (_, testCluster) => {
@@ -70,5 +72,49 @@ describe.each(PROTOCOLS)('a cluster that grew from one member, on %s', (_, testC
     await run(member('n2').members.remove('n1'));
     await run(cluster.crash('n1'));
     expect(await run(client.call.add(1))).toBe(2);
+  });
+});
+
+describe.each(PROTOCOL_NAMES)('a sole member that another cluster counts as its own, on %s', (protocol) => {
+  async function introduceOtherCluster({ run, advance, listener }: Scenario, isMember: boolean): Promise<void> {
+    const view = { clusterId: 'other', lastIndex: 9, members: ['n1', 'n7'].map((id) => ({ id, address: id })) };
+    const request = encodeRequest({ type: 'introduce', cluster: 'test', to: 'n1', id: 'n7', ...view });
+    await run(listener('n1')(request, { isClient: false, isMember, names: ['n7'] }));
+    await advance(100);
+  }
+  const warned = { ready: true, warnings: [{ code: 'second-cluster' }] };
+
+  test('it stops if the sender has the credentials of a member', async () => {
+    const cluster = await scenario(protocol, { ids: ['n1'] });
+    await cluster.advance(1_000);
+    await cluster.run(cluster.start('n1'));
+    await introduceOtherCluster(cluster, true);
+    expect(cluster.health('n1').live).toBe(false);
+  });
+
+  test("it warns once, and keeps serving, if the sender's certificate could be a client's", async () => {
+    const cluster = await scenario(protocol, { ids: ['n1'] });
+    await introduceOtherCluster(cluster, false);
+    await introduceOtherCluster(cluster, false);
+    expect(cluster.health('n1')).toMatchObject(warned);
+    expect(cluster.logs.filter((line) => line.includes('memberNames'))).toHaveLength(1);
+    expect(await cluster.run(cluster.member('n1').call.add(1))).toBe(1);
+    await cluster.advance(30_000);
+    expect(cluster.health('n1').warnings).toEqual([]);
+  });
+
+  test('it only warns if its own cluster once had another member, even after a snapshot and a restart', async () => {
+    const cluster = await scenario(protocol, { ids: ['n1'] });
+    const { run, start, member } = cluster;
+    await run(member('n1').members.add('n2', 'n2'));
+    await run(start('n2'));
+    await run(member('n1').members.remove('n2'));
+    await cluster.until(() => cluster.replica('n1').registry().members.length === 1);
+    const { appliedIndex } = member('n1').node.status();
+    member('n1').node.takeSnapshot();
+    await cluster.until(() => member('n1').node.status().snapshotIndex >= appliedIndex);
+    await run(start('n1'));
+    await introduceOtherCluster(cluster, true);
+    expect(cluster.health('n1')).toMatchObject(warned);
   });
 });

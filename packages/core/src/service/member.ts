@@ -14,7 +14,7 @@ import { memberIn } from './registry.js';
 import { Replica } from './replica.js';
 import { listenerOf, type Responder } from './request-handler.js';
 import { raiseRestoredIndex } from './restored-index.js';
-import { checkNotSplit, isSplitFrom, secondCluster, splitWarnings } from './split-cluster.js';
+import { checkNotSplit, SplitDetector, splitWarnings } from './split-cluster.js';
 import { STALL_TICK_MS } from './stall-detector.js';
 import { Startup } from './startup.js';
 import { removed } from './startup-errors.js';
@@ -49,6 +49,7 @@ export class Member<N extends ServiceNode> implements Responder {
   private readonly waits: WaitLog;
   private startup: Startup | null = null;
   private discovery: PeerDiscovery | null = null;
+  private splits: SplitDetector | null = null;
   private stateCheck: StateCheck | null = null;
   private closing: Promise<void> | null = null;
 
@@ -93,12 +94,11 @@ export class Member<N extends ServiceNode> implements Responder {
   }
 
   onIntroduction(introduction: Introduction, credential: Credential): void {
-    const { record } = this.startup!;
     this.discovery!.receive(introduction, credential);
-    if (!this.isReady || !isSplitFrom(introduction, record, this.replica!)) return;
+    const error = this.isReady ? this.splits!.receive(introduction, credential) : null;
+    if (error === null) return;
     this.isReady = false;
-    const error = secondCluster(introduction, record);
-    this.settings.log('error', error.message, { node: record.id });
+    this.settings.log('error', error.message, { node: this.settings.id });
     const stop = (): void => this.stopInBackground('failed', error);
     this.startup!.rememberPeers(introduction.members).then(stop, stop);
   }
@@ -111,6 +111,7 @@ export class Member<N extends ServiceNode> implements Responder {
         ...this.replica.levels.warnings(),
         ...clockWarnings(this.replica),
         ...this.discovery!.warnings(),
+        ...this.splits!.warnings(),
         ...splitWarnings(this.settings, configuredMembers(this.replica.node)),
       );
     const stalls = this.isReady && own.live ? this.replica!.stall.reasons() : [];
@@ -145,6 +146,7 @@ export class Member<N extends ServiceNode> implements Responder {
     const replica = await Replica.start(protocol, { settings, record, storage, network, clock, origin, signal });
     this.replica = replica;
     this.discovery = new PeerDiscovery(replica, sender, () => startup.record.peers);
+    this.splits = new SplitDetector(replica, record);
     replica.node.on('failed', (event) => this.stopInBackground('failed', event as Error));
     replica.node.on('closing', () => this.stopInBackground('closed', null));
     await startup.adoptRestoredLog();

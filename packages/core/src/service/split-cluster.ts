@@ -2,14 +2,21 @@
  * Guards a cluster that grew from one member. If that member still lists only itself and loses its disk, it cannot tell
  * that the cluster exists, and creates a second one with the same name. It warns while this can happen. If it has
  * happened, the member stops when the first cluster contacts it, and does not start again while that cluster answers.
+ *
+ * It only warns if the sender's credentials could be a client's, or if its own cluster has ever had another member. Such
+ * a cluster was set up on purpose, and the other one may be obsolete.
  */
 import type { DiskRecord } from './disk-record.js';
 import { StartupFailed } from './errors.js';
+import type { Credential } from './network.js';
 import type { CommonSettings } from './options.js';
 import { askAll, type Sender } from './peer-queries.js';
-import { configuredMembers, type HealthIssue } from './protocol.js';
+import type { HealthIssue } from './protocol.js';
 import type { Replica } from './replica.js';
-import type { ClusterView } from './wire-format.js';
+import type { ClusterView, Introduction } from './wire-format.js';
+
+/** Time for which another cluster's claim is reported by `health()`, and is not logged again. */
+const CLAIM_MS = 30_000;
 
 /** Warns if these options would create a second cluster on an empty disk. `members` are the current members. */
 export function splitWarnings(settings: CommonSettings, members: readonly { readonly id: string }[]): HealthIssue[] {
@@ -18,10 +25,41 @@ export function splitWarnings(settings: CommonSettings, members: readonly { read
   return [{ code: 'may-create-second-cluster', detail }];
 }
 
-/** Whether this member created its cluster alone, and is still alone, while another cluster counts it as a member. */
-export function isSplitFrom(view: ClusterView, record: DiskRecord, replica: Replica): boolean {
-  const members = [...configuredMembers(replica.node), ...replica.registry().members];
-  return isClaimedBy(view, record) && members.every(({ id }) => id === record.id);
+/** Judges the introductions of other clusters that count this member as theirs. */
+export class SplitDetector {
+  private readonly replica: Replica;
+  private readonly record: DiskRecord;
+  private claim: { readonly detail: string; readonly atMs: number } | null = null;
+
+  constructor(replica: Replica, record: DiskRecord) {
+    this.replica = replica;
+    this.record = record;
+  }
+
+  /** Returns the error with which the member must stop, or null. */
+  receive(introduction: Introduction, { isMember }: Credential): StartupFailed | null {
+    if (!isClaimedBy(introduction, this.record)) return null;
+    const error = secondCluster(introduction, this.record);
+    if (isMember && hasAlwaysBeenAlone(this.replica)) return error;
+    if (this.warnings().length > 0) return null;
+    const doubt = isMember ? '' : ', but a client could have its certificate (see memberNames)';
+    const detail = `According to "${introduction.id}"${doubt}: ${error.message}`;
+    this.claim = { detail, atMs: this.replica.clock.now() };
+    this.replica.settings.log('warn', detail, { node: this.replica.id });
+    return null;
+  }
+
+  warnings(): HealthIssue[] {
+    const { claim } = this;
+    if (claim === null || this.replica.clock.now() - claim.atMs >= CLAIM_MS) return [];
+    return [{ code: 'second-cluster', detail: claim.detail }];
+  }
+}
+
+/** Whether a member that created its cluster alone still has its initial configuration, and has invited nobody. */
+function hasAlwaysBeenAlone({ id, node, registry }: Replica): boolean {
+  const { configurationIndex = Number.POSITIVE_INFINITY } = node.status();
+  return configurationIndex <= 1 && registry().members.every((member) => member.id === id);
 }
 
 /** Throws if a member that stopped because of another cluster can still reach that cluster. */
@@ -35,7 +73,7 @@ export async function checkNotSplit(record: DiskRecord, sender: Sender): Promise
 const isClaimedBy = ({ clusterId, members }: ClusterView, record: DiskRecord): boolean =>
   record.initialMembers.length === 1 && clusterId !== record.clusterId && members.some(({ id }) => id === record.id);
 
-export const secondCluster = ({ members }: ClusterView, { id, cluster }: DiskRecord): StartupFailed =>
+const secondCluster = ({ members }: ClusterView, { id, cluster }: DiskRecord): StartupFailed =>
   new StartupFailed(
     'wrong-cluster',
     `"${id}" created a new cluster "${cluster}" on an empty disk, but another cluster of that name counts it as a member. To rejoin that cluster, list its members (${idsOf(members)}) in the members option, and empty the data directory. If that cluster is obsolete, stop its members.`,

@@ -131,6 +131,8 @@ export interface MultiPaxosStatus extends DriverStatus {
   readonly cluster: string;
   /** The latest chosen configuration, or `null` on a joining node that has not received one. */
   readonly members: LogMembers | null;
+  /** The slot of the reconfiguration that set `members`, or 0 if there has been none. */
+  readonly configurationIndex: number;
   /** Generation number of this node's storage. */
   readonly incarnation: number;
   /** This node's role. A stopped node reports `follower`. */
@@ -339,6 +341,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       ...driver,
       cluster: s.identity.cluster,
       members: newestEra(s)?.members ?? null,
+      configurationIndex: newestEra(s)?.index ?? 0,
       incarnation: s.settings.incarnation,
       role: isRunning ? s.role : 'follower',
       leader: isRunning ? s.leader : null,

@@ -31,6 +31,8 @@ export interface RaftStatus extends DriverStatus {
   readonly snapshotIndex: number;
   /** The current configuration, which may not be committed yet. */
   readonly members: Configuration;
+  /** The index of the log entry that set `members`, or 0 if this node has no configuration yet. */
+  readonly configurationIndex: number;
   /**
    * On the leader, each other member's match index and the time since its last response, in ms. Empty on other nodes.
    */
@@ -103,6 +105,7 @@ export function statusOf(driver: DriverStatus, core: RaftCore): RaftStatus {
     durableIndex: s.durable.lastIndex,
     snapshotIndex: s.snapshot?.index ?? 0,
     members: s.configuration,
+    configurationIndex: s.configurations.at(-1)!.index,
     followers:
       isRunning && s.role === 'leader'
         ? Array.from(s.progress, ([id, { matchIndex, heardAt }]) => ({ id, matchIndex, silentMs: now - heardAt }))
