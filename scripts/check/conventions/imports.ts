@@ -85,6 +85,8 @@ function* staysInside(specifier: string, file: string, member: Member): Generato
   if (file.startsWith(`${member.folder}/test/`) && target.startsWith('examples/')) return;
   // The theorem tests reuse the simulated systems of other packages unchanged. The manifest lists those packages.
   if (file.startsWith(`${member.folder}/test/`) && /^packages\/[^/]+\/(?:sim|test\/systems)\//.test(target)) return;
+  // The tests of core's service need Raft and Paxos, which depend on core, so they are in another workspace.
+  if (file.startsWith('tests/service/test/') && target.startsWith('packages/core/src/service/')) return;
   // Private workspaces may import `scripts/`, because they test the tooling and the tarballs.
   if (member.kind === 'private' && target.startsWith('scripts/')) return;
   yield [

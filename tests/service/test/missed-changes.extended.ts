@@ -4,7 +4,7 @@ import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { secretOf, setup } from './tcp-cluster.js';
 
-const PATIENCE = { timeout: 300_000 };
+const POLLING = { timeout: 300_000 };
 
 /** Replaces n1 with n4 while n3 is down. */
 async function replaceWithoutN3(optionsOf: (id: string) => object, replicate = raft.replicate) {
@@ -39,7 +39,7 @@ describe('a member that missed a membership change, over TCP', () => {
   test('with certificates, it follows an unknown leader that a listed member confirms', async () => {
     const { n2, n4, startN3 } = await replaceWithoutN3(certificates());
     const makeN4Lead = () => n2.node.transferLeadership('n4').then(() => n4.leader);
-    await expect.poll(makeN4Lead, PATIENCE).toBe('n4');
+    await expect.poll(makeN4Lead, POLLING).toBe('n4');
     expect(await (await startN3()).query.count()).toBe(1);
   });
 

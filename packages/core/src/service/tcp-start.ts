@@ -1,5 +1,5 @@
 /** Assembles a member or a client from a port, a log on disk and the system clock. */
-import { type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import { Port, type PortError, PortRequester, parseAddress } from '@dsys/transport/port';
 import { openLog } from '@dsys/wal/file';
 import { nodeModule } from '../clients/runtime.js';
@@ -38,7 +38,8 @@ import { encodeReply, refusal } from './wire-format.js';
 type HttpListener = (request: IncomingRequest, response: OutgoingReply) => void;
 
 const SECURITY_NAMES = { secret: true, tls: true, insecure: true } as const;
-export const HOST_OPTION_NAMES: OptionNames<Omit<ReplicateOptions, keyof MemberOptions | 'clientSecret'>> = {
+type HostOption = Exclude<keyof ReplicateOptions, keyof MemberOptions | 'clientSecret'>;
+export const HOST_OPTION_NAMES: Readonly<Record<HostOption, true>> = {
   ...SECURITY_NAMES,
   memberNames: true,
   dir: true,
