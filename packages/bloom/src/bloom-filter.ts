@@ -3,6 +3,8 @@ import {
   type BytesJson,
   type ByteWriter,
   fromBytesJson,
+  isJsonOf,
+  jsonIntegers,
   outOfRange,
   readFixedBytes,
   readU8,
@@ -137,8 +139,15 @@ export class BloomFilter extends CoreBloomFilter {
     return toBytesJson('dsys-bloom', this.toBytes());
   }
 
-  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
-  static fromJSON(json: BytesJson): BloomFilter {
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): BloomFilter {
+    if (isJsonOf('dsys-lean-bloom', json)) {
+      const words = Uint32Array.from(jsonIntegers('json.words', json['words'], 0xffff_ffff));
+      return new BloomFilter({ ...(json as object as BloomFilterParts), words });
+    }
     return BloomFilter.fromBytes(fromBytesJson('dsys-bloom', json));
   }
 }

@@ -36,7 +36,7 @@ export type FilterConstructor<F> = new (parts: BloomFilterParts) => F;
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * A Bloom filter without batches or serialization. `@dsys/bloom/lean` exports it as `BloomFilter`.
+ * A Bloom filter without batches or a binary format. `@dsys/bloom/lean` exports it as `BloomFilter`.
  *
  * `has` returns true for every added key, and for other keys with a configurable false positive rate. A key is a
  * string, bytes, a number, a bigint, or the result of `hash(key)` from `@dsys/hash`. `'42'` and `42` are different
@@ -240,9 +240,9 @@ export class CoreBloomFilter implements BloomParameters {
     // This class does not defer keys.
   }
 
-  /** Throws `TypeError` in the lean class, so that `JSON.stringify` does not silently drop the contents. */
-  toJSON(): unknown {
-    throw new TypeError('A lean sketch cannot be serialized. Import its class from @dsys/bloom.');
+  /** Returns plain data for `JSON.stringify`, which `BloomFilter.fromJSON` from `@dsys/bloom` restores without loss. */
+  toJSON(): object {
+    return { kind: 'dsys-lean-bloom', version: 1, ...this.#parts(this.own()), words: [...this.own()] };
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * A smaller `BloomFilter` without batches or serialization. Its bits are compatible, so you can pass `toParts()` to the
+ * A smaller `BloomFilter` without batches or a binary format. Its bits are compatible, so you can pass `toParts()` to the
  * `BloomFilter` constructor from `@dsys/bloom`.
  *
  * @module

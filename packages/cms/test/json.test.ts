@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { DataSketchesCountMin } from '../src/datasketches/index.js';
-import { ConservativeCountMin, CountMinSketch, TopK } from '../src/index.js';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
 import { RedisBloomCountMin } from '../src/redisbloom/index.js';
 
 interface Sketch {
@@ -12,6 +12,8 @@ test.each<[{ fromJSON(json: never): Sketch }, Sketch]>([
   [CountMinSketch, CountMinSketch.create({ width: 50, depth: 2 })],
   [ConservativeCountMin, ConservativeCountMin.create({ width: 50, depth: 2 })],
   [TopK, TopK.spaceSaving({ capacity: 1000 })],
+  [TopK, TopK.countMin({ k: 10, width: 50, depth: 2 })],
+  [WindowedCountMin, WindowedCountMin.create({ width: 50, depth: 2, panes: 3 })],
   [RedisBloomCountMin, RedisBloomCountMin.byDim({ width: 50, depth: 2 })],
   [DataSketchesCountMin, DataSketchesCountMin.create({ width: 50, depth: 2, seed: 7n, rows: [3n, 4n] })],
 ])('a sketch restored from JSON continues like the original, and invalid JSON is rejected (%#)', (type, sketch) => {
@@ -24,4 +26,45 @@ test.each<[{ fromJSON(json: never): Sketch }, Sketch]>([
   expect(restored.toJSON()).toEqual(sketch.toJSON());
   for (const change of [{ kind: 'x' }, { version: 2 }, { bytes: 7 }, { bytes: '!!!!' }, { bytes: 'AAAA' }])
     expect(() => type.fromJSON({ ...json, ...change } as never)).toThrow(/must be|expected/);
+});
+
+const parsed = (value: object) => JSON.parse(JSON.stringify(value));
+
+test('a dyadic sketch is restored from JSON', () => {
+  const sketch = DyadicCountMin.create({ bits: 12, width: 50, depth: 2 });
+  for (let i = 0; i < 500; i++) sketch.add(7 * i);
+  const restored = DyadicCountMin.fromJSON(parsed(sketch));
+  expect(restored.total).toBe(500);
+  expect(restored.toBytes()).toEqual(sketch.toBytes());
+});
+
+test('a window restored from JSON drops a count at the same pane as the original', () => {
+  const window = WindowedCountMin.create({ width: 50, depth: 2, panes: 3 });
+  window.advanceTo(10);
+  window.add('old');
+  window.advanceTo(11);
+  const restored = WindowedCountMin.fromJSON(parsed(window));
+  restored.advanceTo(12);
+  expect(restored.count('old').estimate).toBe(1);
+  restored.advanceTo(13);
+  expect(restored.count('old').estimate).toBe(0);
+});
+
+test.each([2 ** 17, 2 ** 17 + 1])('an empty DataSketches sketch with %i counters is restored from JSON', (width) => {
+  const restored = DataSketchesCountMin.fromJSON(parsed(DataSketchesCountMin.create({ width, depth: 1 })));
+  expect([restored.width, restored.total]).toEqual([width, 0]);
+});
+
+test('JSON that declares a large DataSketches sketch without containing its counters is rejected', () => {
+  const sketch = DataSketchesCountMin.create({ width: 2 ** 17 + 1, depth: 1 });
+  const bytes = btoa(String.fromCharCode(...sketch.toBytes()));
+  expect(() => DataSketchesCountMin.fromJSON({ ...sketch.toJSON(), bytes })).toThrow('at most 2^17 counters');
+});
+
+// Users have stored this format, so the sample must never change.
+test('the frozen sample of JSON version 1 is restored', () => {
+  const text =
+    '{"kind":"dsys-cms","version":1,"bytes":"5HN5c2NtcwAAAAABSAAAAAEAAAAAAAAAAAEABAAAAAAEAAAAAgAAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAgAAAAAAAAAAAAAAAQAAAAAAAAABAAAAAAAAAP5yrxyFbh8g"}';
+  const sketch = CountMinSketch.fromJSON(JSON.parse(text));
+  expect([sketch.total, sketch.count('a').estimate, sketch.count('b').estimate]).toEqual([2, 1, 1]);
 });

@@ -1,4 +1,4 @@
-/** The JSON form of a value that has a binary format: those bytes in base64. */
+/** The JSON form of a value that has a binary format: those bytes in base64. Also has checks for other JSON forms. */
 import { wrongType } from './bad-option.js';
 import { decodeBase64, encodeBase64 } from './base64.js';
 
@@ -19,12 +19,25 @@ export const toBytesJson = (kind: string, bytes: Uint8Array): BytesJson => ({
   bytes: encodeBase64(bytes),
 });
 
-/** @internal Returns the bytes, which are shorter than their text. The binary format's decoder must validate them. */
-export function fromBytesJson(kind: string, json: BytesJson): Uint8Array {
+/** @internal Returns whether parsed JSON has the given kind. Throws `TypeError` for a non-object or a later version. */
+export function isJsonOf(kind: string, json: object): json is Readonly<Record<string, unknown>> {
   if (typeof json !== 'object' || json === null) throw wrongType('json', 'the parsed output of toJSON()', json);
-  if (json.kind !== kind) throw wrongType('json.kind', `"${kind}"`, json.kind);
-  if (json.version !== 1) throw wrongType('json.version', '1 (upgrade to read a later version)', json.version);
-  const bytes = typeof json.bytes === 'string' ? decodeBase64(json.bytes) : null;
-  if (bytes === null) throw wrongType('json.bytes', 'a string in base64', json.bytes);
+  const { kind: found, version } = json as Partial<BytesJson>;
+  if (found !== kind) return false;
+  if (version !== 1) throw wrongType('json.version', '1 (upgrade to read a later version)', version);
+  return true;
+}
+
+/** @internal Returns the bytes, which are shorter than their text. The binary format's decoder must validate them. */
+export function fromBytesJson(kind: string, json: object): Uint8Array {
+  if (!isJsonOf(kind, json)) throw wrongType('json.kind', `"${kind}"`, (json as Partial<BytesJson>).kind);
+  const bytes = typeof json['bytes'] === 'string' ? decodeBase64(json['bytes']) : null;
+  if (bytes === null) throw wrongType('json.bytes', 'a string in base64', json['bytes']);
   return bytes;
+}
+
+/** @internal Returns a field of parsed JSON if it is an array of integers from 0 to `max`. Throws `TypeError` otherwise. */
+export function jsonIntegers(name: string, value: unknown, max: number): readonly number[] {
+  if (Array.isArray(value) && value.every((each) => Number.isInteger(each) && each >= 0 && each <= max)) return value;
+  throw wrongType(name, `an array of integers 0..${max}`, value);
 }

@@ -23,7 +23,7 @@ export {
   writeFixedBytes,
   writeString,
 } from './bytes.js';
-export { type BytesJson, fromBytesJson, toBytesJson } from './bytes-json.js';
+export { type BytesJson, fromBytesJson, isJsonOf, jsonIntegers, toBytesJson } from './bytes-json.js';
 export {
   type ListLimits,
   readCount,

@@ -1,6 +1,7 @@
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { checkDialect, type Dialect, HllError, outOfRange, requireOptions, wrongType } from './errors.js';
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE_ERROR } from './improved.js';
+import { toLeanJson } from './lean-json.js';
 import { copyParts, emptyParts, type HashSource, insert, join, type Parts } from './parts.js';
 import { itemsBehind, LEAST_PRECISION, MOST_PRECISION } from './small.js';
 
@@ -31,7 +32,7 @@ const DSYS: Dialect = {
 };
 
 /**
- * A HyperLogLog without batches or serialization. `@dsys/hll/lean` exports it as `HyperLogLog`. It has the same state
+ * A HyperLogLog without batches or a binary format. `@dsys/hll/lean` exports it as `HyperLogLog`. It has the same state
  * and accuracy as the full class.
  *
  * @example
@@ -169,9 +170,9 @@ export class CoreHyperLogLog {
     Object.assign(this.parts, emptyParts(this.precision, this.hash));
   }
 
-  /** Throws `TypeError` in the lean class, so that `JSON.stringify` does not silently drop the contents. */
-  toJSON(): unknown {
-    throw new TypeError('A lean sketch cannot be serialized. Import its class from @dsys/hll.');
+  /** Returns plain data for `JSON.stringify`, which `HyperLogLog.fromJSON` from `@dsys/hll` restores without loss. */
+  toJSON(): object {
+    return toLeanJson(this.parts);
   }
 }
 

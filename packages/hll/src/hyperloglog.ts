@@ -1,4 +1,4 @@
-import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import {
@@ -12,6 +12,7 @@ import { outOfRange, resolveOptions } from './errors.js';
 import { decodeParts, encodeParts } from './hll-bytes.js';
 import { IMPROVED_ERROR } from './improved.js';
 import { insertBatch } from './kernel.js';
+import { fromLeanJson } from './lean-json.js';
 import { copyParts, insert, lower, type Parts, registersOf } from './parts.js';
 import { registerValues } from './registers.js';
 import { LEAST_PRECISION, MOST_PRECISION } from './small.js';
@@ -146,8 +147,16 @@ export class HyperLogLog extends CoreHyperLogLog {
     return toBytesJson('dsys-hll', this.toBytes());
   }
 
-  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
-  static fromJSON(json: BytesJson): HyperLogLog {
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): HyperLogLog {
+    if (isJsonOf('dsys-lean-hll', json)) {
+      const { precision, hash } = CoreHyperLogLog.create(json as HyperLogLogOptions);
+      // The binary decoder checks the remaining invariants, such as the number of tokens.
+      return HyperLogLog.fromBytes(encodeParts(fromLeanJson(json, precision, hash)));
+    }
     return HyperLogLog.fromBytes(fromBytesJson('dsys-hll', json));
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A smaller `HyperLogLog` without batches, serialization, folding or intersections. Its state is compatible, so the
+ * A smaller `HyperLogLog` without batches, a binary format, folding or intersections. Its state is compatible, so the
  * `HyperLogLog` from `@dsys/hll` can merge it.
  *
  * @module

@@ -48,6 +48,7 @@ const PREAMBLE_LONGS = 2;
 const SERIAL_VERSION = 1;
 const FAMILY = 18;
 const EMPTY = 1;
+const MAX_EMPTY_CELLS = 131_072;
 const DEFAULT_SEED = 9001n;
 const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 
@@ -139,6 +140,11 @@ export class DataSketchesCountMin {
       seed: true,
       rows: true,
     });
+    return DataSketchesCountMin.#decode(bytes, { seed, rows }, 1);
+  }
+
+  /** `minTotal` is the lowest total that may be followed by counters. */
+  static #decode(bytes: Uint8Array, { seed, rows }: Required<HashOptions>, minTotal: 0 | 1): DataSketchesCountMin {
     const reader = new ByteReader(bytes);
     const longs = readU8(reader, 'preambleLongs');
     const version = readU8(reader, 'serialVersion');
@@ -169,11 +175,12 @@ export class DataSketchesCountMin {
     if (flags === EMPTY) {
       reader.end();
       // An empty sketch is only 16 bytes long but can declare any size, so limit the memory allocated for it.
-      if (width * depth > 2 ** 17) throw reader.invalid('buckets', 'at most 2^17 counters in an empty sketch', width);
+      if (width * depth > MAX_EMPTY_CELLS)
+        throw reader.invalid('buckets', 'at most 2^17 counters in an empty sketch', width);
       return new DataSketchesCountMin({ width, depth, seed, rows });
     }
     const total = readSafe(reader, 'totalWeight', readU64(reader, 'totalWeight'));
-    if (total <= 0) throw reader.invalid('totalWeight', 'above 0', total);
+    if (total < minTotal) throw reader.invalid('totalWeight', 'above 0', total);
     const stored = readFixedBytes(reader, 'counters', 8 * width * depth);
     reader.end();
     const sketch = new DataSketchesCountMin({ width, depth, seed, rows });
@@ -247,7 +254,11 @@ export class DataSketchesCountMin {
 
   /** Serializes the sketch in the DataSketches format. */
   toBytes(): Uint8Array<ArrayBuffer> {
-    const empty = this.#total === 0;
+    return this.#encode(this.#total === 0);
+  }
+
+  /** With `empty`, writes only the header. */
+  #encode(empty: boolean): Uint8Array<ArrayBuffer> {
     const byteCount = empty ? 16 : 24 + 8 * this.#cells.length;
     const writer = new ByteWriter({ chunkBytes: byteCount, maxBytes: byteCount });
     writeU8(writer, PREAMBLE_LONGS);
@@ -278,8 +289,10 @@ export class DataSketchesCountMin {
 
   /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
   toJSON(): BytesJson & Record<'seed' | 'rows', string> {
+    // A large empty sketch includes its counters, so that the size of the input bounds what `fromJSON` allocates.
+    const bytes = this.#encode(this.#total === 0 && this.#cells.length <= MAX_EMPTY_CELLS);
     return {
-      ...toBytesJson('dsys-datasketches-cms', this.toBytes()),
+      ...toBytesJson('dsys-datasketches-cms', bytes),
       seed: String(this.seed),
       rows: String(this.rows),
     };
@@ -293,7 +306,7 @@ export class DataSketchesCountMin {
     if (typeof rows !== 'string' || !/^(?:cpp|java|-?\d{1,20}(?:,-?\d{1,20}){0,126})$/.test(rows))
       throw wrongType('json.rows', '"cpp", "java" or seeds separated by commas', rows);
     const rule = rows === 'cpp' || rows === 'java' ? rows : rows.split(',').map(BigInt);
-    return DataSketchesCountMin.fromBytes(bytes, { seed: BigInt(seed), rows: rule });
+    return DataSketchesCountMin.#decode(bytes, { seed: BigInt(seed), rows: rule }, 0);
   }
 }
 
