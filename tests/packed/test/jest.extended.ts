@@ -1,0 +1,139 @@
+/**
+ * Runs Jest on the tarballs, with the configuration from the guide. Jest has its own module loader, and runs each test
+ * in a realm whose `Object`, `Map` and `Error` differ from those of `structuredClone()` and `response.json()`.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { HERE } from '@dsys/machine-kit';
+import { afterAll, expect, test } from 'vitest';
+import { inParallel, ROOT } from '../../../scripts/check/program.js';
+import { codeExports, published, readMembers } from '../../../scripts/check/workspace.js';
+import { pack } from '../../../scripts/pack.js';
+import { install } from './consumer.js';
+
+const JEST_VERSION = '30.5.2';
+
+const members = published(readMembers(ROOT));
+const specifiers = members.flatMap(({ manifest }) =>
+  codeExports(manifest).map(([subpath]) => manifest.name + subpath.slice(1)),
+);
+
+const SUITE = `
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { BloomFilter } from '@dsys/bloom';
+import { Ring } from '@dsys/hashring';
+import { HyperLogLog } from '@dsys/hll';
+import { openKv } from '@dsys/kv';
+import { testKvCluster } from '@dsys/kv/testing';
+import { testCluster } from '@dsys/raft/service-testing';
+
+const fetched = (value) => new Response(JSON.stringify(value)).json();
+const bytes = () => structuredClone(Uint8Array.of(1, 2, 3));
+
+test('cloned and fetched values belong to another realm', async () => {
+  expect(structuredClone(new Map()) instanceof Map).toBe(false);
+  expect((await fetched({})) instanceof Object).toBe(false);
+});
+
+test('replicate() accepts cloned and fetched values', async () => {
+  const cluster = await testCluster({
+    state: structuredClone({ items: new Map() }),
+    commands: { put: (state, key, value) => void state.items.set(key, value) },
+  });
+  try {
+    const json = { id: 7, lines: [{ sku: 'a' }] };
+    const rich = { map: new Map([['a', 1]]), set: new Set([2]), date: new Date(3), bytes: Uint8Array.of(4) };
+    await cluster.member('n1').call.put('json', await fetched(json));
+    await cluster.member('n1').call.put('rich', structuredClone(rich));
+    expect(await cluster.member('n2').read((state) => state.items.get('json'))).toEqual(json);
+    expect(await cluster.member('n2').read((state) => state.items.get('rich'))).toEqual(rich);
+  } finally {
+    await cluster.close();
+  }
+});
+
+test('kv accepts cloned keys and values, and fetched options', async () => {
+  const cluster = await testKvCluster(await fetched({}));
+  try {
+    await cluster.member('n1').put(bytes(), structuredClone(Uint8Array.of(104, 105)), await fetched({}));
+    expect((await cluster.member('n2').get(Uint8Array.of(1, 2, 3))).value).toEqual(Uint8Array.of(104, 105));
+  } finally {
+    await cluster.close();
+  }
+});
+
+// The errors of node:fs also belong to another realm.
+test('kv creates and reopens a data directory', async () => {
+  const probe = createServer().listen(0, '127.0.0.1');
+  await once(probe, 'listening');
+  const members = { n1: '127.0.0.1:' + probe.address().port };
+  await once(probe.close(), 'close');
+  for (const version of [1, 2]) {
+    const kv = await openKv(await fetched({ name: 'jest', id: 'n1', dir: 'data', members, create: 'if-all-empty' }));
+    try {
+      await kv.put('key', 'value');
+      expect((await kv.get('key')).version).toBe(version);
+    } finally {
+      await kv.close();
+    }
+  }
+});
+
+test('a ring accepts fetched nodes, fetched JSON and cloned keys', async () => {
+  const nodes = ['a', 'b', 'c'].map((id, i) => ({ id, weight: i + 1, zone: id }));
+  const expected = Ring.of(nodes).owners(Uint8Array.of(1, 2, 3), { n: 3 });
+  for (const ring of [Ring.of(await fetched(nodes)), Ring.from(await fetched(Ring.of(nodes)))])
+    expect(ring.owners(bytes(), await fetched({ n: 3 }))).toEqual(expected);
+});
+
+test('sketches accept fetched options, fetched JSON and cloned bytes', async () => {
+  const sketch = HyperLogLog.create(await fetched({ precision: 12 }));
+  sketch.addMany(await fetched(['a', 'b']));
+  sketch.add(bytes());
+  sketch.add(Uint8Array.of(1, 2, 3));
+  expect(HyperLogLog.fromJSON(await fetched(sketch)).estimate()).toBe(3);
+  expect(HyperLogLog.fromBytes(structuredClone(sketch.toBytes())).estimate()).toBe(3);
+
+  const filter = BloomFilter.forItems(await fetched({ expected: 100, falsePositiveRate: 0.01 }));
+  filter.add(bytes());
+  expect(new BloomFilter(structuredClone(filter.toParts())).has(Uint8Array.of(1, 2, 3))).toBe(true);
+});
+
+for (const specifier of ${JSON.stringify(specifiers)})
+  test(specifier + ' loads', async () => {
+    expect(Object.keys(await import(specifier))).not.toEqual([]);
+  });
+`;
+
+const folder = mkdtempSync(join(tmpdir(), 'dsys-jest-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Returns the fields of `package.json` that the guide's section on Jest shows. */
+function documentedFields(): { readonly scripts: { readonly test: string } } {
+  const guide = readFileSync(join(ROOT, 'apps/docs/guide/getting-started.md'), 'utf8');
+  return JSON.parse(/^### Jest$.*?^```json$(.*?)^```$/ms.exec(guide)![1]!);
+}
+
+test('with the documented configuration, Jest loads every entry point, and values from another realm are accepted', async () => {
+  const tarballs = new Map<string, string>();
+  await inParallel(2, members, async (member) => {
+    tarballs.set(member.manifest.name, await pack(member, join(folder, 'tarballs')));
+  });
+  const wanted = { ours: [...tarballs.keys()], others: { jest: JEST_VERSION } };
+  const { app } = await install(join(folder, 'projects'), { app: wanted }, tarballs);
+
+  const fields = documentedFields();
+  const manifest = join(app.folder, 'package.json');
+  const { dependencies } = JSON.parse(readFileSync(manifest, 'utf8'));
+  writeFileSync(manifest, JSON.stringify({ dependencies, ...fields }));
+  writeFileSync(join(app.folder, 'packages.test.js'), SUITE);
+
+  const [command, ...args] = fields.scripts.test.split(' ');
+  expect(command).toBe('node');
+  const flags = ['--json', '--testTimeout=300000', `--cacheDirectory=${join(folder, 'cache')}`];
+  const { status, stdout, stderr } = await app.run(HERE.path, ...args, ...flags);
+  expect(status, stderr).toBe(0);
+  expect(JSON.parse(stdout).numPassedTests).toBeGreaterThan(specifiers.length);
+});
