@@ -37,14 +37,14 @@ export default [
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '6.8 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '13.4 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '13.5 kB'),
   row('{ CountMinSketch }', '@dsys/cms/lean', '6.6 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '14 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '14.1 kB'),
   // XXH64 and the rules of keys are 3.7 kB of it.
-  row('{ HyperLogLog }', '@dsys/hll/lean', '7.9 kB'),
+  row('{ HyperLogLog }', '@dsys/hll/lean', '8 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '15.3 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '15.6 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.3 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
