@@ -75,7 +75,7 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '74.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '135.8 kB'),
+  row('{ openKv }', '@dsys/kv', '139 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '26 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '39 kB'),

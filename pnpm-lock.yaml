@@ -949,9 +949,6 @@ importers:
         specifier: workspace:^
         version: link:../sim
     devDependencies:
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../../tests/machine-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../paxos

@@ -39,6 +39,6 @@ test('a subclass without a brand matches only its own instances', () => {
 test('primitives, other errors and data that contains a brand match no class', () => {
   const classes = copy(BrandedError);
   const data = { name: 'Parent', errorBrand: 'test Parent', constructor: { errorBrand: 'test Parent' } };
-  const values = [null, undefined, 'text', new Error(), data, Object.create(data), classes.Parent.prototype];
+  const values = [null, undefined, 'text', new Error('other'), data, Object.create(data), classes.Parent.prototype];
   for (const value of values) expect(classesOf(value, classes)).toEqual([]);
 });

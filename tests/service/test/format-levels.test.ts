@@ -50,7 +50,10 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
   test('maxFormatLevel on any one member holds the level back, until the option is removed', async () => {
     const s = await scenario(protocol, HELD);
     const asked: string[] = [];
-    s.faults.intercept = ({ type, from }, deliver) => (type === 'level' && asked.push(from), deliver());
+    s.faults.intercept = ({ type, from }, deliver) => {
+      if (type === 'level') asked.push(from);
+      return deliver();
+    };
     const holder = s.leader();
     for (const id of s.followers()) await s.run(s.start(id, UNHELD));
     await s.advance(500);
