@@ -38,9 +38,9 @@ export default [
   row('{ BloomFilter }', '@dsys/bloom/lean', '6.8 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
   row('{ BloomFilter }', '@dsys/bloom', '13.5 kB'),
-  row('{ CountMinSketch }', '@dsys/cms/lean', '6.6 kB'),
+  row('{ CountMinSketch }', '@dsys/cms/lean', '6.8 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '14.1 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '14.5 kB'),
   // XXH64 and the rules of keys are 3.7 kB of it.
   row('{ HyperLogLog }', '@dsys/hll/lean', '8 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).

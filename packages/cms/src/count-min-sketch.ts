@@ -1,4 +1,4 @@
-import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson } from '@dsys/codec';
 import type { KeyBatch } from '@dsys/hash/batch';
 import {
   checkUpdate,
@@ -10,6 +10,7 @@ import {
 } from './base.js';
 import { addKeys, leastOfKeys } from './batches.js';
 import { decodeSketch, encodeSketch } from './cms-bytes.js';
+import { fromLeanJson } from './lean-json.js';
 import { ConservativeCountMin } from './conservative.js';
 import { checkSame, resolveOptions } from './errors.js';
 import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
@@ -157,8 +158,13 @@ export class CountMinSketch extends PlainCountMin {
     return toBytesJson('dsys-cms', this.toBytes());
   }
 
-  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
-  static fromJSON(json: BytesJson): CountMinSketch {
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): CountMinSketch {
+    // The binary decoder checks the remaining invariants, such as the sum of each row.
+    if (isJsonOf('dsys-lean-cms', json)) return CountMinSketch.fromBytes(encodeSketch('plain', fromLeanJson(json)));
     return CountMinSketch.fromBytes(fromBytesJson('dsys-cms', json));
   }
 }

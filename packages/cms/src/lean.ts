@@ -1,10 +1,11 @@
 /**
- * A smaller `CountMinSketch` without batches, conservative update, inner products or serialization. Its counters are
+ * A smaller `CountMinSketch` without batches, conservative update, inner products or a binary format. Its counters are
  * compatible, so the `CountMinSketch` from `@dsys/cms` can merge it.
  *
  * @module
  */
 import { type ErrorOptions, type ShapeOptions, tableFor } from './base.js';
+import { toLeanJson } from './lean-json.js';
 import { PlainCountMin } from './plain.js';
 import { copyTable } from './table.js';
 
@@ -38,5 +39,10 @@ export class CountMinSketch extends PlainCountMin {
   /** Returns an independent copy. */
   copy(): CountMinSketch {
     return new CountMinSketch(copyTable(this.table));
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `CountMinSketch.fromJSON` from `@dsys/cms` restores without loss. */
+  toJSON(): object {
+    return toLeanJson(this.table);
   }
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { DataSketchesCountMin } from '../src/datasketches/index.js';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
+import { CountMinSketch as LeanCountMin } from '../src/lean.js';
 import { RedisBloomCountMin } from '../src/redisbloom/index.js';
 
 interface Sketch {
@@ -67,4 +68,21 @@ test('the frozen sample of JSON version 1 is restored', () => {
     '{"kind":"dsys-cms","version":1,"bytes":"5HN5c2NtcwAAAAABSAAAAAEAAAAAAAAAAAEABAAAAAAEAAAAAgAAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAgAAAAAAAAAAAAAAAQAAAAAAAAABAAAAAAAAAP5yrxyFbh8g"}';
   const sketch = CountMinSketch.fromJSON(JSON.parse(text));
   expect([sketch.total, sketch.count('a').estimate, sketch.count('b').estimate]).toEqual([2, 1, 1]);
+});
+
+test('the full class restores the JSON of a lean sketch, and rejects inconsistent fields', () => {
+  const [lean, full] = [LeanCountMin, CountMinSketch].map((type) => type.create({ width: 50, depth: 2 }));
+  expect(CountMinSketch.fromJSON(parsed(lean)).total).toBe(0);
+  for (const sketch of [lean, full]) for (let i = 0; i < 500; i++) sketch.add(`a${i}`);
+  const json = parsed(lean);
+  expect(CountMinSketch.fromJSON(json).toBytes()).toEqual(full.toBytes());
+  const changes = [{ width: 2 ** 30 }, { total: 499 }, { total: '500' }, { rounding: -1 }, { counterBits: 7 }];
+  for (const change of changes)
+    expect(() => CountMinSketch.fromJSON({ ...json, ...change })).toThrow(/must be|expected/);
+});
+
+test('version 1 of the lean format stays readable', () => {
+  const shape = { width: 2, depth: 1, counterBits: 32 };
+  const json = { kind: 'dsys-lean-cms', version: 1, ...shape, total: 3, rounding: 0, counters: [1, 2] };
+  expect(CountMinSketch.fromJSON(json)).toMatchObject({ ...shape, total: 3 });
 });
