@@ -43,7 +43,8 @@ describe('a generated package', () => {
   });
 
   function inPackage(command: string, ...args: string[]): Promise<Ended> {
-    return program(command, args, { cwd: join(root, 'packages/novel') });
+    // With DSYS_SCALE, vitest would select the package's long tests.
+    return program(command, args, { cwd: join(root, 'packages/novel'), env: { DSYS_SCALE: undefined } });
   }
 
   test('builds', async () => {
