@@ -1,5 +1,5 @@
 import { quorumStore, raftStore } from '@dsys/examples/classify/stores.js';
-import { classify, tryStore } from '@dsys/theorems';
+import { classify, runStoreScenario } from '@dsys/theorems';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/pacelc/code.js';
 import { pacelcDemo, rules } from '../demos/pacelc/demo.js';
@@ -58,8 +58,8 @@ test('the code that is shown runs, and finds what the table has', () => {
   const printed: string[] = [];
   const program = codeFor(state).replace(/^import.*$/gm, '');
   const console = { log: (...words: unknown[]) => printed.push(words.join(' ')) };
-  const names = ['classify', 'tryStore', 'quorumStore', 'raftStore', 'console'];
-  new Function(...names, program)(classify, tryStore, quorumStore, raftStore, console);
+  const names = ['classify', 'runStoreScenario', 'quorumStore', 'raftStore', 'console'];
+  new Function(...names, program)(classify, runStoreScenario, quorumStore, raftStore, console);
   const { points } = state;
   expect(printed).toEqual(
     [points['1-1']!, points['1-2']!, points.raft!].map(
