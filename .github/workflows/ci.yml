@@ -15,7 +15,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 160
+    timeout-minutes: 170
     strategy:
       fail-fast: false
       matrix:
