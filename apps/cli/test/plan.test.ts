@@ -162,7 +162,7 @@ test('before and after can be snapshots of rings', async () => {
   const other = file('ours.json', JSON.stringify(Ring.of(['10.0.0.1'])));
   const refused = await dsys(['ring', 'plan', '--before', before, '--after', other]);
   expect([refused.code, refused.out]).toEqual([2, '']);
-  expect(refused.err).toContain('must use the same dialect');
+  expect(refused.err).toContain('the dialect changes from libmemcached-ketama-weighted to dsys');
 });
 
 test('--fail-above turns a large move into exit code 1', async () => {
