@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { checkCluster, convicts, evidence } from '@dsys/pbft';
+import { checkCluster, findEquivocations, verifyEquivocation } from '@dsys/pbft';
 import { verifyClaim } from '@dsys/pbft/keys';
 import { named } from '@dsys/sim';
 import { expect, test } from 'vitest';
@@ -162,8 +162,8 @@ function convictedBy(code: string): string[] {
   const printed: string[] = [];
   const program = code.replace(/^import.*$/gm, '');
   const console = { log: (...words: unknown[]) => printed.push(words.join(' ')) };
-  new Function('checkCluster', 'convicts', 'evidence', 'verifyClaim', 'console', program)(
-    ...[checkCluster, convicts, evidence, verifyClaim, console],
+  new Function('checkCluster', 'verifyEquivocation', 'findEquivocations', 'verifyClaim', 'console', program)(
+    ...[checkCluster, verifyEquivocation, findEquivocations, verifyClaim, console],
   );
   return printed;
 }
