@@ -309,6 +309,8 @@ function installWorkspace(byLockfile, only = []) {
     'install',
     frozen,
     ...only,
+    // A filtered install fetches about 100 packages. With more connections, it waited over a minute for a slow resolver.
+    ...(only.length > 0 ? ['--network-concurrency=16'] : []),
     '--prefer-offline',
     '--reporter=append-only',
     `--loglevel=${isFirst ? 'info' : 'warn'}`,
