@@ -39,6 +39,7 @@ export const others: readonly string[] = [
   'hash',
   'hashedLanes',
   'isHashedKey',
+  'isUint8Array',
   'keyBytes',
   'md5Lanes',
   'md5Word',
