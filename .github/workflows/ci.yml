@@ -15,7 +15,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 170
+    timeout-minutes: 175
     strategy:
       fail-fast: false
       matrix:
