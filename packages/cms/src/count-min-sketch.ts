@@ -10,9 +10,9 @@ import {
 } from './base.js';
 import { addKeys, leastOfKeys } from './batches.js';
 import { decodeSketch, encodeSketch } from './cms-bytes.js';
-import { fromLeanJson } from './lean-json.js';
 import { ConservativeCountMin } from './conservative.js';
 import { checkSame, resolveOptions } from './errors.js';
+import { fromLeanJson } from './lean-json.js';
 import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import { PlainCountMin, plainTable } from './plain.js';
 import type { Count, Shape } from './shape.js';
