@@ -309,7 +309,7 @@ function installWorkspace(byLockfile, only = []) {
     'install',
     frozen,
     ...only,
-    // A filtered install fetches about 100 packages. With more connections, it waited over a minute for a slow resolver.
+    // A filtered install fetches about 100 packages. With more connections, its first download can stall for longer.
     ...(only.length > 0 ? ['--network-concurrency=16'] : []),
     '--prefer-offline',
     '--reporter=append-only',
