@@ -64,13 +64,13 @@ describe('an introduction by an unlisted member', () => {
     ['the ID of another cluster', SECRET, { clusterId: 'y' }],
     ["a removed member's log, which ends before the applied entries do", SECRET, { lastIndex: 10 }],
     ['a malformed address', SECRET, { members: [{ id: 'n4', address: 'malformed' }] }],
-  ])('with %s, it admits nobody', async (_, credential, changes) => {
+  ])('with %s, it admits no peer', async (_, credential, changes) => {
     const { introduce, connected, replica } = staleMember();
     await introduce(credential, changes);
     expect([connected(), replica.unlistedPeers.list()]).toEqual(['n1,n2', []]);
   });
 
-  test('a member that has a leader admits nobody', async () => {
+  test('a member that has a leader admits no peer', async () => {
     const { introduce, connected } = staleMember('n1');
     await introduce(SECRET);
     expect(connected()).toBe('n1,n2');

@@ -35,7 +35,7 @@ async function bundle(): Promise<string> {
   return outfile;
 }
 
-/** Evaluates the bundle anew, and returns its error classes by entry point and name. */
+/** Evaluates the bundle again, and returns its error classes by entry point and name. */
 function loadErrorClasses(file: string): Map<string, ErrorClass> {
   const require = createRequire(file);
   delete require.cache[require.resolve(file)];

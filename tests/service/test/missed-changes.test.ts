@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
 
 describe.each(PROTOCOLS)('a member that missed a membership change, on %s', (_, testCluster) => {
-  /** Replaces n1 with n4 while n3 is away, and makes n4 the leader. */
+  /** Replaces n1 with n4 while n3 is offline, and makes n4 the leader. */
   async function replaceWithoutN3(absence: 'crash' | 'partition', nodeOptions = {}) {
     const virtual = await virtualCluster(testCluster, { nodeOptions });
     const { cluster, run, advance, member } = virtual;

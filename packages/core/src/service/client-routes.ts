@@ -4,7 +4,7 @@
  *
  * A client stays with one cluster ID, and sends it with each call. An address can come to belong to another cluster of the
  * same name: after a restore, or if a member has lost its disk and created a new cluster. The client adopts that cluster
- * only when no member of its own answers.
+ * only when no member of its current cluster answers.
  */
 import type { Peer } from '../output.js';
 import { type Deadline, interruptionOf, pause } from './deadline.js';
@@ -73,7 +73,7 @@ export class ClientRoutes {
     if (this.current === member) this.current = this.usable[(this.usable.indexOf(member) + 1) % this.usable.length]!;
   }
 
-  /** Asks all known members for their view, unless that is under way. It never rejects. */
+  /** Asks all known members for their view, unless that is in progress. It never rejects. */
   async refresh(): Promise<void> {
     if (this.isRefreshing) return;
     this.isRefreshing = true;

@@ -56,7 +56,7 @@ export class SplitDetector {
   }
 }
 
-/** Whether a member that created its cluster alone still has its initial configuration, and has invited nobody. */
+/** Whether a member that created its cluster alone still has its initial configuration, and has no invitation. */
 function hasAlwaysBeenAlone({ id, node, registry }: Replica): boolean {
   const { configurationIndex = Number.POSITIVE_INFINITY } = node.status();
   return configurationIndex <= 1 && registry().members.every((member) => member.id === id);

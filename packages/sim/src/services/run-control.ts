@@ -29,7 +29,7 @@ export interface ServiceRun<S = unknown> {
   finish(): void;
 }
 
-/** A call to a {@link ServiceRun}, which the scheduler carries out as an event of its own. */
+/** A call to a {@link ServiceRun}, which the scheduler runs as a separate event. */
 export type RunRequest =
   | { readonly type: 'inject'; readonly action: SimAction; readonly inUs: number }
   | { readonly type: 'endFaults' | 'finish' };
