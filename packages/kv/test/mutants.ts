@@ -162,7 +162,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K60',
     sentence: 'A member that missed a membership change never connects to the new member.',
-    file: '../core/src/service/peer-discovery.ts',
+    file: '../core/src/service/member/peer-discovery.ts',
     find: 'this.replica.unlistedPeers.admit(members, this.replica.clock.now());',
     replace: 'void members;',
     killedBy: ['test/missed-change.test.ts'],

@@ -1,6 +1,7 @@
 import type { Row } from '@dsys/mutation-kit';
 
-const SOURCES = '../core/src/shards';
+const SOURCES = '../core/src/replicated/shards';
+const COORDINATOR = '../core/src/shards/coordinator.ts';
 const SEEDS = ['test/shards-seeds.extended.ts'];
 const MODEL = ['test/shards-explore.extended.ts'];
 
@@ -9,7 +10,7 @@ export const shards: readonly Row[] = [
   {
     id: 'S1',
     sentence: 'A transaction does not keep the keys that it only reads locked.',
-    file: `${SOURCES}/coordinator.ts`,
+    file: COORDINATOR,
     find: "callShard(this.links, home, deadline, '$read', keys, place, held)",
     replace:
       "Promise.all(held.map((each) => callShard(this.links, each.shard, deadline, '$finish', each.ticket, null))).then(() => callShard(this.links, home, deadline, '$read', keys, place, held))",
@@ -83,7 +84,7 @@ export const shards: readonly Row[] = [
   {
     id: 'S7',
     sentence: 'A caller treats a commit with an unknown outcome as aborted.',
-    file: `${SOURCES}/coordinator.ts`,
+    file: COORDINATOR,
     find: "outcome = 'unknown';",
     replace: "outcome = 'aborted';",
     killedBy: SEEDS,
