@@ -76,7 +76,7 @@ export function fingerprintOf(ring: StoredRing): string {
 }
 
 /** Serializes a ring into an envelope. */
-export function ringBytes(ring: StoredRing): Uint8Array {
+export function ringBytes(ring: StoredRing): Uint8Array<ArrayBuffer> {
   return sealEnvelope({ kind: KIND, version: VERSION }, payloadOf(ring));
 }
 

@@ -167,7 +167,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   /** Serializes the ring for {@link Ring.from}. The format is stable and canonical: equal rings have equal bytes. */
-  toBytes(): Uint8Array {
+  toBytes(): Uint8Array<ArrayBuffer> {
     return ringBytes(this);
   }
 
