@@ -9,7 +9,7 @@
  *     npx tsx two-data-centres.ts
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StateMachine } from '@dsys/core';
+import { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
 import type { QuorumSystem } from '@dsys/paxos';
 import { MultiPaxosNode } from '@dsys/paxos/driver';
 import { memoryNetwork } from '@dsys/transport';
@@ -26,7 +26,7 @@ const phase1: QuorumSystem = {
 const phase2: QuorumSystem = { kind: 'listed', quorums: [...twoOf(EAST), ...twoOf(WEST)] };
 
 /** Keeps the text of the last command. */
-class Notice implements StateMachine {
+class Notice implements BufferedStateMachine {
   text = '';
 
   apply(entries: readonly { readonly bytes: Uint8Array }[]): Uint8Array[] {
@@ -34,14 +34,12 @@ class Notice implements StateMachine {
     return entries.map(() => new Uint8Array(0));
   }
 
-  async *snapshot(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from(this.text);
+  snapshot(): Uint8Array {
+    return Buffer.from(this.text);
   }
 
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const all: Uint8Array[] = [];
-    for await (const chunk of chunks) all.push(chunk.slice());
-    this.text = Buffer.concat(all).toString();
+  restore(bytes: Uint8Array): void {
+    this.text = Buffer.from(bytes).toString();
   }
 }
 
@@ -50,7 +48,7 @@ const log = { cluster: 'notices', members: [...EAST, ...WEST].map((id) => ({ id 
 const sites = await Promise.all(
   log.members.map(async ({ id }) => {
     const notice = new Notice();
-    const parts = { transport: network.join(id), storage: openMemory(), stateMachine: notice };
+    const parts = { transport: network.join(id), storage: openMemory(), stateMachine: withBufferedSnapshots(notice) };
     return { id, notice, node: await MultiPaxosNode.bootstrap({ ...log, id, ...parts }) };
   }),
 );

@@ -18,6 +18,7 @@ import { readFileSync } from 'node:fs';
 import { createServer as createHttp, type Server } from 'node:http';
 import { createServer as createHttps } from 'node:https';
 import { parseArgs } from 'node:util';
+import { withBufferedSnapshots } from '@dsys/core';
 import { withSessions } from '@dsys/core/sessions';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
@@ -53,7 +54,7 @@ const transport = await openTcp({
 });
 const store = new Store();
 const parts = {
-  ...{ cluster, id: id!, incarnation, transport, storage, stateMachine: withSessions(store) },
+  ...{ cluster, id: id!, incarnation, transport, storage, stateMachine: withSessions(withBufferedSnapshots(store)) },
   electionTimeoutMs: { min: 1000, max: 2000 }, // long enough that a briefly busy machine does not trigger an election
 };
 const members = [...peers].map(([member, address]) => ({ id: member, address }));

@@ -2,7 +2,7 @@
  * The replicated state machine: a map from keys to numbers. `withSessions` wraps it, so a duplicate command is applied
  * once and receives the same response.
  */
-import type { StateMachine } from '@dsys/core';
+import type { BufferedStateMachine } from '@dsys/core';
 
 export type Command =
   | { readonly op: 'put'; readonly key: string; readonly value: number }
@@ -21,7 +21,7 @@ function commandIn(bytes: Uint8Array): Command | null {
   }
 }
 
-export class Store implements StateMachine {
+export class Store implements BufferedStateMachine {
   private values = new Map<string, number>();
 
   get(key: string): number | undefined {
@@ -45,13 +45,11 @@ export class Store implements StateMachine {
     });
   }
 
-  async *snapshot(): AsyncGenerator<Uint8Array> {
-    yield encode([...this.values]); // captured atomically; copy a large map here and yield it in chunks
+  snapshot(): Uint8Array {
+    return encode([...this.values]);
   }
 
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const parts: Uint8Array[] = [];
-    for await (const chunk of chunks) parts.push(chunk);
-    this.values = new Map(decode<[string, number][]>(Buffer.concat(parts)));
+  restore(bytes: Uint8Array): void {
+    this.values = new Map(decode<[string, number][]>(bytes));
   }
 }

@@ -81,6 +81,7 @@ export class Store implements StateMachine {
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    // The chunks are not those that `snapshot` yielded, and can end inside a record.
     const pieces: Uint8Array[] = [];
     for await (const chunk of chunks) pieces.push(chunk);
     const reader = new ByteReader(Buffer.concat(pieces));

@@ -2,7 +2,7 @@
  * The ledger state machine: accounts and payments. Replicas stay identical because they apply the same payments in the
  * same order.
  */
-import type { StateMachine } from '@dsys/core';
+import type { BufferedStateMachine } from '@dsys/core';
 import type { PbftEntry } from '@dsys/pbft';
 
 /** A payment or balance query on the client's own account, which is identified by the client's key. */
@@ -13,7 +13,7 @@ export type Answer = { readonly balance: number } | { readonly refused: string }
 /** The initial balance of each account. */
 const FIRST = 100;
 
-export class Ledger implements StateMachine {
+export class Ledger implements BufferedStateMachine {
   private accounts = new Map<string, number>();
 
   apply(entries: readonly PbftEntry[]): Uint8Array[] {
@@ -21,14 +21,12 @@ export class Ledger implements StateMachine {
   }
 
   /** The bytes must be identical on all replicas, because the replicas sign them. */
-  async *snapshot(): AsyncIterable<Uint8Array> {
-    yield Buffer.from(JSON.stringify([...this.accounts]));
+  snapshot(): Uint8Array {
+    return Buffer.from(JSON.stringify([...this.accounts]));
   }
 
-  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    let text = '';
-    for await (const chunk of chunks) text += Buffer.from(chunk);
-    this.accounts = new Map(JSON.parse(text) as [string, number][]);
+  restore(bytes: Uint8Array): void {
+    this.accounts = new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, number][]);
   }
 
   private answer(from: string, bytes: Buffer): Answer {

@@ -1,7 +1,7 @@
 /** One organization's ledger replica. It uses mutual TLS for other replicas and secure WebSockets for clients. */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
-import type { PbftCluster, Transition } from '@dsys/pbft';
+import { type PbftCluster, type Transition, withBufferedSnapshots } from '@dsys/pbft';
 import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import type { Transport } from '@dsys/transport';
 import { openTcp } from '@dsys/transport/tcp';
@@ -63,7 +63,7 @@ export async function startReplica(
     clients: (name) => (Object.hasOwn(clients, name) ? clients[name]! : null),
     transport: wrap(transport),
     storage,
-    stateMachine: new Ledger(),
+    stateMachine: withBufferedSnapshots(new Ledger()),
   });
   const hub = openWebSocket({ self: id, authorize: node.authorize });
   serveClients(node, hub);

@@ -23,12 +23,12 @@ test.concurrent.each(['raft', 'paxos'])(
   },
 );
 
-test('http-kv: a node restored from a snapshot matches the others for very large numbers', async () => {
+test('http-kv: a node restored from a snapshot matches the others for very large numbers', () => {
   const add = (store: Store, value: number): number[] =>
     store.apply([{ bytes: encode({ op: 'add', key: 'x', value }) }]).map((answer) => decode<number>(answer));
   const [old, restored] = [new Store(), new Store()];
   for (let i = 0; i < 2; i++) add(old, 1e308);
-  await restored.restore(old.snapshot());
+  restored.restore(old.snapshot());
   expect(add(restored, 1)).toEqual(add(old, 1));
   expect(restored.get('x')).toBe(old.get('x'));
 });

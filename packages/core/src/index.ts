@@ -7,6 +7,7 @@
  * storage and a clock.
  */
 export type { ApplyWork } from './apply-queue.js';
+export { type BufferedStateMachine, withBufferedSnapshots } from './buffered-snapshots.js';
 export type { Core, CoreOf, Rename } from './core.js';
 export { type BeginsRecovery, inOneGo, inPieces, type Misplaced, OtherLog, type Vocabulary } from './deprecated.js';
 export { Executor, type ExecutorOptions } from './executor.js';

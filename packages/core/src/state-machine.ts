@@ -7,6 +7,9 @@ import type { Entry } from './output.js';
  * Calls never overlap: each starts after the previous one's promise has resolved. The exception is a snapshot's stream,
  * which is read while further entries are applied. If a call throws or rejects, the node stops, because the state is
  * then unknown.
+ *
+ * A snapshot is a byte stream, whose chunk boundaries are not preserved. To save and restore the state as one buffer,
+ * use {@link withBufferedSnapshots}.
  */
 export interface StateMachine {
   /**
@@ -20,6 +23,7 @@ export interface StateMachine {
   /**
    * Returns the state as a stream. It must capture the state synchronously, either in this call or in the stream's
    * first `next()`, which follows immediately. The remaining chunks are read later, while further entries are applied.
+   * Do not change a chunk after yielding it.
    *
    * @param point - The snapshot's position in the log, for a state machine with {@link StateMachine.appliedIndex}.
    */
@@ -28,6 +32,9 @@ export interface StateMachine {
    * Replaces the state with a snapshot. Build the new state separately and then swap it in, so that reads never see a
    * partial state.
    *
+   * @param chunks - The bytes that `snapshot` yielded, in order, but **split at arbitrary positions**: a chunk can end
+   * inside a record or a UTF-8 character. An empty snapshot may have no chunk. The state machine may keep the chunks,
+   * but must not change them.
    * @param point - The snapshot's position in the log, for a state machine with {@link StateMachine.appliedIndex}.
    */
   restore(chunks: AsyncIterable<Uint8Array>, point?: { readonly index: number }): Promise<void>;

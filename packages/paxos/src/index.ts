@@ -6,6 +6,7 @@
  *
  * @module
  */
+export { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
 export { type Ballot, compareBallots } from './ballot.js';
 export { type RegisterDiskState, readRegisterDisk } from './cas/disk.js';
 export {

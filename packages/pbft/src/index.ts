@@ -8,6 +8,7 @@
  * @module
  */
 
+export { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
 export { StateDiverged } from './checkpoints.js';
 export {
   type Cluster,

@@ -6,6 +6,7 @@
  *
  * @module
  */
+export { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
 export {
   ClientSession,
   type ClientSessionOptions,
