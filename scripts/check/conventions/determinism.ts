@@ -91,11 +91,12 @@ function memberAccess(node: ts.Node): { object: string; property: string } | und
 }
 
 /**
- * Returns whether the identifier uses the global as a value. `x instanceof Date` and `Date.prototype` do not count,
- * because they do not read the clock.
+ * Returns whether the identifier uses the global as a value. `x instanceof Date`, `Date.prototype` and
+ * `new Date(Number(x))` do not count, because they do not read the clock.
  */
 function isValue(node: ts.Identifier): boolean {
   const parent = node.parent;
+  if (node.text === 'Date' && ts.isNewExpression(parent) && isOneNumber(parent.arguments ?? [])) return false;
   if (ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword) return false;
   if (ts.isPropertyAccessExpression(parent) && (parent.name === node || parent.name.text === 'prototype')) return false;
   if (ts.isQualifiedName(parent) || ts.isTypeReferenceNode(parent)) return false;
@@ -104,6 +105,12 @@ function isValue(node: ts.Identifier): boolean {
   const isMember = ts.isMethodDeclaration(parent) || ts.isMethodSignature(parent) || ts.isEnumMember(parent);
   const isAccessor = ts.isGetAccessorDeclaration(parent) || ts.isSetAccessorDeclaration(parent);
   return !((isMember || isAccessor) && parent.name === node);
+}
+
+/** Other arguments of `new Date` can depend on the time zone. */
+function isOneNumber([first, ...others]: readonly ts.Expression[]): boolean {
+  if (first === undefined || others.length > 0 || !ts.isCallExpression(first)) return false;
+  return ts.isIdentifier(first.expression) && first.expression.text === 'Number';
 }
 
 function declaredNames(source: ts.SourceFile): Set<string> {

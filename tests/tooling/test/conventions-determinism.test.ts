@@ -11,6 +11,8 @@ describe('nondeterministic globals', () => {
   test.each([
     ['const t = Date.now();', 'Date'],
     ['const t = new Date();', 'Date'],
+    ['const t = new Date(text);', 'Date'],
+    ['const t = new Date(Number(year), 0);', 'Date'],
     ['class Later extends Date {}', 'Date'],
     ['const t = performance.now();', 'performance'],
     ['setTimeout(() => {}, 1);', 'setTimeout'],
@@ -36,6 +38,7 @@ describe('nondeterministic globals', () => {
     ['const { setTimeout } = options; setTimeout(f);'],
     ['const m = Math.floor(1.5) + random.Math;'],
     ['const label = { Date: 1, process: 2 };'],
+    ['const t = new Date(Number(ms));'],
     ['const isDate = x instanceof Date;'],
     ['class World { setTimeout() {} get process() { return 1; } }'],
   ])('not in: %s', (code) => {
