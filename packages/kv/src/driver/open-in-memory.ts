@@ -34,7 +34,14 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
   if (!Array.isArray(members)) throw outOfRange('members', 'an array of node IDs', members);
   const defaults = { create: 'if-all-empty', log: () => undefined } as const;
   const settings = {
-    ...settingsOf({ ...defaults, ...options, name, id, members: shared.addressesOf(members) }),
+    ...settingsOf({
+      ...defaults,
+      ...options,
+      maxFormatLevel: options.maxFormatLevel ?? shared.FORMAT_LEVEL,
+      name,
+      id,
+      members: shared.addressesOf(members),
+    }),
     hasOwnLog: options.log !== undefined,
   };
   const random = (): number => nextUint32(environment.random);
@@ -45,7 +52,14 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
 export async function openInMemory(given: InMemoryOptions = {}): Promise<KvMember> {
   const options = resolveOptions('openKv', requireOptions(given), IN_MEMORY_OPTION_NAMES, { strict: true });
   const id = 'local';
-  const settings = settingsOf({ ...options, name: 'kv', id, members: { [id]: id }, create: 'if-all-empty' });
+  const settings = settingsOf({
+    ...options,
+    maxFormatLevel: options.maxFormatLevel ?? shared.FORMAT_LEVEL,
+    name: 'kv',
+    id,
+    members: { [id]: id },
+    create: 'if-all-empty',
+  });
   const clock = systemClock();
   const random = (): number => globalThis.crypto.getRandomValues(new Uint32Array(1))[0]!;
   const network = shared.networkOver(memoryNetwork().join(id), random());
