@@ -10,6 +10,7 @@
  *                             └──────activate──► active    and otherwise leaves it a learner
  *     active ──move─────► moving ────activate──► active    the member gets a new address
  */
+import { assert } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
 import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL, unsupportedLevel } from './format-level.js';
@@ -146,6 +147,9 @@ export const invitationAt = ({ members }: Registry, address: string): Registered
 /** Applies the command at this log index. Returns the same object if nothing changes. */
 export function applySystemCommand(registry: Registry, command: SystemCommand, index: number): Registry {
   const changed = registryAfter(registry, command, index);
+  assert(changed.formatLevel >= registry.formatLevel, 'the format level never falls, even in a restore');
+  assert(changed.indexOffset >= registry.indexOffset, 'this.index never falls, even in a restore');
+  assert(changed.clockEpoch >= registry.clockEpoch, 'the clock epoch never falls, even in a restore');
   return changed === registry ? registry : settleReleases(changed);
 }
 

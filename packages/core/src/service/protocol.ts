@@ -118,7 +118,7 @@ export interface ServiceProtocol<N extends ServiceNode> {
 }
 
 /** Returns all members of a node's latest configuration. */
-export function configuredMembers(node: ServiceNode): ConfiguredMember[] {
+export function configuredMembers(node: Pick<ServiceNode, 'status'>): ConfiguredMember[] {
   const { voters = [], learners = [] } = node.status().members ?? {};
   return [...voters, ...learners];
 }
