@@ -10,9 +10,9 @@ const LIFE = ['test/lifecycle.test.ts'];
 const RANDOM = ['test/random.test.ts'];
 
 /**
- * Known bugs of cores and drivers, injected into the ping counter and the executor. R numbers refer to the Raft
- * mutants, and C numbers are specific to this package. Randomized simulation must detect the bugs that lose votes or
- * counts broadly. Each narrow bug has a scripted test.
+ * Known bugs of cores and drivers, injected into the ping counter, the executor and the services. R numbers refer to
+ * the Raft mutants, and C numbers are specific to this package. Randomized simulation must detect the bugs that lose
+ * votes or counts broadly. Each narrow bug has a scripted test.
  */
 export const mutants: readonly Mutant[] = [
   {
@@ -337,6 +337,22 @@ export const mutants: readonly Mutant[] = [
     find: 'const j = below(random, i + 1);',
     replace: 'const j = below(random, items.length);',
     killedBy: RANDOM,
+  },
+  {
+    id: 'C34',
+    sentence: 'The calls of a batch are sent again after their session has expired with an unknown outcome.',
+    file: 'src/service/client/batcher.ts',
+    find: 'if (error instanceof NotApplied) this.sendEach',
+    replace: "if (error instanceof NotApplied || (error as OutcomeUnknown).code === 'session-expired') this.sendEach",
+    killedBy: ['test/service-batches.test.ts'],
+  },
+  {
+    id: 'C35',
+    sentence: 'A home shard forgets writes that it committed after it read the participant’s locks.',
+    file: 'src/shards/recovery.ts',
+    find: 'participant, own.committed[participant]!, tickets)',
+    replace: 'participant, Number.MAX_SAFE_INTEGER, tickets)',
+    killedBy: ['test/shards-rules.test.ts'],
   },
   {
     id: 'R44d',
