@@ -5,12 +5,12 @@
  *
  * It imports nothing that has to be installed first.
  */
-import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { spawnSync } from './spawn.mjs';
 
 const VENDOR = 'vendor/dsys';
 const LOCKFILES = { npm: 'package-lock.json', pnpm: 'pnpm-lock.yaml', yarn: 'yarn.lock' };
@@ -88,7 +88,7 @@ function install(tarballs) {
   const nameOf = (file) => file.replace(/^dsys-(.+)-[0-9a-f]+\.tgz$/, '@dsys/$1');
   const args = ['add', ...tarballs.map((file) => `${nameOf(file)}@file:./${VENDOR}/${file}`)];
   console.log(`• ${manager} ${args.join(' ')}`);
-  const { status, error } = spawnSync(manager, args, { stdio: 'inherit', shell: process.platform === 'win32' });
+  const { status, error } = spawnSync(manager, args, { stdio: 'inherit' });
   if (error) fail(`${manager} could not be started (${error.code}). Install it, or choose another with --use.`, 1);
   if (status !== 0) fail(`${manager} could not install the tarballs in ${VENDOR}/; see above.`, 1);
   const current = new Set(tarballs.map(nameOf));

@@ -10,9 +10,9 @@
  *
  * Exits with code 1 if a benchmark fails, and 2 on a usage error.
  */
-import { spawnSync } from 'node:child_process';
 import { ROOT } from './check/program.js';
 import { type Member, readMembers } from './check/workspace.js';
+import { spawnSync } from './spawn.mjs';
 
 function main(args: readonly string[]): number {
   const able = readMembers(ROOT).flatMap(benchmarksOf);

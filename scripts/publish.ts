@@ -2,12 +2,12 @@
  * Publishes every built package whose version is not in the registry yet, with absolute links in its README. The release
  * workflow runs this script, and `tests/packed/test/release.long.ts` rehearses it.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './check/program.js';
 import { published, readMembers } from './check/workspace.js';
 import { withAbsoluteLinks } from './readme-links.js';
+import { spawnSync } from './spawn.mjs';
 
 if (process.argv.length > 2) {
   console.error('This script takes no arguments. It publishes all packages to the configured registry.');

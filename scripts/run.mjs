@@ -7,16 +7,15 @@
  *
  * It imports nothing that has to be installed first.
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { pnpmHome, spawnSync, toolEnvironment } from './spawn.mjs';
 import { runTurbo } from './turbo-progress.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const tools = join(root, '.tools');
-const windows = process.platform === 'win32';
 
 const COMMANDS = {
   start: ['serve the docs site with its demos and the API reference', () => script('start.ts')],
@@ -64,6 +63,9 @@ const LONG_PARTS = new Map([
   ['--without-museums', 'soak'], // deprecated
 ]);
 
+/** Workspaces that hold a package's short tests, because those tests need packages that depend on it. */
+const TESTED_IN = new Map([['@dsys/core', ['@dsys/tests-service']]]);
+
 const [command = 'help', ...rest] = process.argv.slice(2);
 refuseOldNode();
 if (!(command in COMMANDS)) {
@@ -85,7 +87,8 @@ async function test() {
   clearResults('test');
   forgetOldModules();
   const tasks = ['build', 'typecheck', 'test', 'test:built'];
-  const status = await turbo([...tasks, ...filters(), '--continue=dependencies-successful']);
+  const names = namedPackages().flatMap((name) => [name, ...(TESTED_IN.get(name) ?? [])]);
+  const status = await turbo([...tasks, ...filters(names), '--continue=dependencies-successful']);
   return totals('test', status, began);
 }
 
@@ -99,7 +102,12 @@ async function long(scale) {
   // Run one package at a time, because tests that measure performance need an idle machine. The extended tests use the
   // same concurrency as `npm test`.
   const width = part === 'extended' ? [] : ['--concurrency=1'];
-  const status = await turbo(['test:long', ...filters(), '--continue=dependencies-successful', ...width]);
+  const status = await turbo([
+    'test:long',
+    ...filters(namedPackages()),
+    '--continue=dependencies-successful',
+    ...width,
+  ]);
   return totals('long', status, began);
 }
 
@@ -110,11 +118,17 @@ function create() {
   return status;
 }
 
-/** Converts package names, as in `npm test -- hashring cli`, to turbo filters. */
-function filters() {
-  return rest
-    .filter((name) => !name.startsWith('-'))
-    .map((name) => `--filter=${name.startsWith('@') ? name : `@dsys/${name}`}`);
+/** Returns the full names of the packages in a command such as `npm test -- hashring cli`. */
+function namedPackages() {
+  return rest.filter((name) => !name.startsWith('-')).map(fullName);
+}
+
+function fullName(name) {
+  return name.startsWith('@') ? name : `@dsys/${name}`;
+}
+
+function filters(selectors) {
+  return selectors.map((selector) => `--filter=${selector}`);
 }
 
 /** Deletes the results of earlier runs. Turbo restores the results of cached tasks. */
@@ -218,21 +232,12 @@ function help(only) {
 }
 
 /**
- * Returns the environment for child processes. It disables telemetry and removes npm's own variables, which would
- * change how pnpm resolves its settings. `DSYS_RUNTIME` and `DSYS_FOUND` are part of every turbo cache key. A cached
- * result therefore applies to only one runtime, and a test that was skipped for a missing program runs once that
+ * Returns the environment for child processes. `DSYS_RUNTIME` and `DSYS_FOUND` are part of every turbo cache key. A
+ * cached result therefore applies to only one runtime, and a test that was skipped for a missing program runs once that
  * program is installed.
  */
 function environment() {
-  const clean = {};
-  for (const [name, value] of Object.entries(process.env)) {
-    if (!/^npm_(lifecycle|package)_/.test(name)) clean[name] = value;
-  }
-  const bins = [join(tools, `pnpm-${pin()}`, 'node_modules', '.bin'), join(root, 'node_modules', '.bin')];
-  clean.PATH = [...bins, clean.PATH].join(delimiter);
-  clean.TURBO_TELEMETRY_DISABLED = '1';
-  clean.DO_NOT_TRACK = '1';
-  clean.TURBO_NO_UPDATE_NOTIFIER = '1';
+  const clean = toolEnvironment(root);
   // Turbo enables colors in its tasks even when its own output is redirected to a file.
   if (!process.stdout.isTTY && !process.env.FORCE_COLOR) Object.assign(clean, { NO_COLOR: '1', FORCE_COLOR: '0' });
   clean.DSYS_RUNTIME = `${process.platform}-${process.arch}-node-${process.version}`;
@@ -264,16 +269,12 @@ function isThere(path) {
   return existsSync(before) && readdirSync(before).some((name) => existsSync(`${before}${name}${after}`));
 }
 
-function pin() {
-  return JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager.replace('pnpm@', '');
-}
-
 function install() {
-  const home = join(tools, `pnpm-${pin()}`);
-  if (!existsSync(join(home, 'node_modules', '.bin', windows ? 'pnpm.cmd' : 'pnpm'))) {
-    say(`Installing pnpm ${pin()} into .tools …`);
-    mkdirSync(home, { recursive: true });
-    const status = run('npm', ['install', '--silent', '--no-save', '--prefix', home, `pnpm@${pin()}`]);
+  const { spec, folder } = pnpmHome(root);
+  if (!existsSync(join(folder, 'node_modules', '.bin', 'pnpm'))) {
+    say(`Installing ${spec} into .tools …`);
+    mkdirSync(folder, { recursive: true });
+    const status = run('npm', ['install', '--silent', '--no-save', '--prefix', folder, spec]);
     if (status !== 0)
       stop('npm could not install pnpm', 'Check that the npm registry is reachable with `npm ping`.', status);
   }
@@ -295,8 +296,7 @@ function hasFullInstall() {
  * builds for them. The test kits are left out, because they have no build and most of the large dependencies.
  */
 function buildFilters(names) {
-  const packages = names.map((name) => `${name.startsWith('@') ? name : `@dsys/${name}`}...`);
-  return ['dsys', '@dsys/build-tools', ...packages, '!./tests/*'].map((filter) => `--filter=${filter}`);
+  return filters(['dsys', '@dsys/build-tools', ...names.map((name) => `${fullName(name)}...`), '!./tests/*']);
 }
 
 function installWorkspace(byLockfile, only = []) {
@@ -334,7 +334,7 @@ function turbo(args) {
   const how = ['--output-logs=new-only', '--log-order=grouped', '--ui=stream'];
   // Turbo's output is piped, so it emits colors only if this variable is set.
   const colours = process.stdout.isTTY && !process.env.NO_COLOR ? { FORCE_COLOR: '1' } : {};
-  const surroundings = { root, env: { ...env, ...colours }, shell: windows, folders: workspaces(), say };
+  const surroundings = { root, env: { ...env, ...colours }, folders: workspaces(), say };
   return runTurbo(['run', ...args, ...width, ...how], surroundings);
 }
 
@@ -343,7 +343,7 @@ function script(name) {
 }
 
 function run(program, args) {
-  const { status, error, signal } = spawnSync(program, args, { cwd: root, env, stdio: 'inherit', shell: windows });
+  const { status, error, signal } = spawnSync(program, args, { cwd: root, env, stdio: 'inherit' });
   if (error) say(`${program} could not be started: ${error.message}`);
   if (signal) say(`${program} was ended by ${signal}.`);
   return status ?? 1;

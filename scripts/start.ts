@@ -6,7 +6,6 @@
  *     npm start -- --port 8080
  *     npm start -- --dev            pages are rebuilt while you write
  */
-import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
@@ -15,11 +14,11 @@ import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { beingMade } from '../apps/docs/build/placeholder.js';
 import { type Served, serve, serveNear } from '../apps/docs/build/serve.js';
+import { spawn, spawnSync } from './spawn.mjs';
 
 const root = join(import.meta.dirname, '..');
 const SITE = join(root, 'apps/docs/.vitepress/dist');
 const FIRST_PAGES = join(root, 'apps/docs/.vitepress/first');
-const WINDOWS = process.platform === 'win32';
 const DEFAULT_PORT = 4173;
 /** A higher value would starve the full build on a busy machine. */
 const BACKGROUND_NICENESS = 2;
@@ -93,7 +92,6 @@ async function isCached(): Promise<boolean> {
   const dryRun = spawn('turbo', [...WHOLE, '--dry=json'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'ignore'],
-    shell: WINDOWS,
   });
   try {
     // The plan lists every input file, so it is streamed: `spawnSync` would cut it off at 1 MiB.
@@ -124,7 +122,6 @@ function startFullBuild(): FullBuild {
   const work = spawn('turbo', [...WHOLE, '--output-logs=new-only', '--log-order=stream', '--log-prefix=none'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'inherit'],
-    shell: WINDOWS,
   });
   if (work.pid !== undefined) setPriority(work.pid, Math.max(getPriority(), BACKGROUND_NICENESS));
   const ended = once(work, 'close');
@@ -185,5 +182,5 @@ function interrupted(): Promise<void> {
 }
 
 function run(program: string, args: string[]): number {
-  return spawnSync(program, args, { cwd: root, stdio: 'inherit', shell: WINDOWS }).status ?? 1;
+  return spawnSync(program, args, { cwd: root, stdio: 'inherit' }).status ?? 1;
 }

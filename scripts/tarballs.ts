@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { SCOPE } from './check/dependencies.js';
 import { program, ROOT } from './check/program.js';
 import { type Manifest, type Member, published, readMembers, runtimeDependencies } from './check/workspace.js';
@@ -48,7 +48,8 @@ function withDependencies(names: readonly string[]): Member[] {
 
 async function writeTarball(member: Member, folder: string): Promise<void> {
   const original = await pack(member, scratch);
-  await run(dirname(original), 'tar', '-xzf', original);
+  // GNU tar, which Git for Windows includes, would take the `C:` of an absolute path for a host name.
+  await run(dirname(original), 'tar', '-xzf', basename(original));
   const path = join(dirname(original), 'package');
   const edit = (file: string, change: (text: string) => string): void =>
     writeFileSync(join(path, file), change(readFileSync(join(path, file), 'utf8')));

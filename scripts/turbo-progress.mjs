@@ -4,19 +4,19 @@
  *
  *     • 90 s: packages/raft test, apps/docs site (31 done)
  */
-import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { spawn } from './spawn.mjs';
 
 /** Matches the `package:task: ` prefix of a task's output lines, with or without color codes. */
 const PREFIX = /^(?:\x1b\[[\d;]*m)*(@?[\w./-]+):(test:\w+|\w+): /gm;
 
 /** Resolves with turbo's exit code. */
-export function runTurbo(args, { root, env, shell, folders, say, everyMs = 30_000 }) {
+export function runTurbo(args, { root, env, folders, say, everyMs = 30_000 }) {
   const began = Date.now();
   const ended = new Set();
   return new Promise((resolve) => {
-    const turbo = spawn('turbo', args, { cwd: root, env, shell, stdio: ['inherit', 'pipe', 'inherit'] });
+    const turbo = spawn('turbo', args, { cwd: root, env, stdio: ['inherit', 'pipe', 'inherit'] });
     const timer = setInterval(() => {
       const doing = underWay(folders, began, ended).map(({ folder, task }) => `${relative(root, folder)} ${task}`);
       const seconds = Math.round((Date.now() - began) / 1000);

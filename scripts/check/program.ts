@@ -1,8 +1,6 @@
 /** Runs a program to completion and captures its output. */
-import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { spawn, toolEnvironment } from '../spawn.mjs';
 
 /** The checkout that these scripts belong to. */
 export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '');
@@ -23,7 +21,7 @@ export interface ProgramOptions {
   readonly timeoutMs?: number;
 }
 
-/** Runs a program from `node_modules/.bin` or PATH, without a shell or stdin. Never rejects. */
+/** Runs a program from `node_modules/.bin` or PATH, without stdin or colors. Never rejects. */
 export function program(command: string, args: readonly string[], options: ProgramOptions): Promise<Ended> {
   return new Promise((resolve) => {
     let stdout = '';
@@ -32,7 +30,7 @@ export function program(command: string, args: readonly string[], options: Progr
     let late = false;
     const child = spawn(command, args, {
       cwd: options.cwd,
-      env: { ...environment(), ...options.env },
+      env: { ...toolEnvironment(ROOT), NO_COLOR: '1', FORCE_COLOR: '0', ...options.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const timer = setTimeout(() => {
@@ -62,25 +60,6 @@ export function program(command: string, args: readonly string[], options: Progr
 /** Strips colour codes, which some programs emit even when they are disabled. */
 function plain(text: string): string {
   return text.replace(/\x1b\[[0-9;]*m/g, '');
-}
-
-/**
- * Returns the environment for child processes, with colors disabled. It has the same PATH as in `run.mjs`, so that a
- * script finds the same tools when it is run directly.
- */
-function environment(): Record<string, string> {
-  const clean: Record<string, string> = {};
-  for (const [name, value] of Object.entries(process.env)) {
-    if (value !== undefined && !/^npm_(lifecycle|package)_/.test(name)) clean[name] = value;
-  }
-  const { packageManager } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { packageManager: string };
-  const pnpm = join(ROOT, '.tools', packageManager.replace('@', '-'), 'node_modules', '.bin');
-  clean['PATH'] = [pnpm, join(ROOT, 'node_modules', '.bin'), clean['PATH']].join(delimiter);
-  clean['NO_COLOR'] = '1';
-  clean['FORCE_COLOR'] = '0';
-  clean['TURBO_TELEMETRY_DISABLED'] = '1';
-  clean['DO_NOT_TRACK'] = '1';
-  return clean;
 }
 
 /** Calls `work` for each item, with at most `width` calls in progress. Returns the results in input order. */

@@ -1,8 +1,9 @@
 /** Reads the repository's workspaces, manifests, files and syntax trees. */
-import { spawnSync } from 'node:child_process';
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { spawnSync } from '../spawn.mjs';
 
 /** The `package.json` fields that the scripts read. */
 export interface Manifest {

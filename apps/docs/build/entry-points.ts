@@ -3,8 +3,8 @@
  * soon as it can be imported.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { type Application, type OptionsReader, TypeScript } from 'typedoc';
+import { join, posix, relative } from 'node:path';
+import { type Application, normalizePath, type OptionsReader, TypeScript } from 'typedoc';
 import { ROOT } from './paths.js';
 
 const PACKAGES = join(ROOT, 'packages');
@@ -30,7 +30,7 @@ export function useExportsAsEntryPoints(app: Application): void {
     return files.map((file) => {
       const sourceFile = program.getSourceFile(file);
       if (sourceFile === undefined) throw new Error(`${file} does not exist; correct the "exports" of its package`);
-      return { displayName: relative(ROOT, file), program, sourceFile };
+      return { displayName: normalizePath(relative(ROOT, file)), program, sourceFile };
     });
   };
 }
@@ -76,7 +76,13 @@ export function importNames(): { package: string; subpath: string; source: strin
     const manifest = manifestOf(join(PACKAGES, folder));
     return Object.entries(manifest?.exports ?? {}).flatMap(([subpath, target]) =>
       target?.[SOURCE]
-        ? [{ package: manifest!.name, subpath: subpath.slice(1), source: join('packages', folder, target[SOURCE]) }]
+        ? [
+            {
+              package: manifest!.name,
+              subpath: subpath.slice(1),
+              source: posix.join('packages', folder, target[SOURCE]),
+            },
+          ]
         : [],
     );
   });

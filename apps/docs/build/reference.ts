@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import {
   Application,
+  normalizePath,
   PageEvent,
   type ProjectReflection,
   type Reflection,
@@ -40,7 +41,8 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(ROOT, 'typedoc.json'),
-      entryPoints: packages.map((name) => join(ROOT, 'packages', name)),
+      // These are globs, in which TypeDoc rejects the backslashes of a Windows path.
+      entryPoints: packages.map((name) => normalizePath(join(ROOT, 'packages', name))),
       plugin: [
         require.resolve('typedoc-plugin-markdown'),
         require.resolve('typedoc-vitepress-theme'),

@@ -21,7 +21,7 @@ function checkout(
   more: Files = {},
 ): { root: string; run: (...args: string[]) => Promise<Ended> } {
   const root = folder({ 'package.json': { packageManager: 'pnpm@1.2.3' }, 'packages/a/package.json': {}, ...more });
-  for (const file of ['run.mjs', 'turbo-progress.mjs'])
+  for (const file of ['run.mjs', 'spawn.mjs', 'turbo-progress.mjs'])
     cpSync(join(ROOT, 'scripts', file), join(root, 'scripts', file));
   const command = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -104,6 +104,12 @@ describe('npm test', () => {
     await run('test', 'hashring', '@dsys/cli');
     const asked = (await program('cat', ['asked'], { cwd: root })).stdout;
     expect(asked).toContain('--filter=@dsys/hashring --filter=@dsys/cli');
+  });
+
+  test.each(['core', '@dsys/core'])('of %s includes tests/service', async (name) => {
+    const { root, run } = checkout(leaving('test.json', 'passed'));
+    await run('test', name);
+    expect(readFileSync(join(root, 'asked'), 'utf8')).toContain('--filter=@dsys/core --filter=@dsys/tests-service');
   });
 });
 
