@@ -21,18 +21,29 @@ const REWRITES_PER_CHANGE = 2;
 const keptRecords = ({ slots, settings }: CasState): number =>
   Math.floor(2.25 * slots.size + settings.maxObsoleteRecords / 2);
 
+/** The same in bytes. One large value, which even a read rewrites, would otherwise be stored thousands of times. */
+const keptBytes = ({ liveBytes, settings }: CasState): number => 2.25 * liveBytes + settings.maxObsoleteBytes / 2;
+
+/** Returns the number of records that should precede the log after a compaction, or null if it is within both limits. */
+function compactionTarget(s: CasState): number | null {
+  const { wordCount, freedWords, byteCount, liveBytes, written, slots, settings } = s;
+  // A key needs at most a vote and a promise.
+  if (wordCount - freedWords > 3 * slots.size + settings.maxObsoleteRecords) return wordCount - keptRecords(s);
+  const freedBytes = written[0]?.bytesBefore ?? byteCount;
+  if (byteCount - freedBytes <= 3 * liveBytes + settings.maxObsoleteBytes) return null;
+  return written.find(({ bytesBefore }) => byteCount - bytesBefore <= keptBytes(s))?.wordsBefore ?? wordCount;
+}
+
 /**
  * Continues a compaction with one write at a time. Starts one if this step changed a key and obsolete records exceed
- * the limit.
+ * a limit.
  */
 export function maybeCompact(s: CasState, t: Turn): void {
-  const { wordCount, freedWords, slots, settings, inFlight } = s;
-  if (s.writeAgainAtMs !== null || inFlight.some(({ compactTo }) => compactTo !== null)) return;
+  if (s.writeAgainAtMs !== null || s.inFlight.some(({ compactTo }) => compactTo !== null)) return;
   if (s.compactingTo === null) {
-    // A key needs at most a vote and a promise.
-    if (wordCount - freedWords <= 3 * slots.size + settings.maxObsoleteRecords) return rewriteAhead(s, t);
     if (t.changed.length === 0) return;
-    s.compactingTo = wordCount - keptRecords(s);
+    s.compactingTo = compactionTarget(s);
+    if (s.compactingTo === null) return rewriteAhead(s, t);
   }
   const batch = new Batch(identityRecords(s));
   const next = carry(s, batch, s.compactingTo);
@@ -48,10 +59,12 @@ function rewriteAhead(s: CasState, t: Turn): void {
   // Only a write that is not essential shares the flush of the votes.
   if (s.inFlight.at(-1)?.isEssential !== false) return;
   const oldBefore = s.wordCount - keptRecords(s) + Math.floor(s.settings.maxObsoleteRecords / 4);
+  const oldBytesBefore = s.byteCount - keptBytes(s) + s.settings.maxObsoleteBytes / 4;
   const batch = new Batch([]);
   while (batch.cells.length < REWRITES_PER_CHANGE * t.changed.length) {
     const written = s.written[s.rewrittenCount];
-    if (written === undefined || written.wordsBefore >= oldBefore || !addKeys(s, batch, written)) break;
+    if (written === undefined || (written.wordsBefore >= oldBefore && written.bytesBefore >= oldBytesBefore)) break;
+    if (!addKeys(s, batch, written)) break;
     s.rewrittenCount++;
   }
   if (batch.cells.length > 0) write(s, t, batch);

@@ -16,6 +16,7 @@ import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { isImpliedByVote } from './acceptor.js';
 import { onTombstoneChosen } from './apply-changes.js';
+import { voteRecordBytes } from './record.js';
 import { broadcast, type CasState, type Clearing, type Slot, type Turn } from './state.js';
 
 /** Tracks a chosen tombstone until all acceptors have voted for it. */
@@ -61,10 +62,11 @@ export function onForget(s: CasState, t: Turn, key: string, ballot: Ballot): voi
  * Removes a key that has no value. Its promise is preserved by the floor, which acts as the promise for all unknown
  * keys.
  */
-export function collect(s: CasState, t: Turn, { key, saved }: Slot): void {
+export function collect(s: CasState, t: Turn, { key, saved, durable }: Slot): void {
   const promised = saved.promised!;
   if (s.floor === null || compareBallots(promised, s.floor) > 0) s.floor = promised;
   t.dropped.push({ type: 'dropped', key, ballot: promised });
+  s.liveBytes -= voteRecordBytes(key, durable.vote);
   s.slots.delete(key);
   s.deleted.delete(key);
   s.owned.delete(key);

@@ -3,9 +3,9 @@ import type { Position } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { answerDurable, isImpliedByVote, noteDeleted, UNWRITTEN } from './acceptor.js';
 import { identityOf } from './group.js';
-import type { CasRecord } from './record.js';
+import { bytesOfVotes, type CasRecord, voteRecordBytes } from './record.js';
 import type { CasState, CasWrite, CasWritten, Cell, Turn } from './state.js';
-import { ballotBytes, voteBytes } from './vote.js';
+import { ballotBytes } from './vote.js';
 
 /** Delay before retrying an identity or compaction write that failed because the disk was full. */
 const WRITE_AGAIN_MS = 100;
@@ -69,8 +69,7 @@ export class Batch {
     const { promised, vote } = cell;
     const isNewVote = vote !== null && vote !== before.vote;
     const isNewPromise = promised !== null && !isImpliedByVote(cell);
-    const bytes =
-      (isNewVote ? 4 + 3 * key.length + voteBytes(vote) : 0) + (isNewPromise ? ballotRecordBytes(key, promised) : 0);
+    const bytes = (isNewVote ? voteRecordBytes(key, vote) : 0) + (isNewPromise ? ballotRecordBytes(key, promised) : 0);
     if (!this.hasRoom(bytes, batchBytes)) return false;
     this.bytes += bytes;
     if (isNewVote) this.records.push({ type: 'vote', key, vote });
@@ -99,7 +98,19 @@ export function write(
   const followsVotes = !hasIdentity && compactTo === null && s.inFlight.some(({ isEssential }) => !isEssential);
   const isEssential = !followsVotes && records.every(({ type }) => type !== 'vote');
   const { era } = s.members;
-  s.inFlight = [...s.inFlight, { id, wordCount: records.length, cells, hasIdentity, isEssential, era, compactTo }];
+  s.inFlight = [
+    ...s.inFlight,
+    {
+      id,
+      wordCount: records.length,
+      byteCount: bytesOfVotes(records),
+      cells,
+      hasIdentity,
+      isEssential,
+      era,
+      compactTo,
+    },
+  ];
   t.out.push({
     type: 'persist',
     id,
@@ -128,10 +139,11 @@ export function onPersisted(s: CasState, t: Turn, id: number, position: Position
   if (done.length === 0) return;
   s.inFlight = count === -1 ? [] : inFlight.slice(count);
   let at = position - done.length;
-  for (const { cells, wordCount, hasIdentity, era, compactTo } of done) {
+  for (const { cells, wordCount, byteCount, hasIdentity, era, compactTo } of done) {
     const keys: string[] = [];
-    const written: CasWritten = { position: ++at, wordsBefore: s.wordCount, keys };
+    const written: CasWritten = { position: ++at, wordsBefore: s.wordCount, bytesBefore: s.byteCount, keys };
     s.wordCount += wordCount;
+    s.byteCount += byteCount;
     for (const { key, cell, isWhole } of cells) {
       const slot = s.slots.get(key);
       if (slot === undefined) continue; // The key was collected after compaction rewrote it.
@@ -141,6 +153,7 @@ export function onPersisted(s: CasState, t: Turn, id: number, position: Position
       }
       const before = slot.durable;
       slot.durable = cell;
+      s.liveBytes += voteRecordBytes(key, cell.vote) - voteRecordBytes(key, before.vote);
       answerDurable(s, t, key, cell, before);
     }
     s.written.push(written);

@@ -145,6 +145,7 @@ const isImpostor = (before: number, self: CasMember | null): boolean =>
 /** Discards all votes, because this node was removed or has just been added. */
 function forgetAll(s: CasState, t: Turn): void {
   s.slots.clear();
+  s.liveBytes = 0;
   s.deleted.clear();
   t.changed.length = 0;
   s.inFlight = s.inFlight.map((write) => ({ ...write, cells: [] }));

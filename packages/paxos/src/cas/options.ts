@@ -82,6 +82,12 @@ export interface CasOptions {
    */
   readonly maxObsoleteRecords?: number;
   /**
+   * Number of bytes allowed in the log, beyond three times the live data, before compaction starts.
+   *
+   * @defaultValue 32 MiB
+   */
+  readonly maxObsoleteBytes?: number;
+  /**
    * Runs the proposer with fixed timeouts, plain exponential backoff and an unpruned ballot history. It is for
    * visualizations, whose saved runs must produce the same messages in every release.
    *
@@ -115,6 +121,7 @@ export const CAS_OPTION_NAMES: OptionNames<CasOptions> = {
   maxPendingRequests: true,
   batchBytes: true,
   maxObsoleteRecords: true,
+  maxObsoleteBytes: true,
   basicProposer: true,
   ballotMs: 'ballotTimeoutMs',
   patienceMs: 'requestTimeoutMs',
@@ -160,6 +167,7 @@ export function withDefaults(given: CasOptions): CasSettings {
     maxPendingRequests: renamed('maxPendingRequests', options.maxPendingRequests ?? 65_536, 1),
     batchBytes: integer('batchBytes', options.batchBytes ?? 128 << 10, 1, MAX_VALUE_BYTES),
     maxObsoleteRecords: renamed('maxObsoleteRecords', options.maxObsoleteRecords ?? 4_096, 1),
+    maxObsoleteBytes: integer('maxObsoleteBytes', options.maxObsoleteBytes ?? 32 << 20, 1),
   };
   return {
     ...settings,

@@ -2,7 +2,7 @@
 import type { Identity } from '@dsys/core';
 import type { Ballot } from '../ballot.js';
 import type { CasMembers } from './members.js';
-import type { CasVote } from './vote.js';
+import { type CasVote, voteBytes } from './vote.js';
 
 /**
  * A log record of a CASPaxos node. `version` is the format version, which is the same for all records of a write and
@@ -25,3 +25,11 @@ export type CasRecord = {
   /** Records were lost. The acceptor may have lost a promise, so it never votes again. */
   | { readonly type: 'forgot' }
 );
+
+/** Upper bound on the size of a vote's record, or 0 without a vote. */
+export const voteRecordBytes = (key: string, vote: CasVote | null): number =>
+  vote === null ? 0 : 4 + 3 * key.length + voteBytes(vote);
+
+/** Returns the size of the votes among these records. Other records hold no value, so compaction only counts them. */
+export const bytesOfVotes = (records: readonly CasRecord[]): number =>
+  records.reduce((sum, record) => sum + (record.type === 'vote' ? voteRecordBytes(record.key, record.vote) : 0), 0);

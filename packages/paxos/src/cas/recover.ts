@@ -12,6 +12,7 @@ import { NO_MEMBERS, nodesOf, voterIn } from './members.js';
 import { updateTransportPeers } from './membership-change.js';
 import { MEMBERS_KEY } from './message.js';
 import { type CasOptions, withDefaults } from './options.js';
+import { voteRecordBytes } from './record.js';
 import { replaying } from './replay.js';
 import type { CasState } from './state.js';
 import type { CasTypes } from './types.js';
@@ -36,11 +37,13 @@ export function* recovering(
   const isInitialMember = group.founders.voters.some((each) => each.id === id);
   const members = past.identity === null ? (isInitialMember ? group.founders : NO_MEMBERS) : past.members;
   const slots: CasState['slots'] = new Map();
+  let liveBytes = 0;
   // An acceptor that never votes again does not need its promises.
   if (!hasForgotten)
     for (const key of [...past.cells.keys()].sort()) {
       const cell = past.cells.get(key)!;
       slots.set(key, { key, saved: cell, asked: cell, durable: cell, written: past.places.get(key)! });
+      liveBytes += voteRecordBytes(key, cell.vote);
       yield;
     }
   return (now) => {
@@ -82,6 +85,8 @@ export function* recovering(
       position: nextPosition - 1,
       wordCount: past.wordCount,
       freedWords: 0,
+      byteCount: past.byteCount,
+      liveBytes,
       compactingTo: null,
       rewrittenCount: 0,
       resumeAt: damage?.resumeAt ?? null,

@@ -7,7 +7,7 @@ import { NewerDisk } from '../errors.js';
 import { UNWRITTEN } from './acceptor.js';
 import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
 import { type CasMembers, keepsState, NO_MEMBERS } from './members.js';
-import type { CasRecord } from './record.js';
+import { bytesOfVotes, type CasRecord } from './record.js';
 import type { CasWritten, Cell } from './state.js';
 import { nextBallot } from './vote.js';
 
@@ -22,6 +22,8 @@ export interface CasReplayedState {
   readonly cells: Map<string, Cell>;
   /** Number of records replayed. */
   wordCount: number;
+  /** Size of the votes replayed. */
+  byteCount: number;
   readonly written: CasWritten[];
   /** The oldest write that each key still depends on. */
   readonly places: Map<string, CasWritten>;
@@ -47,18 +49,20 @@ export function* replaying(
     floor: null,
     cells: new Map(),
     wordCount: 0,
+    byteCount: 0,
     written: [],
     places: new Map(),
   };
   for (const { record: batch, position } of readLog('cas-paxos', records, codec, NewerDisk)) {
     const keys: string[] = [];
-    const written: CasWritten = { position, wordsBefore: past.wordCount, keys };
+    const written: CasWritten = { position, wordsBefore: past.wordCount, bytesBefore: past.byteCount, keys };
     for (const record of batch) {
       const key = play(past, record, written);
       if (key !== null) keys.push(key);
     }
     past.written.push(written);
     past.wordCount += batch.length;
+    past.byteCount += bytesOfVotes(batch);
     yield;
   }
   return past;

@@ -34,6 +34,8 @@ export interface CasWritten {
   readonly position: Position;
   /** Number of protocol records (votes, promises and others) that precede it. */
   readonly wordsBefore: number;
+  /** Size of the votes that precede it. */
+  readonly bytesBefore: number;
   /** The keys whose complete state it contains. */
   readonly keys: readonly string[];
 }
@@ -149,6 +151,7 @@ export interface Clearing {
 export interface CasWrite {
   readonly id: number;
   readonly wordCount: number;
+  readonly byteCount: number;
   /** The cell of each key. Unless `isWhole` is true, the cell also depends on an older record. */
   readonly cells: readonly { readonly key: string; readonly cell: Cell; readonly isWhole: boolean }[];
   readonly hasIdentity: boolean;
@@ -156,7 +159,7 @@ export interface CasWrite {
   /** The configuration epoch in which the write was issued. */
   readonly era: number;
   /** For a compaction, the first write to keep. */
-  readonly compactTo: Omit<CasWritten, 'keys'> | null;
+  readonly compactTo: Pick<CasWritten, 'position' | 'wordsBefore'> | null;
 }
 
 /**
@@ -231,6 +234,10 @@ export interface CasState {
   wordCount: number;
   /** Number of those records that compaction has freed. */
   freedWords: number;
+  /** Size of the votes replayed or written since the start. */
+  byteCount: number;
+  /** Size of the durable votes in `slots`. */
+  liveBytes: number;
   /** The value of `freedWords` at which the current compaction ends, or `null` if none is in progress. */
   compactingTo: number | null;
   /** The position at which a corrupted log resumes. */

@@ -286,3 +286,30 @@ test('a compaction without votes is essential, even behind a vote', () => {
   changeUntilCompaction(harness);
   expect(harness.node('n1').writing.map(({ essential }) => essential)).toEqual([false, true]);
 });
+
+const largeVote = (round: number, key = 'hot') => accept(ballotOf(round), 'x'.repeat(10_000), key);
+
+test('compaction starts above three times the live data plus maxObsoleteBytes, also after a restart', () => {
+  const harness = voted({ maxObsoleteBytes: 85_000 });
+  expect(changeUntilCompaction(harness, largeVote)).toBe(13);
+  expect(pendingWrites(harness)).toEqual([['vote'], ['identity']]);
+  harness.flush('n1');
+  expect(changeUntilCompaction(harness, largeVote, 50)).toBe(6);
+  harness.flush('n1');
+  expect(keysAfterRestart(harness)).toEqual(['a', 'hot']);
+  expect(changeUntilCompaction(harness, largeVote, 100)).toBe(6);
+});
+
+test('large values cause no compaction while they are live, and one after they are deleted', () => {
+  const harness = voted({ maxObsoleteBytes: 1_000 });
+  receive(harness, 'n2', largeVote(3, 'large'));
+  harness.flush('n1');
+  expect(extraWrites(harness, 1, 20)).toEqual([]);
+  collect(harness, 5, 'large');
+  harness.flush('n1');
+  expect(changeUntilCompaction(harness, hotVote, 30)).toBe(1);
+  harness.flush('n1');
+  const { liveBytes } = harness.state('n1');
+  expect(keysAfterRestart(harness)).toEqual(['a', 'hot']);
+  expect(harness.state('n1').liveBytes).toBe(liveBytes);
+});

@@ -18,6 +18,7 @@ const subject: ProtocolUnderTest<CasTypes> = {
     tombstoneGcIntervalMs: 200,
     batchBytes: 150,
     maxObsoleteRecords: 30,
+    maxObsoleteBytes: 300,
   }),
   command: (random) =>
     encodeRequest({
