@@ -3,11 +3,12 @@
  * does the rest. All covered entries are removed from the disk, but some stay in memory for slow followers.
  */
 import {
+  isSnapshotDue,
   removeOutdated as removeUnused,
+  responsivePeers,
   retentionIndex,
   snapshotName,
   snapshotTaken,
-  snapshotThreshold,
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
@@ -20,9 +21,7 @@ const snapshotIndex = (s: RaftState): number => s.snapshot?.index ?? 0;
 
 /** Takes a snapshot if the entries applied since the last one exceed the threshold. */
 export function maybeTakeSnapshot(s: RaftState, now: number, out: Outputs): void {
-  if (s.settings.snapshotAfterBytes === null || now < s.takeAgainAt) return;
-  if (s.log.bytesBetween(snapshotIndex(s), s.handedIndex) > snapshotThreshold(s.snapshot, s.settings))
-    takeSnapshot(s, out);
+  if (now >= s.takeAgainAt && isSnapshotDue(s.log, s.snapshot, s.handedIndex, s.settings)) takeSnapshot(s, out);
 }
 
 /** Takes a snapshot of all entries passed to the state machine, unless the last snapshot already covers them. */
@@ -45,7 +44,8 @@ export function onSnapshotted(s: RaftState, name: string, info: SnapshotInfo | n
   if (what === 'overtaken') return;
   if (what === 'failed') s.takeAgainAt = now + s.settings.electionTimeoutMs.max;
   else {
-    s.log.trimTo(retentionIndex(s.log, s.snapshot!, s.progress.values(), s.settings));
+    const peers = responsivePeers(s.progress.values(), now, s.settings.electionTimeoutMs.max);
+    s.log.trimTo(retentionIndex(s.log, s.snapshot!, peers, s.settings));
     configurationsTrimmed(s);
   }
   out.push({ type: 'event', event: { type: 'snapshot', what, index } });

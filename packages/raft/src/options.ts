@@ -1,4 +1,5 @@
 import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, wrongType } from '@dsys/codec';
+import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { checkInteger } from '@dsys/codec/schema';
 import { checkNodeId } from '@dsys/transport';
 import { MAX_CLUSTER_UID } from './cluster-uid.js';
@@ -114,11 +115,18 @@ export interface RaftOptions {
    */
   readonly entryBytes?: number | null;
   /**
-   * Minimum log growth since the last snapshot, in bytes, that triggers a new one. `null` disables automatic snapshots.
+   * Log growth since the last snapshot, in bytes, that triggers a new one. `null` disables automatic snapshots.
    *
    * @defaultValue 64 MiB
    */
   readonly snapshotAfterBytes?: number | null;
+  /**
+   * Number of new entries that triggers a snapshot, even below `snapshotAfterBytes`. Each entry takes about 200 bytes of
+   * heap in addition to its command. For a large state, `snapshotAfterPercent` raises this number up to fourfold.
+   *
+   * @defaultValue As many as fill a sixteenth of the heap, or 250,000 in a bare core or if the heap's size is unknown
+   */
+  readonly snapshotAfterEntries?: number;
   /**
    * Log growth that a new snapshot also requires, as a percentage of the latest snapshot's size, from 0 to 100. It keeps
    * a large state from being rewritten too often. A lower value saves memory, which holds the log since the snapshot.
@@ -127,8 +135,9 @@ export interface RaftOptions {
    */
   readonly snapshotAfterPercent?: number;
   /**
-   * Bytes of compacted entries that stay in memory, so that a slightly lagging follower needs no snapshot. If a
-   * follower lags further behind, the leader keeps up to `snapshotAfterBytes` plus the size of a snapshot.
+   * Bytes of compacted entries that stay in memory, so that a slightly lagging follower needs no snapshot. At most
+   * half of `snapshotAfterEntries` stay. For a responsive follower that lags further, the leader keeps up to the log
+   * between two snapshots.
    *
    * @defaultValue 4 MiB
    */
@@ -199,6 +208,7 @@ export const TUNING_OPTION_NAMES: OptionNames<TuningOptions> = {
   uncommittedBytes: true,
   commandBytes: true,
   snapshotAfterBytes: true,
+  snapshotAfterEntries: true,
   snapshotAfterPercent: true,
   keepBytes: true,
   chunkBytes: true,
@@ -255,6 +265,12 @@ export function withDefaults(given: RaftOptions): Settings {
       options.snapshotAfterBytes === null
         ? null
         : integer('snapshotAfterBytes', options.snapshotAfterBytes, 64 << 20, 1),
+    snapshotAfterEntries: integer(
+      'snapshotAfterEntries',
+      options.snapshotAfterEntries,
+      DEFAULT_SNAPSHOT_AFTER_ENTRIES,
+      1,
+    ),
     snapshotAfterPercent: integer('snapshotAfterPercent', options.snapshotAfterPercent, 100, 0, 100),
     keepBytes: integer('keepBytes', options.keepBytes, 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes, 256 << 10, 1, MAX_ENTRY_BYTES),

@@ -125,6 +125,7 @@ describe('defaults', () => {
       uncommittedBytes: 33_554_432,
       commandBytes: 1_048_576,
       snapshotAfterBytes: 67_108_864,
+      snapshotAfterEntries: 250_000,
       snapshotAfterPercent: 100,
       keepBytes: 4_194_304,
       chunkBytes: 262_144,

@@ -18,6 +18,7 @@ export type { FrameFault } from './frames.js';
 export type { Health, HealthCode, HealthReason, HealthWarning } from './health.js';
 export { heapLimitBytes } from './heap.js';
 export type { DriverLimits } from './limits.js';
+export { defaultSnapshotAfterEntries } from './log-budget.js';
 export {
   LogNode,
   type LogNodeEvents,

@@ -1,9 +1,10 @@
 /** Deprecated names of `@dsys/core/snapshots`. */
 import type { ErrorFactory } from './backup.js';
 import { continueDigest } from './digest.js';
+import { retentionIndex } from './log-limits.js';
 import { encodeBackupPart } from './parts.js';
 import { abortReceiving, receiveChunk } from './receiving.js';
-import { compactLog, retentionIndex, type SnapshotState } from './retention.js';
+import { compactLog, type SnapshotState } from './retention.js';
 import { continueSending, type PeerProgress } from './sending.js';
 import type { SnapshotHead } from './snapshot-head.js';
 

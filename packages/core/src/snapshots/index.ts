@@ -43,6 +43,15 @@ export {
   type Wrong,
 } from './deprecated.js';
 export { continueDigest, type Digest, type Digester, sha256, startDigesting } from './digest.js';
+export {
+  DEFAULT_SNAPSHOT_AFTER_ENTRIES,
+  isSnapshotDue,
+  type KeepOptions,
+  responsivePeers,
+  retentionIndex,
+  snapshotThreshold,
+  type TrimmableLog,
+} from './log-limits.js';
 export { encodeBackupPart, type PartsFormat, readParts } from './parts.js';
 export {
   abortReceiving,
@@ -57,14 +66,10 @@ export { appendAll, checkNewDisk } from './restore.js';
 export {
   type CoverableLog,
   compactLog,
-  type KeepOptions,
   removeOutdated,
-  retentionIndex,
   type SnapshotState,
   snapshotName,
   snapshotTaken,
-  snapshotThreshold,
-  type TrimmableLog,
   takeSnapshot,
 } from './retention.js';
 export {

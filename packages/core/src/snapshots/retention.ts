@@ -4,7 +4,7 @@
  *     takeSnapshot ─► on disk: snapshotTaken ─► write the record that names it, which compacts the log
  *                                                 ─► durable: removeOutdated
  *
- * Some entries that the snapshot covers stay in memory, for peers that lag slightly or are receiving a snapshot.
+ * `log-limits.ts` decides when to take a snapshot, and which of the entries that it covers stay in memory.
  */
 import type { SnapshotInfo } from '@dsys/wal';
 import type { PeerProgress } from './sending.js';
@@ -125,53 +125,4 @@ export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgre
   for (const { sending } of peers) if (sending !== null) fed.add(sending.point.name);
   for (const name of keeper.outdated) if (!fed.has(name)) out.push({ type: 'removeSnapshot', name });
   keeper.outdated = keeper.outdated.filter((name) => fed.has(name));
-}
-
-/** The log method that {@link retentionIndex} needs. */
-export interface TrimmableLog {
-  /** Returns the lowest index such that the entries after it, up to `upTo`, total at most `bytes`. */
-  keepFrom(upTo: number, bytes: number): number;
-}
-
-/** Options of {@link retentionIndex}. */
-export interface KeepOptions {
-  /** Bytes of compacted entries that stay in memory for slightly lagging peers. */
-  readonly keepBytes: number;
-  /** Minimum bytes of log between two snapshots, or null if snapshots are taken only on request. */
-  readonly snapshotAfterBytes: number | null;
-}
-
-/**
- * Returns the log growth, in bytes, that triggers the next snapshot. It scales with the latest snapshot, because a fixed
- * threshold would rewrite a large state many times for each byte of log (Raft thesis §5.1.2).
- *
- * @internal
- */
-export const snapshotThreshold = (
-  latest: Pick<SnapshotHead, 'bytes'> | null,
-  {
-    snapshotAfterBytes,
-    snapshotAfterPercent,
-  }: Pick<KeepOptions, 'snapshotAfterBytes'> & { readonly snapshotAfterPercent: number },
-): number =>
-  Math.max(snapshotAfterBytes ?? Number.POSITIVE_INFINITY, ((latest?.bytes ?? 0) * snapshotAfterPercent) / 100);
-
-/**
- * Returns the index up to which the in-memory log may be trimmed after a snapshot.
- *
- * Entries that peers need next are retained, up to `snapshotAfterBytes` plus the snapshot's size, which covers the log
- * between two snapshots. With less, a peer could need the next snapshot by the time it has received this one, and would
- * never catch up.
- */
-export function retentionIndex(
-  log: TrimmableLog,
-  { index, bytes }: SnapshotHead,
-  peers: Iterable<PeerProgress>,
-  { keepBytes, snapshotAfterBytes }: KeepOptions,
-): number {
-  const most = log.keepFrom(index, Math.max(keepBytes, snapshotAfterBytes ?? keepBytes) + bytes);
-  let kept = log.keepFrom(index, keepBytes);
-  for (const { sending, matchIndex } of peers)
-    kept = Math.min(kept, Math.max(most, sending === null ? matchIndex : sending.point.index));
-  return kept;
 }

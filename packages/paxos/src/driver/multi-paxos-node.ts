@@ -7,6 +7,7 @@ import {
   type Driver,
   type DriverEvents,
   type DriverStatus,
+  defaultSnapshotAfterEntries,
   type Health,
   type HealthReason,
   LOG_NODE_OPTION_NAMES,
@@ -250,7 +251,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     how: 'bootstrap' | 'join' | 'restart',
   ): Promise<MultiPaxosNode> {
     const protocol = multiPaxos(group);
-    const options = clampSizes(given, withDefaults(pickOptions(given, LOG_OPTION_NAMES)));
+    const { snapshotAfterEntries = defaultSnapshotAfterEntries(given.clock) } = given;
+    const options = clampSizes(given, withDefaults({ ...pickOptions(given, LOG_OPTION_NAMES), snapshotAfterEntries }));
     // Pass the same limit to the driver, which names it when it rejects a command.
     const driver = await startLogDriver<MultiPaxosTypes>(
       { ...given, commandBytes: options.commandBytes },

@@ -1,4 +1,5 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
 import { MAX_BOOTS } from './members.js';
@@ -64,11 +65,18 @@ export interface MultiPaxosOptions {
    */
   readonly commandBytes?: number;
   /**
-   * Minimum log growth in bytes that triggers a snapshot. `null` disables automatic snapshots.
+   * Log growth in bytes that triggers a snapshot. `null` disables automatic snapshots.
    *
    * @defaultValue 64 MiB
    */
   readonly snapshotAfterBytes?: number | null;
+  /**
+   * Number of new entries that triggers a snapshot, even below `snapshotAfterBytes`. Each entry takes about 200 bytes of
+   * heap in addition to its command. For a large state, `snapshotAfterPercent` raises this number up to fourfold.
+   *
+   * @defaultValue As many as fill a sixteenth of the heap, or 250,000 in a bare core or if the heap's size is unknown
+   */
+  readonly snapshotAfterEntries?: number;
   /**
    * Log growth that a new snapshot also requires, as a percentage of the latest snapshot's size, from 0 to 100. It keeps
    * a large state from being rewritten too often. A lower value saves memory, which holds the log since the snapshot.
@@ -77,7 +85,8 @@ export interface MultiPaxosOptions {
    */
   readonly snapshotAfterPercent?: number;
   /**
-   * Entry bytes kept in memory after compaction, so that a slightly lagging follower needs no snapshot.
+   * Entry bytes kept in memory after compaction, so that a slightly lagging follower needs no snapshot. At most half of
+   * `snapshotAfterEntries` stay.
    *
    * @defaultValue 4 MiB
    */
@@ -132,6 +141,7 @@ export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
   maxUnchosenBytes: true,
   commandBytes: true,
   snapshotAfterBytes: true,
+  snapshotAfterEntries: true,
   snapshotAfterPercent: true,
   keepBytes: true,
   chunkBytes: true,
@@ -180,6 +190,11 @@ export function withDefaults(given: MultiPaxosOptions): LogSettings {
     maxUnchosenBytes: renamed('maxUnchosenBytes', options.maxUnchosenBytes ?? 32 << 20, 1, 1 << 30),
     commandBytes: integer('commandBytes', options.commandBytes ?? 1 << 20, 0, MAX_ENTRY_BYTES),
     snapshotAfterBytes: snapshotAfterBytes === null ? null : integer('snapshotAfterBytes', snapshotAfterBytes, 1),
+    snapshotAfterEntries: integer(
+      'snapshotAfterEntries',
+      options.snapshotAfterEntries ?? DEFAULT_SNAPSHOT_AFTER_ENTRIES,
+      1,
+    ),
     snapshotAfterPercent: integer('snapshotAfterPercent', options.snapshotAfterPercent ?? 100, 0, 100),
     keepBytes: integer('keepBytes', options.keepBytes ?? 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes ?? 256 << 10, 1, MAX_ENTRY_BYTES),

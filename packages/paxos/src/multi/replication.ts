@@ -10,7 +10,7 @@ import { beginRound, settleLease } from './leases.js';
 import { diskOf, erasAfter, type LogMember, type LogMembers, votersHave } from './members.js';
 import type { LogMessage } from './message.js';
 import { send } from './send.js';
-import { isSameBallot, type LogState, type Outputs, type Peer, snapshotIndexOf } from './state.js';
+import { isSameBallot, type LogState, type Outputs, type Peer } from './state.js';
 import { readableVersion } from './versions.js';
 
 const NOTHING: readonly never[] = [];
@@ -210,17 +210,4 @@ function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => n
     if (number > highest && votersHave(members, phase2, (voter) => reached(voter) >= number)) highest = number;
   }
   return highest;
-}
-
-/** Number of election timeouts after which the leader stops retaining entries for an unresponsive member. */
-const RETENTION_TIMEOUTS = 20;
-
-/** Returns the index up to which the in-memory log can be compacted, retaining the slots that followers still need. */
-export function keptIndex(s: LogState, now: number): number {
-  if (snapshotIndexOf(s) === 0) return 0;
-  // Exclude unresponsive members. Otherwise the log would retain up to a snapshot's size for a member that never
-  // returns.
-  const since = now - RETENTION_TIMEOUTS * s.settings.electionTimeoutMs.max;
-  const peers = [...(s.leading?.peers.values() ?? [])].filter(({ heardAt }) => heardAt > since);
-  return snapshots.retentionIndex(s.log, s.snapshot!, peers, s.settings);
 }

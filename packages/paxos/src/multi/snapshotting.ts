@@ -5,11 +5,13 @@
 import {
   chunkWritten,
   compactLog,
+  isSnapshotDue,
   receiveChunk,
   removeOutdated as removeUnused,
+  responsivePeers,
+  retentionIndex,
   snapshotName,
   snapshotTaken,
-  snapshotThreshold,
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -21,14 +23,11 @@ import { answerUnknown } from './leader.js';
 import { erasAfter } from './members.js';
 import { learnSnapshotEras } from './membership.js';
 import type { LogMessage } from './message.js';
-import { keptIndex } from './replication.js';
 import { isPromiseDurable, type LogState, type Outputs, snapshotIndexOf } from './state.js';
 
 /** Takes a snapshot if the entries applied since the last one exceed the threshold. */
 export function maybeTakeSnapshot(s: LogState, now: number, out: Outputs): void {
-  if (s.settings.snapshotAfterBytes === null || now < s.takeAgainAt || s.taking !== null) return;
-  if (s.log.bytesBetween(snapshotIndexOf(s), s.handedIndex) > snapshotThreshold(s.snapshot, s.settings))
-    takeSnapshot(s, out);
+  if (now >= s.takeAgainAt && isSnapshotDue(s.log, s.snapshot, s.handedIndex, s.settings)) takeSnapshot(s, out);
 }
 
 /** Takes a snapshot of everything passed to the state machine, unless the latest snapshot already covers it. */
@@ -51,7 +50,8 @@ export function onSnapshotted(s: LogState, name: string, info: SnapshotInfo | nu
   if (what === 'overtaken') return;
   if (what === 'failed') s.takeAgainAt = now + s.settings.electionTimeoutMs.max;
   else {
-    s.log.trimTo(keptIndex(s, now));
+    const peers = responsivePeers(s.leading?.peers.values() ?? [], now, s.settings.electionTimeoutMs.max);
+    s.log.trimTo(retentionIndex(s.log, s.snapshot!, peers, s.settings));
     s.eras = erasAfter(s.eras, s.log.baseIndex);
   }
   out.push({ type: 'event', event: { type: 'snapshot', what, index } });

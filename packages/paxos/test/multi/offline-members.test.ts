@@ -13,3 +13,13 @@ test('a leader retains no slots in memory for a member that has been down for a 
   expect([role, log.lastIndex]).toEqual(['leader', 1_000]);
   expect(log.bytesBetween(log.baseIndex, log.lastIndex)).toBeLessThan(3_000);
 });
+
+test('small entries are compacted by their number while a member is down', () => {
+  const harness = new Harness(undefined, { snapshotAfterBytes: 1 << 20, snapshotAfterEntries: 20 });
+  harness.elect('n1', ['n2']);
+  for (let i = 0; i < 200; i++) {
+    harness.propose('n1', '');
+    harness.pass(10, 1, ['n1', 'n2']);
+  }
+  expect(harness.state('n1').log.baseIndex).toBeGreaterThan(100);
+});

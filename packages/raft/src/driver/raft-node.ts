@@ -5,6 +5,7 @@ import {
   type CallOptions,
   type Driver,
   type DriverEvents,
+  defaultSnapshotAfterEntries,
   LogNode,
   type LogView,
   type OpenResult as OpenResultOf,
@@ -176,6 +177,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
   ): Promise<RaftNode> {
     const protocol = raftOf(options, CODEC);
     const settings = {
+      snapshotAfterEntries: defaultSnapshotAfterEntries(options.clock),
       ...tuningOf(options),
       bootstrap,
       initialClusterUid: randomClusterUid(options),

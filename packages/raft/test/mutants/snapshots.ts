@@ -47,7 +47,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R37',
     sentence: 'The leader compacts entries that a follower receiving a snapshot still needs.',
-    file: '../core/src/snapshots/retention.ts',
+    file: '../core/src/snapshots/log-limits.ts',
     find: 'kept = Math.min(kept, Math.max(most, sending === null ? matchIndex : sending.point.index));',
     replace: 'kept = Math.max(kept, most);',
     killedBy: SNAPSHOTS,
@@ -57,9 +57,9 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R37c',
     sentence: 'A follower whose snapshot transfer takes longer than the snapshot interval never catches up.',
-    file: '../core/src/snapshots/retention.ts',
-    find: ' + bytes);',
-    replace: ');',
+    file: '../core/src/snapshots/log-limits.ts',
+    find: ' + bytes,',
+    replace: ',',
     killedBy: ['test/found-by-seeds.test.ts'],
     regression:
       'R37: a follower receives one snapshot and then entries, even if a newer snapshot is taken during the transfer',
