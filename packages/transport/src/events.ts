@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 import type { Lane, NodeId, Transport } from './transport.js';
 import type { TransportWarning } from './warning.js';
 

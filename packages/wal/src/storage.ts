@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 import type { DamagedLog, WalError } from './errors.js';
 import type { SnapshotStore } from './snapshot.js';
 

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 import { type ByteWriter, isDecodeError, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { WatchedTransport } from '../events.js';
 import { integerWithin } from '../limits.js';
