@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { LINUX, testWith } from '@dsys/machine-kit';
 import { afterAll, expect, test } from 'vitest';
 import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
@@ -64,13 +65,13 @@ test('a dead holder’s lock is taken over by exactly one of many', async () => 
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a lock of an earlier release in another container is taken over only on request', async () => {
+testWith([LINUX], 'a lock of an earlier release in another container is taken over only on request', async () => {
   const folder = mkdtempSync(join(root, 'container-'));
   const first = await acquireLock(nodeFiles, folder, { takeOver: false });
   const { listens, ...holder } = parseHolder(readFileSync(join(folder, 'lock'), 'utf8'))!;
   expect(listens).toBe(true);
   writeFileSync(join(folder, 'lock'), JSON.stringify({ ...holder, token: 'f'.repeat(16), namespace: 'pid:[2]' }));
-  await expect(acquireLock(nodeFiles, folder, { takeOver: false })).rejects.toThrow('takeOverLock');
+  await expect(acquireLock(nodeFiles, folder, { takeOver: false })).rejects.toThrow('remove that file');
   const second = await acquireLock(nodeFiles, folder, { takeOver: true });
   await first.release(); // no longer its own
   expect(readdirSync(folder)).toContain('lock');
@@ -78,15 +79,19 @@ test('a lock of an earlier release in another container is taken over only on re
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a holder with a dead socket is dead even if its process runs, as with a worker thread or a container', async () => {
-  const folder = mkdtempSync(join(root, 'thread-'));
-  const first = await acquireLock(nodeFiles, folder, { takeOver: false });
-  const left = readFileSync(join(folder, 'lock'));
-  await expect(acquireLock(nodeFiles, folder, { takeOver: true })).rejects.toMatchObject({ code: 'log-in-use' });
-  await first.release();
-  writeFileSync(join(folder, 'lock'), left);
-  await (await acquireLock(nodeFiles, folder, { takeOver: false })).release();
-});
+testWith(
+  [LINUX],
+  'a holder with a dead socket is dead even if its process runs, as with a worker thread or a container',
+  async () => {
+    const folder = mkdtempSync(join(root, 'thread-'));
+    const first = await acquireLock(nodeFiles, folder, { takeOver: false });
+    const left = readFileSync(join(folder, 'lock'));
+    await expect(acquireLock(nodeFiles, folder, { takeOver: true })).rejects.toMatchObject({ code: 'log-in-use' });
+    await first.release();
+    writeFileSync(join(folder, 'lock'), left);
+    await (await acquireLock(nodeFiles, folder, { takeOver: false })).release();
+  },
+);
 
 test('concurrent acquires and releases never give the lock to two holders', async () => {
   const folder = mkdtempSync(join(root, 'many-'));
@@ -109,7 +114,7 @@ test('concurrent acquires and releases never give the lock to two holders', asyn
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('an owner removes dead sockets and keeps live ones', async () => {
+testWith([LINUX], 'an owner removes dead sockets and keeps live ones', async () => {
   const folder = mkdtempSync(join(root, 'litter-'));
   const contender = await listenAsOwner(folder, 'a'.repeat(16));
   writeFileSync(join(folder, socketName('b'.repeat(16))), '');

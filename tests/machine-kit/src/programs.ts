@@ -8,13 +8,19 @@ import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, test } from 'vitest';
 
-/** A program or file, and the Debian package that provides it. */
+/** A program, file or operating system. */
 export interface Program {
   readonly name: string;
-  readonly aptPackage: string;
+  /** The Debian package that provides it, if there is one. */
+  readonly aptPackage?: string;
   /** Where it is, or `null`. */
   readonly path: string | null;
 }
+
+/** For tests that use `/proc`, `/dev/full`, namespaces, or loopback addresses other than 127.0.0.1. */
+export const LINUX: Program = { name: 'Linux', path: process.platform === 'linux' ? '/' : null };
+/** For tests that use shell scripts, signals, FIFOs, symbolic links or file modes. */
+export const POSIX: Program = { name: 'POSIX system', path: process.platform === 'win32' ? null : '/' };
 
 /** Chromium, under any of its command names. */
 export const CHROMIUM: Program =
@@ -60,8 +66,9 @@ export function testWith(
 function add(programs: readonly Program[], name: string, as: (title: string, isSkipped: boolean) => void): void {
   const missing = programs.filter(({ path }) => path === null);
   if (missing.length === 0) return as(name, false);
-  const packages = missing.map(({ aptPackage }) => aptPackage).join(' ');
-  const why = `no ${missing.map((program) => program.name).join(', ')} here: apt install ${packages}`;
+  const packages = missing.flatMap(({ aptPackage }) => aptPackage ?? []);
+  const remedy = packages.length === missing.length ? `: apt install ${packages.join(' ')}` : '';
+  const why = `no ${missing.map((program) => program.name).join(', ')} here${remedy}`;
   if (process.env['DSYS_DEMAND'] !== '1') return as(`${name} (${why})`, true);
   test(name, () => {
     throw new Error(`demanded, but ${why}`);

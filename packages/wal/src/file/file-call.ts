@@ -48,7 +48,7 @@ export const libuvPool: CallRunner = {
       // biome-ignore lint/performance/noDynamicNamespaceImportAccess: a built-in module is not bundled.
       Reflect.apply(fs[call.name], undefined, [...args, done]);
     } catch (error) {
-      queueMicrotask(() => done(error as Error));
+      void Promise.resolve().then(() => done(error as Error));
     }
   },
 };

@@ -6,8 +6,10 @@
  *     this boot, our pid namespace                    alive if a process has this pid and the start time in the file;
  *                                                     the pid may have been reused
  *     this boot, another pid namespace (a container)  unknown: it counts as alive unless `takeOverLock` is set
- *     a system without /proc                          alive if a process has this pid
+ *     macOS                                           alive if `ps` lists this pid with the start time in the file
+ *     another system without /proc                    alive if a process has this pid
  */
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
@@ -19,12 +21,14 @@ export interface Holder {
   readonly pid: number;
   /** The id of the machine's boot; '' where unknown. */
   readonly bootId: string;
-  /** When the process started, in clock ticks since the boot; '' where unknown. */
+  /** When the process started, in a form that depends on the system and is only compared; '' where unknown. */
   readonly started: string;
   /** The pid namespace of the process; '' where unknown. */
   readonly namespace: string;
   /** Whether the holder listens on a socket in the log directory. */
   readonly listens?: boolean;
+  /** Whether the holder listens on a Windows named pipe. Releases up to 0.4 ignore this field, and check the pid. */
+  readonly hasPipe?: boolean;
   /** Whether the holder is a worker thread, which can end before its process does. Older lock files omit this field. */
   readonly isWorker?: boolean;
 }
@@ -41,7 +45,7 @@ export function parseHolder(text: string): Holder | null {
     return null;
   }
   if (typeof value !== 'object' || value === null) return null;
-  const { token, pid, bootId, started, namespace, listens, isWorker } = value as Record<string, unknown>;
+  const { token, pid, bootId, started, namespace, listens, hasPipe, isWorker } = value as Record<string, unknown>;
   const isString = (field: unknown): field is string => typeof field === 'string';
   if (!isString(token) || !/^[0-9a-f]{16}$/.test(token) || !Number.isSafeInteger(pid) || (pid as number) < 1)
     return null;
@@ -53,6 +57,7 @@ export function parseHolder(text: string): Holder | null {
     started,
     namespace,
     ...(listens === true ? { listens } : {}),
+    ...(hasPipe === true ? { hasPipe } : {}),
     ...(isWorker === true ? { isWorker } : {}),
   };
 }
@@ -89,7 +94,7 @@ export function listenerLiveness(
   const sockets = socketsOf(isRunning ? holder.pid : own.pid);
   if (sockets !== null) return sockets.includes(`lock-${holder.token}.`) ? 'alive' : 'dead';
   // The sockets cannot be listed, so only the pid is available. A running process does not prove that a worker thread
-  // is alive. The pid may also have been reused, so the result is at best `unknown`.
+  // is alive. Without a start time the pid may also have been reused, so the result is at best `unknown`.
   return isRunning && holder.isWorker !== true && holder.pid !== own.pid ? 'unknown' : 'dead';
 }
 
@@ -116,10 +121,7 @@ export function thisProcess(): Holder {
   };
 }
 
-/**
- * Returns a process's start time in clock ticks since boot, '' if the system does not report it, or `null` if the
- * process does not exist.
- */
+/** Returns a process's start time, '' if the system does not report it, or `null` if the process does not exist. */
 function startOfProcess(pid: number): string | null {
   const stat = ifReadable(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
   // The process name is in parentheses and may contain any character, so count fields after the last parenthesis. The
@@ -127,10 +129,24 @@ function startOfProcess(pid: number): string | null {
   if (stat !== '') return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3] ?? '';
   try {
     process.kill(pid, 0);
-    return '';
   } catch (error) {
-    return errorCode(error) === 'ESRCH' ? null : '';
+    if (errorCode(error) === 'ESRCH') return null;
   }
+  return process.platform === 'darwin' ? ifReadable(() => startOnMacOs(pid)) : '';
+}
+
+/**
+ * Returns the line of `ps` with a process's pid and start time. macOS stores that time when it creates the process
+ * (`p_start` in XNU's `bsd/kern/kern_fork.c`), so setting the clock cannot make a live holder look like another process.
+ */
+function startOnMacOs(pid: number): string {
+  return execFileSync('/bin/ps', ['-o', 'pid=', '-o', 'lstart=', '-p', String(pid)], {
+    // The holder and a contender must get the same text, whatever their time zones and languages.
+    env: { TZ: 'UTC0', LC_ALL: 'C' },
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: 5_000,
+  }).trim();
 }
 
 function ifReadable(read: () => string): string {

@@ -23,7 +23,7 @@ import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
 import { ROOM_FOR_LOCK } from './folder.js';
 import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness, thisProcess } from './holder.js';
-import { listenAsOwner, probeOwner, socketName } from './owner-liveness.js';
+import { listenAsOwner, probeOwner, probePipe, socketName } from './owner-liveness.js';
 
 /** A lock that is held. */
 export interface Lock {
@@ -59,7 +59,7 @@ async function tryToAcquire(
 ): Promise<Lock> {
   const self = thisProcess();
   const ownerSocket = await listenAsOwner(folder, self.token);
-  const own = ownerSocket === null ? self : { ...self, listens: true };
+  const own = { ...self, ...ownerSocket?.fields };
   const path = join(folder, LOCK);
   try {
     await claim(LOCK);
@@ -101,7 +101,7 @@ async function tryToAcquire(
       await files.link(draft, target);
       return true;
     } catch (error) {
-      if (isDiskFull(error) && isFull && ownerSocket !== null) return createLink(target);
+      if (isDiskFull(error) && isFull && own.listens === true) return createLink(target);
       if (['EEXIST', 'ENOENT'].includes(errorCode(error) ?? '')) return false;
       throw error;
     } finally {
@@ -197,15 +197,23 @@ async function readLinkedHolder(files: FileSystem, target: string): Promise<Hold
 async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
   if (holder.token === NOBODY) return;
   const isElsewhere = holder.pid !== 0 && holder.namespace !== own.namespace;
-  const life = holder.listens === true ? await combinedLiveness(folder, holder, own) : processLiveness(holder, own);
+  const life = await livenessOf(folder, holder, own);
   if (life === 'dead' || (life === 'unknown' && takeOver)) return;
   const who = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
   const where = isElsewhere ? `${who} of another container or pid namespace` : who;
+  // A holder that is known only by its pid counts as alive, but the pid may belong to another program by now.
+  const isOnlyPid = holder.started === '' && holder.listens !== true && holder.hasPipe !== true;
   const advice =
-    life === 'alive'
+    life === 'alive' && !isOnlyPid
       ? 'Close it there first. If this directory is a copy of an open log, remove the `lock*` files from the copy'
-      : 'This process cannot check whether that one is still running. If you are sure that it has exited, open with `takeOverLock: true`';
+      : 'This process cannot check whether that one is still running. If you are sure that it has exited, remove that file';
   throw new WalError('log-in-use', `${folder} is open in ${where} (${join(folder, LOCK)}). ${advice}.`);
+}
+
+async function livenessOf(folder: string, holder: Holder, own: Holder): Promise<Liveness> {
+  if (holder.listens === true) return combinedLiveness(folder, holder, own);
+  const byPipe = holder.hasPipe === true && process.platform === 'win32' ? await probePipe(holder.token) : 'unknown';
+  return byPipe === 'unknown' ? processLiveness(holder, own) : byPipe;
 }
 
 /** A holder with a socket is alive if either check finds it alive, and dead only if both find it dead. */

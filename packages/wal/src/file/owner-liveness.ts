@@ -8,13 +8,16 @@
  *
  * A socket cannot be reached through a second mount by FUSE or NFS, and macOS refuses connections when the backlog is
  * full. A `dead` result is therefore confirmed by the process check in `holder.ts`.
+ *
+ * On Windows the owner listens on a named pipe instead. A pipe does not depend on a mount, and Windows removes it when
+ * its owner exits (https://nodejs.org/api/net.html#identifying-paths-for-ipc-connections), so it needs no confirmation.
  */
 import { constants } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { perform } from './file-call.js';
 import { errorCode, isDiskFull } from './filesystem.js';
-import type { Liveness } from './holder.js';
+import type { Holder, Liveness } from './holder.js';
 import { ioThreads } from './io-scheduler.js';
 
 const openFolder = (path: string, flags: number) => perform<number>(ioThreads, { name: 'open', args: [path, flags] });
@@ -24,6 +27,8 @@ const removeFile = (path: string) => perform(ioThreads, { name: 'unlink', args: 
 
 /** The socket of an owner. */
 export interface OwnerSocket {
+  /** The fields of the lock file that tell contenders how to probe this owner. */
+  readonly fields: Pick<Holder, 'listens' | 'hasPipe'>;
   /** Closes the socket. Other processes then consider the owner dead. */
   end(): Promise<void>;
 }
@@ -38,7 +43,7 @@ export function socketName(token: string): string {
  * the disk is full.
  */
 export async function listenAsOwner(folder: string, token: string): Promise<OwnerSocket | null> {
-  if (process.platform === 'win32') return null;
+  if (process.platform === 'win32') return listenOnPipe(token);
   const file = join(folder, socketName(token));
   let address: Address | null = null;
   let server: Server | null = null;
@@ -56,7 +61,7 @@ export async function listenAsOwner(folder: string, token: string): Promise<Owne
       () => true,
       () => false,
     );
-    if (isNamed && (await probeOwner(folder, token)) === 'alive') return { end };
+    if (isNamed && (await probeOwner(folder, token)) === 'alive') return { fields: { listens: true }, end };
     await end();
     // A new owner's cleanup may have removed the temporary socket file. The cleanup runs only once, so retry.
     return isNamed ? null : listenAsOwner(folder, token);
@@ -84,6 +89,24 @@ export async function probeOwner(folder: string, token: string): Promise<Livenes
     return ['ECONNREFUSED', 'ENOENT'].includes(errorCode(error) ?? '') ? 'dead' : 'unknown';
   } finally {
     await address?.release();
+  }
+}
+
+const pipeName = (token: string): string => `\\\\.\\pipe\\dsys-wal-${token}`;
+
+async function listenOnPipe(token: string): Promise<OwnerSocket | null> {
+  const server = await listen(pipeName(token)).catch(() => null);
+  if (server === null) return null;
+  return { fields: { hasPipe: true }, end: () => stop(server) };
+}
+
+/** Checks the named pipe of the owner with this token. A pipe that is busy or forbidden gives `unknown`. */
+export async function probePipe(token: string): Promise<Liveness> {
+  try {
+    await tryConnect(pipeName(token));
+    return 'alive';
+  } catch (error) {
+    return errorCode(error) === 'ENOENT' ? 'dead' : 'unknown';
   }
 }
 

@@ -185,7 +185,8 @@ export class LogWriter {
   private schedule(): void {
     if (this.isScheduled || this.inFlight !== null) return;
     this.isScheduled = true;
-    queueMicrotask(() => {
+    // Jest's fake timers replace `queueMicrotask`, but they cannot hold back a promise.
+    void Promise.resolve().then(() => {
       this.isScheduled = false;
       if (this.inFlight === null) this.issue();
     });
