@@ -47,7 +47,7 @@ class Observer {
   see({ minute, address }: Request): void {
     this.top.add(address);
     this.hits.add(address);
-    if (minute > this.recent.newest) this.recent.advanceTo(minute);
+    this.recent.advanceToAtLeast(minute);
     this.recent.add(address);
   }
 }

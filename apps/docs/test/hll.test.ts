@@ -37,7 +37,7 @@ describe('the sketches', () => {
     for (let seed = 1; seed <= 12; seed++) {
       const { state } = play({ type: 'seed', seed }, add('a', 1_000), add('b', 10));
       const [a, b] = [sketchOf(state, 'a'), sketchOf(state, 'b')];
-      if (a.copy().merge(b).estimate() < a.estimate()) smaller++;
+      if (a.clone().merge(b).estimate() < a.estimate()) smaller++;
       const [first, , union] = rowsOf(state);
       expect(union!.estimate).toBeGreaterThanOrEqual(first!.estimate);
     }

@@ -167,6 +167,11 @@ export class RotatingBloomFilter {
     for (const generation of this.#generations) generation.clear();
   }
 
+  /** Returns an independent copy. */
+  clone(): RotatingBloomFilter {
+    return RotatingBloomFilter.fromBytes(this.toBytes());
+  }
+
   /** The filter as plain data that shares its words, for transfer to a worker. */
   toParts(): RotatingParts {
     return { generations: this.#generations.map((generation) => generation.toParts()) };

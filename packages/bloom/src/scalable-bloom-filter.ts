@@ -191,6 +191,11 @@ export class ScalableBloomFilter {
     this.#grow();
   }
 
+  /** Returns an independent copy. */
+  clone(): ScalableBloomFilter {
+    return ScalableBloomFilter.fromBytes(this.toBytes());
+  }
+
   /** The filter as plain data that shares its words, for transfer to a worker. */
   toParts(): ScalableParts {
     const { falsePositiveRate, initialCapacity, growth, tightening } = this;

@@ -70,8 +70,13 @@ export class ConservativeCountMin extends BaseCountMin {
   }
 
   /** Returns an independent copy. */
-  copy(): ConservativeCountMin {
+  clone(): ConservativeCountMin {
     return new ConservativeCountMin(copyTable(this.table));
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): ConservativeCountMin {
+    return this.clone();
   }
 
   /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */

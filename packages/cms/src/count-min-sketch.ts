@@ -144,8 +144,13 @@ export class CountMinSketch extends PlainCountMin {
   }
 
   /** Returns an independent copy. */
-  copy(): CountMinSketch {
+  clone(): CountMinSketch {
     return new CountMinSketch(copyTable(this.table));
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): CountMinSketch {
+    return this.clone();
   }
 
   /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */

@@ -306,8 +306,13 @@ export class DyadicCountMin {
   }
 
   /** Returns an independent copy. */
-  copy(): DyadicCountMin {
+  clone(): DyadicCountMin {
     return new DyadicCountMin(this.bits, this).merge(this);
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): DyadicCountMin {
+    return this.clone();
   }
 
   /** Resets the sketch to empty. */

@@ -37,8 +37,13 @@ export class CountMinSketch extends PlainCountMin {
   }
 
   /** Returns an independent copy. */
-  copy(): CountMinSketch {
+  clone(): CountMinSketch {
     return new CountMinSketch(copyTable(this.table));
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): CountMinSketch {
+    return this.clone();
   }
 
   /** Returns plain data for `JSON.stringify`, which `CountMinSketch.fromJSON` from `@dsys/cms` restores without loss. */

@@ -57,7 +57,7 @@ const MAX_PANES = 4096;
  * import { WindowedCountMin } from '@dsys/cms';
  *
  * const lastHour = WindowedCountMin.forError({ epsilon: 0.01, delta: 0.01, panes: 60 });
- * lastHour.advanceTo(Math.floor(Date.now() / 60_000));
+ * lastHour.advanceToAtLeast(Math.floor(Date.now() / 60_000));
  * lastHour.add('10.0.0.1');
  * const lastFiveMinutes = lastHour.count('10.0.0.1', { last: 5 });
  * ```
@@ -174,7 +174,8 @@ export class WindowedCountMin {
   }
 
   /**
-   * Makes the given pane the newest, and discards the panes that leave the window.
+   * Makes the given pane the newest, and discards the panes that leave the window. If pane numbers come from a
+   * clock, use {@link advanceToAtLeast}.
    *
    * @throws CountMinError `outside-window` if the pane is older than the newest one.
    */
@@ -189,6 +190,16 @@ export class WindowedCountMin {
     for (let i = 1; i <= steps; i++) this.#tables[(this.#newest + i) % this.panes] = null;
     if (pane - this.#newest >= this.panes) this.#tables.fill(null);
     this.#newest = pane;
+  }
+
+  /**
+   * Like {@link advanceTo}, but ignores a pane that is older than the newest one. Use it in request handlers, because
+   * the clock can step back, and a merged window can come from a machine whose clock is ahead. Keys then count in the
+   * newest pane until the clock catches up.
+   */
+  advanceToAtLeast(pane: number): void {
+    checkCount('pane', pane);
+    if (pane > this.#newest) this.advanceTo(pane);
   }
 
   /**
@@ -295,8 +306,13 @@ export class WindowedCountMin {
   }
 
   /** Returns an independent copy. */
-  copy(): WindowedCountMin {
+  clone(): WindowedCountMin {
     return new WindowedCountMin(this.#shape, this.panes).merge(this);
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): WindowedCountMin {
+    return this.clone();
   }
 
   /** Resets all counts, but keeps the number of the newest pane. */

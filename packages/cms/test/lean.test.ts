@@ -12,6 +12,6 @@ test('the lean sketch has the same counters as the full one, which can reuse the
   }
   expect(small).not.toBeInstanceOf(CountMinSketch);
   expect(new CountMinSketch(small.table).toBytes()).toEqual(whole.toBytes());
-  expect(small.copy().merge(small).count('key:2')).toEqual(whole.copy().merge(whole).count('key:2'));
+  expect(small.clone().merge(small).count('key:2')).toEqual(whole.clone().merge(whole).count('key:2'));
   expect(lean.CountMinSketch.create({ width: 3, depth: 1 }).total).toBe(0);
 });

@@ -223,7 +223,7 @@ describe('top-k', () => {
         }
         expect(hexOf(join(of(b), of(a)).toBytes())).toBe(hexOf(join(of(a), of(b)).toBytes()));
         expect(hexOf(TopK.fromBytes(merged.toBytes()).toBytes())).toBe(hexOf(merged.toBytes()));
-        expect(hexOf(merged.copy().toBytes())).toBe(hexOf(merged.toBytes()));
+        expect(hexOf(merged.clone().toBytes())).toBe(hexOf(merged.toBytes()));
       }),
     );
   });

@@ -92,7 +92,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
   test('a copy is independent, and clear resets the counts', () => {
     const sketch = Sketch.forError(errors);
     sketch.add('a');
-    const copy = sketch.copy();
+    const copy = sketch.clone();
     copy.add('a');
     sketch.clear();
     expect([sketch.count('a').estimate, sketch.total, copy.count('a').estimate]).toEqual([0, 0, 2]);
@@ -142,7 +142,7 @@ describe('plain sketches', () => {
   test('subtracting a decayed sketch causes no overflow, and the result still round-trips', () => {
     const source = CountMinSketch.create({ width: 1000, depth: 5 });
     source.addMany(Array.from({ length: 100 }, (_, i) => i));
-    const all = source.copy().merge(source);
+    const all = source.clone().merge(source);
     all.decay(0.5);
     source.decay(0.5);
     all.merge(source, { weight: -1 });

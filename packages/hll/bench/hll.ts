@@ -104,7 +104,7 @@ const dense = HyperLogLog.create();
 dense.addMany(freshKeys(-5, 200_000));
 const other = HyperLogLog.create();
 other.addMany(freshKeys(-4, 200_000));
-const merged = dense.copy().merge(other);
+const merged = dense.clone().merge(other);
 const bytes = dense.toBytes();
 const ROUNDS = 200;
 const repeated = (what: () => unknown) => (): unknown => {
@@ -120,7 +120,7 @@ await bench.compare({
   contenders: [
     { name: 'estimate, martingale', run: repeated(() => dense.estimate()) },
     { name: 'estimate, improved', run: repeated(() => merged.estimate()) },
-    { name: 'copy and merge', run: repeated(() => dense.copy().merge(other)) },
+    { name: 'copy and merge', run: repeated(() => dense.clone().merge(other)) },
     { name: 'toBytes', run: repeated(() => dense.toBytes()) },
     { name: 'fromBytes', run: repeated(() => HyperLogLog.fromBytes(bytes)) },
     { name: 'joint', operations: 20, run: () => Array.from({ length: 20 }, () => joint(dense, other)) },

@@ -161,8 +161,13 @@ export class CoreHyperLogLog {
   }
 
   /** Returns an independent copy. */
-  copy(): this {
+  clone(): this {
     return new (this.constructor as SketchConstructor<this>)(copyParts(this.parts) as never);
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): this {
+    return this.clone();
   }
 
   /** Resets the sketch to empty. */

@@ -176,7 +176,7 @@ function foldInto(into: Registers, from: Registers): void {
 
 /** Returns a deep copy. */
 export function copyParts({ precision, hash, hashes, tokens, registers }: Parts): Parts {
-  const parts: Parts = { precision, hash, hashes: null, tokens: null, registers: registers?.copy() ?? null };
+  const parts: Parts = { precision, hash, hashes: null, tokens: null, registers: registers?.clone() ?? null };
   if (hashes !== null) {
     parts.hashes = new Hashes(exactCapacity(precision));
     parts.hashes.lanes.set(hashes.lanes);

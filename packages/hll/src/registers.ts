@@ -154,7 +154,7 @@ export class Registers {
   }
 
   /** Returns an independent copy, including the martingale estimate. */
-  copy(): Registers {
+  clone(): Registers {
     const copy = new Registers(this.precision);
     copy.bytes.set(this.bytes.subarray(0, copy.bytes.length - 1));
     copy.martingale = this.martingale;

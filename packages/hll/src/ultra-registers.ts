@@ -140,7 +140,7 @@ export class UltraRegisters {
     return counts;
   }
 
-  copy(): UltraRegisters {
+  clone(): UltraRegisters {
     const copy = new UltraRegisters(this.precision);
     copy.bytes.set(this.bytes);
     copy.martingale = this.martingale;

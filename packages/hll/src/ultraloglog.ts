@@ -242,7 +242,7 @@ export class UltraLogLog {
     const isEmpty = theirs.bytes.every((register) => register === 0);
     const wasEmpty = this.parts.bytes.every((register) => register === 0);
     if (wasEmpty && !isEmpty && theirs.precision <= this.precision) {
-      this.#parts = theirs.copy();
+      this.#parts = theirs.clone();
       return this;
     }
     if (theirs.precision < this.precision) this.#parts = this.fold(theirs.precision).parts;
@@ -254,8 +254,13 @@ export class UltraLogLog {
   }
 
   /** Returns an independent copy. */
+  clone(): UltraLogLog {
+    return new UltraLogLog(this.parts.clone(), this.hash);
+  }
+
+  /** @deprecated Use {@link clone}. */
   copy(): UltraLogLog {
-    return new UltraLogLog(this.parts.copy(), this.hash);
+    return this.clone();
   }
 
   /**
@@ -264,7 +269,7 @@ export class UltraLogLog {
    */
   fold(precision: number): UltraLogLog {
     checkPrecision(precision, this.precision);
-    if (precision === this.precision) return this.copy();
+    if (precision === this.precision) return this.clone();
     const registers = new UltraRegisters(precision);
     if (this.parts.bytes.some((register) => register !== 0)) registers.martingale = Number.NaN;
     foldUltra(registers, this.parts);

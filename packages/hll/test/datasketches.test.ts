@@ -98,9 +98,9 @@ test('a merge uses the lower precision, for lists, sets and registers', () => {
       const high = DataSketchesHyperLogLog.create({ precision: 13 });
       for (let i = n; i < n + k; i++) high.add(i);
       const whole = of(n + k, 'HLL_8', 9).registers();
-      expect(low.copy().merge(high).registers()).toEqual(whole);
-      expect(high.copy().merge(low).registers()).toEqual(whole);
-      expect(high.copy().merge(low).precision).toBe(9);
+      expect(low.clone().merge(high).registers()).toEqual(whole);
+      expect(high.clone().merge(low).registers()).toEqual(whole);
+      expect(high.clone().merge(low).precision).toBe(9);
     }
 });
 
@@ -218,7 +218,7 @@ test('strings: utf16 matches Hive and Druid', () => {
   expect(here.registers()).toEqual(hive.registers());
   const made = DataSketchesHyperLogLog.create({ strings: 'utf16' });
   made.addMany(visitors);
-  expect(made.copy().fold(10).strings).toBe('utf16');
+  expect(made.clone().fold(10).strings).toBe('utf16');
   expect(made.merge(here).registers()).toEqual(hive.registers());
   expect(() => made.merge(of(1))).toThrow(expect.objectContaining({ code: 'different-dialects' }));
   expect(() => DataSketchesHyperLogLog.create({ strings: 'latin1' as never })).toThrow('strings must be');

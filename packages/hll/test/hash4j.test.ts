@@ -48,7 +48,7 @@ test('merging across precisions, folding, and becoming a HyperLogLog, as hash4j 
   const b = ultra(9, 2500, 9000);
   expect(toHex(hash4jState(a.fold(8)))).toBe(vectors.ullMerge.aDownsizedTo8);
   expect(toHex(hash4jState(a.toHyperLogLog()))).toBe(vectors.ullMerge.aAsHyperLogLog);
-  for (const merged of [a.copy().merge(b), b.copy().merge(a)]) {
+  for (const merged of [a.clone().merge(b), b.clone().merge(a)]) {
     expect(merged.precision).toBe(9);
     expect(toHex(hash4jState(merged))).toBe(vectors.ullMerge.mergedState);
     expect(merged.estimate()).toBeCloseTo(vectors.ullMerge.estimate, 6);

@@ -243,7 +243,7 @@ test('merging duplicates stays within the memory limit', () => {
   const sketch = HyperLogLog.create({ precision: 14 });
   for (let i = 0; i < 1536; i++) sketch.add(i);
   expect([sketch.representation, sketch.memoryBytes]).toEqual(['sparse', 8192]);
-  sketch.merge(sketch.copy());
+  sketch.merge(sketch.clone());
   expect([sketch.representation, sketch.memoryBytes]).toEqual(['sparse', 8192]);
 });
 

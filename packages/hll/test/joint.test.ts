@@ -26,7 +26,7 @@ test('small sets are counted one by one', () => {
 
 test('identical sets overlap completely, and disjoint sets do not', () => {
   const a = of(0, 100_000);
-  const same = joint(a, a.copy());
+  const same = joint(a, a.clone());
   expect(same.jaccard.estimate).toBeGreaterThan(0.999);
   expect(same.both.estimate).toBeCloseTo(a.estimate('improved'), -3);
   const apart = joint(a, of(100_000, 200_000));
@@ -64,7 +64,7 @@ describe('reported errors match seeded trials', () => {
       squares += z * z;
       jaccards += ((found.jaccard.estimate - both / (onlyA + onlyB + both)) / found.jaccard.error) ** 2;
       expected += found.both.error ** 2;
-      plain += (a.estimate('improved') + b.estimate('improved') - a.copy().merge(b).estimate() - both) ** 2;
+      plain += (a.estimate('improved') + b.estimate('improved') - a.clone().merge(b).estimate() - both) ** 2;
     }
     expect(Math.abs(sum / trials)).toBeLessThan(0.6);
     expect(Math.sqrt(squares / trials)).toBeGreaterThan(0.6);

@@ -12,7 +12,7 @@ interface Lawful {
   readonly precision: number;
   addMany(elements: readonly string[]): number;
   merge(other: Lawful): Lawful;
-  copy(): Lawful;
+  clone(): Lawful;
   registers(): Uint8Array;
   toBytes(): Uint8Array;
 }
@@ -75,7 +75,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
   test('merge is commutative', () => {
     holds(
       fc.property(anySketch, anySketch, (a, b) => {
-        expect(state(a.copy().merge(b))).toBe(state(b.copy().merge(a)));
+        expect(state(a.clone().merge(b))).toBe(state(b.clone().merge(a)));
       }),
     );
   });
@@ -83,8 +83,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
   test('merge is associative', () => {
     holds(
       fc.property(anySketch, anySketch, anySketch, (a, b, c) => {
-        const left = a.copy().merge(b).merge(c);
-        const right = a.copy().merge(b.copy().merge(c));
+        const left = a.clone().merge(b).merge(c);
+        const right = a.clone().merge(b.clone().merge(c));
         expect(state(left)).toBe(state(right));
       }),
     );
@@ -93,7 +93,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
   test('merge is idempotent, and with itself, too', () => {
     holds(
       fc.property(anySketch, anySketch, (a, b) => {
-        const merged = a.copy().merge(b);
+        const merged = a.clone().merge(b);
         const before = state(merged);
         expect(state(merged.merge(b))).toBe(before);
         expect(state(merged.merge(merged))).toBe(before);
@@ -162,7 +162,7 @@ describe('sparse and dense', () => {
         const [a, b] = [HyperLogLog.create({ precision: 10 }), HyperLogLog.create({ precision: 10 })];
         a.addMany(keys(r.from, r.from + r.count));
         b.addMany(keys(s.from, s.from + s.count));
-        const [ab, ba] = [a.copy().merge(b), b.copy().merge(a)];
+        const [ab, ba] = [a.clone().merge(b), b.clone().merge(a)];
         if (r.count > 0 && s.count > 0) expect(ab.toBytes()).toEqual(ba.toBytes());
         expect(ab.estimate('improved')).toBe(ba.estimate('improved'));
       }),

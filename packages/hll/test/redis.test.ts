@@ -61,7 +61,7 @@ test('a sparse string that PFDEBUG TODENSE made dense has the same registers, an
 test('merging gives the registers of PFMERGE', () => {
   for (const { fileA, fileB, file, pfcountMerged } of vectors.hllMerge) {
     const a = RedisHyperLogLog.fromBytes(vector(`redis/${fileA}`));
-    const merged = a.copy().merge(RedisHyperLogLog.fromBytes(vector(`redis/${fileB}`)));
+    const merged = a.clone().merge(RedisHyperLogLog.fromBytes(vector(`redis/${fileB}`)));
     expect(merged.registers()).toEqual(RedisHyperLogLog.fromBytes(vector(`redis/${file}`)).registers());
     expect(merged.pfcount()).toBe(BigInt(pfcountMerged));
   }

@@ -65,12 +65,12 @@ test('a merge ends the martingale, an empty sketch does not', () => {
   const sketch = of(0, 1000);
   expect(
     sketch
-      .copy()
+      .clone()
       .merge(UltraLogLog.create({ precision: 10 }))
       .toBytes(),
   ).toEqual(sketch.toBytes());
   expect(UltraLogLog.create({ precision: 10 }).merge(sketch).toBytes()).toEqual(sketch.toBytes());
-  const merged = sketch.copy().merge(of(500, 1500));
+  const merged = sketch.clone().merge(of(500, 1500));
   expect(merged.hasMartingale).toBe(false);
   expect(merged.estimate()).toBe(merged.estimate('fgra'));
 });

@@ -75,7 +75,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
       const ours = of(keys(0, n), parameters);
       const other = theirs(k, sql, Math.floor(n / 2));
       const [united] = postgres.query(`SELECT hll_union(${literal(ours)}, '\\x${other}'::hll)::text`);
-      const merged = ours.copy().merge(PostgresHyperLogLog.fromBytes(Buffer.from(other, 'hex')));
+      const merged = ours.clone().merge(PostgresHyperLogLog.fromBytes(Buffer.from(other, 'hex')));
       expect(`\\x${toHex(merged.toBytes())}`).toBe(united);
     }
   });

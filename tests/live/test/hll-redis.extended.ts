@@ -60,7 +60,7 @@ describeWith([REDIS], 'Redis', () => {
     await pfadd('theirs', keys(n / 2, k));
     await redis.call('DEL', 'both');
     await redis.call('PFMERGE', 'both', 'ours', 'theirs');
-    const merged = ours.copy().merge(await got('theirs'));
+    const merged = ours.clone().merge(await got('theirs'));
     expect((await got('both')).registers()).toEqual(merged.registers());
     expect(await redis.call('PFCOUNT', 'both')).toBe(Number(merged.pfcount()));
     expect(await redis.call('PFCOUNT', 'ours', 'theirs')).toBe(Number(merged.pfcount()));

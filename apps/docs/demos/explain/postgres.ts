@@ -59,7 +59,7 @@ export function explainPostgres(bytes: Uint8Array): Explained {
       ),
     ],
     ask: (key) =>
-      sketch.copy().add(key)
+      sketch.clone().add(key)
         ? `“${key}” (by hll_hash_text) was never added: it would change something.`
         : `“${key}” (by hll_hash_text) changes nothing: it was added, or its register had as much from others.`,
     code: [

@@ -47,7 +47,7 @@ export function explainRedis(bytes: Uint8Array): Explained {
       { title: 'the elements', why: 'a register stores a rank, not the element that produced it' },
     ],
     ask: (key) =>
-      sketch.copy().add(key)
+      sketch.clone().add(key)
         ? `“${key}” was never added: it would raise a register.`
         : `“${key}” changes nothing: it was added, or its register had as much from others.`,
     code: [

@@ -22,7 +22,7 @@ export function codeFor(state: State): string {
     '',
     'console.log(a.bounds(2));',
     '// Either day: a union is at least as large as its larger part.',
-    'console.log(Math.max(a.copy().merge(b).estimate(), a.estimate(), b.estimate()));',
+    'console.log(Math.max(a.clone().merge(b).estimate(), a.estimate(), b.estimate()));',
     'console.log(intersection(a, b));',
   ].join('\n');
 }

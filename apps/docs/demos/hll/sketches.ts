@@ -56,7 +56,7 @@ export function rowsOf(state: State): Row[] {
   const { a: onlyA, b: onlyB, both } = state.counts;
   const words = new Set(state.words).size;
   const [a, b] = [sketchOf(state, 'a'), sketchOf(state, 'b')];
-  const union = a.copy().merge(b);
+  const union = a.clone().merge(b);
   const common = joint(a, b).both;
   const naive = a.estimate('improved') + b.estimate('improved') - union.estimate('improved');
   // Assumes that the three errors are independent. They are correlated, by an unknown amount.

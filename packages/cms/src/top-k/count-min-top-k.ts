@@ -134,8 +134,13 @@ export class CountMinTopK extends BaseTopK {
   }
 
   /** Returns an independent copy. */
-  copy(): CountMinTopK {
+  clone(): CountMinTopK {
     return new CountMinTopK(Candidates.of(this.k, this.candidates.sorted()), copyTable(this.table));
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): CountMinTopK {
+    return this.clone();
   }
 
   /** Serializes the list for `TopK.fromBytes`. The format is stable. */

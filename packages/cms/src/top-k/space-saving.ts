@@ -122,8 +122,13 @@ export class SpaceSaving extends BaseTopK {
   }
 
   /** Returns an independent copy. */
-  copy(): SpaceSaving {
+  clone(): SpaceSaving {
     return new SpaceSaving(Candidates.of(this.capacity, this.candidates.sorted()), this.#total);
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): SpaceSaving {
+    return this.clone();
   }
 
   /** Serializes the list for `TopK.fromBytes`. The format is stable. */

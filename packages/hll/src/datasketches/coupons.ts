@@ -63,7 +63,7 @@ export class Coupons {
     for (const coupon of old) if (coupon !== 0) this.slots[slotOf(this.slots, coupon)] = coupon;
   }
 
-  copy(): Coupons {
+  clone(): Coupons {
     const copy = new Coupons();
     copy.slots = this.slots.slice();
     copy.isTable = this.isTable;

@@ -212,7 +212,7 @@ export class DataSketchesHyperLogLog {
       );
     if (other.#coupons?.count === 0) return this.#lower(other.#precision);
     if (this.#coupons?.count === 0) {
-      const copied = other.copy().#lower(this.#precision);
+      const copied = other.clone().#lower(this.#precision);
       this.#precision = copied.#precision;
       this.#coupons = copied.#coupons;
       this.#registers = copied.#registers;
@@ -258,17 +258,22 @@ export class DataSketchesHyperLogLog {
   }
 
   /** Returns an independent copy. */
-  copy(): DataSketchesHyperLogLog {
+  clone(): DataSketchesHyperLogLog {
     const copy = new DataSketchesHyperLogLog(this.#precision, this.type, this.strings);
-    copy.#coupons = this.#coupons?.copy() ?? null;
-    copy.#registers = this.#registers?.copy() ?? null;
+    copy.#coupons = this.#coupons?.clone() ?? null;
+    copy.#registers = this.#registers?.clone() ?? null;
     return copy;
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): DataSketchesHyperLogLog {
+    return this.clone();
   }
 
   /** Returns a copy reduced to a precision from 4 to the current one. */
   fold(precision: number): DataSketchesHyperLogLog {
     checkPrecision(precision, this.#precision);
-    return this.copy().#lower(precision);
+    return this.clone().#lower(precision);
   }
 
   /** Returns a copy of the registers, one byte each. */

@@ -219,11 +219,16 @@ export class PostgresHyperLogLog {
   }
 
   /** Returns an independent copy. */
-  copy(): PostgresHyperLogLog {
+  clone(): PostgresHyperLogLog {
     return new PostgresHyperLogLog(this.parameters, {
       explicit: this.#explicit === null ? null : new Set(this.#explicit),
-      registers: this.#registers?.copy() ?? null,
+      registers: this.#registers?.clone() ?? null,
     });
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): PostgresHyperLogLog {
+    return this.clone();
   }
 
   /**
@@ -231,7 +236,7 @@ export class PostgresHyperLogLog {
    * parameters.
    */
   fold(precision: number): PostgresHyperLogLog {
-    if (precision === this.precision) return this.copy();
+    if (precision === this.precision) return this.clone();
     throw new HllError(
       'different-parameters',
       `a PostgreSQL sketch cannot change its precision from ${this.precision} to ${String(precision)}`,

@@ -133,15 +133,20 @@ export class RedisHyperLogLog {
   }
 
   /** Returns an independent copy. */
+  clone(): RedisHyperLogLog {
+    return new RedisHyperLogLog(this.#registers.clone(), this.#read);
+  }
+
+  /** @deprecated Use {@link clone}. */
   copy(): RedisHyperLogLog {
-    return new RedisHyperLogLog(this.#registers.copy(), this.#read);
+    return this.clone();
   }
 
   /** Returns a copy. Only precision 14 is allowed, since Redis has no other. */
   fold(precision: number): RedisHyperLogLog {
     if (precision !== PRECISION)
       throw new HllError('different-parameters', `a Redis sketch must have precision 14, got ${String(precision)}`);
-    return this.copy();
+    return this.clone();
   }
 
   /** Returns a copy of the registers, one byte each. */
