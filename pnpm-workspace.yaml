@@ -78,6 +78,7 @@ catalog:
   fastest-levenshtein: ^1.0.16
   fastify: 5.12.10
   gryadka: 1.61.8
+  ioredis: 5.11.1
   iovalkey: 0.4.0
   knip: 6.44.2
   lmdb: 3.5.6
@@ -97,6 +98,7 @@ catalog:
   typedoc-plugin-markdown: 4.14.1
   typedoc-vitepress-theme: 1.1.4
   typescript: npm:@typescript/typescript6@6.0.2
+  undici: 7.30.5
   vite: 8.3.8
   vitepress: 2.0.0-alpha.20
   vitest: 4.1.12

@@ -10,35 +10,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { Ring } from '@dsys/hashring';
+import { openPool } from '@dsys/hashring/pool';
 import type { Kv } from '@dsys/kv';
 import { testKvCluster } from '@dsys/kv/testing';
-
-/** Reads through the cache that owns a key. */
-class CacheClient {
-  ring: Ring<{ id: string; url: string }> | null = null;
-
-  /** Rebuilds the ring whenever the list changes. Placement depends only on the IDs, so all clients agree on it. */
-  async follow(kv: Kv): Promise<void> {
-    for await (const caches of kv.discover('cache'))
-      this.ring = caches.length === 0 ? null : Ring.of(caches.map((cache) => ({ id: cache.id, url: cache.text() })));
-  }
-
-  async get(key: string, load: () => Promise<string>): Promise<string> {
-    if (this.ring === null) return load();
-    const url = `${this.ring.owner(key).url}/${encodeURIComponent(key)}`;
-    // A crashed cache stays listed until its lease expires, so a failed request counts as a miss.
-    const request = (init?: RequestInit): Promise<string> =>
-      fetch(url, { ...init, signal: AbortSignal.timeout(1_000) })
-        .then((response) => response.text())
-        .catch(() => '');
-    const cached = await request();
-    if (cached !== '') return cached;
-    const value = await load();
-    await request({ method: 'PUT', body: value });
-    return value;
-  }
-}
 
 /** Starts a cache server, and registers it once it listens. */
 async function startCache(kv: Kv, id: string): Promise<{ leave(): Promise<void>; stop(): void }> {
@@ -59,27 +33,41 @@ async function startCache(kv: Kv, id: string): Promise<{ leave(): Promise<void>;
 }
 
 const hosts = await testKvCluster();
-const client = new CacheClient();
-const following = client.follow(hosts.member('n1'));
+// A crashed cache stays listed until its lease expires. The pool ejects it sooner.
+const pool = openPool({ nodes: hosts.member('n1').discover('cache'), open: (cache) => cache.text(), failover: true });
 
-const keys = Array.from({ length: 100 }, (_, i) => `user:${i}`);
+/** Reads through the cache that owns a key. If no cache is available, that counts as a miss. */
+async function get(key: string, load: () => Promise<string>): Promise<string> {
+  const path = `/${encodeURIComponent(key)}`;
+  const request = (init?: RequestInit): Promise<string> =>
+    pool
+      .run(key, async (url, { signal }) => (await fetch(url + path, { ...init, signal })).text(), { idempotent: true })
+      .catch(() => '');
+  const cached = await request();
+  if (cached !== '') return cached;
+  const value = await load();
+  await request({ method: 'PUT', body: value });
+  return value;
+}
+
+const keys = Array.from({ length: 100 }, (_, i) => `usér:${i}`);
 let requests = 0;
 let wrong = 0;
 let isRunning = true;
 const load = [0, 1, 2, 3].map(async () => {
   while (isRunning) {
     const key = keys[requests++ % keys.length]!;
-    if ((await client.get(key, () => nextTurn(`profile of ${key}`))) !== `profile of ${key}`) wrong++;
+    if ((await get(key, () => nextTurn(`profile of ${key}`))) !== `profile of ${key}`) wrong++;
   }
 });
 
 let owners: (string | undefined)[] = [];
 /** Waits until the ring has these caches and has served every key, and prints how many keys changed their owner. */
 async function report(event: string, ids: string): Promise<void> {
-  while (client.ring?.nodes.map(({ id }) => id).join(' ') !== ids) await sleep(10);
-  const { ring } = client;
+  const listed = () => pool.status().nodes.map(({ id }) => id);
+  while (listed().join(' ') !== ids) await sleep(10);
   const before = owners;
-  owners = keys.map((key) => ring.owner(key).id);
+  owners = keys.map((key) => pool.owner(key)?.id);
   for (const end = requests + keys.length; requests < end; ) await sleep(10);
   console.log(
     `${event}: the ring has ${ids}, and ${owners.filter((id, i) => id !== before[i]).length} keys have a new owner`,
@@ -104,5 +92,5 @@ isRunning = false;
 await Promise.all(load);
 console.log(`${wrong} of ${requests} requests had a wrong result`);
 await c1.leave();
-await hosts.member('n1').close();
-await Promise.all([following, hosts.close()]);
+await pool.close();
+await hosts.close();

@@ -11,3 +11,12 @@ test('the driver guide’s excerpt of the ping counter matches its source', () =
   for (const [, lines] of fragments)
     for (const line of lines!.trimEnd().split('\n')) expect(worked).toContain(`${line}\n`);
 });
+
+test.each([
+  ['shard-a-cache', 'cache.ts'],
+  ['load-balancer', 'router.ts'],
+  ['shared-sketches', 'shared-sketch.ts'],
+])('the %s guide shows the code that its example runs', (name, file) => {
+  const source = read(`../${name}/${file}`);
+  expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));
+});

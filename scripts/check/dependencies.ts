@@ -50,6 +50,7 @@ export const IO_ENTRIES: readonly string[] = [
   'port',
   'browser',
   'portable',
+  'pool',
   'api',
   'recipes',
   'etcd',

@@ -1,13 +1,26 @@
 import { InvariantViolation } from '@dsys/codec';
 import type { Key } from './dialect.js';
 import { outOfRange, RingError, resolveOptions } from './errors.js';
-import type { RingNode } from './node.js';
+import { idOf, type RingNode } from './node.js';
+import type { Skip } from './placement.js';
 import type { Ring } from './ring.js';
+import { listed } from './roster.js';
 
 /** Options for {@link bounded}. */
 export interface BoundedOptions {
   /** Fraction by which a node's load may exceed its fair share: 0.25 means 25 %. Above 0 and at most 1,000. */
   readonly epsilon: number;
+}
+
+/** Options for {@link BoundedLoads.acquire}. */
+export interface AcquireOptions<N extends RingNode = RingNode> {
+  /**
+   * Nodes that count as down for this request. A retry must skip the nodes that it has tried, because a dead node has
+   * no load and would be chosen again.
+   *
+   * @defaultValue No node is skipped.
+   */
+  readonly skip?: Skip<N> | undefined;
 }
 
 /** A request in flight. It counts toward its node's load until it is released. */
@@ -32,9 +45,14 @@ export interface BoundedLoads<N extends RingNode = RingNode> {
   /**
    * Assigns a request to a node. Release the lease when the request completes.
    *
-   * @throws RingError `no-node-up` if every node is down.
+   * @throws RingError `no-node-up` if every node is down or skipped.
    */
-  acquire(key: Key): Lease<N>;
+  acquire(key: Key, options?: AcquireOptions<N>): Lease<N>;
+  /**
+   * Records the result of a health check, like `setUp` or `setDown`. An unknown ID is ignored, because a check can end
+   * after its node was removed.
+   */
+  setHealth(id: string, isUp: boolean): void;
   /**
    * Stops assigning requests to a node until `setUp` is called. Its open leases remain valid.
    *
@@ -102,9 +120,18 @@ interface Place {
  * ```
  */
 export function bounded<N extends RingNode>(ring: Ring<N>, options: BoundedOptions): BoundedLoads<N> {
+  return new Loads(ring, epsilonOf(options));
+}
+
+/** Returns a node's capacity for one more request, given the requests in flight on all nodes. */
+export const boundedCapacity = (epsilon: number, inFlight: number, weight: number, totalWeight: number): number =>
+  Math.ceil(((1 + epsilon) * (inFlight + 1) * weight) / totalWeight);
+
+/** Validates the options, and returns ε. */
+export function epsilonOf(options: BoundedOptions): number {
   const { epsilon } = resolveOptions('bounded', options, { epsilon: true });
   if (!(epsilon > 0 && epsilon <= 1000)) throw outOfRange('epsilon', 'above 0 and at most 1000', epsilon);
-  return new Loads(ring, epsilon);
+  return epsilon;
 }
 
 class Loads<N extends RingNode> implements BoundedLoads<N> {
@@ -130,19 +157,30 @@ class Loads<N extends RingNode> implements BoundedLoads<N> {
     return this.#inFlight;
   }
 
-  acquire(key: Key): Lease<N> {
+  acquire(key: Key, options?: AcquireOptions<N>): Lease<N> {
     if (this.#weight === 0)
       throw new RingError('no-node-up', 'every node is down; call setUp for a node, or call follow with another ring');
     const { nodes } = this.#ring;
+    const skipped = options?.skip ? this.#skipped(options.skip) : undefined;
+    const totals = skipped && totalsOf(this.#places.filter((_, index) => !skipped[index]));
+    if (totals?.weight === 0) throw new RingError('no-node-up', 'every node is down or skipped');
     const walk = this.#ring.walk(key);
     for (let steps = walk.length; steps > 0; steps--) {
       const index = walk.nextNode();
       const place = this.#places[index]!;
-      if (place.load < this.#capacity(place)) return this.#lease(nodes[index]!, place);
+      if (skipped?.[index]) continue;
+      if (place.load < this.#capacity(place, totals?.inFlight, totals?.weight))
+        return this.#lease(nodes[index]!, place);
     }
     throw new InvariantViolation(
       'the total capacity of the nodes that are up must exceed the number of requests in flight',
     );
+  }
+
+  setHealth(id: string, isUp: boolean): void {
+    if (!this.#ring.has(id)) return;
+    if (isUp) this.setUp(id);
+    else this.setDown(id);
   }
 
   setDown(id: string): void {
@@ -183,8 +221,16 @@ class Loads<N extends RingNode> implements BoundedLoads<N> {
     return this.#places[this.#ring.roster.at(id)]!;
   }
 
-  #capacity({ up, reachable, weight }: Place): number {
-    return up && reachable ? Math.ceil(((1 + this.epsilon) * (this.#inFlight + 1) * weight) / this.#weight) : 0;
+  /** Returns whether each node is skipped, by node index. */
+  #skipped(skip: Skip<N>): boolean[] {
+    const { nodes } = this.#ring;
+    if (typeof skip === 'function') return nodes.map((node) => skip(node));
+    const ids = new Set(listed('skip', skip, (node) => idOf(node ?? '')));
+    return nodes.map((node) => ids.has(idOf(node)));
+  }
+
+  #capacity({ up, reachable, weight }: Place, inFlight = this.#inFlight, totalWeight = this.#weight): number {
+    return up && reachable ? boundedCapacity(this.epsilon, inFlight, weight, totalWeight) : 0;
   }
 
   #lease(node: N, place: Place): Lease<N> {
@@ -201,12 +247,19 @@ class Loads<N extends RingNode> implements BoundedLoads<N> {
   }
 
   #count(): void {
-    this.#weight = 0;
-    this.#inFlight = 0;
-    for (const { up, reachable, weight, load } of this.#places) {
-      if (!up || !reachable) continue;
-      this.#weight += weight;
-      this.#inFlight += load;
-    }
+    const { weight, inFlight } = totalsOf(this.#places);
+    this.#weight = weight;
+    this.#inFlight = inFlight;
   }
+}
+
+/** Sums the weights and loads of the nodes that are up and reachable. */
+function totalsOf(places: readonly Place[]): { weight: number; inFlight: number } {
+  const totals = { weight: 0, inFlight: 0 };
+  for (const { up, reachable, weight, load } of places) {
+    if (!up || !reachable) continue;
+    totals.weight += weight;
+    totals.inFlight += load;
+  }
+  return totals;
 }

@@ -2,9 +2,9 @@
  * Consistent hashing: every process assigns a key to the same node, and few keys move when nodes are added or removed.
  *
  * Start with {@link Ring}. Compatibility modes for other clients (ketama, nginx, HAProxy, Envoy and more) are in
- * `@dsys/hashring/compat`.
+ * `@dsys/hashring/compat`. `@dsys/hashring/pool` adds clients, health checks and failover.
  */
-export { type BoundedLoads, type BoundedOptions, bounded, type Lease } from './bounded.js';
+export { type AcquireOptions, type BoundedLoads, type BoundedOptions, bounded, type Lease } from './bounded.js';
 export type { NodeMovement, RingChange, RingPreview } from './change.js';
 export type { RingOptions } from './core-ring.js';
 export type { Bounds, Key, RingDialect, Search, Ties } from './dialect.js';

@@ -41,6 +41,9 @@ export const MAX_WEIGHT = 1_000_000;
 /** The id of a node in either form. */
 export const idOf = (node: RingNode): string => (typeof node === 'string' ? node : node.id);
 
+/** The weight of a node in either form. */
+export const weightOf = (node: RingNode): number => (typeof node === 'string' ? 1 : (node.weight ?? 1));
+
 /** Validates and normalizes a node. Throws a `TypeError` or `RangeError` that names the invalid field. */
 export function memberOf(node: RingNode): Member {
   const { id, weight = 1, zone = '' } = typeof node === 'string' ? { id: node } : (node ?? {});

@@ -40,8 +40,8 @@ export interface Capabilities {
   readonly ranges: boolean;
 }
 
-/** The nodes to skip: ids (an array, a `Set` …), or a predicate, which is called at most once for each node. */
-export type Skip<N extends RingNode = RingNode> = Iterable<string> | ((node: N) => boolean);
+/** The nodes to skip: IDs or node objects (in an array, a `Set` …), or a predicate that is called at most once per node. */
+export type Skip<N extends RingNode = RingNode> = Iterable<RingNode> | ((node: N) => boolean);
 
 /** Options for `owners`. */
 export interface OwnersOptions<N extends RingNode = RingNode> {

@@ -1,5 +1,5 @@
 import { outOfRange, requireOptions, wrongType } from './errors.js';
-import type { RingNode } from './node.js';
+import { idOf, type RingNode } from './node.js';
 import type { OwnersOptions } from './placement.js';
 import { listed, type Roster } from './roster.js';
 
@@ -24,7 +24,7 @@ export function preferenceList<N extends RingNode>(
   const isDown = typeof skip === 'function' ? skip : undefined;
   // Indices of the nodes already chosen or skipped. Unknown IDs map to -1, which must not be counted.
   const seen = new Set<number>();
-  if (skip && !isDown) listed('skip', skip as Iterable<string>, (id) => seen.add(roster.indexOf(id)));
+  if (skip && !isDown) listed('skip', skip as Iterable<RingNode>, (node) => seen.add(roster.indexOf(idOf(node ?? ''))));
   seen.delete(-1);
 
   // `rounds[r]` holds the r-th node found in each zone. Without zone spreading, all nodes are in round 0.

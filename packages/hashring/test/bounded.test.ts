@@ -145,3 +145,27 @@ test('nodes without points receive no requests and add no capacity', () => {
   for (const key of keysOf(50)) expect(loads.acquire(key).node).toBe('a');
   expect(loads.capacityOf('b')).toBe(0);
 });
+
+describe('retries and health checks', () => {
+  const ring = Ring.of([{ id: 'a' }, { id: 'b' }, { id: 'c' }]);
+  const dead = ring.owner('hot');
+
+  test.each([[[dead]], [new Set([dead.id])], [(node: RingNodeObject) => node === dead]])(
+    'with skip %o, the other nodes share the whole load',
+    (skip) => {
+      const loads = bounded(ring, { epsilon: 0.01 });
+      for (let i = 0; i < 100; i++) loads.acquire('hot', { skip });
+      expect(ring.owners('hot', { n: 3 }).map(({ id }) => loads.loadOf(id))).toEqual([0, 51, 49]);
+      expect(ring.owners('hot', { n: 3, skip })).toEqual(ring.owners('hot', { n: 3 }).slice(1));
+      expect(() => loads.acquire('hot', { skip: ring.nodes })).toThrow('down or skipped');
+    },
+  );
+
+  test('setHealth ignores a node that was removed during its check', () => {
+    const loads = bounded(ring, { epsilon: 0.25 });
+    loads.follow(ring.without('a'));
+    for (const id of ['a', 'b']) loads.setHealth(id, false);
+    loads.follow(ring);
+    expect([loads.isUp('a'), loads.isUp('b')]).toEqual([true, false]);
+  });
+});

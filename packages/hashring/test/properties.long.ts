@@ -8,3 +8,4 @@ import './ownership.test.js';
 import './points.test.js';
 import './ring.test.js';
 import './strategies.test.js';
+import './pool/model.test.js';

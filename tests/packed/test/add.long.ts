@@ -67,7 +67,7 @@ describe.each(MANAGERS)('$title', ({ title, command, tool, frozen }) => {
     'runs the first JavaScript program of %s.md without edits',
     async (guide) => {
       const { snippets } = extract(guide, read(ROOT, 'apps/docs/guide', `${guide}.md`));
-      const snippet = snippets.find(({ language }) => language === 'mjs')!;
+      const snippet = snippets.find((each) => each.run && each.language === 'mjs')!;
       writeFileSync(join(cwd, `${guide}.mjs`), snippet.lines.map(({ text }) => text).join('\n'));
       expect(brokenPromises(snippet, await runNode(`${guide}.mjs`))).toEqual([]);
     },

@@ -89,7 +89,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Remove a server, and see that only its keys move.',
       link: 'demos/hashring/',
     },
-    program: 'shard-a-cache.ts',
+    program: 'shard-a-cache/main.ts',
   },
   sketch: {
     package: '@dsys/hll, cms, bloom',

@@ -1,0 +1,10 @@
+/**
+ * A pool of clients, one per server, with calls routed by consistent hashing. It adds health checks, timeouts, retries
+ * and failover to any client library, such as ioredis, undici or a memcached client. Start with {@link openPool}.
+ *
+ * @module
+ */
+export { isConnectionError, PoolError, type PoolErrorCode } from './errors.js';
+export type { NodeSource, PoolClock, PoolOptions, RunOptions } from './options.js';
+export { openPool } from './pool.js';
+export type { CallContext, GroupResult, NodeState, NodeStatus, Pool, PoolEvents, PoolStatus } from './types.js';

@@ -1,0 +1,98 @@
+/** Follows a source of node lists, and compares one list with the next. */
+import { isUint8Array } from '@dsys/codec';
+import { diff } from '../diff.js';
+import { idOf, type RingNode, weightOf } from '../node.js';
+import type { Placement } from '../placement.js';
+import { Ring } from '../ring.js';
+import { Attempts } from './attempts.js';
+import type { NodeSource, Settings } from './options.js';
+
+interface Subscriber<N> {
+  onList(nodes: Iterable<N>): void;
+  onError(error: unknown): void;
+  onEnd(): void;
+}
+
+/** Delivers the source's lists until the returned function is called. Throws if a fixed list is invalid. */
+export function follow<N extends RingNode, C>(settings: Settings<N, C>, subscriber: Subscriber<N>): () => void {
+  const { nodes } = settings;
+  if (typeof nodes === 'function') return poll(nodes, settings, subscriber);
+  if (Symbol.asyncIterator in Object(nodes)) return iterate(nodes as AsyncIterable<Iterable<N>>, subscriber);
+  subscriber.onList(nodes as Iterable<N>);
+  return () => {};
+}
+
+function poll<N extends RingNode, C>(
+  load: Extract<NodeSource<N>, (context: never) => unknown>,
+  { clock, pollIntervalMs, timeoutMs }: Settings<N, C>,
+  { onList, onError }: Subscriber<N>,
+): () => void {
+  const polls = new Attempts(clock);
+  const limits = { timeoutMs: Math.max(timeoutMs, pollIntervalMs) };
+  let isStopped = false;
+  let cancelTimer: (() => void) | undefined;
+  const next = async (): Promise<void> => {
+    await polls.run('polling the node list', undefined, limits, load).then(onList).catch(onError);
+    if (!isStopped) cancelTimer = clock.wakeAfter(pollIntervalMs, () => void next());
+  };
+  void next();
+  return () => {
+    isStopped = true;
+    cancelTimer?.();
+    polls.endAll('aborted');
+  };
+}
+
+function iterate<N>(lists: AsyncIterable<Iterable<N>>, { onList, onError, onEnd }: Subscriber<N>): () => void {
+  const iterator = lists[Symbol.asyncIterator]();
+  let isStopped = false;
+  const read = async (): Promise<void> => {
+    for (let next = await iterator.next(); !next.done && !isStopped; next = await iterator.next()) {
+      try {
+        onList(next.value);
+      } catch (error) {
+        onError(error);
+      }
+    }
+  };
+  read().then(onEnd, onError);
+  return () => {
+    isStopped = true;
+    // Not awaited, because a generator handles `return` only at its next `yield`.
+    Promise.resolve()
+      .then(() => iterator.return?.())
+      .catch(onError);
+  };
+}
+
+const MAX_DEPTH = 4;
+
+/** Flattens a node's fields, except those that only affect placement. The copy also reveals changes made in place. */
+export function addressFields(node: RingNode): unknown[] {
+  return typeof node === 'string' ? [] : flatten({ ...node, weight: 0, zone: '' }, 0);
+}
+
+function flatten(value: unknown, depth: number): unknown[] {
+  if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return [value];
+  if (isUint8Array(value)) return [value.join()];
+  if ('href' in value) return [value.href];
+  const isPlain = Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+  // Instances of other classes, such as an HTTP agent, have changing state and are compared by identity.
+  if (!isPlain) return [value];
+  return Object.keys(value)
+    .sort()
+    .flatMap((name) => [name, ...flatten(Reflect.get(value, name), depth + 1)]);
+}
+
+/** Returns the IDs of the nodes that may gain keys. The result is exact for rings, and otherwise a superset. */
+export function gainingNodes(before: Placement, after: Placement): string[] {
+  if (before instanceof Ring && after instanceof Ring) return diff(before, after).matrix.map(({ to }) => to);
+  const { minimal, removal } = after.capabilities;
+  const known = new Set(before.nodes.map(idOf));
+  const kept = removal === 'any' ? after.nodes.filter((node) => known.has(idOf(node))) : after.nodes;
+  const hasOnlyGrown = before.nodes.every(
+    (node, i) => i < kept.length && idOf(kept[i]!) === idOf(node) && weightOf(kept[i]!) === weightOf(node),
+  );
+  const ids = after.nodes.map(idOf);
+  return hasOnlyGrown && (minimal || after.size === before.size) ? ids.filter((id) => !known.has(id)) : ids;
+}

@@ -1,0 +1,306 @@
+/**
+ * Applies node lists, and takes each call through its attempts.
+ *
+ * A call that is not idempotent is sent at most once. It is dispatched again only after the verdicts `reroute` and
+ * `retry`, and an endpoint gives it those only if its callback has not run, or `isUnsent` accepts the error.
+ */
+import type { Key } from '../dialect.js';
+import { wrongType } from '../errors.js';
+import { idOf, type RingNode, weightOf } from '../node.js';
+import type { Placement } from '../placement.js';
+import { listed, Roster } from '../roster.js';
+import { Attempts } from './attempts.js';
+import { type Emit, Endpoint, type OnVerdict, type Verdict } from './endpoint.js';
+import { PoolError } from './errors.js';
+import { addressFields, follow, gainingNodes } from './node-list.js';
+import {
+  checkFunction,
+  type PoolOptions,
+  type RunOptions,
+  type RunSettings,
+  runSettingsOf,
+  type Settings,
+  settingsOf,
+} from './options.js';
+import { checkRanked, Router } from './router.js';
+import type { CallContext, GroupResult, Pool, PoolEvents, PoolStatus } from './types.js';
+
+declare const console: { warn(message: string): void };
+
+/**
+ * Opens one client per node, and routes calls to them by consistent hashing. The pool ejects nodes that fail, readmits
+ * them when they recover, and opens and drains clients as the node list changes.
+ *
+ * It does not keep cached values fresh: a key can return to a server that missed its invalidation. Use versioned keys
+ * and TTLs.
+ *
+ * @throws RangeError or TypeError if an option is invalid or unknown.
+ * @example
+ * ```ts
+ * import { openPool } from '@dsys/hashring/pool';
+ *
+ * const pool = openPool({
+ *   nodes: [
+ *     { id: 'web-1', origin: 'http://10.0.0.1:8080' },
+ *     { id: 'web-2', origin: 'http://10.0.0.2:8080' },
+ *   ],
+ *   open: ({ origin }) => origin,
+ *   probe: async (origin, { signal }) => (await fetch(`${origin}/health`, { method: 'HEAD', signal })).ok,
+ *   failover: true,
+ * });
+ * const cart = await pool.run(
+ *   'user:42',
+ *   async (origin, { signal }) => (await fetch(`${origin}/carts/42`, { signal })).json(),
+ *   { idempotent: true },
+ * );
+ * await pool.close();
+ * ```
+ */
+export function openPool<N extends RingNode, C>(options: PoolOptions<N, C>): Pool<N, C> {
+  return new ClientPool(settingsOf(options));
+}
+
+/** The failed attempts of a call, and the error of the last one. */
+interface History<N extends RingNode, C> {
+  readonly tried: readonly Endpoint<N, C>[];
+  readonly error?: unknown;
+}
+
+const NO_ATTEMPTS = { tried: [] } as const;
+
+class ClientPool<N extends RingNode, C> implements Pool<N, C> {
+  readonly ready: Promise<void>;
+  private readonly settings: Settings<N, C>;
+  private readonly listeners: { [E in keyof PoolEvents]: Set<(payload: PoolEvents<N>[E]) => void> } = {
+    change: new Set(),
+    eject: new Set(),
+    readmit: new Set(),
+    error: new Set(),
+  };
+  private readonly stopSource: () => void;
+  /** Calls that wait for the first list. */
+  private readonly waiting: Attempts;
+  /** Undefined once `ready` has resolved. */
+  private resolveReady: (() => void) | undefined;
+  private endpoints = new Map<string, Endpoint<N, C>>();
+  private addresses = new Map<string, unknown[]>();
+  private readonly draining = new Map<Endpoint<N, C>, Promise<unknown>>();
+  /** Undefined while the pool has no nodes. */
+  private router: Router<N, C> | undefined;
+  private hasHadNodes = false;
+  private sourceError: unknown;
+  private isClosed = false;
+
+  constructor(settings: Settings<N, C>) {
+    this.settings = settings;
+    this.waiting = new Attempts(settings.clock);
+    this.ready = new Promise((resolve) => {
+      this.resolveReady = resolve;
+    });
+    this.stopSource = follow(settings, {
+      onList: (nodes) => this.setNodes(nodes),
+      onError: (error) => this.reportSourceError(error),
+      onEnd: () => this.becomeReady(),
+    });
+  }
+
+  run<T>(key: Key, call: (client: C, context: CallContext<N>) => T, options?: RunOptions): Promise<Awaited<T>> {
+    // Callbacks instead of `await`, so that a call costs only one additional promise.
+    return new Promise((resolve, reject) => {
+      checkFunction('call', call);
+      const settings = runSettingsOf(this.settings, options);
+      const dispatch = (history: History<N, C>): void => {
+        try {
+          const endpoint = this.choose(key, settings, history);
+          this.attempt(endpoint, key, call, settings, history, (verdict, result) => {
+            if (verdict === 'resolve') resolve(result as Awaited<T>);
+            else if (verdict === 'reject') reject(result);
+            else dispatch(verdict === 'retry' ? { tried: [...history.tried, endpoint!], error: result } : history);
+          });
+        } catch (error) {
+          reject(error);
+        }
+      };
+      dispatch(NO_ATTEMPTS);
+    });
+  }
+
+  async runMany<K extends Key, T>(
+    keys: Iterable<K>,
+    call: (client: C, keys: K[], context: CallContext<N>) => T,
+    options?: RunOptions,
+  ): Promise<GroupResult<N, K, Awaited<T>>[]> {
+    type Results = Promise<GroupResult<N, K, Awaited<T>>[]>;
+    checkFunction('call', call);
+    const settings = runSettingsOf(this.settings, options);
+    const dispatch = async (pending: K[], history: History<N, C>): Results => {
+      const groups = this.group(pending, settings, history).map(async ({ endpoint, node, keys }): Results => {
+        const callGroup = (client: C, context: CallContext<N>): T => call(client, [...keys], context);
+        const [verdict, result] = await new Promise<[Verdict, unknown]>((resolve) =>
+          this.attempt(endpoint, keys[0]!, callGroup, settings, history, (...outcome) => resolve(outcome)),
+        );
+        if (verdict === 'resolve') return [{ node, keys, status: 'fulfilled', value: result as Awaited<T> }];
+        if (verdict === 'reject') return [{ node, keys, status: 'rejected', reason: result }];
+        return dispatch(keys, verdict === 'retry' ? { tried: [...history.tried, endpoint!], error: result } : history);
+      });
+      return (await Promise.all(groups)).flat();
+    };
+    return dispatch(
+      listed('keys', keys, (key) => key),
+      NO_ATTEMPTS,
+    );
+  }
+
+  owner(key: Key): N | undefined {
+    return this.router?.owner(key).node;
+  }
+
+  setNodes(list: Iterable<N>): void {
+    if (this.isClosed) throw new PoolError('closed', 'the pool is closed');
+    // Everything that can throw comes before the first change.
+    const { settings, router, endpoints: before } = this;
+    const nodes = listed('nodes', list, (node) => node);
+    const placement = nodes.length === 0 ? undefined : this.place(nodes);
+    const addresses = new Map(
+      nodes.map((node) => [idOf(node), settings.addressOf ? [settings.addressOf(node)] : addressFields(node)]),
+    );
+    const gaining = new Set(settings.reset && router && placement ? gainingNodes(router.placement, placement) : []);
+
+    const added: N[] = [];
+    let isReweighted = false;
+    this.endpoints = new Map();
+    for (const node of nodes) {
+      const id = idOf(node);
+      const kept = isSameList(this.addresses.get(id), addresses.get(id)!) ? before.get(id) : undefined;
+      const endpoint = kept ?? new Endpoint(node, settings, this.emit);
+      if (!kept) added.push(node);
+      isReweighted ||= weightOf(endpoint.node) !== weightOf(node);
+      endpoint.node = node;
+      if (kept ? gaining.has(id) : this.hasHadNodes) endpoint.requireReset();
+      this.endpoints.set(id, endpoint);
+    }
+    this.addresses = addresses;
+    this.router = placement && new Router(placement, this.endpoints, settings);
+    this.hasHadNodes ||= nodes.length > 0;
+    this.sourceError = undefined;
+
+    const removed = [...before].filter(([id, endpoint]) => this.endpoints.get(id) !== endpoint).map(([, each]) => each);
+    for (const endpoint of removed) this.drain(endpoint);
+    if (added.length > 0 || removed.length > 0 || isReweighted)
+      this.emit('change', { nodes, added, removed: removed.map(({ node }) => node) });
+    this.becomeReady();
+  }
+
+  status(): PoolStatus {
+    const nodes = [...this.endpoints.values(), ...this.draining.keys()].map((endpoint) => endpoint.status());
+    return { up: nodes.filter(({ state }) => state === 'up').length, nodes, sourceError: this.sourceError?.toString() };
+  }
+
+  on<E extends keyof PoolEvents>(event: E, listener: (payload: PoolEvents<N>[E]) => void): () => void {
+    if (!Object.hasOwn(this.listeners, event))
+      throw wrongType('event', `one of ${Object.keys(this.listeners).join(', ')}`, event);
+    checkFunction('listener', listener);
+    this.listeners[event].add(listener);
+    return () => void this.listeners[event].delete(listener);
+  }
+
+  async close(): Promise<void> {
+    if (!this.isClosed) {
+      this.isClosed = true;
+      this.router = undefined;
+      this.stopSource();
+      for (const endpoint of this.endpoints.values()) this.drain(endpoint);
+      this.endpoints.clear();
+      this.becomeReady();
+    }
+    await Promise.all(this.draining.values());
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  private choose(key: Key, { failover }: RunSettings, { tried }: History<N, C>): Endpoint<N, C> | undefined {
+    return tried.length < this.settings.maxAttempts ? this.router?.choose(key, failover, tried) : undefined;
+  }
+
+  /** Groups keys by their endpoint. Keys without one are grouped by the node that failed them. */
+  private group<K extends Key>(keys: K[], settings: RunSettings, history: History<N, C>) {
+    const groups = new Map<unknown, { endpoint: Endpoint<N, C> | undefined; node: N | undefined; keys: K[] }>();
+    for (const key of keys) {
+      const endpoint = this.choose(key, settings, history);
+      const target = endpoint ?? history.tried.at(-1) ?? this.router?.owner(key);
+      if (!groups.has(target)) groups.set(target, { endpoint, node: target?.node, keys: [] });
+      groups.get(target)!.keys.push(key);
+    }
+    return [...groups.values()];
+  }
+
+  /** Sends a call to its endpoint. Without one, the call waits for the first list or is rejected. */
+  private attempt(
+    endpoint: Endpoint<N, C> | undefined,
+    key: Key,
+    call: (client: C, context: CallContext<N>) => unknown,
+    settings: RunSettings,
+    history: History<N, C>,
+    done: OnVerdict,
+  ): void {
+    if (settings.signal?.aborted) done('reject', settings.signal.reason);
+    else if (endpoint) endpoint.send(call, settings, done);
+    else if (history.tried.length > 0) done('reject', history.error);
+    else if (this.resolveReady) this.waitForList(settings, done);
+    else done('reject', this.router?.refusal(key, settings.failover) ?? this.noNodesError());
+  }
+
+  private waitForList(settings: RunSettings, done: OnVerdict): void {
+    this.waiting.start('the node source', undefined, settings, (ending, result) => {
+      if (ending !== 'timeout') done('reroute', result);
+      else done('reject', new PoolError('no-node-up', 'the node list has not arrived yet; await pool.ready first'));
+    });
+  }
+
+  private noNodesError(): PoolError {
+    const { isClosed, sourceError } = this;
+    if (isClosed) return new PoolError('closed', 'the pool is closed');
+    const message = sourceError === undefined ? 'the node list is empty' : `the node source failed (${sourceError})`;
+    return new PoolError('no-node-up', message, sourceError);
+  }
+
+  private place(nodes: N[]): Placement<N> {
+    const roster = Roster.of(nodes, false);
+    const placement = this.settings.placement([...nodes]);
+    if (!placement?.nodes?.every((node) => roster.indexOf(idOf(node)) >= 0))
+      throw wrongType('the result of placement', 'a placement of the given nodes, such as Ring.of(nodes)', placement);
+    if (this.settings.failover) checkRanked(placement);
+    return placement;
+  }
+
+  private drain(endpoint: Endpoint<N, C>): void {
+    const closed = endpoint.drain().then(() => this.draining.delete(endpoint));
+    this.draining.set(endpoint, closed);
+  }
+
+  private becomeReady(): void {
+    this.resolveReady?.();
+    this.resolveReady = undefined;
+    this.waiting.endAll('returned');
+  }
+
+  private reportSourceError(error: unknown): void {
+    if (this.isClosed) return;
+    if (this.sourceError === undefined && this.listeners.error.size === 0)
+      console.warn(`openPool: the node source failed, so the pool keeps its last list (${error})`);
+    this.sourceError = error;
+    this.emit('error', { during: 'nodes', error });
+    this.becomeReady();
+  }
+
+  /** Listeners run later, so that one that throws or changes the pool cannot interrupt a change of state. */
+  private readonly emit: Emit<N> = (event, payload) =>
+    queueMicrotask(() => {
+      for (const listener of [...this.listeners[event]]) listener(payload);
+    });
+}
+
+const isSameList = (a: unknown[] | undefined, b: unknown[]): boolean =>
+  a?.length === b.length && a.every((value, i) => Object.is(value, b[i]));

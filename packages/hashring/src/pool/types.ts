@@ -1,0 +1,100 @@
+import type { Key } from '../dialect.js';
+import type { RingNode } from '../node.js';
+import type { RunOptions } from './options.js';
+
+/** The last argument of a call, and of `open`, `probe` and `reset`. */
+export interface CallContext<N extends RingNode = RingNode> {
+  /** The node that this attempt uses. */
+  readonly node: N;
+  /** Aborts when the pool abandons the attempt. It is created on first use, so read it only if your client takes one. */
+  readonly signal: AbortSignal;
+}
+
+/** The outcome of {@link Pool.runMany} for one node's keys, in the form of `Promise.allSettled`. */
+export type GroupResult<N extends RingNode, K extends Key, T> = PromiseSettledResult<T> & {
+  /** The node of the last attempt, or else the keys' owner. It is undefined if the pool has no nodes. */
+  readonly node: N | undefined;
+  /** The group's keys, in their original order. */
+  readonly keys: readonly K[];
+};
+
+/** A node's state. Calls wait while it is `opening` or `resetting`. A `draining` node has left the list. */
+export type NodeState = 'opening' | 'up' | 'resetting' | 'ejected' | 'draining';
+
+/** The state and counters of a node's client. */
+export interface NodeStatus {
+  /** The node's ID. */
+  readonly id: string;
+  /** The node's state. */
+  readonly state: NodeState;
+  /** Number of calls in flight. */
+  readonly inFlight: number;
+  /** Number of calls sent. */
+  readonly calls: number;
+  /** Number of calls that ended with a timeout or another failure of the node. */
+  readonly failures: number;
+  /** The latest failure of a call, `open`, `probe` or `reset`, as text. */
+  readonly lastError: string | undefined;
+}
+
+/** The result of {@link Pool.status}. It is plain data, and omits node addresses because they may contain passwords. */
+export interface PoolStatus {
+  /** Number of nodes in the state `up`. */
+  readonly up: number;
+  /** The listed nodes, followed by those that are draining. */
+  readonly nodes: readonly NodeStatus[];
+  /** The error of the node source, if it has failed since its last list. */
+  readonly sourceError: string | undefined;
+}
+
+/** The events of a {@link Pool}, with their payloads. */
+export interface PoolEvents<N extends RingNode = RingNode> {
+  /** Nodes or weights have changed. A node with a new address is in both `added` and `removed`. */
+  change: { readonly nodes: readonly N[]; readonly added: readonly N[]; readonly removed: readonly N[] };
+  /** A node was ejected. */
+  eject: { readonly node: N; readonly error: unknown };
+  /** An ejected node serves calls again. */
+  readmit: { readonly node: N };
+  /** The node source or a hook failed. The pool continues. */
+  error: { readonly during: 'nodes' | 'open' | 'reset' | 'close'; readonly node?: N; readonly error: unknown };
+}
+
+/** One client of type `C` per node, with calls routed by key. Create it with {@link openPool}. */
+export interface Pool<N extends RingNode, C> {
+  /** Resolves when the first list has arrived, or the source has failed or ended. Calls made earlier wait for it. */
+  readonly ready: Promise<void>;
+  /**
+   * Calls `call` with the client of the key's node, and resolves with its result.
+   *
+   * @param call - Should use only this client, because its duration and connection errors count against the node.
+   * @throws PoolError if the call timed out or could not be sent. Otherwise, the error of the last attempt.
+   */
+  run<T>(key: Key, call: (client: C, context: CallContext<N>) => T, options?: RunOptions): Promise<Awaited<T>>;
+  /**
+   * Groups keys by node, and calls `call` for all groups concurrently. A group that fails over is regrouped.
+   *
+   * @returns The outcome of each group. Every key is in one group. A failed group does not reject the promise.
+   */
+  runMany<K extends Key, T>(
+    keys: Iterable<K>,
+    call: (client: C, keys: K[], context: CallContext<N>) => T,
+    options?: RunOptions,
+  ): Promise<GroupResult<N, K, Awaited<T>>[]>;
+  /** Returns the key's owner regardless of its health, or undefined if the pool has no nodes. */
+  owner(key: Key): N | undefined;
+  /**
+   * Replaces the node list. New nodes get a client, and removed nodes are drained.
+   *
+   * @throws RingError, RangeError or TypeError if the list is invalid. The pool then keeps its list.
+   * @throws PoolError `closed` if the pool is closed.
+   */
+  setNodes(nodes: Iterable<N>): void;
+  /** Returns the state and counters of every node. */
+  status(): PoolStatus;
+  /** Adds a listener, which is called in a microtask after each event. Returns a function that removes it. */
+  on<E extends keyof PoolEvents>(event: E, listener: (payload: PoolEvents<N>[E]) => void): () => void;
+  /** Rejects new calls, stops the node source, and drains and closes every client. It never rejects. */
+  close(): Promise<void>;
+  /** Calls `close()`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
