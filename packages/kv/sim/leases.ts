@@ -10,8 +10,10 @@ const CLEARED = 'a lease with a checkpoint is renewed';
 const PREFIX = 'leased/';
 
 /** Returns the time without renewal that a new leader would deduct, according to this member's store. */
-const checkpointMs = (kv: KvMember, id: bigint): number =>
-  (kv.backend as EmbeddedBackend)['parts'].local.store.leases.get(id)?.idleMs ?? 0;
+function checkpointMs(kv: KvMember, id: bigint): number {
+  const { leases } = (kv.backend as EmbeddedBackend)['parts'].local.store;
+  return leases.get(id)?.idleMsAt(leases.clockMs) ?? 0;
+}
 
 /** A leader that renewed while cut off, or expired a lease that its successor had renewed, would break this. */
 export const renewals: Workload<KvMember> = {

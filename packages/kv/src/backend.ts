@@ -28,6 +28,18 @@ export interface ReadOptions extends CallOptions {
   readonly stale?: boolean | undefined;
 }
 
+/** The options with which `Kv` calls `execute`. */
+export interface ExecuteOptions extends ReadOptions {
+  /** Attaches the request's puts to a new implicit lease, atomically. It requires `hasAtomicTtl`. */
+  readonly ttlSeconds?: number | undefined;
+}
+
+/** The options with which `Kv` calls `grantLease`. */
+export interface GrantOptions extends CallOptions {
+  /** Allows the store to end the lease once it has lost its last key. A backend may ignore it. */
+  readonly isImplicit?: boolean | undefined;
+}
+
 /** An open watch. It continues across elections, snapshot installs and reconnections, without gaps or duplicates. */
 export interface ChangeStream {
   /** The store's revision when the watch was created. */
@@ -51,6 +63,12 @@ export interface ChangeStream {
  * with `NotApplied` if it had no effect for another reason, and with `OutcomeUnknown` if a write may have been applied.
  */
 export interface KvBackend {
+  /**
+   * Whether `execute` accepts `ttlSeconds`. Once it is true, it stays true.
+   *
+   * @internal
+   */
+  readonly hasAtomicTtl?: boolean;
   /** Runs a request. It is linearizable, unless it only reads and `stale` is set. */
   execute<R extends KvRequest>(request: R, options?: ReadOptions): Promise<ResponseTo<R>>;
   /** Discards the history before a revision. */

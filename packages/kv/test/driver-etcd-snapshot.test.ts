@@ -72,7 +72,7 @@ describe('restoreKv', () => {
     onTestFinished(() => storage.close());
     const store = await storeIn(reported(storage.snapshots.read('founding-1'), () => undefined));
     expect(keysOf(store)).toEqual(listed.kvs.map((record) => decodeKeyValue(encode('KeyValue', record))));
-    expect([...store.leases.values()].map(({ ttlSeconds, slots }) => [ttlSeconds, slots.size])).toEqual([[600, 1]]);
+    expect([...store.leases.values()].map(({ ttlSeconds, slots }) => [ttlSeconds, slots.length])).toEqual([[600, 1]]);
     expect([store.compactRevision, store.usedBytes]).toEqual([result.revision, result.usedBytes]);
   });
 

@@ -53,7 +53,7 @@ describe('a cluster', () => {
 
   test.each<[string, (store: Store) => unknown]>([
     ['value', (store) => store.versions.valueView(store.get(bytes('a'))).fill(0)],
-    ['lease', (store) => store.leases.clear()],
+    ['lease', (store) => store.leases.remove([...store.leases.values()][0]!)],
   ])('reports a corrupt %s on every member, until the disk is replaced', async (_, corrupt) => {
     const { cluster, leader, a, b, finish, until } = await virtualCluster();
     const events = [];

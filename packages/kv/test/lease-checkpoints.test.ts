@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { LeaseTimers } from '../src/driver/lease-timers.js';
 import { type Command, decodeCommand, decodeResults, encodeCommand } from '../src/store/commands.js';
+import { Lease } from '../src/store/leases.js';
 import { writeSnapshot } from '../src/store/snapshot.js';
 import { Machine, snapshotOf } from './store-harness.js';
 import { track } from './virtual-cluster.js';
@@ -13,12 +14,12 @@ const checkpoint = (sequence: number, idleMs: number, grantIndex = 1) =>
   ({ type: 'checkpoint', term: 1, sequence, leases: [{ id: 1n, grantIndex, idleMs }] }) as const;
 
 /** Grants leases with the IDs 1, 2 and so on, and starts their timers in term 1. */
-async function setUp(ttlSeconds: number, count = 1) {
+async function setUp(ttlSeconds: number, count = 1, level = 3) {
   const [machine, clock] = [new Machine(), new ManualClock()];
   for (let id = 1n; id <= count; id++) machine.apply(grant(id, ttlSeconds));
   const proposed: Command[] = [];
   const apply = (command: Command): boolean => machine.apply(command, leader.term).refusal === null;
-  const leader = { term: 1, level: 3, sync: async () => true, commit: async (command: Command) => apply(command) };
+  const leader = { term: 1, level, sync: async () => true, commit: async (command: Command) => apply(command) };
   const timers = new LeaseTimers({
     clock,
     store: () => machine.store,
@@ -44,7 +45,7 @@ async function setUp(ttlSeconds: number, count = 1) {
     leader.commit = async () => false;
     return action().finally(() => (leader.commit = commit));
   }
-  const idleMs = () => machine.store.leases.get(1n)?.idleMs;
+  const idleMs = () => machine.store.leases.get(1n)?.idleMsAt(machine.store.leases.clockMs);
   async function expectExpiryAfter(ms: number) {
     await tickAfter(ms - 1);
     expect(machine.store.leases.size).toBe(count);
@@ -113,13 +114,20 @@ describe('the schedule', () => {
     expect(proposed.map(({ leases }) => leases.length)).toEqual([4_096, 4_096, 4_096, 4]);
   });
 
-  test('the leases are scanned only when one is new or due', async () => {
+  test('a grant and an expiry visit no other lease', async () => {
     const { machine, tickAfter } = await setUp(900);
     const scans = vi.spyOn(machine.store.leases, 'values');
-    await tickAfter(100);
     machine.apply(grant(2n, 1));
-    for (const ms of [100, 100, 900]) await tickAfter(ms);
-    expect([scans.mock.calls.length, machine.store.leases.size]).toEqual([2, 1]);
+    for (const ms of [100, 900]) await tickAfter(ms);
+    expect([scans.mock.calls.length, machine.store.leases.size]).toEqual([0, 1]);
+  });
+
+  test('a lease that has ended causes no entry', async () => {
+    const { apply, tickAfter, proposed } = await setUp(900, 1, 5);
+    await tickAfter(60_000);
+    apply({ type: 'revoke', id: 1n });
+    await tickAfter(900_000);
+    expect(proposed).toHaveLength(1);
   });
 
   test('one tick expires all due leases with a read barrier per entry, and stops at the first timeout', async () => {
@@ -143,7 +151,63 @@ describe('the schedule', () => {
   });
 });
 
+describe('the lease clock', () => {
+  test('a long lease is listed once, and later leaders continue its idle time from the clock', async () => {
+    const { timers, tickAfter, elect, proposed, expectExpiryAfter } = await setUp(900, 3, 5);
+    for (let i = 0; i < 5; i++) await tickAfter(30_000);
+    await elect(3_600_000); // Loses the last 30 s.
+    for (let i = 0; i < 3; i++) await tickAfter(30_000);
+    await timers.checkpointAll();
+    await elect(3_600_000);
+    expect(proposed.map(({ leases }) => leases.length)).toEqual([3, 0, 0, 0]);
+    await expectExpiryAfter(900_000 - 120_000 - 90_000);
+  });
+
+  test('a renewed lease stops following the clock until its next checkpoint', async () => {
+    const { timers, tickAfter, idleMs } = await setUp(900, 2, 5);
+    await tickAfter(60_000);
+    await timers.answer(1n, true);
+    await tickAfter(30_000);
+    await timers.answer(2n, true); // Its entry advances the clock.
+    expect(idleMs()).toBe(0);
+    await tickAfter(30_000);
+    expect(idleMs()).toBe(60_000);
+  });
+
+  test('a lease that is renewed while its checkpoint is in flight gets another one', async () => {
+    const { clock, leader, timers, tickAfter, apply, idleMs } = await setUp(900, 1, 5);
+    leader.commit = (command) => new Promise((resolve) => clock.wakeAfter(1, () => resolve(apply(command))));
+    const both = track(Promise.all([tickAfter(60_000), timers.answer(1n, true)]));
+    for (await clock.settle(); !both.isSettled; await clock.settle()) clock.advance(1);
+    leader.commit = async (command) => apply(command);
+    await tickAfter(60_000);
+    expect(idleMs()).toBe(60_002);
+  });
+
+  test('a checkpoint from below format level 5 does not grow with the clock', async () => {
+    const { leader, timers, tickAfter, idleMs } = await setUp(900, 2, 4);
+    await tickAfter(60_000);
+    leader.level = 5;
+    await timers.answer(2n, true);
+    expect(idleMs()).toBe(60_000);
+    for (let i = 0; i < 2; i++) await tickAfter(60_000);
+    expect(idleMs()).toBe(180_000);
+  });
+});
+
 describe('a new leader', () => {
+  test('starts many timers over several turns, all from the time of its election', async () => {
+    const { machine, clock, timers, elect } = await setUp(900, 0);
+    for (let id = 1n; id <= 20_000n; id++) machine.store.leases.add(new Lease(id, 900, 1));
+    const started = track(elect());
+    await timers.answer(1n, false);
+    expect(started.isSettled).toBe(false);
+    clock.advance(10_000);
+    await clock.settle();
+    expect(started.isSettled).toBe(true);
+    expect(await timers.answer(20_000n, false)).toMatchObject({ remainingSeconds: 890 });
+  });
+
   test('continues from the last checkpoint, and does not count the time without a leader', async () => {
     const { timers, tickAfter, elect, expectExpiryAfter } = await setUp(900);
     await tickAfter(60_000);
@@ -223,29 +287,32 @@ describe('a renewal', () => {
     expect(await answer).toEqual({ type: 'retry' });
   });
 
-  test('holds for a full time to live, in any order of commits, timeouts and elections', async () => {
-    const actions = fc.constantFrom('tick', 'tick', 'renew', 'commit', 'commit', 'timeout', 'handover', 'elect');
-    const schedules = fc.array(fc.tuple(actions, fc.nat(9)), { minLength: 30, maxLength: 60 });
-    const property = fc.asyncProperty(schedules, async (schedule) => {
-      const { clock, leader, timers, tickAfter, elect, apply, idleMs } = await setUp(60);
-      const pending: { command: Command; resolve(isApplied: boolean): void }[] = [];
-      leader.commit = (command) => new Promise((resolve) => pending.push({ command, resolve }));
-      const renewals = [];
-      for (const [action, n] of schedule) {
-        if (action === 'tick') void tickAfter(n * 3_000);
-        if (action === 'renew') renewals.push({ sentAt: clock.now(), answer: track(timers.answer(1n, true)) });
-        if (action === 'timeout') pending.at(-1)?.resolve(false);
-        if (action === 'handover') void timers.checkpointAll();
-        if (action === 'elect') void elect();
-        if (action === 'commit')
-          for (const { command, resolve } of pending.splice(n % pending.length, 1)) resolve(apply(command));
-        await clock.settle();
-        const renewedAt = renewals.findLast(({ answer }) => answer.value?.type === 'alive')?.sentAt ?? 0;
-        expect(idleMs() ?? 60_000).toBeLessThanOrEqual(clock.now() - renewedAt);
-      }
-    });
-    await fc.assert(property, { numRuns: 60 });
-  });
+  test.each([3, 5])(
+    'holds for a full TTL at level %i, in any order of commits, timeouts and elections',
+    async (level) => {
+      const actions = fc.constantFrom('tick', 'tick', 'renew', 'commit', 'commit', 'timeout', 'handover', 'elect');
+      const schedules = fc.array(fc.tuple(actions, fc.nat(9)), { minLength: 30, maxLength: 60 });
+      const property = fc.asyncProperty(schedules, async (schedule) => {
+        const { clock, leader, timers, tickAfter, elect, apply, idleMs } = await setUp(120, 2, level);
+        const pending: { command: Command; resolve(isApplied: boolean): void }[] = [];
+        leader.commit = (command) => new Promise((resolve) => pending.push({ command, resolve }));
+        const renewals = [];
+        for (const [action, n] of schedule) {
+          if (action === 'tick') void tickAfter(n * 6_000);
+          if (action === 'renew') renewals.push({ sentAt: clock.now(), answer: track(timers.answer(1n, true)) });
+          if (action === 'timeout') pending.at(-1)?.resolve(false);
+          if (action === 'handover') void timers.checkpointAll();
+          if (action === 'elect') void elect();
+          if (action === 'commit')
+            for (const { command, resolve } of pending.splice(n % pending.length, 1)) resolve(apply(command));
+          await clock.settle();
+          const renewedAt = renewals.findLast(({ answer }) => answer.value?.type === 'alive')?.sentAt ?? 0;
+          expect(idleMs() ?? 120_000).toBeLessThanOrEqual(clock.now() - renewedAt);
+        }
+      });
+      await fc.assert(property, { numRuns: 60 });
+    },
+  );
 });
 
 describe('the state machine', () => {

@@ -143,7 +143,7 @@ export const rows: readonly Row[] = [
     id: 'K14',
     sentence: 'A leader that is elected again keeps the timers of its earlier term.',
     file: 'src/driver/lease-timers.ts',
-    find: 'if (this.leadership?.term !== this.context.leadingTerm()) this.leadership = null;',
+    find: 'if (this.leadership?.term !== this.context.leadingTerm()) this.endLeadership();',
     replace: '',
     killedBy: LEASES,
     regression: 'K14: a leader that is elected again starts full timers',
@@ -172,7 +172,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K40',
     sentence: 'Every new leader gives a full grace period, so frequent handovers keep a lease alive.',
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/lease-schedule.ts',
     find: ' - Math.max(0, idleMs - ttlMs);',
     replace: ';',
     killedBy: CHECKPOINTS,

@@ -281,3 +281,25 @@ test('calls, lock waits and lost leases are measured, and a release or a close i
   ])
     expect(metricsText()).toContain(`dsys_kv_${line}\n`);
 });
+
+test('a semaphore can be removed only while it has no holder or waiter', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const { kv, inject } = instance();
+  const semaphore = kv.semaphore('s', 1);
+  await finish(semaphore.setLimit(0));
+  const waiter = semaphore.acquire();
+  await elapse(100);
+  expect(await finish(semaphore.remove())).toBe(false);
+  await finish(semaphore.setLimit(1));
+  const permit = await finish(waiter);
+  expect(await finish(semaphore.remove())).toBe(false);
+  await finish(permit.release());
+  inject(
+    ({ type }) => type === 'txn',
+    (send) => store.semaphore('s', 1).withPermit(send),
+  );
+  expect(await finish(semaphore.remove())).toBe(false);
+  await finish(semaphore.setLimit(2));
+  expect(await finish(semaphore.remove())).toBe(true);
+  expect(await finish(store.count({ prefix: '' }))).toBe(0);
+});

@@ -240,6 +240,6 @@ describe('format version 1', () => {
     const command = encodeCommand(COMMANDS[4]);
     for (let at = 0; at < command.length; at++) machine.apply([{ index: at + 1, bytes: command.subarray(0, at) }]);
     expect(machine.store.revision).toBe(1);
-    expect(() => machine.apply([{ index: 999, bytes: Uint8Array.of(3, 1) }])).toThrow(/version/);
+    expect(() => machine.apply([{ index: 999, bytes: Uint8Array.of(4, 1) }])).toThrow(/version/);
   });
 });

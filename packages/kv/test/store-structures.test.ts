@@ -166,7 +166,7 @@ describe('a snapshot', () => {
     }));
 
   test.each([
-    ['a newer version', framesOf().with(0, frame(KIND.header, 3, 5, 0)), /1 or 2/],
+    ['a newer version', framesOf().with(0, frame(KIND.header, 4, 5, 0)), /1 or 2/],
     ['two headers', [framesOf()[0]!, ...framesOf()], /the next kind/],
     ['a missing section', framesOf().toSpliced(1, 1), /the next kind/],
     ['two ends', [...framesOf(), frame(KIND.end)], /the next kind/],

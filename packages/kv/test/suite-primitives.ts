@@ -38,6 +38,21 @@ export function primitiveTests(f: Fixture): void {
       ]);
     });
 
+    test('an update with a TTL replaces the expiry time, unless keepTtl is set and the key has one', async () => {
+      const ttlOf = async () => (await f.kv.backend.leaseStatus((await f.kv.get(k('n')))!.lease, false))?.ttlSeconds;
+      const count = (ttlSeconds?: number, keepTtl?: boolean) => f.kv.increment(k('n'), 1, { ttlSeconds, keepTtl });
+      await count();
+      await Promise.all([count(600, true), count(700, true), count()]);
+      await count(800, true);
+      expect(await ttlOf()).toBe(600);
+      await f.kv.updateJson(k('n'), () => 0, { ttlSeconds: 900 });
+      expect(await ttlOf()).toBe(900);
+      expect(await f.kv.compareAndSet(k('n'), '0', '1', { ttlSeconds: 1_000 })).toBe(true);
+      expect(await ttlOf()).toBe(1_000);
+      await Promise.all([f.kv.update(k('n'), () => null, LONG), count()]);
+      expect(await f.kv.get(k('n'))).toMatchObject({ lease: 0n });
+    });
+
     test('a TTL outlives its writer and an update, but not a delete or a put', async () => {
       await f.other.putJson(k('a'), 1, LONG);
       await f.other.put(k('b'), '1', LONG);

@@ -2,16 +2,19 @@
 import type { Clock } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ChangeStream, KvBackend } from '../backend.js';
+import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, KvBackend } from '../backend.js';
 import { KvError } from '../errors.js';
-import type { WatchRequest } from '../model.js';
+import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
 import type { UpdateQueue } from '../recipes/update.js';
 import type { Telemetry } from './telemetry.js';
 
 export type Stream = Pick<ChangeStream, 'next' | 'close'>;
 
 /** The part of a backend that a namespace uses. */
-export interface Backend extends Pick<KvBackend, 'execute' | 'grantLease' | 'renewLease' | 'revokeLease'> {
+export interface Backend extends Pick<KvBackend, 'renewLease' | 'revokeLease'> {
+  hasAtomicTtl(): boolean;
+  execute<R extends KvRequest>(request: R, options?: ExecuteOptions): Promise<ResponseTo<R>>;
+  grantLease(ttlSeconds: number, id: bigint, options?: GrantOptions): ReturnType<KvBackend['grantLease']>;
   watch(request: WatchRequest, options?: CallOptions): Promise<Stream>;
 }
 

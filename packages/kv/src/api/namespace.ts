@@ -10,7 +10,7 @@ import type { LiveView } from '../recipes/live-view.js';
 import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes/lock.js';
 import { type Mirror, PrefixMirror } from '../recipes/mirror.js';
 import { type Semaphore, semaphoreOf } from '../recipes/semaphore.js';
-import { increment, update, updateJson } from '../recipes/update.js';
+import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.js';
 import { CALL_NAMES, callOptionsOf, flagOf, positiveOf, READ_NAMES } from './arguments.js';
 import { type Bytes, jsonOf, keyOf } from './bytes.js';
 import type { Context } from './context.js';
@@ -40,12 +40,13 @@ import type {
   PageSize,
   PutResult,
   RangeQuery,
+  UpdateOptions,
   WithLease,
   WithPrevious,
   WithTtl,
 } from './types.js';
 import { OpenWatcher, type Watcher, type WatchOptions } from './watch.js';
-import { putWithTtl, write } from './write.js';
+import { ttlOf, write, writeWithTtl } from './write.js';
 
 const NAMES = {
   get: { ...READ_NAMES, revision: true },
@@ -54,7 +55,7 @@ const NAMES = {
   count: { ...READ_NAMES, ...COUNT_NAMES },
   put: { ...CALL_NAMES, lease: true, ttlSeconds: true, previous: true },
   delete: { ...CALL_NAMES, previous: true },
-  compareAndSet: { ...CALL_NAMES, lease: true },
+  compareAndSet: { ...CALL_NAMES, lease: true, ttlSeconds: true },
   lease: { ...CALL_NAMES, ...TIMING_NAMES, keepAlive: true },
 } as const;
 
@@ -154,8 +155,7 @@ export class KvNamespace {
   async put(key: Bytes, value: Bytes, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
     const call = callOptionsOf('put', options, NAMES.put);
     const request = putRequest(key, value, options);
-    if (options?.ttlSeconds === undefined) return putResultOf(await write(this.#context, request, call));
-    return putResultOf(await putWithTtl(this.#context, request, options.ttlSeconds, call));
+    return putResultOf(await writeWithTtl(this.#context, request, ttlOf('put', options), call));
   }
 
   /** Writes a key whose value is `JSON.stringify(value)`. */
@@ -190,15 +190,17 @@ export class KvNamespace {
     key: Bytes,
     expected: Entry | Bytes | null,
     value: Bytes | null,
-    options?: WithLease & CallOptions,
+    options?: WithLease & WithTtl & CallOptions,
   ): Promise<boolean> {
     const call = callOptionsOf('compareAndSet', options, NAMES.compareAndSet);
-    return (await write(this.#context, compareAndSetRequest(key, expected, value, options), call)).succeeded;
+    const request = compareAndSetRequest(key, expected, value, options);
+    const ttlSeconds = ttlOf('compareAndSet', options);
+    return (await writeWithTtl(this.#context, request, value === null ? undefined : ttlSeconds, call)).succeeded;
   }
 
   /**
-   * Changes a key's text atomically, and returns the new text. The key keeps its lease or TTL. Concurrent calls in one
-   * process share a transaction, so watchers see only its last value.
+   * Changes a key's text atomically, and returns the new text. Without `ttlSeconds`, the key keeps its lease or TTL.
+   * Concurrent calls in one process share a transaction, so watchers see only its last value.
    *
    * @param change - Returns the new text, or `null` to delete the key. It must be synchronous and free of side effects,
    * because it runs again after a conflict. If it throws, the call has no effect and rejects with that error.
@@ -212,9 +214,9 @@ export class KvNamespace {
   async update<T extends string | null>(
     key: Bytes,
     change: (current: string | undefined) => T,
-    options?: CallOptions,
+    options?: UpdateOptions,
   ): Promise<T> {
-    return update(this.#context, key, change, callOptionsOf('update', options, CALL_NAMES));
+    return update(this.#context, key, change, updateOptionsOf('update', options));
   }
 
   /**
@@ -226,8 +228,8 @@ export class KvNamespace {
    * await kv.updateJson<string[]>('admins', (names = []) => [...names, 'ada']);
    * ```
    */
-  async updateJson<T>(key: Bytes, change: (current: T | undefined) => T, options?: CallOptions): Promise<T> {
-    return updateJson(this.#context, key, change, callOptionsOf('updateJson', options, CALL_NAMES));
+  async updateJson<T>(key: Bytes, change: (current: T | undefined) => T, options?: UpdateOptions): Promise<T> {
+    return updateJson(this.#context, key, change, updateOptionsOf('updateJson', options));
   }
 
   /**
@@ -239,10 +241,11 @@ export class KvNamespace {
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
    * const orderNumber = await kv.increment('orders/last');
+   * const attempts = await kv.increment('logins/ada', 1, { ttlSeconds: 60, keepTtl: true }); // Resets after a minute.
    * ```
    */
-  async increment(key: Bytes, by = 1, options?: CallOptions): Promise<number> {
-    return increment(this.#context, key, by, callOptionsOf('increment', options, CALL_NAMES));
+  async increment(key: Bytes, by = 1, options?: UpdateOptions): Promise<number> {
+    return increment(this.#context, key, by, updateOptionsOf('increment', options));
   }
 
   /**

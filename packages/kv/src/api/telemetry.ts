@@ -1,6 +1,7 @@
 /** The log and the metrics of calls, leases, locks and jobs. */
 import type { Clock, Log } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
+import type { KvBackend } from '../backend.js';
 import type { Backend } from './context.js';
 
 export interface TelemetrySettings {
@@ -79,7 +80,8 @@ export class Telemetry {
 }
 
 /** Returns a backend that records the latency and the errors of every request. */
-export const measured = (backend: Backend, calls: shared.CallMetrics): Backend => ({
+export const measured = (backend: KvBackend, calls: shared.CallMetrics): Backend => ({
+  hasAtomicTtl: () => backend.hasAtomicTtl === true,
   execute: (request, options) => calls.measure(request.type, () => backend.execute(request, options)),
   watch: (...args) => calls.measure('watch', () => backend.watch(...args)),
   grantLease: (...args) => calls.measure('grantLease', () => backend.grantLease(...args)),

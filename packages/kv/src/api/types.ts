@@ -1,4 +1,5 @@
 /** The arguments and results of reads and writes. */
+import type { CallOptions } from '../backend.js';
 import type { Bytes } from './bytes.js';
 import type { Entry } from './entry.js';
 
@@ -102,11 +103,30 @@ export interface WithLease {
 export interface WithTtl {
   /**
    * Time after which the key is deleted, in whole seconds from the start of the call. A later `put` replaces or removes
-   * the expiry time. Each such write creates a lease, which exists for this long. It cannot be combined with `lease`.
+   * the expiry time. It cannot be combined with `lease`.
+   *
+   * The write creates a lease. From format level 5, that lease can end early once it has no keys. On etcd and at lower
+   * levels, it stays for the whole TTL.
    *
    * @defaultValue no expiry
    */
   readonly ttlSeconds?: number | undefined;
+}
+
+/** Options of {@link Kv.update}, {@link Kv.updateJson} and {@link Kv.increment}. */
+export interface UpdateOptions extends CallOptions {
+  /**
+   * Time after which the key is deleted, in whole seconds from the start of the call. See {@link WithTtl}.
+   *
+   * @defaultValue the key keeps its expiry time or lease
+   */
+  readonly ttlSeconds?: number | undefined;
+  /**
+   * Whether `ttlSeconds` applies only to a key that has no expiry time or lease yet. Use it to count in a fixed window.
+   *
+   * @defaultValue `false`
+   */
+  readonly keepTtl?: boolean | undefined;
 }
 
 /** Requests the versions that a write replaces. */

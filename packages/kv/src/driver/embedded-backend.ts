@@ -1,15 +1,25 @@
 /** The store's byte-level API on a running member. Writes go through the log, and reads through a read barrier. */
+import { assert } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ChangeStream, ReadOptions } from '../backend.js';
+import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
 import type { KvRequest, KvResponse, LeaseStatus, ResponseTo, WatchRequest } from '../model.js';
-import { type Command, decodeResults, encodeCommand, type Result } from '../store/commands.js';
+import {
+  type Command,
+  decodeResults,
+  encodeCommand,
+  type NewLease,
+  type Result,
+  VERSION_3_FORMAT_LEVEL,
+  type Write,
+} from '../store/commands.js';
 import { execute } from '../store/execution.js';
 import { hashOf } from '../store/snapshot.js';
 import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
+import { withLease } from '../with-lease.js';
 import type { LeaseRequests } from './lease-requests.js';
 import type { LocalBackend, StoreHash, StoreStatus } from './local-backend.js';
 import type { LocalStore } from './local-store.js';
@@ -58,7 +68,11 @@ export class EmbeddedBackend implements LocalBackend {
     return this.parts.replica.stall.isStalled;
   }
 
-  async execute<R extends KvRequest>(request: R, options: ReadOptions = {}): Promise<ResponseTo<R>> {
+  get hasAtomicTtl(): boolean {
+    return this.parts.replica.machine.formatLevel >= VERSION_3_FORMAT_LEVEL;
+  }
+
+  async execute<R extends KvRequest>(request: R, options: ExecuteOptions = {}): Promise<ResponseTo<R>> {
     const { local, replica, settings } = this.parts;
     const { quotaBytes, maxRequestBytes, maxTxnOperations } = settings;
     const byteCount = checkRequest(request, maxRequestBytes, maxTxnOperations);
@@ -70,13 +84,16 @@ export class EmbeddedBackend implements LocalBackend {
       if (typeof outcome === 'string') throw refusalError(outcome, store.compactRevision);
       return local.respond(store, outcome) as ResponseTo<R>;
     }
+    const lease = options.ttlSeconds === undefined ? null : this.newLease(options.ttlSeconds, 0n);
+    assert(lease === null || this.hasAtomicTtl, 'a command is written only at its format level');
+    const write = { tag: 0, lease, request: lease === null ? request : withLease(request, lease.id) };
     if (request.type === 'txn' || (request as { readonly previous?: boolean }).previous)
-      return (await this.writeAndRead(request, byteCount, deadline)) as ResponseTo<R>;
+      return (await this.writeAndRead(write, byteCount, deadline)) as ResponseTo<R>;
     // A signal cannot withdraw one write from a batch.
     const isBatched = options.signal === undefined && byteCount < MAX_BATCH_BYTES;
-    let result = isBatched ? await this.batcher.add(request, options.timeoutMs) : null;
+    let result = isBatched ? await this.batcher.add(write, options.timeoutMs) : null;
     if (result === null || result.refusal === 'quota-exceeded')
-      result = await this.submit({ type: 'request', tag: 0, quotaBytes, request }, deadline, byteCount);
+      result = await this.submit(commandOf(write, quotaBytes), deadline, byteCount);
     const { refusal, revision, deleted } = result;
     if (refusal !== null) throw errorOf('request', refusal, revision);
     const response: KvResponse =
@@ -107,18 +124,11 @@ export class EmbeddedBackend implements LocalBackend {
     return this.watch(request, {}, true);
   }
 
-  async grantLease(
-    seconds: number,
-    given: bigint,
-    options: CallOptions = {},
-  ): Promise<{ id: bigint; ttlSeconds: number }> {
-    const { random, settings } = this.parts;
-    if (seconds > MAX_TTL_SECONDS) throw refusalError('ttl-too-large');
-    const ttlSeconds = Math.max(1, checkInteger('ttlSeconds', seconds, Number.MIN_SAFE_INTEGER));
-    checkLeaseId(given);
-    const id = given || (BigInt(random() >>> 1) << 32n) + BigInt(random()) || 1n;
-    await this.submit({ type: 'grant', id, ttlSeconds, quotaBytes: settings.quotaBytes }, this.deadline(options));
-    return { id, ttlSeconds };
+  async grantLease(ttlSeconds: number, id: bigint, options: GrantOptions = {}): Promise<NewLease> {
+    const lease = this.newLease(ttlSeconds, id);
+    const type = options.isImplicit && this.hasAtomicTtl ? 'implicit-grant' : 'grant';
+    await this.submit({ type, ...lease, quotaBytes: this.parts.settings.quotaBytes }, this.deadline(options));
+    return lease;
   }
 
   async renewLease(id: bigint, options: CallOptions = {}): Promise<number | null> {
@@ -216,6 +226,14 @@ export class EmbeddedBackend implements LocalBackend {
     }
   }
 
+  private newLease(seconds: number, given: bigint): NewLease {
+    const { random } = this.parts;
+    if (seconds > MAX_TTL_SECONDS) throw refusalError('ttl-too-large');
+    const ttlSeconds = Math.max(1, checkInteger('ttlSeconds', seconds, Number.MIN_SAFE_INTEGER));
+    checkLeaseId(given);
+    return { id: given || (BigInt(random() >>> 1) << 32n) + BigInt(random()) || 1n, ttlSeconds };
+  }
+
   /** Compacts all history, so that only the current keys can fill the quota. Returns false if that cannot help. */
   private async freeHistory(byteCount: number, deadline: shared.Deadline): Promise<boolean> {
     const { local, settings } = this.parts;
@@ -230,13 +248,12 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   /** Runs a write whose response has more than a revision and a count. Only this member builds that response. */
-  private async writeAndRead(request: KvRequest, byteCount: number, deadline: shared.Deadline): Promise<KvResponse> {
+  private async writeAndRead(write: Write, byteCount: number, deadline: shared.Deadline): Promise<KvResponse> {
     const { local, settings } = this.parts;
-    const type = isLargeTxn(request) ? 'large-txn' : 'request';
-    if (type === 'large-txn') await this.waitForLargeTxns(deadline);
+    if (isLargeTxn(write.request)) await this.waitForLargeTxns(deadline);
     const call = local.expect();
     try {
-      await this.submit({ type, tag: call.tag, quotaBytes: settings.quotaBytes, request }, deadline, byteCount);
+      await this.submit(commandOf({ ...write, tag: call.tag }, settings.quotaBytes), deadline, byteCount);
     } finally {
       local.forget(call);
     }
@@ -274,6 +291,12 @@ export class EmbeddedBackend implements LocalBackend {
       signal,
     );
   }
+}
+
+function commandOf(write: Write, quotaBytes: number): Command {
+  const { tag, lease, request } = write;
+  if (lease !== null) return { type: 'writes', quotaBytes, writes: [write] };
+  return { type: isLargeTxn(request) ? 'large-txn' : 'request', tag, quotaBytes, request };
 }
 
 function errorOf(command: Command['type'], refusal: NonNullable<Result['refusal']>, revision: number): Error {

@@ -12,24 +12,44 @@
  * - The leader proposes one entry at a time. Each has the next sequence number, and has no effect once another entry has
  *   taken that number. A delayed checkpoint therefore cannot take effect after the entry that cleared it.
  * - Idle times are read when their entry is proposed, so a later checkpoint counts from the renewal.
+ *
+ * A lease whose checkpoint is still in effect has therefore not been renewed since. From format level 5, each entry also
+ * advances the store's *lease clock*, which adds to the idle time of all such leases without listing them. A leader
+ * continues that clock from the value that it found, so the clock never runs faster than the leaders' own clocks.
  */
-import { type Command, MAX_CHECKPOINTED_LEASES } from '../store/commands.js';
-import type { Lease, Store } from '../store/store.js';
+import { assert } from '@dsys/codec';
+import type { Clock } from '@dsys/core/driver';
+import { type Command, MAX_CHECKPOINTED_LEASES, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
+import type { Lease } from '../store/leases.js';
+import type { Store } from '../store/store.js';
 
 /** The format level at which all members can apply checkpoints. */
 export const CHECKPOINT_FORMAT_LEVEL = 3;
 
 /** The parts of a member that checkpoints use. */
 export interface CheckpointContext {
+  readonly clock: Clock;
   store(): Store;
+  /** Returns the cluster's active format level. */
+  formatLevel(): number;
   /** Applies a command. Resolves with false if the store refuses it, or after a short timeout. */
   tryCommand(command: Command): Promise<boolean>;
+}
+
+interface IdleLease {
+  readonly lease: Lease;
+  /** The start of its idle time on this leader's clock, or null to clear its checkpoint. */
+  readonly idleSince: number | null;
 }
 
 export class LeaseCheckpoints {
   private readonly context: CheckpointContext;
   private readonly term: number;
+  /** The time on this leader's clock at which the lease clock would have been 0. */
+  private readonly clockOrigin: number;
+  /** The leases with a proposed checkpoint that the store may not show yet. */
   private readonly proposed = new WeakSet<Lease>();
+  private isProposing = false;
   private lastEntry: Promise<unknown> = Promise.resolve();
   /** The clearing entry that waits for its turn. Concurrent renewals share it. */
   private nextClearing: { readonly leases: Set<Lease>; readonly done: Promise<void> } | null = null;
@@ -37,6 +57,7 @@ export class LeaseCheckpoints {
   constructor(context: CheckpointContext, term: number) {
     this.context = context;
     this.term = term;
+    this.clockOrigin = context.clock.now() - context.store().leases.clockMs;
   }
 
   /** Whether a checkpoint of the lease is in effect, or could still take effect. */
@@ -44,17 +65,18 @@ export class LeaseCheckpoints {
     return lease.idleMs > 0 || this.proposed.has(lease);
   }
 
-  /** Logs the idle times of leases, and resolves with whether all of them took effect. */
-  async save(leases: readonly Lease[], idleMsOf: (lease: Lease) => number): Promise<boolean> {
-    for (let at = 0; at < leases.length; at += MAX_CHECKPOINTED_LEASES) {
-      const batch = leases.slice(at, at + MAX_CHECKPOINTED_LEASES);
-      const isSaved = await this.inTurn(() => {
-        for (const lease of batch) this.proposed.add(lease);
-        return this.propose(batch, idleMsOf);
-      });
-      if (!isSaved) return false;
-    }
-    return true;
+  /** Logs the idle times of leases in one entry, and resolves with whether it took effect. */
+  save(idle: readonly IdleLease[]): Promise<boolean> {
+    return this.inTurn(() => {
+      for (const { lease } of idle) this.proposed.add(lease);
+      return this.propose(idle);
+    });
+  }
+
+  /** Makes one attempt to advance the lease clock, if a lease follows it and it is at least this far behind. */
+  async advanceClock(minLagMs: number): Promise<void> {
+    const { clockMs, clockedCount } = this.context.store().leases;
+    if (clockedCount > 0 && this.readClock() - clockMs >= minLagMs) await this.save([]);
   }
 
   /** Makes one attempt to clear a lease's checkpoint. `mayHaveCheckpoint` shows the result. */
@@ -63,7 +85,7 @@ export class LeaseCheckpoints {
       const leases = new Set<Lease>();
       const done = this.inTurn(async () => {
         this.nextClearing = null;
-        if (await this.propose([...leases], () => 0)) for (const each of leases) this.proposed.delete(each);
+        await this.propose(Array.from(leases, (each) => ({ lease: each, idleSince: null })));
       });
       this.nextClearing = { leases, done };
     }
@@ -79,12 +101,30 @@ export class LeaseCheckpoints {
     return written;
   }
 
-  private propose(leases: readonly Lease[], idleMsOf: (lease: Lease) => number): Promise<boolean> {
-    return this.context.tryCommand({
-      type: 'checkpoint',
-      term: this.term,
-      sequence: this.context.store().checkpointSequence + 1,
-      leases: leases.map((lease) => ({ id: lease.id, grantIndex: lease.grantIndex, idleMs: idleMsOf(lease) })),
-    });
+  private readClock(): number {
+    return Math.floor(this.context.clock.now() - this.clockOrigin);
+  }
+
+  private async propose(idle: readonly IdleLease[]): Promise<boolean> {
+    const { store, formatLevel, tryCommand } = this.context;
+    assert(!this.isProposing, 'a leader proposes one checkpoint entry at a time');
+    const clockMs = this.readClock();
+    const now = this.clockOrigin + clockMs;
+    const leases = idle.map(({ lease: { id, grantIndex }, idleSince }) => ({
+      id,
+      grantIndex,
+      idleMs: idleSince === null ? 0 : Math.max(0, Math.floor(now - idleSince)),
+    }));
+    const fields = { term: this.term, sequence: store().checkpointSequence + 1, leases };
+    this.isProposing = true;
+    const isApplied = await tryCommand(
+      formatLevel() >= VERSION_3_FORMAT_LEVEL
+        ? { type: 'clocked-checkpoint', clockMs, ...fields }
+        : { type: 'checkpoint', ...fields },
+    );
+    this.isProposing = false;
+    // No earlier entry can take effect any more, so the store shows whether these leases have a checkpoint.
+    if (isApplied) for (const { lease } of idle) this.proposed.delete(lease);
+    return isApplied;
   }
 }

@@ -1,4 +1,5 @@
 /** One watch: its filter, its position and its bounded queue. `watch-hub.ts` fills the queue. */
+import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
 import type { ChangeStream } from '../backend.js';
 import { WatchStalled } from '../errors.js';
@@ -40,6 +41,8 @@ export class Watcher implements ChangeStream {
   private queueBytes = 0;
   /** Changes of a revision that is not complete yet. */
   private staged: Change[] = [];
+  /** The revision of the last change that the consumer has received. */
+  private deliveredRevision = 0;
   private waiting: { resolve(batch: ChangeBatch | null): void; reject(error: Error): void } | null = null;
   private error: Error | null = null;
   private cancelStallTimer: (() => void) | null = null;
@@ -111,6 +114,8 @@ export class Watcher implements ChangeStream {
     if (waiting === null || (queue.length === 0 && this.state !== 'ended')) return;
     this.waiting = null;
     if (queue.length === 0) return this.error === null ? waiting.resolve(null) : waiting.reject(this.error);
+    assert(queue[0]!.entry.modRevision > this.deliveredRevision, 'a watch delivers whole revisions, in order and once');
+    this.deliveredRevision = queue.at(-1)!.entry.modRevision;
     this.dropQueue();
     waiting.resolve({ revision: this.owner.queuedThrough(this), changes: queue });
   }

@@ -5,8 +5,7 @@
  */
 import { ByteWriter } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import type { KvRequest } from '../model.js';
-import { decodeResults, encodeCommand, type Result } from '../store/commands.js';
+import { decodeResults, encodeCommand, type Result, WRITE, type Write } from '../store/commands.js';
 import { REQUEST } from '../store/request-codec.js';
 
 const MAX_BATCH_WRITES = 256;
@@ -20,7 +19,9 @@ export class WriteBatcher {
   private readonly clock: Clock;
   private readonly send: Send;
   private readonly writer = new ByteWriter();
-  private readonly headBytes: Uint8Array;
+  private readonly heads: Readonly<Record<'batch' | 'writes', Uint8Array>>;
+  /** The command that is being built. Only `writes` can create leases, but it requires format level 5. */
+  private type: 'batch' | 'writes' = 'batch';
   private waiting: { resolve(result: Result): void; reject(error: unknown): void }[] = [];
   private timeoutMs: number | undefined;
   private cancelFlush: (() => void) | null = null;
@@ -28,19 +29,25 @@ export class WriteBatcher {
   constructor(clock: Clock, quotaBytes: number, send: Send) {
     this.clock = clock;
     this.send = send;
-    this.headBytes = encodeCommand({ type: 'batch', quotaBytes, requests: [] }).slice();
+    this.heads = {
+      batch: encodeCommand({ type: 'batch', quotaBytes, requests: [] }).slice(),
+      writes: encodeCommand({ type: 'writes', quotaBytes, writes: [] }).slice(),
+    };
   }
 
-  add(request: KvRequest, timeoutMs?: number): Promise<Result> {
+  add(write: Write, timeoutMs?: number): Promise<Result> {
     const { writer } = this;
-    if (timeoutMs !== this.timeoutMs) this.flush();
+    if (timeoutMs !== this.timeoutMs || (write.lease !== null && this.type === 'batch')) this.flush();
     this.timeoutMs = timeoutMs;
     if (this.waiting.length === 0) {
-      const at = writer.claim(this.headBytes.length);
-      writer.buffer.set(this.headBytes, at);
+      this.type = write.lease === null ? 'batch' : 'writes';
+      const head = this.heads[this.type];
+      const at = writer.claim(head.length);
+      writer.buffer.set(head, at);
       this.cancelFlush = this.clock.nextTurn(() => this.flush());
     }
-    REQUEST.write(writer, request);
+    if (this.type === 'batch') REQUEST.write(writer, write.request);
+    else WRITE.write(writer, write);
     return new Promise((resolve, reject) => {
       if (this.waiting.push({ resolve, reject }) === MAX_BATCH_WRITES || writer.length >= MAX_BATCH_BYTES) this.flush();
     });

@@ -6,6 +6,7 @@
  * No other waiter can take a slot between that read and the transaction, so no admission exceeds the limit. A slot's
  * create revision is its fencing token.
  */
+import { assert } from '@dsys/codec';
 import { CALL_NAMES, callOptionsOf, checkFunction, integerOf } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
@@ -53,6 +54,13 @@ export interface Semaphore {
   withPermit<T>(work: (permit: Permit) => T | PromiseLike<T>, options?: LockOptions): Promise<T>;
   /** Changes the limit for all instances. Holders above a lower limit keep their permits, and 0 stops all admissions. */
   setLimit(limit: number, options?: CallOptions): Promise<void>;
+  /**
+   * Deletes the stored limit, which is all that an unused semaphore keeps in the store. The next acquisition stores its
+   * own limit again.
+   *
+   * @returns False if the semaphore has a holder or a waiter, or has just changed. It then stays as it is.
+   */
+  remove(options?: CallOptions): Promise<boolean>;
 }
 
 interface Occupancy {
@@ -64,6 +72,8 @@ interface Occupancy {
 
 /** Returns the limit in a stored value, or `null` if it is not one. */
 export const limitIn = (text: string): number | null => (/^\d{1,16}$/.test(text.trim()) ? Number(text) : null);
+
+const slotIn = (name: string, key: Uint8Array): number | null => slotOf(textOf(key).slice(name.length + 1));
 
 /** Takes contenders from the queue to a slot. */
 class Admission {
@@ -85,6 +95,16 @@ class Admission {
   async setLimit(limit: number, call: CallOptions | undefined): Promise<void> {
     await this.#context.backend.execute(this.#putLimit(limit), call);
     this.#expectedLimit = limit;
+  }
+
+  async remove(call: CallOptions | undefined): Promise<boolean> {
+    const { backend } = this.#context;
+    const name = this.#name;
+    const { entries, revision } = await backend.execute({ type: 'range', ...rangeUnder(name), keysOnly: true }, call);
+    if (entries.some((entry) => isContender(name, entry) || slotIn(name, entry.key) !== null)) return false;
+    const isUnchanged = { ...this.#range, field: 'modRevision', operator: '<', operand: revision + 1 } as const;
+    const success = [{ type: 'delete', key: keyUnder(name, LIMIT) }] as const;
+    return (await backend.execute({ type: 'txn', compare: [isUnchanged], success, failure: [] }, call)).succeeded;
   }
 
   async admit(contender: Contender, lease: HeldLease): Promise<Ticket | null> {
@@ -126,6 +146,7 @@ class Admission {
       }
       let slot = 0;
       while (holders.has(slot)) slot++;
+      assert(slot < limit, 'no admission exceeds the limit');
       const key = keyUnder(this.#name, `${SLOT}${slot}`);
       const putLimit = this.#putLimit(limit);
       const { succeeded, revision } = await backend.execute(
@@ -195,7 +216,7 @@ export function semaphoreOf(context: Context, name: string, initialLimit: number
     options: LockOptions = {},
   ): Promise<Permit | null> {
     const ticket = await acquire(context, { caller, name, admit: (...args) => admission.admit(...args) }, options);
-    return ticket && { ...lockOf(ticket), slot: slotOf(textOf(ticket.key).slice(name.length + 1))! };
+    return ticket && { ...lockOf(ticket), slot: slotIn(name, ticket.key)! };
   }
   return {
     acquire: async (options) => (await permit('acquire', options))!,
@@ -207,5 +228,6 @@ export function semaphoreOf(context: Context, name: string, initialLimit: number
     async setLimit(limit, options) {
       await admission.setLimit(integerOf('limit', limit, 0), callOptionsOf('setLimit', options, CALL_NAMES));
     },
+    remove: async (options) => admission.remove(callOptionsOf('remove', options, CALL_NAMES)),
   };
 }

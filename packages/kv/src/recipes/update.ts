@@ -11,11 +11,12 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { checkFunction } from '../api/arguments.js';
+import { CALL_NAMES, callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
 import { type Bytes, bytesOf, jsonOf, keyOf, textOf } from '../api/bytes.js';
 import { type Context, isFull, remainingMs } from '../api/context.js';
 import { wakeAt } from '../api/scope.js';
-import { write } from '../api/write.js';
+import type { UpdateOptions } from '../api/types.js';
+import { ttlOf, writeWithTtl } from '../api/write.js';
 import type { CallOptions } from '../backend.js';
 import { compareBytes } from '../keys.js';
 import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
@@ -23,7 +24,7 @@ import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
 /** A key's value, or `null` if it does not exist. */
 type Value = Uint8Array | null;
 
-interface Call {
+interface Call extends Pick<UpdateOptions, 'ttlSeconds' | 'keepTtl'> {
   readonly deadlineMs: number;
   change(current: Value): Value;
   resolve(value: Value): void;
@@ -35,15 +36,20 @@ function evaluate(
   key: Uint8Array,
   stored: KeyValue | undefined,
   batch: ReadonlySet<Call>,
-): { readonly writes: KvRequest[]; readonly settlements: (() => void)[] } {
+): { readonly writes: KvRequest[]; readonly ttlSeconds: number | undefined; readonly settlements: (() => void)[] } {
   let value = stored?.value ?? null;
-  let keepLease = stored !== undefined;
+  let keepLease = stored !== undefined && stored.lease !== 0n;
+  let ttlSeconds: number | undefined;
   let writes: KvRequest[] = [];
   const settlements: (() => void)[] = [];
   for (const call of batch) {
     try {
       const next = call.change(value);
-      if (next === null) keepLease = false;
+      const keepsExpiry = call.ttlSeconds === undefined || (call.keepTtl && (keepLease || ttlSeconds !== undefined));
+      if (next === null || !keepsExpiry) {
+        keepLease = false;
+        ttlSeconds = next === null ? undefined : call.ttlSeconds;
+      }
       writes = [next === null ? { type: 'delete', key } : { type: 'put', key, value: next, keepLease }];
       value = next;
       settlements.push(() => call.resolve(next));
@@ -51,7 +57,7 @@ function evaluate(
       settlements.push(() => call.reject(error));
     }
   }
-  return { writes, settlements };
+  return { writes, ttlSeconds, settlements };
 }
 
 /** The unfinished updates of one key. */
@@ -67,7 +73,8 @@ export class UpdateQueue {
     this.#key = key;
   }
 
-  add(change: Call['change'], { timeoutMs = this.#context.timeoutMs, signal }: CallOptions): Promise<Value> {
+  add(change: Call['change'], options: UpdateOptions): Promise<Value> {
+    const { timeoutMs = this.#context.timeoutMs, signal, ttlSeconds, keepTtl } = options;
     const { clock } = this.#context;
     return new Promise((resolve, reject) => {
       const leavingWith =
@@ -79,7 +86,14 @@ export class UpdateQueue {
           settle(result);
         };
       const deadlineMs = clock.now() + timeoutMs;
-      const call: Call = { deadlineMs, change, resolve: leavingWith(resolve), reject: leavingWith(reject) };
+      const call: Call = {
+        deadlineMs,
+        ttlSeconds,
+        keepTtl,
+        change,
+        resolve: leavingWith(resolve),
+        reject: leavingWith(reject),
+      };
       const interrupt = (reason: 'timeout' | 'aborted'): void =>
         call.reject(shared.interrupted(reason, this.#sent.has(call)));
       const cancelTimeout = wakeAt(clock, deadlineMs, () => interrupt('timeout'));
@@ -112,11 +126,12 @@ export class UpdateQueue {
   async #commit(batch: Set<Call>, stored: KeyValue | undefined, options: CallOptions): Promise<RangeResponse | null> {
     const key = this.#key;
     this.#sent = batch;
-    const { writes, settlements } = evaluate(key, stored, batch);
+    const { writes, ttlSeconds, settlements } = evaluate(key, stored, batch);
     const isUnchanged = { key, field: 'modRevision', operator: '=', operand: stored?.modRevision ?? 0 } as const;
-    const { succeeded, responses } = await write(
+    const { succeeded, responses } = await writeWithTtl(
       this.#context,
       { type: 'txn', compare: [isUnchanged], success: writes, failure: [{ type: 'range', key }] },
+      ttlSeconds,
       options,
     );
     if (!succeeded) return responses[0] as RangeResponse;
@@ -129,11 +144,19 @@ const FULL = 'The store is full: delete keys, compact the history or raise the q
 
 const nameOf = (key: Bytes): string => JSON.stringify(typeof key === 'string' ? key : textOf(key));
 
+const UPDATE_NAMES = { ...CALL_NAMES, ttlSeconds: true, keepTtl: true } as const;
+
+export const updateOptionsOf = (caller: string, options: UpdateOptions | undefined): UpdateOptions => ({
+  ...callOptionsOf(caller, options, UPDATE_NAMES),
+  ttlSeconds: ttlOf(caller, options),
+  keepTtl: flagOf('keepTtl', options?.keepTtl),
+});
+
 export async function update<T extends string | null>(
   context: Context,
   key: Bytes,
   change: (current: string | undefined) => T,
-  options: CallOptions = {},
+  options: UpdateOptions,
 ): Promise<T> {
   const keyBytes = keyOf('key', key);
   checkFunction('change', change);
@@ -160,7 +183,7 @@ export async function updateJson<T>(
   context: Context,
   key: Bytes,
   change: (current: T | undefined) => T,
-  options: CallOptions | undefined,
+  options: UpdateOptions,
 ): Promise<T> {
   checkFunction('change', change);
   const parse = (text: string): T => {
@@ -174,7 +197,7 @@ export async function updateJson<T>(
   return parse(await update(context, key, changeText, options));
 }
 
-export async function increment(context: Context, key: Bytes, by: number, options?: CallOptions): Promise<number> {
+export async function increment(context: Context, key: Bytes, by: number, options: UpdateOptions): Promise<number> {
   if (typeof by !== 'number') throw wrongType('by', 'a number', by);
   if (!Number.isSafeInteger(by)) throw outOfRange('by', 'a safe integer', by);
   const add = (text = '0'): string => {

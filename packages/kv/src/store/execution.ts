@@ -3,6 +3,7 @@
  * refused transaction therefore leaves nothing behind. Every member runs all checks, also of reads whose results it
  * does not need; skipping them makes members diverge (https://github.com/etcd-io/etcd/issues/18667).
  */
+import { assert } from '@dsys/codec';
 import type { KvErrorCode } from '../errors.js';
 import { compareBytes, NO_BYTES } from '../keys.js';
 import type { Comparison, DeleteRequest, KvRequest, PutRequest, RangeRequest } from '../model.js';
@@ -56,8 +57,12 @@ export function execute(
   if (request.type === 'put' && lacksLease(store, request)) return 'lease-not-found';
   const refusal = refusalOf(store, operations, quotaBytes);
   if (refusal !== null) return refusal;
+  const { revision } = store;
   store.begin();
-  return run(store, plan, isAwaited ? budgetFor(store.versions.slotLimit) : null);
+  const outcome = run(store, plan, isAwaited ? budgetFor(store.versions.slotLimit) : null);
+  store.end(quotaBytes);
+  assert(store.revision <= revision + 1, 'all changes of a request share one revision');
+  return outcome;
 }
 
 function planOf(store: Store, request: KvRequest, operations: Operation[], budget: Budget): Plan {

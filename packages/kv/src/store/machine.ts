@@ -1,7 +1,6 @@
 /** The replicated state machine: it applies the log's commands to the store. */
-import { isDecodeError } from '@dsys/codec';
+import { assert, isDecodeError } from '@dsys/codec';
 import type { Entry, StateMachine } from '@dsys/core';
-import type { KvRequest } from '../model.js';
 import {
   COMMAND_VERSION,
   type Command,
@@ -9,11 +8,13 @@ import {
   encodeResults,
   MAX_METADATA_ITEMS,
   type Result,
+  type Write,
 } from './commands.js';
 import { execute, type Outcome } from './execution.js';
+import { LEASE_BYTES, Lease } from './leases.js';
 import { readSnapshot } from './restore.js';
 import { writeSnapshot } from './snapshot.js';
-import { LEASE_BYTES, Store } from './store.js';
+import { Store } from './store.js';
 import { MAX_LARGE_TXN_OPERATIONS, validate } from './validation.js';
 
 /** The connection to the member that runs the machine. Nothing that it does may affect the state. */
@@ -67,25 +68,51 @@ export class KvMachine implements StateMachine {
       if (!isDecodeError(error) || entry.bytes[0]! > COMMAND_VERSION) throw error;
       return [this.result('malformed')];
     }
-    if (command.type === 'request') return [this.applyRequest(command.request, command.quotaBytes, command.tag)];
-    if (command.type === 'large-txn')
-      return [this.applyRequest(command.request, command.quotaBytes, command.tag, MAX_LARGE_TXN_OPERATIONS)];
-    if (command.type !== 'batch') return [this.result(this.run(command, entry))];
-    const { requests, quotaBytes } = command;
-    return requests.map((request) => this.applyRequest(request, quotaBytes, 0));
+    if (entry.bytes[0] === 3) this.store.needsVersion3 = true;
+    const { index } = entry;
+    switch (command.type) {
+      case 'request':
+      case 'large-txn': {
+        const { type, tag, request, quotaBytes } = command;
+        const maxOperations = type === 'large-txn' ? MAX_LARGE_TXN_OPERATIONS : undefined;
+        return [this.applyWrite({ tag, lease: null, request }, quotaBytes, index, maxOperations)];
+      }
+      case 'batch':
+        return command.requests.map((request) =>
+          this.applyWrite({ tag: 0, lease: null, request }, command.quotaBytes, index),
+        );
+      case 'writes':
+        return command.writes.map((write) => this.applyWrite(write, command.quotaBytes, index));
+      default:
+        return [this.result(this.run(command, entry))];
+    }
   }
 
-  private applyRequest(request: KvRequest, quotaBytes: number, tag: number, maxOperations?: number): Result {
-    if (validate(request, maxOperations) !== null) return this.result('malformed');
+  private applyWrite(
+    { tag, lease, request }: Write,
+    quotaBytes: number,
+    index: number,
+    maxOperations?: number,
+  ): Result {
+    const { store } = this;
+    const { leases, revision } = store;
+    if (validate(request, maxOperations) !== null || lease?.id === 0n) return this.result('malformed');
+    if (lease !== null && leases.has(lease.id)) return this.result('lease-exists');
+    const created = lease && new Lease(lease.id, lease.ttlSeconds, index, true);
+    if (created !== null) leases.add(created);
     const onOutcome = tag === 0 ? undefined : this.observer.awaiting(tag);
-    const outcome = execute(this.store, request, quotaBytes, onOutcome !== undefined);
-    if (typeof outcome === 'string') return this.result(outcome);
-    onOutcome?.(this.store, outcome);
+    const outcome = execute(store, request, quotaBytes, onOutcome !== undefined);
+    if (created?.isEmpty) leases.remove(created);
+    if (typeof outcome === 'string') {
+      assert(store.revision === revision, 'a refused request changes nothing');
+      return this.result(outcome);
+    }
+    onOutcome?.(store, outcome);
     return this.result(null, outcome.type === 'delete' ? outcome.deleted : 0);
   }
 
   private run(
-    command: Exclude<Command, { type: 'request' | 'large-txn' | 'batch' }>,
+    command: Exclude<Command, { type: 'request' | 'large-txn' | 'batch' | 'writes' }>,
     { index, term }: Entry,
   ): Result['refusal'] {
     const { store } = this;
@@ -95,13 +122,13 @@ export class KvMachine implements StateMachine {
         if (command.revision <= store.compactRevision) return 'compacted';
         store.compact(command.revision);
         return null;
-      case 'grant': {
+      case 'grant':
+      case 'implicit-grant': {
         const { id, ttlSeconds, quotaBytes } = command;
         if (id === 0n) return 'malformed';
         if (store.leases.has(id)) return 'lease-exists';
         if (store.usedBytes + LEASE_BYTES > quotaBytes) return 'quota-exceeded';
-        store.leases.set(id, { id, ttlSeconds, grantIndex: index, idleMs: 0, slots: new Set() });
-        store.grantCount++;
+        store.leases.add(new Lease(id, ttlSeconds, index, command.type === 'implicit-grant'));
         return null;
       }
       case 'revoke':
@@ -113,14 +140,18 @@ export class KvMachine implements StateMachine {
           if (store.leases.get(id)?.grantIndex === grantIndex) this.revoke(id);
         return null;
       case 'checkpoint':
+      case 'clocked-checkpoint': {
         // A renewal may have been acknowledged since it was proposed; see `driver/lease-checkpoints.ts`.
         if (command.term !== term || command.sequence !== store.checkpointSequence + 1) return 'superseded';
         store.checkpointSequence++;
+        const clockMs = command.type === 'checkpoint' ? null : command.clockMs;
+        if (clockMs !== null) store.leases.clockMs = clockMs;
         for (const { id, grantIndex, idleMs } of command.leases) {
           const lease = store.leases.get(id);
-          if (lease?.grantIndex === grantIndex) lease.idleMs = idleMs;
+          if (lease?.grantIndex === grantIndex) store.leases.setCheckpoint(lease, idleMs, clockMs);
         }
         return null;
+      }
       case 'metadata':
         if (command.value === null) store.metadata.delete(command.name);
         else if (store.metadata.size >= MAX_METADATA_ITEMS && !store.metadata.has(command.name)) return 'malformed';
@@ -131,7 +162,7 @@ export class KvMachine implements StateMachine {
         store.revision += command.by;
         store.compact(store.revision);
         // The old cluster may have renewed these leases after the backup.
-        for (const lease of store.leases.values()) lease.idleMs = 0;
+        for (const lease of store.leases.values()) store.leases.setCheckpoint(lease, 0, null);
         return null;
     }
   }

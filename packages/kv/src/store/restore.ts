@@ -2,8 +2,9 @@
 import { ByteReader, joinBytes, readBytes, readString, readU8, readU32, readVarint } from '@dsys/codec';
 import { NO_BYTES } from '../keys.js';
 import { MAX_METADATA_BYTES } from './commands.js';
+import { Lease } from './leases.js';
 import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.js';
-import { FLAG, KIND, LENGTH_BYTES, MAX_FRAME_BYTES, VERSION } from './snapshot.js';
+import { FLAG, KIND, LEASE_EXTENSION, LENGTH_BYTES, MAX_FRAME_BYTES, VERSION } from './snapshot.js';
 import { Store } from './store.js';
 import { NEVER, NO_SLOT } from './versions.js';
 
@@ -38,7 +39,8 @@ class StoreBuilder {
   readonly store = new Store();
   /** The kind of the latest frame. */
   kind = 0;
-  private hasCheckpoints = false;
+  private version = 0;
+  private readonly emptied: { readonly position: number; readonly lease: Lease }[] = [];
   private key = NO_BYTES;
   /** The latest version. Slots are assigned in order, so a version's slot is its number in the snapshot. */
   private slot = NO_SLOT;
@@ -51,7 +53,7 @@ class StoreBuilder {
     if (!isRepeated && (kind !== this.kind + 1 || kind > KIND.end)) throw reader.invalid('kind', 'the next kind', kind);
     this.kind = kind;
     if (kind === KIND.header) this.readHeader(reader);
-    else if (kind === KIND.end) this.store.compact(this.store.compactRevision);
+    else if (kind === KIND.end) this.finish(reader);
     else
       while (reader.remaining > 0) {
         if (kind === KIND.versions) this.readVersion(reader);
@@ -64,19 +66,36 @@ class StoreBuilder {
 
   private readHeader(reader: ByteReader): void {
     const version = readVarint(reader, 'version');
-    this.hasCheckpoints = version === VERSION.withCheckpoints;
-    if (version !== VERSION.first && !this.hasCheckpoints)
+    this.version = version;
+    if (version < VERSION.first || version > VERSION.withImplicitLeases)
       throw reader.invalid('version', Object.values(VERSION).join(' or '), version, 'decode-newer-version');
     this.store.revision = readVarint(reader, 'revision');
     this.store.compactRevision = readVarint(reader, 'compactRevision', this.store.revision);
-    if (this.hasCheckpoints) this.store.checkpointSequence = readVarint(reader, 'checkpointSequence');
+    if (version >= VERSION.withCheckpoints) this.store.checkpointSequence = readVarint(reader, 'checkpointSequence');
+    this.store.needsVersion3 = version >= VERSION.withImplicitLeases;
+    if (this.store.needsVersion3) this.store.leases.clockMs = readVarint(reader, 'leaseClockMs');
+  }
+
+  private finish(reader: ByteReader): void {
+    const { store } = this;
+    store.compact(store.compactRevision);
+    for (const { lease } of this.emptied.sort((a, b) => a.position - b.position)) {
+      if (!lease.isImplicit || !lease.isEmpty)
+        throw reader.invalid('lease', 'an implicit lease without keys', lease.id);
+      store.leases.emptied.add(lease);
+    }
   }
 
   private readLease(reader: ByteReader): void {
     const id = LEASE_ID.read(reader, 'lease');
     const [ttlSeconds, grantIndex] = [readVarint(reader, 'ttlSeconds'), readVarint(reader, 'grantIndex')];
-    const idleMs = this.hasCheckpoints ? readVarint(reader, 'idleMs') : 0;
-    this.store.leases.set(id, { id, ttlSeconds, grantIndex, idleMs, slots: new Set() });
+    const idleMs = this.version >= VERSION.withCheckpoints ? readVarint(reader, 'idleMs') : 0;
+    const extension = this.version >= VERSION.withImplicitLeases ? LEASE_EXTENSION.read(reader, 'lease') : null;
+    const lease = new Lease(id, ttlSeconds, grantIndex, extension?.isImplicit);
+    this.store.leases.add(lease);
+    this.store.leases.setCheckpoint(lease, idleMs, extension?.checkpointClockMs ?? null);
+    const position = extension?.emptiedPosition ?? null;
+    if (position !== null) this.emptied.push({ position, lease });
   }
 
   private readMetadata(reader: ByteReader): void {

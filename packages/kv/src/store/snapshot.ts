@@ -1,8 +1,8 @@
 /**
  * The snapshot format. It is a sequence of frames, `length, u32 │ kind │ items`, with the kinds in this order:
  *
- *     header     format version │ revision │ compactRevision │ checkpoint sequence (version 2)
- *     leases     ID │ time to live │ grant index │ idle time (version 2)
+ *     header     format version │ revision │ compactRevision │ checkpoint sequence (version 2) │ lease clock (version 3)
+ *     leases     ID │ time to live │ grant index │ idle time (version 2) │ `LeaseExtension` (version 3)
  *     metadata   name │ value
  *     versions   flags │ key │ value │ modRevision │ createRevision │ version │ endRevision │ lease
  *     changes    twice the version's number, counted from 1, plus 1 for a delete
@@ -11,9 +11,11 @@
  * Versions are in key order, oldest first, so the index is rebuilt by appending. The flags tell which of `key`,
  * `endRevision` and `lease` are present. Members in the same state write the same bytes, however much they have reclaimed.
  *
- * A store writes version 1 until it has applied a lease checkpoint, so older members can read it below format level 3.
+ * A store writes version 1 until it has applied a lease checkpoint, and version 2 until it has applied a command of
+ * version 3. Every member that supports the cluster's format level can therefore read its snapshots.
  */
 import { ByteWriter, writeBytes, writeString, writeU8, writeU32, writeVarint } from '@dsys/codec';
+import * as f from '@dsys/codec/schema';
 import { xxh32 } from '@dsys/hash';
 import { keyAfter, NO_BYTES } from '../keys.js';
 import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.js';
@@ -21,7 +23,7 @@ import type { Sliced } from './slices.js';
 import type { Store } from './store.js';
 import { NO_SLOT } from './versions.js';
 
-export const VERSION = { first: 1, withCheckpoints: 2 } as const;
+export const VERSION = { first: 1, withCheckpoints: 2, withImplicitLeases: 3 } as const;
 export const KIND = { header: 1, leases: 2, metadata: 3, versions: 4, changes: 5, end: 6 } as const;
 export const FLAG = { hasKey: 1, hasEnd: 2, hasLease: 4 } as const;
 export const LENGTH_BYTES = 4;
@@ -29,6 +31,19 @@ const FRAME_BYTES = 64 * 1024;
 export const MAX_FRAME_BYTES: number = 2 * FRAME_BYTES + MAX_REQUEST_BYTES;
 /** Number of leaves between two pauses, even if they hold nothing to write. */
 const LEAVES_PER_PAUSE = 64;
+
+interface LeaseExtension {
+  readonly checkpointClockMs: number | null;
+  readonly isImplicit: boolean;
+  /** Its position among the emptied leases, if it is one. */
+  readonly emptiedPosition: number | null;
+}
+
+export const LEASE_EXTENSION: f.Plain<LeaseExtension> = f.struct<LeaseExtension>({
+  checkpointClockMs: f.nullable(f.varint),
+  isImplicit: f.bool,
+  emptiedPosition: f.nullable(f.varint),
+});
 
 /** Frames to write. An empty one is only an opportunity to pause. */
 type Frames = Generator<Uint8Array, void, undefined>;
@@ -70,24 +85,43 @@ function* framesOf<T>(kind: number, items: Iterable<T>, write: (writer: ByteWrit
   yield writer.take();
 }
 
+function versionOf({ needsVersion3, checkpointSequence }: Store): number {
+  if (needsVersion3) return VERSION.withImplicitLeases;
+  return checkpointSequence > 0 ? VERSION.withCheckpoints : VERSION.first;
+}
+
+/** Captures the leases at once, and returns their frames. */
+function captureLeases(table: Store['leases'], version: number): Frames {
+  const leases = [...table.values()];
+  const idleTimes = leases.map(({ idleMs }) => idleMs);
+  const clockTimes = leases.map(({ checkpointClockMs }) => checkpointClockMs);
+  const emptied = new Map(Array.from(table.emptied, (lease, position) => [lease, position]));
+  return framesOf(KIND.leases, leases.entries(), (writer, [i, lease]) => {
+    LEASE_ID.write(writer, lease.id);
+    writeVarint(writer, lease.ttlSeconds);
+    writeVarint(writer, lease.grantIndex);
+    if (version >= VERSION.withCheckpoints) writeVarint(writer, idleTimes[i]!);
+    if (version >= VERSION.withImplicitLeases)
+      LEASE_EXTENSION.write(writer, {
+        checkpointClockMs: clockTimes[i] ?? null,
+        isImplicit: lease.isImplicit,
+        emptiedPosition: emptied.get(lease) ?? null,
+      });
+  });
+}
+
 /** Captures the state at the first `next()`. The store may change while the remaining frames are read. */
 export function* writeSnapshot(store: Store): Frames {
   const { revision, compactRevision, checkpointSequence } = store;
-  const hasCheckpoints = checkpointSequence > 0;
-  const header = hasCheckpoints
-    ? [VERSION.withCheckpoints, revision, compactRevision, checkpointSequence]
-    : [VERSION.first, revision, compactRevision];
-  const [leases, metadata] = [[...store.leases.values()], [...store.metadata]];
-  const idleTimes = leases.map(({ idleMs }) => idleMs);
+  const version = versionOf(store);
+  const header = [version, revision, compactRevision];
+  if (version >= VERSION.withCheckpoints) header.push(checkpointSequence);
+  if (version >= VERSION.withImplicitLeases) header.push(store.leases.clockMs);
+  const [leases, metadata] = [captureLeases(store.leases, version), [...store.metadata]];
   const pin = store.pin(compactRevision);
   try {
     yield* framesOf(KIND.header, header, writeVarint);
-    yield* framesOf(KIND.leases, leases.entries(), (writer, [i, { id, ttlSeconds, grantIndex }]) => {
-      LEASE_ID.write(writer, id);
-      writeVarint(writer, ttlSeconds);
-      writeVarint(writer, grantIndex);
-      if (hasCheckpoints) writeVarint(writer, idleTimes[i]!);
-    });
+    yield* leases;
     yield* framesOf(KIND.metadata, metadata.flat(), (writer, text) => writeString(writer, text));
     yield* writeKeys(store, revision, compactRevision);
     yield new FrameWriter(KIND.end).take();

@@ -5,28 +5,16 @@
  * the memory a little at a time, and waits for readers that have pinned an older revision. Nothing that a request can
  * observe depends on how far `reclaim` has got, so members stay identical.
  */
+import { assert } from '@dsys/codec';
 import { compareBytes } from '../keys.js';
 import type { KeyRange } from '../model.js';
 import { History } from './history.js';
 import { KeyIndex, type Leaf } from './key-index.js';
+import { LEASE_BYTES, type Lease, LeaseTable } from './leases.js';
 import { NEVER, NO_SLOT, Versions } from './versions.js';
-
-/** The bytes that the quota counts for a lease. */
-export const LEASE_BYTES = 256;
 
 /** A delete of more than one in this many slots scans all of them. */
 const DENSE_DELETE_RATIO = 32;
-
-export interface Lease {
-  readonly id: bigint;
-  readonly ttlSeconds: number;
-  /** The log index that granted it. It distinguishes leases that reuse an ID. */
-  readonly grantIndex: number;
-  /** Its checkpoint: a lower bound on the time since its last renewal, in milliseconds. It is 0 if there is none. */
-  idleMs: number;
-  /** The current versions of its keys. */
-  readonly slots: Set<number>;
-}
 
 /** While it is in `Store.pins`, the state at its revision and all later changes stay in memory. */
 export interface Pin {
@@ -39,12 +27,12 @@ export class Store {
   keyCount = 0;
   /** Number of checkpoint commands that have taken effect. */
   checkpointSequence = 0;
-  /** Number of leases that this copy has granted, by which the timers notice new ones. It is not replicated. */
-  grantCount = 0;
+  /** Whether it has applied a command of version 3, after which its snapshots need that version too. */
+  needsVersion3 = false;
   readonly versions: Versions = new Versions();
   readonly history: History = new History(this.versions);
   readonly index: KeyIndex;
-  readonly leases: Map<bigint, Lease> = new Map();
+  readonly leases: LeaseTable = new LeaseTable();
   readonly metadata: Map<string, string> = new Map();
   readonly pins: Set<Pin> = new Set();
   private liveBytes = 0;
@@ -54,6 +42,8 @@ export class Store {
   private reclaimedTo = 0;
   /** Whether the current request has already increased the revision. */
   private hasChanged = false;
+  /** Whether the current request has detached a key from an implicit lease. */
+  private hasDetached = false;
 
   /** @param leafSize - Maximum number of keys in a leaf of the index. */
   constructor(leafSize = 256) {
@@ -73,6 +63,19 @@ export class Store {
   /** Starts a request. All its changes share one new revision. */
   begin(): void {
     this.hasChanged = false;
+    this.hasDetached = false;
+  }
+
+  /** Ends a request. Only now does a lease count as emptied, because a transaction may move it to another key. */
+  end(quotaBytes: number): void {
+    if (!this.hasDetached) return;
+    const { history, versions, leases } = this;
+    // The order of the history is the same on all members, unlike the order in which `retireSince` visits slots.
+    for (let position = history.positionOf(this.revision); position < history.end; position++) {
+      const slot = history.slot(position);
+      if (history.isDelete(position)) leases.noteDetached(versions.lease(slot), quotaBytes);
+      else if (versions.version(slot) > 1) leases.noteDetached(versions.lease(versions.older(slot)), quotaBytes);
+    }
   }
 
   /** Returns the version of a key at a revision, or `NO_SLOT`. */
@@ -108,23 +111,24 @@ export class Store {
   /** Removes a lease, and deletes its keys in ascending order. */
   revoke(lease: Lease): void {
     for (const key of this.keysOf(lease)) this.delete({ key });
-    this.leases.delete(lease.id);
+    this.leases.remove(lease);
   }
 
   /** Returns copies of a lease's keys, in ascending order. */
   keysOf(lease: Lease): Uint8Array[] {
-    return Array.from(lease.slots, (slot) => this.versions.keyView(slot).slice()).sort(compareBytes);
+    return lease.slots.map((slot) => this.versions.keyView(slot).slice()).sort(compareBytes);
   }
 
   /** Counts a key's current version, and attaches it to its lease. */
   addLive(slot: number, lease: bigint): void {
     this.keyCount++;
     this.liveBytes += this.versions.size(slot);
-    if (lease !== 0n) this.leases.get(lease)!.slots.add(slot);
+    if (lease !== 0n) this.leases.attach(lease, slot);
   }
 
   /** Makes the revisions before this one unavailable. */
   compact(revision: number): void {
+    assert(revision >= this.compactRevision, 'compacted revisions never return');
     this.compactRevision = revision;
     this.compactedBytes = this.history.obsoleteBytesBefore(this.history.positionOf(revision + 1));
   }
@@ -214,8 +218,11 @@ export class Store {
     this.keyCount--;
     this.liveBytes -= size;
     if (this.leases.size === 0) return size;
-    const lease = this.versions.lease(slot);
-    if (lease !== 0n) this.leases.get(lease)!.slots.delete(slot);
+    const id = this.versions.lease(slot);
+    if (id === 0n) return size;
+    const lease = this.leases.get(id)!;
+    lease.detach(slot);
+    this.hasDetached ||= lease.isImplicit;
     return size;
   }
 

@@ -39,9 +39,9 @@ export const putCommand: CommandSpec<PutOptions> = {
       throw usageError('put needs exactly one value', 'Give it after the key, or with --value-file (- for stdin).');
     const value = text ?? (await readValue(context, valueFile!));
     return withClient(context, connection, async (kv) => {
-      // A lease from `kv.lease` would be revoked when the client closes.
-      const lease = ttl === undefined ? undefined : (await kv.backend.grantLease(ttl, 0n)).id;
-      const { revision } = await kv.put(key!, value, { lease });
+      // The JSON output has the lease's ID, which only an explicit grant returns.
+      const lease = json && ttl !== undefined ? (await kv.backend.grantLease(ttl, 0n)).id : undefined;
+      const { revision } = await kv.put(key!, value, lease === undefined ? { ttlSeconds: ttl } : { lease });
       if (json) await writeDocument(context, 'put', { revision, lease: lease === undefined ? null : hexOf(lease) });
       else await context.write(`written at revision ${revision}\n`);
       return EXIT.ok;

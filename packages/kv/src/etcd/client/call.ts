@@ -10,6 +10,7 @@ export interface CallSettings {
   readonly isRepeatable: boolean;
   /** Whether a member without a leader must refuse or end the call. */
   readonly requiresLeader: boolean;
+  readonly metadata?: Readonly<Record<string, string>>;
   readonly token: string | null;
   /** The time after which the server may abandon the call. */
   readonly timeoutMs?: number | undefined;
@@ -52,6 +53,7 @@ export class Call<M extends MethodName> implements OpenCall {
       ':path': grpcPathOf(method),
       'content-type': 'application/grpc',
       te: 'trailers',
+      ...settings.metadata,
       // The names `hasleader` and `token` are etcd's (api/v3rpc/rpctypes, md.go and metadatafields.go).
       ...(requiresLeader && { hasleader: 'true' }),
       ...(token !== null && { token, [sensitiveHeaders]: ['token'] }),

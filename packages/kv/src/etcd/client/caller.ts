@@ -16,7 +16,7 @@ import type { ClientSettings } from './options.js';
 import { Pool } from './pool.js';
 
 /** How a kind of call is routed and retried. */
-export interface Policy extends Pick<CallSettings, 'isRepeatable' | 'requiresLeader'> {
+export interface Policy extends Pick<CallSettings, 'isRepeatable' | 'requiresLeader' | 'metadata'> {
   /** Time after which a repeatable call that has no response tries another endpoint. The default is half of its timeout. */
   readonly failoverAfterMs?: number;
   /** The only endpoint to use. The call fails as soon as that one does. */

@@ -1,6 +1,6 @@
 /** The store's interface on etcd's KV, Watch and Lease services. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import type { CallOptions, ChangeStream, KvBackend, ReadOptions } from '../../backend.js';
+import type { CallOptions, ChangeStream, GrantOptions, KvBackend, ReadOptions } from '../../backend.js';
 import { compareBytes } from '../../keys.js';
 import type {
   KvRequest,
@@ -11,6 +11,7 @@ import type {
   TxnResponse,
   WatchRequest,
 } from '../../model.js';
+import { IMPLICIT_LEASE } from '../grpc/metadata.js';
 import { type Caller, type Policy, READ, STALE_READ, WRITE } from './caller.js';
 import {
   deleteRequestOf,
@@ -26,6 +27,7 @@ import { RemoteWatch } from './watch.js';
 
 /** A renewal is cheap and urgent, so it leaves a slow member early. */
 const RENEWAL: Policy = { ...READ, failoverAfterMs: 1_000 };
+const IMPLICIT_GRANT: Policy = { ...WRITE, metadata: { [IMPLICIT_LEASE]: 'true' } };
 
 const onlyReads = (request: KvRequest): boolean =>
   request.type === 'txn'
@@ -58,9 +60,10 @@ export class RemoteBackend implements KvBackend {
   async grantLease(
     ttlSeconds: number,
     id: bigint,
-    options?: CallOptions,
+    options?: GrantOptions,
   ): Promise<{ readonly id: bigint; readonly ttlSeconds: number }> {
-    const { ID, TTL } = await this.#caller.unary('LeaseGrant', { TTL: ttlSeconds, ID: id }, WRITE, options);
+    const policy = options?.isImplicit ? IMPLICIT_GRANT : WRITE;
+    const { ID, TTL } = await this.#caller.unary('LeaseGrant', { TTL: ttlSeconds, ID: id }, policy, options);
     // A lease ID of 0 would make keys permanent.
     if (ID === 0n || TTL <= 0)
       throw new OutcomeUnknown('unavailable', 'The server granted a lease without an ID or a time to live');

@@ -93,8 +93,11 @@ export abstract class Exchange implements Outbox<Fields> {
   protected abstract destroy(): void;
 
   /** From now on, the transport must report its stream's events to `read`, `readEnd` and `closed`. */
-  start(timeoutMs: number | undefined): void {
-    this.call = new LazyCall(timeoutMs === undefined ? undefined : Math.max(1, Math.min(timeoutMs, MAX_TIMER_MS)));
+  start(timeoutMs: number | undefined, wantsImplicitLease = false): void {
+    this.call = new LazyCall(
+      timeoutMs === undefined ? undefined : Math.max(1, Math.min(timeoutMs, MAX_TIMER_MS)),
+      wantsImplicitLease,
+    );
     this.route.metrics.started.value++;
     try {
       this.dispatcher.admit(this);

@@ -18,6 +18,8 @@ export interface ServerContext {
 export interface Call {
   /** The client's `grpc-timeout`, if it sent one. */
   readonly timeoutMs: number | undefined;
+  /** Whether the client has sent the metadata `IMPLICIT_LEASE`. */
+  readonly wantsImplicitLease?: boolean;
   /** Aborts when the call ends for any reason. It is created on first use. */
   readonly signal: AbortSignal;
   /** Whether `signal` has aborted, without creating it. */

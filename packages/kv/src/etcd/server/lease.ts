@@ -1,5 +1,5 @@
 /** etcd's Lease service. */
-import type { CallOptions } from '../../backend.js';
+import type { CallOptions, GrantOptions } from '../../backend.js';
 import type { Call, Handlers, ServerContext } from './handlers.js';
 
 /** With its default election timeout, etcd raises a shorter time to live to this one. */
@@ -12,7 +12,8 @@ const optionsOf = ({ timeoutMs, signal }: Call): CallOptions => ({ timeoutMs, si
 export function leaseHandlers({ member: { backend }, header }: ServerContext): Handlers {
   return {
     async LeaseGrant({ ID, TTL }, call) {
-      const { id, ttlSeconds } = await backend.grantLease(Math.max(TTL, MIN_TTL_SECONDS), ID, optionsOf(call));
+      const options: GrantOptions = { ...optionsOf(call), isImplicit: call.wantsImplicitLease };
+      const { id, ttlSeconds } = await backend.grantLease(Math.max(TTL, MIN_TTL_SECONDS), ID, options);
       return { header: header(), ID: id, TTL: ttlSeconds };
     },
     LeaseRevoke: async ({ ID }, call) => ({ header: header(await backend.revokeLease(ID, optionsOf(call))) }),

@@ -7,6 +7,7 @@ import { WrongBackup } from '@dsys/raft';
 import type { KeyValue } from '../../model.js';
 import { MAX_REQUEST_BYTES } from '../../store/request-codec.js';
 import type { Sliced } from '../../store/slices.js';
+import { Lease } from '../../store/leases.js';
 import { Store } from '../../store/store.js';
 import { NO_SLOT } from '../../store/versions.js';
 import { type Item, malformed } from './bbolt-format.js';
@@ -32,7 +33,7 @@ export function* importStore(database: BboltReader): Sliced<Store> {
   const store = new Store();
   for (const { value } of database.items('lease')) {
     const { id, ttlSeconds } = decodeLease(value);
-    store.leases.set(id, { id, ttlSeconds, grantIndex: 0, idleMs: 0, slots: new Set() });
+    store.leases.add(new Lease(id, ttlSeconds, 0));
     yield;
   }
   for (const change of database.items('key')) {

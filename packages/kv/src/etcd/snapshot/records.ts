@@ -12,7 +12,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { KeyValue } from '../../model.js';
-import type { Lease } from '../../store/store.js';
+import type { Lease } from '../../store/leases.js';
 import { decode, encode, type Message, type MessageName, ProtoError } from '../proto/index.js';
 import { type Item, malformed } from './bbolt-format.js';
 

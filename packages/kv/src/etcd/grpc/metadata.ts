@@ -1,0 +1,5 @@
+/**
+ * The gRPC metadata with which our client marks the LeaseGrant of a write with a TTL, so that our server can end the
+ * lease once it has lost its key. Other servers ignore it, and grant an ordinary lease.
+ */
+export const IMPLICIT_LEASE = 'dsys-implicit-lease';
