@@ -259,9 +259,12 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
   const last = survey.segments.at(-1)!;
   const pool = newPool(site, { nextNumber: last.number + 1, spares: contents.spares });
   const dead = contents.segments.filter(({ number }) => number > last.number);
-  const compacted = contents.segments.filter(({ number }) => !survey.segments.some((used) => used.number === number));
-  for (const segment of new Set([...dead, ...compacted])) await pool.free(segment);
-  if (dead.length + compacted.length > 0) await pool.settleFreed();
+  const compacted = contents.segments.filter(
+    ({ number }) => number < last.number && !survey.segments.some((used) => used.number === number),
+  );
+  await pool.freeFromEnd(dead);
+  for (const segment of compacted) await pool.free(segment);
+  if (compacted.length > 0) await pool.settleFreed();
   await rewriteUnrecorded(site, survey, pool);
   const { name, number } = last;
   const file = await files.open(join(folder, name), 'write');

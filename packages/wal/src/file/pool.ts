@@ -95,6 +95,17 @@ export class SegmentPool {
     this.freed.push(spare);
   }
 
+  /**
+   * Frees the segments after the end of the log, given in ascending order. The last goes first, and each step is
+   * durable, so that a crash leaves no gap in the numbers. Recovery takes such a gap for a deleted segment.
+   */
+  async freeFromEnd(segments: readonly SegmentFile[]): Promise<void> {
+    for (const segment of segments.toReversed()) {
+      await this.free(segment);
+      await this.settleFreed();
+    }
+  }
+
   /** Makes the new names of the freed segments durable, so that they can be used again. */
   async settleFreed(): Promise<void> {
     const { freed } = this;
@@ -142,11 +153,9 @@ export class SegmentPool {
     if (segments.length === 0) return;
     const { next } = this;
     this.next = null;
-    for (const segment of next === null ? segments : [...segments, next]) {
-      await segment.file.close();
-      await this.free(segment);
-    }
-    await this.settleFreed();
+    const unused = next === null ? segments : [...segments, next];
+    for (const { file } of unused) await file.close();
+    await this.freeFromEnd(unused);
     this.nextNumber = Math.min(...segments.map(({ number }) => number));
   }
 

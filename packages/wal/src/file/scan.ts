@@ -109,11 +109,16 @@ function earlier(a: Damage | null, b: Damage): Damage {
 
 /**
  * Computes `resumeAt`. It must be above every position that may have been acknowledged and then lost without a trace.
- * The segment size bounds the number of such records.
+ * The segment size bounds the number of such records in the last segment, and in each deleted one after it.
  */
-function resumable(damage: Damage, end: WalkEnd, { segmentBytes }: LogSource): DamagedLog {
+function resumable(damage: Damage, end: WalkEnd, { segmentBytes, segments }: LogSource): DamagedLog {
+  const rest = segments.slice(Math.max(0, end.segmentIndex));
+  const deleted = rest.length === 0 ? 0 : rest.at(-1)!.number - rest[0]!.number + 1 - rest.length;
   const highest = Math.max(end.highestPosition, end.nextPosition - 1, damage.last);
-  return new DamagedLog({ ...damage, resumeAt: highest + 1 + Math.floor(segmentBytes / RECORD_HEADER_BYTES) });
+  return new DamagedLog({
+    ...damage,
+    resumeAt: highest + 1 + (1 + deleted) * Math.floor(segmentBytes / RECORD_HEADER_BYTES),
+  });
 }
 
 const UNREADABLE = 0xff;

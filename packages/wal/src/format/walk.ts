@@ -4,6 +4,8 @@
  *     segment 7  │ mark ▸ 41 ▸ 42 │ mark ▸ 43 ▸ 44 │ blank ……      segment 8  │ mark(45) ▸ 45 ▸ 46 │ ✗ …
  *
  * If the next record is missing, the scan searches the rest of the log for valid records. If any mark records the missing position as durable, the log is **corrupted**: the scan reports a fault and resumes at the next valid record. Otherwise the log ends there, and any following data is a **torn write**. Records below `start` have been compacted and may be invalid or missing.
+ *
+ * Segments are numbered consecutively, and the next one is prepared in advance. If a number is skipped where the log seems to end, a segment has been deleted, which is corruption too.
  */
 import { wrongType } from '@dsys/codec';
 import type { Damage } from '../errors.js';
@@ -173,6 +175,8 @@ interface Gap {
   readonly blank: boolean;
   /** Whether the file ends here although a segment is longer. */
   readonly isShort: boolean;
+  /** Whether the following segment is missing although a later one exists. */
+  readonly isNextMissing: boolean;
   /** The next valid record after the gap, if any. */
   readonly resume: Place | null;
 }
@@ -212,16 +216,18 @@ async function continuation({ source, index, position, boot }: Walk, blank: bool
 }
 
 async function examineGap(walk: Walk, { reader }: Opened, blank: boolean): Promise<Gap> {
-  const { source, at, seen } = walk;
+  const { source, index, at, position, seen } = walk;
   const resume = await lookAhead(source, walk, reader, seen);
   const isShort =
     reader.bytes.length < source.segmentBytes && (!blank || at + RECORD_HEADER_BYTES > reader.bytes.length);
-  return { blank, isShort, resume };
+  const next = source.segments[index + 1];
+  const isNextMissing = position > 0 && next !== undefined && next.number > source.segments[index]!.number + 1;
+  return { blank, isShort, isNextMissing, resume };
 }
 
-/** A gap is corruption if the file was truncated, or if a mark records the missing position as durable. */
-const isCorruption = ({ position, seen }: Walk, { isShort, resume }: Gap): boolean =>
-  isShort || (position === 0 ? resume !== null || seen.frontier > 0 : seen.frontier >= position);
+/** A gap is corruption if a file was truncated or deleted, or if a mark records the missing position as durable. */
+const isCorruption = ({ position, seen }: Walk, { isShort, isNextMissing, resume }: Gap): boolean =>
+  isShort || isNextMissing || (position === 0 ? resume !== null || seen.frontier > 0 : seen.frontier >= position);
 
 /** Ends the log at a gap that is not corruption. Any data after it is a torn write. */
 function endAtGap(walk: Walk, current: Opened, { blank, resume }: Gap): WalkEnd {
@@ -232,14 +238,16 @@ function endAtGap(walk: Walk, current: Opened, { blank, resume }: Gap): WalkEnd 
 }
 
 /** Reports a corrupted region, and returns the last position that it lost. */
-function reportGap(walk: Walk, current: Opened, { blank, isShort, resume }: Gap): number {
+function reportGap(walk: Walk, current: Opened, gap: Gap): number {
   const { index, at, position, seen } = walk;
-  const lostTo = resume !== null ? resume.position - 1 : Math.max(seen.frontier, isShort ? position : 0);
+  const { resume } = gap;
+  const isCutOff = gap.isShort || gap.isNextMissing;
+  const lostTo = resume !== null ? resume.position - 1 : Math.max(seen.frontier, isCutOff ? position : 0);
   // Corruption between two records loses nothing, but is still reported. Corruption among compacted records is ignored.
-  const compacted = resume !== null ? resume.position <= seen.start : lostTo < seen.start && !isShort;
+  const compacted = resume !== null ? resume.position <= seen.start : lostTo < seen.start && !isCutOff;
   if (!compacted) {
     const endOffset = resume?.index === index ? resume.at : Math.max(current.reader.bytes.length, at + 1);
-    const reason = reasonFor(current, isShort, blank);
+    const reason = reasonFor(current, gap);
     report(walk, { offset: at, endOffset, first: Math.max(position, seen.start), last: lostTo, reason });
   }
   return lostTo;
@@ -307,9 +315,10 @@ export function headerFault(bytes: Uint8Array, source: LogSource, segment: Segme
   return null;
 }
 
-function reasonFor(current: Opened, isShort: boolean, blank: boolean): string {
+function reasonFor(current: Opened, { isShort, isNextMissing, blank }: Gap): string {
   if (current.unreadableFrom !== null) return 'the disk can’t read these bytes';
   if (isShort) return 'the file has been cut short';
+  if (isNextMissing && blank) return 'the segment after it is missing';
   return blank ? 'records that were durable are not there' : 'the bytes differ from the ones written';
 }
 
