@@ -51,6 +51,14 @@ describeWith([ETCD], 'failover in a real etcd cluster', () => {
     expect([await write, await direct.get('hole/lost')]).toMatchObject([{ name: 'OutcomeUnknown' }, null]);
   });
 
+  test('calls that time out sooner than a ping still reveal a black hole', async () => {
+    const proxy = await proxyTo(members[0]!);
+    const kv = await connectTo([proxy, members[1]!]);
+    await kv.put('short', 'v');
+    proxy.isSilent = true;
+    await expect.poll(() => kv.getText('short', { timeoutMs: 400 }), { timeout: 60_000 }).toBe('v');
+  });
+
   test('an endpoint that is a black hole from the start is skipped', async () => {
     const proxy = Object.assign(await proxyTo(members[0]!), { isSilent: true });
     const kv = await connectTo([proxy, members[1]!]);

@@ -16,6 +16,12 @@ export const MAX_BODY_BYTES: number = 17 * 2 ** 20;
 export const HANDSHAKE_TIMEOUT_MS = 5_000;
 const HEAD_BYTES = 8;
 
+/**
+ * Keep-alive probes close an idle connection to a lost machine. Without a delay, the system's default applies
+ * (https://nodejs.org/api/net.html#socketsetkeepaliveenable-initialdelay), which is two hours on Linux.
+ */
+export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 } as const;
+
 export const prefaceOf = (tls: TlsPolicy | null): Buffer =>
   Buffer.of(0, 1, tls === null ? 0 : tls.usesCertificates ? 2 : 1);
 

@@ -27,6 +27,7 @@ import {
   REJECTED,
   readExactly,
   readFrames,
+  SOCKET_OPTIONS,
   writeFrame,
 } from './framing.js';
 import { type Probe, probeServer } from './probes.js';
@@ -87,7 +88,7 @@ export class Port {
       security !== null && 'secrets' in security
         ? new SecretTls([...security.secrets, ...security.clientSecrets])
         : this.peerTls;
-    this.server = createServer({ noDelay: true, keepAlive: true }, (socket) => this.accept(socket));
+    this.server = createServer({ ...SOCKET_OPTIONS }, (socket) => this.accept(socket));
     this.secure =
       this.requestTls && createTlsServer(this.requestTls.serverOptions(), (socket) => this.onSecure(socket));
     this.probes = probeServer(options.probe);

@@ -6,7 +6,15 @@ import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '../../transport.js';
 import { parseAddress } from '../address.js';
 import { type Credentials, shownOn, type TlsPolicy } from '../tls.js';
-import { ACCEPTED, HANDSHAKE_TIMEOUT_MS, prefaceOf, readExactly, readFrames, writeFrame } from './framing.js';
+import {
+  ACCEPTED,
+  HANDSHAKE_TIMEOUT_MS,
+  prefaceOf,
+  readExactly,
+  readFrames,
+  SOCKET_OPTIONS,
+  writeFrame,
+} from './framing.js';
 import { policyOf, type Security } from './security.js';
 
 /** The rejection of a request. `unreachable` and `unauthorized` mean that it was not sent. */
@@ -23,7 +31,10 @@ function runtimeHintFor(tls: TlsPolicy | null): string {
   return `, probably because ${runtime} lacks the TLS pre-shared keys that the secret option needs: run on Node.js`;
 }
 
-/** A request that is abandoned after this much silence closes its connection, which may be dead. */
+/**
+ * Abandoning a request closes the connection if nothing has arrived for this long since it, or an earlier abandoned
+ * request, was sent. The silence adds up over requests, because each may have a shorter timeout.
+ */
 const SILENCE_MS = 1_500;
 
 export class PortRequester {
@@ -78,9 +89,11 @@ class Connection {
   private hasStartedHandshake = false;
   private lastNumber = 0;
   private receivedAt = 0;
+  /** When the oldest abandoned request was sent, if nothing has arrived since. */
+  private silentSince = Number.POSITIVE_INFINITY;
 
   constructor(id: NodeId, address: string, tls: TlsPolicy | null, onEnd: () => void) {
-    const raw = connect({ ...parseAddress('address', address, { lowestPort: 1 }), noDelay: true, keepAlive: true });
+    const raw = connect({ ...parseAddress('address', address, { lowestPort: 1 }), ...SOCKET_OPTIONS });
     this.onEnd = onEnd;
     this.runtimeHint = runtimeHintFor(tls);
     this.socket = this.watched(raw);
@@ -116,8 +129,9 @@ class Connection {
         if (!isOpen && this.hasStartedHandshake && this.runtimeHint !== '')
           return this.end('unauthorized', `the TLS handshake did not finish${this.runtimeHint}`);
         settle(failure(isOpen ? 'lost' : 'unreachable', 'no response'));
-        if (isOpen && this.receivedAt < sentAt && performance.now() - sentAt > SILENCE_MS)
-          this.end('lost', 'no response');
+        if (!isOpen || this.receivedAt > sentAt) return;
+        this.silentSince = Math.min(this.silentSince, sentAt);
+        if (performance.now() - this.silentSince > SILENCE_MS) this.end('lost', 'no response');
       };
       signal.addEventListener('abort', abort);
       this.pending.set(number, { body, settle });
@@ -142,6 +156,7 @@ class Connection {
     clearTimeout(this.timer);
     readFrames(this.socket, (number, body) => {
       this.receivedAt = performance.now();
+      this.silentSince = Number.POSITIVE_INFINITY;
       this.pending.get(number)?.settle(body);
     });
     this.socket.resume();

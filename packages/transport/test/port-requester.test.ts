@@ -1,0 +1,57 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ACCEPTED, PREFACE_BYTES, readExactly, readFrames, writeFrame } from '../src/tcp/port/framing.js';
+import { PortRequester } from '../src/tcp/port/requester.js';
+
+/** The server replies with the number of the connection, and ignores empty requests. */
+async function setUp() {
+  let nowMs = 1;
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const sockets: Socket[] = [];
+  const server = createServer(async (socket) => {
+    const connection = sockets.push(socket.on('error', () => undefined));
+    await readExactly(socket, PREFACE_BYTES);
+    socket.write(Uint8Array.of(ACCEPTED));
+    readFrames(socket, (number, body) => body.length > 0 && writeFrame(socket, number, Uint8Array.of(connection)));
+    socket.resume();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const to = { id: 'n1', address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const requester = new PortRequester(null, null);
+  onTestFinished(() => {
+    now.mockRestore();
+    requester.close();
+    for (const socket of sockets) socket.destroy();
+    server.close();
+  });
+  return {
+    connection: async () => (await requester.request(to, Uint8Array.of(1), new AbortController().signal))[0],
+    async timeOut(afterMs: number) {
+      nowMs++;
+      const timeout = new AbortController();
+      const request = requester.request(to, new Uint8Array(0), timeout.signal);
+      nowMs += afterMs;
+      timeout.abort();
+      await expect(request).rejects.toMatchObject({ code: 'lost' });
+    },
+  };
+}
+
+test.each([[[2_000]], [[1_000, 1_000]], [[400, 400, 400, 400]]])(
+  'a connection that stays silent through timeouts of %j ms is replaced',
+  async (timeouts) => {
+    const { connection, timeOut } = await setUp();
+    expect(await connection()).toBe(1);
+    for (const ms of timeouts) await timeOut(ms);
+    expect(await connection()).toBe(2);
+  },
+);
+
+test('a connection that replies between two timeouts stays open', async () => {
+  const { connection, timeOut } = await setUp();
+  for (let i = 0; i < 3; i++) {
+    expect(await connection()).toBe(1);
+    await timeOut(1_000);
+  }
+});
