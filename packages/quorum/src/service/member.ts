@@ -129,8 +129,7 @@ export class Member {
   private async startNode(): Promise<void> {
     const { storage, network, clock, random } = this.environment;
     const { id, name, members, replication, nodeOptions, log } = this.settings;
-    const { nextPosition, state } = storage.status();
-    const isEmpty = nextPosition === 1 && state !== 'damaged';
+    const isEmpty = !shared.hasLog(storage);
     this.record = isEmpty ? await this.createRecord() : await openRecord(this.settings, storage.snapshots, this.sender);
     const nodes = this.record?.peers.length ? this.withAddresses(this.record.peers) : members;
     // An emptied disk cannot know its earlier counts. If they are constant, the transport prefers the newest process.

@@ -29,15 +29,20 @@ const rollingRestart: Episode = {
 
 const emptied = (role: string): string => `a ${role} rejoins with an emptied disk`;
 
+const LOST_LOG = 'a member rejoins with its snapshots and identity, but without its log';
+
 const emptiedDisk: Episode = {
-  cases: ROLES.map(emptied),
+  cases: [...ROLES.map(emptied), LOST_LOG],
   async run(operator) {
     const id = pick(operator.random, operator.cluster.members);
     const role = roleOf(operator, id);
-    await operator.stop(id, 'wipe');
+    const keepsSnapshots = chance(operator.random, 0.5);
+    if (keepsSnapshots) await operator.deleteLog(id);
+    else await operator.stop(id, 'wipe');
     await operator.start(id);
     await operator.untilReady();
     operator.covered(emptied(role));
+    if (keepsSnapshots) operator.covered(LOST_LOG);
   },
 };
 

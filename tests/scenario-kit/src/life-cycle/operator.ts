@@ -2,11 +2,13 @@
  * The simulated operator, whose steps the episodes combine. It survives every crash, because it belongs to no process.
  * It calls a member only from a timer of that member's process, so a paused process does nothing.
  */
+
 import { between, pick, type Random } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
-import type { ServiceClock } from '@dsys/sim';
+import type { ServiceClock, ServiceEnv } from '@dsys/sim';
 import { CLIENT, type Cluster } from './cluster.js';
 import { isDiskError, type Process } from './process.js';
+import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.js';
 import type { Deployment, Member } from './types.js';
 
 const POLL_MS = 50;
@@ -125,6 +127,20 @@ export class Operator<M extends Member = Member, C = unknown> {
       });
     }
     await this.reboot(id, how === 'wipe' ? 'wipe' : 'restart');
+  }
+
+  /** Stops a machine's service and deletes its log, but keeps its snapshots and its identity, as `rm DIR/*` does. */
+  async deleteLog(id: string): Promise<void> {
+    const onDisk = async <T>(task: (env: ServiceEnv) => Promise<T>): Promise<T> => {
+      for (this.begin(`the disk of ${id}`); ; await this.reboot(id, 'restart')) {
+        const result = await this.attempt(id, ({ env }) => task(env));
+        if (result !== null) return result.value;
+      }
+    };
+    await this.stop(id, 'kill');
+    const files = await onDisk(readSnapshotFiles);
+    await this.reboot(id, 'wipe');
+    await onDisk((env) => writeSnapshotFiles(env, files));
   }
 
   /** Starts a machine's service, without waiting until it is ready. */
