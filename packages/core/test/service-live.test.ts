@@ -22,7 +22,7 @@ test("a member's subscription has one read barrier, and continues when another s
   await advance(5);
   const other = observed(subscribe()(never()));
   await advance(5);
-  expect([other(), barrier.mock.calls.length, run.mock.calls.length]).toEqual([RESULT, 2, 2]);
+  expect([other(), barrier.mock.calls.length, run.mock.calls.length]).toEqual([RESULT, 2, 3]);
   run.mockReturnValue(QUERY);
   liveQueries.stateChanged();
   await advance(5);

@@ -27,6 +27,7 @@ export type NotAppliedCode =
   | 'timeout'
   | 'aborted'
   | 'closed'
+  | 'overloaded'
   | 'too-large'
   | 'bad-value'
   | 'unsupported-command'

@@ -68,6 +68,8 @@ export class LiveEvaluator {
     const key = digestOf(query);
     const group = this.groups.get(key) ?? { run, waiters: new Set(), latest: null };
     this.groups.set(key, group);
+    // A query may read the clock, so a new subscriber cannot use an earlier result, even of the same state.
+    if (seenDigest === '') group.latest = null;
     return new Promise((resolve) => {
       const finish = (result: LiveResult | null): void => {
         unsubscribe();

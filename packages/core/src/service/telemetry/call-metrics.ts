@@ -3,7 +3,7 @@ import type { Labelled, MetricSet } from './metric-set.js';
 
 /** The latency and the errors of calls, by name. */
 export class CallMetrics {
-  private readonly clock: Clock;
+  readonly clock: Clock;
   private readonly durations: Labelled<{ record(ms: number): void }>;
   private readonly errors: Labelled<{ value: number }>;
 
