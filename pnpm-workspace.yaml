@@ -66,6 +66,7 @@ catalog:
   '@vitest/coverage-v8': 4.1.12
   assemblyscript: 0.28.20
   axe-core: 4.14.1
+  bullmq: 6.9.0
   cborg: ^6.2.1
   cli-progress: ^3.12.0
   commander: ^14.0.3

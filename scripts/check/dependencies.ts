@@ -25,7 +25,7 @@ export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> =
   check: ['codec', 'hash'],
   theorems: ['core', 'codec', 'check', 'sim'],
   kv: ['raft', 'core', 'codec', 'transport', 'wal', 'hash'],
-  chaos: ['check', 'codec', 'core'],
+  chaos: ['check', 'codec'],
 };
 
 /** The npm scope of all libraries. */

@@ -1,4 +1,4 @@
-import { seededRandom, unit } from '@dsys/core';
+import { seededRandom, unit } from '@dsys/codec/random';
 import { expect, test } from 'vitest';
 import { Budget } from '../src/budget.js';
 import { listAppendWorkload, lockWorkload, type RecordedEvent, setWorkload } from '../src/index.js';

@@ -43,7 +43,7 @@ export type {
 export type { Flush } from './persist-queue.js';
 export type { Protocol, Recovered, Recovery } from './protocol.js';
 export type { ProtocolTypes } from './protocol-types.js';
-export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from './random.js';
+export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from '@dsys/codec/random';
 export type { StateMachine } from './state-machine.js';
 export { type PositionMismatch, StorageOutOfOrder } from './storage-out-of-order.js';
 export { suspendResumeHooks, suspendResumeInput } from './suspend-resume.js';

@@ -141,7 +141,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C10',
     sentence: 'Small numbers are drawn more often.',
-    file: 'src/random.ts',
+    file: '../codec/src/random.ts',
     find: 'while (draw >= fair) draw = nextUint32(random);',
     replace: '',
     killedBy: RANDOM,
@@ -325,7 +325,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C32',
     sentence: '`split` advances its parent, so adding a label changes all later draws.',
-    file: 'src/random.ts',
+    file: '../codec/src/random.ts',
     find: 'const name = hashLabel(label);',
     replace: 'const name = hashLabel(label) ^ (nextUint32(parent) & 0);',
     killedBy: RANDOM,
@@ -333,7 +333,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C33',
     sentence: '`shuffle` is biased toward some permutations.',
-    file: 'src/random.ts',
+    file: '../codec/src/random.ts',
     find: 'const j = below(random, i + 1);',
     replace: 'const j = below(random, items.length);',
     killedBy: RANDOM,

@@ -1,7 +1,7 @@
 /** The phases of a recorded run: initial reads, clients under faults, recovery, final reads, and the check. */
 import { randomInt } from 'node:crypto';
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { type Random, seededRandom, split, unit } from '@dsys/core';
+import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
 import type { Cluster } from '../cluster-types.js';
 import { ChaosError } from '../errors.js';
 import type { RecordOptions, RecordResult } from '../run-types.js';

@@ -5,7 +5,7 @@
  * delays only widen an operation's interval. An error or a timeout is recorded as `info`, which permits either outcome,
  * unless the user declares the error definite.
  */
-import { below, type Random } from '@dsys/core';
+import { below, type Random } from '@dsys/codec/random';
 import { messageOf } from '../errors.js';
 import type { Sample } from '../report/summary.js';
 import type { RecordedEvent, WorkloadClient } from '../workloads/types.js';

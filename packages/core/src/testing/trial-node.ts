@@ -7,7 +7,7 @@ import type { Input, Ref } from '../input.js';
 import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../output.js';
 import type { Flush } from '../persist-queue.js';
 import type { ProtocolTypes } from '../protocol-types.js';
-import { below, chance, nextUint32, type Random } from '../random.js';
+import { below, chance, nextUint32, type Random } from '@dsys/codec/random';
 import { Intercepted } from './intercept.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';

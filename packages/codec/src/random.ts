@@ -6,8 +6,14 @@
  * seed.
  *
  *     t = a + b + counter++;   a = b ^ b >>> 9;   b = c + (c << 3);   c = rotl(c, 21) + t;   draw t
+ *
+ * Replicated commands draw from it, so a change to its output changes how old logs replay. `@dsys/core` exports
+ * the same functions.
+ *
+ * @module
  */
-import { assert, outOfRange } from '@dsys/codec';
+import { assert } from './assert.js';
+import { outOfRange } from './bad-option.js';
 
 /**
  * The state of an sfc32 generator: four unsigned 32-bit words. Copy it with `{ ...random }`. It is not
@@ -31,7 +37,7 @@ export interface Random {
  * @throws RangeError for any other seed.
  * @example
  * ```ts
- * import { nextUint32, seededRandom } from '@dsys/core';
+ * import { nextUint32, seededRandom } from '@dsys/codec/random';
  *
  * console.log(nextUint32(seededRandom(42))); // → 1251167922
  * ```
@@ -47,7 +53,7 @@ export function seededRandom(seed: number): Random {
  *
  * @example
  * ```ts
- * import { seededRandom, split } from '@dsys/core';
+ * import { seededRandom, split } from '@dsys/codec/random';
  *
  * const root = seededRandom(42);
  * const [network, disk] = [split(root, 'network'), split(root, 'disk')];
@@ -67,7 +73,7 @@ export function split(parent: Random, label: string): Random {
  *
  * @example
  * ```ts
- * import { nextUint32, seededRandom } from '@dsys/core';
+ * import { nextUint32, seededRandom } from '@dsys/codec/random';
  *
  * const word = nextUint32(seededRandom(1));
  * ```
@@ -86,7 +92,7 @@ export function nextUint32(random: Random): number {
  *
  * @example
  * ```ts
- * import { below, seededRandom } from '@dsys/core';
+ * import { below, seededRandom } from '@dsys/codec/random';
  *
  * const shard = below(seededRandom(1), 16);
  * ```
@@ -106,7 +112,7 @@ export function below(random: Random, limit: number): number {
  *
  * @example
  * ```ts
- * import { between, seededRandom } from '@dsys/core';
+ * import { between, seededRandom } from '@dsys/codec/random';
  *
  * const electionTimeoutMs = between(seededRandom(1), 150, 300);
  * ```
@@ -118,7 +124,7 @@ export const between = (random: Random, min: number, max: number): number => min
  *
  * @example
  * ```ts
- * import { seededRandom, unit } from '@dsys/core';
+ * import { seededRandom, unit } from '@dsys/codec/random';
  *
  * const jitterMs = 50 * unit(seededRandom(1));
  * ```
@@ -134,7 +140,7 @@ export function unit(random: Random): number {
  *
  * @example
  * ```ts
- * import { chance, seededRandom } from '@dsys/core';
+ * import { chance, seededRandom } from '@dsys/codec/random';
  *
  * const isDropped = chance(seededRandom(1), 0.05);
  * ```
@@ -146,7 +152,7 @@ export const chance = (random: Random, probability: number): boolean => unit(ran
  *
  * @example
  * ```ts
- * import { pick, seededRandom } from '@dsys/core';
+ * import { pick, seededRandom } from '@dsys/codec/random';
  *
  * const peer = pick(seededRandom(1), ['n1', 'n2', 'n3']);
  * ```
@@ -161,7 +167,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
  *
  * @example
  * ```ts
- * import { seededRandom, shuffle } from '@dsys/core';
+ * import { seededRandom, shuffle } from '@dsys/codec/random';
  *
  * const order = shuffle(seededRandom(1), ['n1', 'n2', 'n3']);
  * ```
