@@ -23,7 +23,7 @@ const member: NodeOptions<string, 'peer'> = {
 
 const system = await cluster({ ports: ['peer'], nodes: { n1: member, n2: member, n3: member } });
 try {
-  const schedules = { default: randomFaults({ durationMs: 1500 }), stale: isolateEach };
+  const schedules = { default: randomFaults({ count: 5, durationMs: 1500 }), stale: isolateEach };
   for (const reads of ['default', 'stale'] as const) {
     const report = reports && `${reports}/${reads}-reads.html`;
     const { summary } = await testReads(system, reads, { faults: schedules[reads], report });

@@ -13,6 +13,9 @@ testWith([POSTGRES], 'postgres-isolation finds no anomaly at the serializable le
   expect(await outputOf('postgres-isolation')).toMatch(/^serializable → ok/m);
 });
 
-test('kv-under-faults finds the default reads linearizable', async () => {
-  expect(await outputOf('kv-under-faults')).toMatch(/^default reads → ok/m);
-});
+test.runIf(process.platform === 'linux')(
+  'kv-under-faults finds the default reads linearizable (needs Linux)',
+  async () => {
+    expect(await outputOf('kv-under-faults')).toMatch(/^default reads → ok/m);
+  },
+);

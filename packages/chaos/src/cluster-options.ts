@@ -1,11 +1,12 @@
 /** Validates the options of a cluster before anything is started. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { ClusterOptions, LinkFaults, NodeOptions, ProgressOptions } from './cluster-types.js';
+import type { ClusterOptions, ExternalNodeOptions, LinkFaults, NodeOptions, ProgressOptions } from './cluster-types.js';
 import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from './validation.js';
 
 const CLUSTER: OptionNames<ClusterOptions> = {
   nodes: true,
   ports: true,
+  proxyPorts: true,
   readyTimeoutMs: true,
   onProgress: true,
   signal: true,
@@ -23,6 +24,7 @@ const LINK: OptionNames<LinkFaults> = { cut: true, delayMs: true, bytesPerSecond
 export function checkClusterOptions(options: ClusterOptions<string, string>): void {
   const { nodes, ports = [], readyTimeoutMs } = resolveOptions('cluster', options, CLUSTER, { strict: true });
   checkProgressOptions(options);
+  requireOneOf({ proxyPorts: options.proxyPorts ?? 'shared' }, ['shared', 'per-caller']);
   if (readyTimeoutMs !== undefined) requireNumbers({ readyTimeoutMs }, 1);
   if (!Array.isArray(ports) || ports.some((name) => typeof name !== 'string'))
     throw wrongType('ports', 'an array of names', ports);
@@ -31,15 +33,20 @@ export function checkClusterOptions(options: ClusterOptions<string, string>): vo
   const started: string[] = [];
   for (const [id, node] of Object.entries(nodes)) {
     checkNode(id, node, started);
-    if (node.autoStart !== false) started.push(id);
+    if ('external' in node || node.autoStart !== false) started.push(id);
   }
 }
 
-function checkNode(id: string, node: NodeOptions<string, string>, started: readonly string[]): void {
+function checkNode(
+  id: string,
+  node: NodeOptions<string, string> | ExternalNodeOptions<string>,
+  started: readonly string[],
+): void {
   if (!/^[\w-]{1,64}$/.test(id) || id === 'client')
     throw outOfRange('a node ID', '1 to 64 letters, digits, "_" or "-", and not "client"', id);
   const at = `nodes.${id}`;
-  if (typeof node !== 'object') throw wrongType(at, 'an object with a command', node);
+  if (typeof node !== 'object' || node === null) throw wrongType(at, 'an object with a command', node);
+  if ('external' in node) return checkExternalNode(at, node);
   const { command, env, ready, after = [], autoStart = true, user } = resolveOptions(at, node, NODE, { strict: true });
   requireFunctions({ [`${at}.command`]: command });
   requireOneOf({ [`${at}.autoStart`]: autoStart }, [true, false]);
@@ -50,6 +57,16 @@ function checkNode(id: string, node: NodeOptions<string, string>, started: reado
   if (!Array.isArray(after)) throw wrongType(`${at}.after`, 'an array of node IDs', after);
   for (const other of after)
     if (!started.includes(other)) throw outOfRange(`${at}.after`, 'earlier nodes that start with the cluster', other);
+}
+
+function checkExternalNode(at: string, node: ExternalNodeOptions<string>): void {
+  const { external, ready } = resolveOptions(at, node, { external: true, ready: true }, { strict: true });
+  if (typeof external !== 'object') throw wrongType(`${at}.external`, 'an object with a port', external);
+  const names = { port: true, stop: true, start: true } as const;
+  const { stop, start } = resolveOptions(`${at}.external`, external, names, { strict: true });
+  if (ready !== undefined) requireFunctions({ [`${at}.ready`]: ready });
+  if (stop !== undefined) requireFunctions({ [`${at}.external.stop`]: stop });
+  if (stop !== undefined || start !== undefined) requireFunctions({ [`${at}.external.start`]: start });
 }
 
 export function checkProgressOptions({ onProgress, signal }: ProgressOptions): void {

@@ -75,6 +75,30 @@ export interface NodeOptions<Id extends string = string, Port extends string = n
 }
 
 /**
+ * A server that is already running on 127.0.0.1, such as a container. Network faults apply to the connections that reach
+ * it through its proxy. It cannot be paused or wiped, and it keeps running when the cluster closes.
+ *
+ * @category Cluster
+ */
+export interface ExternalNodeOptions<Port extends string = never> {
+  /** The server's port, and the hooks that control it. */
+  readonly external: {
+    /** Port of the server. A function is called again after each start, because a container's port can change. */
+    readonly port: number | (() => number);
+    /** Hook that stops the server, for `kill` and `stop`. Without it, only the proxy drops connections until `start`. */
+    readonly stop?: () => unknown;
+    /** Hook that starts the server again, or restarts it if there is no `stop`. Without it, the node cannot be killed. */
+    readonly start?: () => unknown;
+  };
+  /**
+   * Readiness check, which is retried until its result is truthy.
+   *
+   * @defaultValue the server's port accepts a connection
+   */
+  readonly ready?: (node: ClusterNode<Port>) => unknown;
+}
+
+/**
  * Options of all long-running calls.
  *
  * @category Cluster
@@ -101,7 +125,15 @@ export interface ProgressOptions {
  */
 export interface ClusterOptions<Id extends string = string, Port extends string = never> extends ProgressOptions {
   /** The nodes by ID. An ID consists of letters, digits, `_` and `-`. The ID `client` is reserved. */
-  readonly nodes: Readonly<Record<Id, NodeOptions<NoInfer<Id>, NoInfer<Port>>>>;
+  readonly nodes: Readonly<Record<Id, NodeOptions<NoInfer<Id>, NoInfer<Port>> | ExternalNodeOptions<NoInfer<Port>>>>;
+  /**
+   * How a proxy identifies its callers. With `shared`, a node has one address, which it can advertise, and network
+   * faults need Linux's `/proc`. With `per-caller`, they work on any system: the second argument of `command` and `env`
+   * has addresses for that node only, and {@link Cluster.nodes} has those for clients.
+   *
+   * @defaultValue `'shared'`
+   */
+  readonly proxyPorts?: 'shared' | 'per-caller';
   /**
    * Names of additional ports that each node gets, such as `['peer']`.
    *
@@ -143,6 +175,26 @@ export interface LinkFaults {
 }
 
 /**
+ * A fault of one node. `partition` cuts it off from all other nodes, `one-way` cuts one direction of those links, and
+ * `delay` adds up to 200 ms to them. If there is no other node, they apply to the links to clients.
+ *
+ * @category Recording
+ */
+export type FaultKind = 'kill' | 'pause' | 'partition' | 'one-way' | 'delay';
+
+/**
+ * The traffic on the links of a network fault. It is updated as bytes arrive.
+ *
+ * @category Cluster
+ */
+export interface FaultTraffic {
+  /** Number of bytes that were sent while the fault was in effect. */
+  readonly bytes: number;
+  /** Whether no byte has been seen on these links at any time, in either direction. */
+  readonly isUnused: boolean;
+}
+
+/**
  * An entry in a cluster's timeline.
  *
  * @category Cluster
@@ -167,11 +219,13 @@ export interface ClusterEvent {
   readonly target: string;
   /** Whether any fault is in effect after this event. */
   readonly isFaulty: boolean;
+  /** For a network fault, the traffic that it touched. */
+  readonly traffic?: FaultTraffic;
 }
 
 /**
  * Running programs, and the faults that can be injected into them. Signals also reach a node's descendants. Network
- * faults accumulate until {@link Cluster.heal}, and need Linux if there are several nodes.
+ * faults accumulate until {@link Cluster.heal}. Outside Linux, they need {@link ClusterOptions.proxyPorts}.
  *
  * @category Cluster
  */
@@ -191,11 +245,11 @@ export interface Cluster<Id extends string = string, Port extends string = never
    */
   start(id: Id): Promise<void>;
   /**
-   * Stops a node gracefully, as a deployment does. It sends SIGTERM to the node's own process, and waits until it has
-   * exited. Descendants that remain are killed. On Windows, SIGTERM kills at once.
+   * Stops a node gracefully, as a deployment does. It sends SIGTERM to the node's own process, and to each descendant
+   * whose parent has exited, as under `npm start`. It waits until all have exited. On Windows, SIGTERM kills at once.
    *
    * @param options - `timeoutMs` is the time until SIGKILL follows, by default 30,000.
-   * @returns The exit code, or `null` if a signal ended the process or it was not running.
+   * @returns The exit code of the node's own process, or `null` if a signal ended it or it was not running.
    */
   stop(id: Id, options?: { readonly timeoutMs?: number }): Promise<number | null>;
   /** Sends SIGKILL, and waits until the node's processes are gone. Its data directory remains. */
@@ -226,6 +280,8 @@ export interface Cluster<Id extends string = string, Port extends string = never
   heal(): void;
   /** Ends all faults: heals the network, resumes paused nodes, and restarts those that are down. */
   recover(): Promise<void>;
+  /** Returns why a node cannot get a kind of fault on this system, or `undefined` if it can. */
+  whyUnavailable(kind: FaultKind, id: Id): string | undefined;
   /** Returns whether a node's process exists. It may be paused. */
   isRunning(id: Id): boolean;
   /** Returns the last 262,144 characters of a node's stdout and stderr, across restarts. */

@@ -5,7 +5,7 @@ import { BrandedError } from '@dsys/codec';
  *
  * - `not-ready`: a node exited or timed out before it was ready.
  * - `proxy-bypassed`: traffic between two nodes would escape a network fault.
- * - `unsupported`: the operating system does not support the fault.
+ * - `unsupported`: the operating system or an external node does not support the fault.
  * - `not-empty`: the system held data before the workload wrote any.
  * - `timeout`: a condition did not hold in time.
  * - `closed`: the cluster is closed.

@@ -1,5 +1,5 @@
 /** The options and results of `record` and `experiment`. */
-import type { ProgressOptions } from './cluster-types.js';
+import type { ClusterEvent, ProgressOptions } from './cluster-types.js';
 import type { FaultContext } from './schedule.js';
 import type { Anomaly, RecordedEvent, Workload } from './workloads/types.js';
 
@@ -34,9 +34,9 @@ export interface RunOptions extends ProgressOptions {
    */
   readonly allowExits?: boolean;
   /**
-   * Path of an HTML report to write.
+   * Path of an HTML report to write. Until the run ends, it has the seed, and the faults and logs so far.
    *
-   * @defaultValue none
+   * @defaultValue a temporary file, which remains only if the run is interrupted
    */
   readonly report?: string | undefined;
 }
@@ -50,11 +50,25 @@ export interface RecordOptions extends RunOptions {
   /** The operations and their checker. The keys that it uses must be empty. */
   readonly workload: Workload;
   /**
-   * Fault schedule, such as {@link randomFaults}. The clients run until it returns, and remaining faults are then ended.
+   * Fault schedule, such as {@link randomFaults}. When it returns, remaining faults are ended, and each client runs
+   * until it has completed each kind of operation.
    *
    * @defaultValue no faults, until 10 × `minSuccesses` operations have succeeded
    */
   readonly faults?: (context: FaultContext) => Promise<unknown>;
+  /**
+   * Hook that waits for background work, such as replication, after the writers have stopped and before the final reads.
+   *
+   * @defaultValue none
+   */
+  readonly settle?: (context: FaultContext) => unknown;
+  /**
+   * Time for a delayed write to appear, in milliseconds. Final reads that lack acknowledged writes are repeated until
+   * none has appeared for this long. The remaining ones are then lost.
+   *
+   * @defaultValue 5,000
+   */
+  readonly settleMs?: number;
   /**
    * Number of concurrent clients.
    *
@@ -83,6 +97,20 @@ export interface RecordOptions extends RunOptions {
 }
 
 /**
+ * A fault, and what it touched.
+ *
+ * @category Recording
+ */
+export interface FaultImpact extends Pick<ClusterEvent, 'type' | 'target' | 'time'> {
+  /** Number of client calls that were in progress during the fault. */
+  readonly calls: number;
+  /** Number of those calls that threw or timed out. */
+  readonly errors: number;
+  /** For a network fault, the number of bytes that were sent on its links during it. */
+  readonly bytes?: number;
+}
+
+/**
  * The result of {@link record}.
  *
  * @category Recording
@@ -96,6 +124,8 @@ export interface RecordResult {
   readonly anomalies: readonly Anomaly[];
   /** Number of operations that succeeded, failed definitely, or have an unknown outcome (`info`). */
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** The faults in order, and what each touched. */
+  readonly faults: readonly FaultImpact[];
   /** All invocations and completions, in order. */
   readonly history: readonly RecordedEvent[];
   /** The seed that was used. */
@@ -169,6 +199,8 @@ export interface ExperimentResult {
   readonly verdict: 'ok' | 'aborted' | 'unknown';
   /** The verdict and the comparison as text, for the message of an assertion. */
   readonly summary: string;
+  /** The faults in order, and what each touched. */
+  readonly faults: readonly FaultImpact[];
   /** Measurements of the instance without the fault. */
   readonly control: InstanceStats;
   /** Measurements of the instance with the fault. */

@@ -1,6 +1,7 @@
 /** Fault schedules: functions that inject faults while clients run. Jepsen calls this role the nemesis. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { Cluster } from './cluster-types.js';
+import type { Cluster, FaultKind } from './cluster-types.js';
+import { ChaosError } from './errors.js';
 import { requireIntegers, requireNumbers, requireSubsets } from './validation.js';
 
 /**
@@ -17,17 +18,26 @@ export interface FaultContext {
   sleep(ms: number): Promise<void>;
   /** Waits until `count` more operations have succeeded. Unlike `sleep`, it suits fast and slow machines alike. */
   progress(count: number): Promise<void>;
-  /** Retries `check` until its result is truthy. `what` describes the condition, such as "a new primary". */
-  until(what: string, check: () => unknown): Promise<void>;
+  /**
+   * Retries `check` until its result is truthy.
+   *
+   * @param what - A description of the condition, such as "a new primary".
+   * @param timeoutMs - The default is the run's `waitTimeoutMs`.
+   */
+  until(what: string, check: () => unknown, timeoutMs?: number): Promise<void>;
+  /**
+   * Adds a line to the summary.
+   *
+   * @internal
+   */
+  note?(line: string): void;
+  /**
+   * Waits until every client has completed each kind of operation. Returns false on a timeout.
+   *
+   * @internal
+   */
+  awaitRecovery?(): Promise<boolean>;
 }
-
-/**
- * A fault of one node. `partition` cuts it off from all other nodes, `one-way` cuts one direction of those links, and
- * `delay` adds up to 200 ms to them. If there is no other node, they apply to the links to clients.
- *
- * @category Recording
- */
-export type FaultKind = 'kill' | 'pause' | 'partition' | 'one-way' | 'delay';
 
 /**
  * Options of {@link randomFaults}.
@@ -38,7 +48,7 @@ export interface RandomFaultsOptions {
   /**
    * Kinds of fault. Each occurs once before any is repeated.
    *
-   * @defaultValue all five
+   * @defaultValue those of the five that are available, which the summary lists
    */
   readonly kinds?: readonly FaultKind[];
   /**
@@ -50,7 +60,7 @@ export interface RandomFaultsOptions {
   /**
    * Number of faults.
    *
-   * @defaultValue 5
+   * @defaultValue five, and then more until each node has been killed, paused and partitioned, or has had each of `kinds`
    */
   readonly count?: number;
   /**
@@ -63,11 +73,14 @@ export interface RandomFaultsOptions {
 
 const NAMES: OptionNames<RandomFaultsOptions> = { kinds: true, nodes: true, count: true, durationMs: true };
 const KINDS: readonly FaultKind[] = ['kill', 'pause', 'partition', 'one-way', 'delay'];
+/** The faults that every node gets by default, because a bug in one node shows only if that node is hit. */
+const KINDS_PER_NODE: readonly FaultKind[] = ['kill', 'pause', 'partition'];
 const OPERATIONS_BETWEEN_FAULTS = 40;
 
 /**
  * Returns a schedule of one fault at a time, which the seed of the run determines. Before and after each fault, it waits
- * for 40 successful operations.
+ * for 40 successful operations, and after each, until every client has recovered. By default, it takes
+ * about 5 s plus 8 s per node.
  *
  * @example
  * ```ts
@@ -83,24 +96,52 @@ export function randomFaults(options: RandomFaultsOptions = {}): (context: Fault
   requireSubsets({ kinds }, KINDS);
   requireIntegers({ count }, 1);
   requireNumbers({ durationMs }, 0);
-  return async ({ cluster, random, sleep, progress }) => {
+  return async ({ cluster, random, sleep, progress, note, awaitRecovery }) => {
     const { nodes = cluster.ids.filter((id) => cluster.isRunning(id)) } = options;
     requireSubsets({ nodes }, cluster.ids);
-    const nextKind = withoutReplacement(kinds, random);
+    const available = kinds.flatMap((kind) =>
+      nodes.filter((id) => cluster.whyUnavailable(kind, id) === undefined).map((id) => ({ kind, id })),
+    );
+    const usable = kinds.filter((kind) => available.some((fault) => fault.kind === kind));
+    const reasons = new Set(kinds.flatMap((kind) => nodes.flatMap((id) => cluster.whyUnavailable(kind, id) ?? [])));
+    if (usable.length < (options.kinds?.length ?? 1)) throw new ChaosError('unsupported', [...reasons].join('\n'));
+    note?.(`randomFaults uses ${usable.join(', ')}.`);
+    for (const reason of reasons) note?.(`Left out: ${reason}.`);
+
+    const nextKind = withoutReplacement(usable, random);
     const nextNode = withoutReplacement(nodes, random);
+    const requiredKinds = options.count === undefined ? (options.kinds ?? KINDS_PER_NODE) : [];
+    let required = available.filter(({ kind }) => requiredKinds.includes(kind));
+    function nextFault(): { kind: FaultKind; id: string } {
+      const kind = nextKind();
+      let id = nextNode();
+      while (cluster.whyUnavailable(kind, id) !== undefined) id = nextNode();
+      return { kind, id };
+    }
+
     await progress(OPERATIONS_BETWEEN_FAULTS);
-    for (let i = 0; i < count; i++) {
+    for (let i = 0; i < count || required.length > 0; i++) {
       await sleep(50 * random()); // Otherwise every fault would directly follow a response.
-      await inject(cluster, nextKind(), nextNode(), random());
+      const { kind, id } = i < count ? nextFault() : required[Math.floor(random() * required.length)]!;
+      required = required.filter((fault) => fault.kind !== kind || fault.id !== id);
+      const peers = cluster.ids.filter((other) => other !== id);
+      const draw = random();
+      await inject(cluster, kind, id, peers.length > 0 ? peers : ['client'], draw);
       await sleep(durationMs);
+      // Independent servers, such as those of Redlock, have traffic only with clients.
+      if (options.count === undefined && peers.length > 0 && cluster.events.at(-1)?.traffic?.isUnused) {
+        await inject(cluster, kind, id, ['client'], draw);
+        await sleep(durationMs);
+      }
       await cluster.recover();
+      // A later kill would repair an instance that never recovers by itself.
+      if ((await awaitRecovery?.()) === false) return;
       await progress(OPERATIONS_BETWEEN_FAULTS);
     }
   };
 }
 
-async function inject(cluster: Cluster, kind: FaultKind, id: string, draw: number): Promise<void> {
-  const others = cluster.ids.length === 1 ? 'client' : cluster.ids.filter((other) => other !== id);
+async function inject(cluster: Cluster, kind: FaultKind, id: string, others: string[], draw: number): Promise<void> {
   switch (kind) {
     case 'kill':
       return cluster.kill(id);

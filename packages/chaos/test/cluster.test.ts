@@ -1,28 +1,32 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { command, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { probePort } from '../src/driver/ports.js';
-import { type Cluster, cluster } from '../src/index.js';
-import { FORKING, idle, pidsIn, relay, shell, start, stateOf, until } from './nodes.js';
+import { type Cluster, cluster, type NodeOptions } from '../src/index.js';
+import { FORKING, idle, isLinux, pidsIn, pretendPlatform, relay, shell, start, stateOf, until } from './nodes.js';
 
 const get = (system: Cluster, id: string, path = '') => fetch(`http://${system.nodes[id]!.address}/${path}`);
 
 describe('processes', () => {
-  test('pause, resume, kill and close reach all descendants of a node, and no other node', async () => {
-    const system = await start({ a: shell(FORKING), b: shell(FORKING) });
-    const states = (id: string) => pidsIn(system.log(id)).map(stateOf);
-    system.pause('a');
-    await until('the pause', () => states('a').every((state) => state === 'stopped'));
-    system.resume('a');
-    expect(states('a')).toEqual(Array(4).fill('running'));
-    system.pause('a');
-    await system.kill('a');
-    expect(states('a')).toEqual(Array(4).fill('gone'));
-    expect(states('b')).toEqual(Array(4).fill('running'));
-    await system.close();
-    expect(states('b')).toEqual(Array(4).fill('gone'));
-  });
+  test.runIf(isLinux)(
+    'pause, resume, kill and close reach all descendants of a node, and no other node (needs Linux)',
+    async () => {
+      const system = await start({ a: shell(FORKING), b: shell(FORKING) });
+      const states = (id: string) => pidsIn(system.log(id)).map(stateOf);
+      system.pause('a');
+      await until('the pause', () => states('a').every((state) => state === 'stopped'));
+      system.resume('a');
+      expect(states('a')).toEqual(Array(4).fill('running'));
+      system.pause('a');
+      await system.kill('a');
+      expect(states('a')).toEqual(Array(4).fill('gone'));
+      expect(states('b')).toEqual(Array(4).fill('running'));
+      await system.close();
+      expect(states('b')).toEqual(Array(4).fill('gone'));
+    },
+  );
 
   test('data survives a restart but not a wipe, and closing frees the directory and the port', async () => {
     const system = await start({ a: shell('printf x >> "$0/starts"; echo ready; exec sleep 600') });
@@ -56,6 +60,24 @@ describe('processes', () => {
     expect(system.events.map(({ type }) => type)).not.toContain('exit');
   });
 
+  test('stop lets a program drain although the shell in front of it does not forward SIGTERM', async () => {
+    const program = 'trap "sleep 0.1; echo drained > $0/state; exit" TERM; sleep 600 & echo ready; wait';
+    const system = await start({ a: shell(`sh -c '${program}' "$0"; exit`) });
+    await system.stop('a');
+    expect(readFileSync(`${system.nodes['a']!.dir}/state`, 'utf8')).toBe('drained\n');
+  });
+
+  testWith([command('ps', 'procps')], 'without /proc, signals reach a child in another session', async () => {
+    pretendPlatform('darwin');
+    const parent = "console.log('pid ' + child_process.spawn('sleep', ['600'], { detached: true }).pid + ' ready')";
+    const system = await start({ a: { command: () => [process.execPath, '-e', parent], ready: /ready/ } });
+    const [child] = pidsIn(system.log('a'));
+    system.pause('a');
+    await until('the pause', () => stateOf(child!) === 'stopped');
+    await system.kill('a');
+    expect(stateOf(child!)).toBe('gone');
+  });
+
   test('a node starts after its dependencies are ready, and a spare node only on request', async () => {
     let checks = 0;
     const system = await start({
@@ -75,7 +97,7 @@ describe('processes', () => {
     await expect(start({ a, b: idle })).rejects.toThrow(message);
   });
 
-  test('a program that becomes a daemon is reported and killed', async () => {
+  test.runIf(isLinux)('a program that becomes a daemon is reported and killed (needs Linux)', async () => {
     const error = await start({ a: shell('setsid sleep 600 >/dev/null 2>&1 & echo pid $!') }).catch((thrown) => thrown);
     expect(error.message).toContain('must stay in the foreground');
     await until('its end', () => stateOf(pidsIn(error.message)[0]!) === 'gone');
@@ -96,53 +118,87 @@ describe('processes', () => {
 });
 
 describe('network', () => {
-  test('a partition holds the traffic between its sides, and no other traffic', async () => {
-    const system = await start({ a: relay, b: relay, c: relay });
-    const send = (from: string, to: string, text: string) => get(system, from, `${system.nodes[to]!.port}/${text}`);
-    await send('a', 'b', 'before');
-    system.partition('a');
-    const held = [send('a', 'b', 'held'), send('a', 'b', 'held'), send('c', 'a', 'held')];
-    for (let i = 0; i < 3; i++) await Promise.all([send('c', 'b', 'free'), get(system, 'a')]);
-    expect(system.log('a') + system.log('b')).not.toMatch(/^\/held/m);
-    system.heal();
-    expect((await Promise.all(held)).map(({ status }) => status)).toEqual([200, 200, 200]);
+  test.runIf(isLinux)(
+    'a partition holds the traffic between its sides, and no other traffic (needs Linux)',
+    async () => {
+      const system = await start({ a: relay, b: relay, c: relay });
+      const send = (from: string, to: string, text: string) => get(system, from, `${system.nodes[to]!.port}/${text}`);
+      await send('a', 'b', 'before');
+      system.partition('a');
+      const held = [send('a', 'b', 'held'), send('a', 'b', 'held'), send('c', 'a', 'held')];
+      for (let i = 0; i < 3; i++) await Promise.all([send('c', 'b', 'free'), get(system, 'a')]);
+      expect(system.log('a') + system.log('b')).not.toMatch(/^\/held/m);
+      system.heal();
+      expect((await Promise.all(held)).map(({ status }) => status)).toEqual([200, 200, 200]);
 
-    system.partition('b', 'a', { oneWay: true });
-    const unanswered = send('a', 'b', 'one-way');
-    await until('the request', () => system.log('b').includes('/one-way'));
-    expect(await Promise.race([unanswered, send('a', 'c', 'free').then(() => 'held')])).toBe('held');
+      system.partition('b', 'a', { oneWay: true });
+      const unanswered = send('a', 'b', 'one-way');
+      await until('the request', () => system.log('b').includes('/one-way'));
+      expect(await Promise.race([unanswered, send('a', 'c', 'free').then(() => 'held')])).toBe('held');
+      system.heal();
+      await unanswered;
+    },
+  );
+
+  test.runIf(isLinux)(
+    'a direct connection fails healing and later faults with an error that names both nodes (needs Linux)',
+    async () => {
+      const system = await start({ a: relay, b: relay });
+      system.partition('a');
+      await get(system, 'a', `${system.nodes['b']!.listenPort}/direct`);
+      expect(() => system.heal()).toThrow('a is connected directly to b');
+      expect(() => system.delay('b', 'a', 5)).toThrow('a is connected directly to b');
+    },
+  );
+
+  test.runIf(isLinux)(
+    'a network fault is refused if a process outside the node serves its port, as with Docker (needs Linux)',
+    async () => {
+      const system = await start({ a: idle, b: idle });
+      const server = createServer().listen(system.nodes['a']!.listenPort, '127.0.0.1');
+      onTestFinished(() => void server.close());
+      await once(server, 'listening');
+      expect(() => system.partition('a')).toThrow('the connections of a cannot be identified');
+    },
+  );
+
+  test('a port per caller needs no /proc, and a fault counts the bytes on its own links', async () => {
+    let portOfB = 0;
+    const env: NodeOptions['env'] = ({ listenPort }, { b }) => {
+      portOfB = b!.port;
+      return { PORT: listenPort };
+    };
+    const system = await start({ a: { ...relay, env }, b: relay }, { proxyPorts: 'per-caller' });
+    pretendPlatform('darwin');
+    system.partition('a', 'b');
+    const { traffic } = system.events.at(-1)!;
+    await get(system, 'b');
+    expect(traffic).toEqual({ bytes: 0, isUnused: true });
+    const held = get(system, 'a', `${portOfB}/held`);
+    await until('the request', () => traffic!.bytes > 0);
+    await get(system, 'b');
+    expect(system.log('b')).not.toContain('held');
+    const { bytes } = traffic!;
     system.heal();
-    await unanswered;
+    await held;
+    expect(traffic).toEqual({ bytes, isUnused: false });
   });
 
-  test('a direct connection fails healing and later faults with an error that names both nodes', async () => {
-    const system = await start({ a: relay, b: relay });
-    system.partition('a');
-    await get(system, 'a', `${system.nodes['b']!.listenPort}/direct`);
-    expect(() => system.heal()).toThrow('a is connected directly to b');
-    expect(() => system.delay('b', 'a', 5)).toThrow('a is connected directly to b');
-  });
-
-  test('a network fault is refused if a process outside the node serves its port, as with Docker', async () => {
-    const system = await start({ a: idle, b: idle });
-    const server = createServer().listen(system.nodes['a']!.listenPort, '127.0.0.1');
-    onTestFinished(() => void server.close());
-    await once(server, 'listening');
-    expect(() => system.partition('a')).toThrow('the connections of a cannot be identified');
+  test.runIf(isLinux)("a node that uses another caller's port is reported (needs Linux)", async () => {
+    const system = await start({ a: relay, b: relay }, { proxyPorts: 'per-caller' });
+    await get(system, 'a', `${system.nodes['b']!.port}/row`);
+    expect(() => system.partition('a')).toThrow('a is connected to b on the proxy port for client');
   });
 
   test('outside Linux, signals and the links of a single node work, and other faults fail at once', async () => {
-    const { platform } = process;
-    const pretend = (value: string) => void Object.defineProperty(process, 'platform', { value });
     const [one, two] = [await start({ a: relay }), await start({ a: idle, b: idle })];
-    onTestFinished(() => pretend(platform));
-    pretend('darwin');
+    pretendPlatform('darwin');
     expect(() => two.partition('a')).toThrow('needs Linux');
     await two.kill('a');
     expect(two.isRunning('a')).toBe(false);
     one.link('client', 'a', { resetRate: 1 });
     await expect(get(one, 'a')).rejects.toThrow();
-    pretend('win32');
+    pretendPlatform('win32');
     expect(() => two.pause('b')).toThrow('Windows has no SIGSTOP');
   });
 });
@@ -155,6 +211,9 @@ test.each([
   [{ nodes: { a: { command: () => ['sleep', undefined] } } }, 'element 1 of nodes.a.command'],
   [{ nodes: { a: { ...idle, after: ['a'] } } }, 'nodes.a.after must be earlier nodes'],
   [{ nodes: { a: { ...idle, ready: 'up' } } }, 'nodes.a.ready must be'],
+  [{ nodes: { a: { external: { port: 0 } } } }, 'nodes.a.external.port must be an integer'],
+  [{ nodes: { a: { external: { port: 0, stop: () => 0 } } } }, 'nodes.a.external.start must be a function'],
+  [{ nodes: { a: idle }, proxyPorts: true }, 'proxyPorts must be one of'],
   [{ nodes: { a: idle }, timeoutMs: 5 }, 'Did you mean "readyTimeoutMs"'],
 ])('the options %j are rejected', async (options, message) => {
   await expect(cluster(options as never)).rejects.toThrow(message);

@@ -4,7 +4,7 @@ import { idle, quiet } from './nodes.js';
 
 let system: Cluster;
 beforeAll(async () => {
-  system = await cluster({ nodes: { a: idle, b: idle }, ...quiet });
+  system = await cluster({ nodes: { a: idle, b: idle }, proxyPorts: 'per-caller', ...quiet });
 });
 afterAll(() => system.close());
 
@@ -42,6 +42,10 @@ test('an exceeded budget ends the fault without waiting for pending requests', a
 
 test('a fault that also breaks the control is unknown', async () => {
   expect((await run({ request: () => respond(!isFaulty()) })).summary).toMatch(/^unknown.*the control failed/s);
+});
+
+test('a network fault on unused links is unknown', async () => {
+  expect((await run({ fault: (id) => system.partition(id) })).summary).toMatch(/^unknown.*proves nothing/s);
 });
 
 test('no fault is injected into an instance that is already failing', async () => {

@@ -6,8 +6,10 @@ const node: NodeOptions = { command: () => ['sh', '-c', process.env['SCRIPT']!],
 const system = await cluster({ nodes: { a: node, b: node } });
 system.pause('b');
 const log = `pid ${process.pid} ${system.log('a')}${system.log('b')}`;
-writeFileSync(process.env['STARTED']!, JSON.stringify({ ...system.nodes.a, log }));
 await record(system, {
   workload: setWorkload({ add: () => 0, read: () => [] }),
-  faults: ({ sleep }) => sleep(600_000),
+  faults({ sleep }) {
+    writeFileSync(process.env['STARTED']!, JSON.stringify({ ...system.nodes.a, log }));
+    return sleep(600_000);
+  },
 });

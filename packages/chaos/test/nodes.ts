@@ -1,4 +1,5 @@
 /** Small programs to run as nodes. */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
 import * as waiting from '../src/driver/waiting.js';
@@ -48,12 +49,26 @@ export const FORKING = `echo pid $$; sleep 600 & echo pid $!; setsid sleep 600 3
 
 export const pidsIn = (log: string): number[] => [...log.matchAll(/pid (\d+)/g)].map(([, pid]) => Number(pid));
 
-export function stateOf(pid: number): 'running' | 'stopped' | 'gone' {
+function stateLetterOf(pid: number): string | undefined {
+  if (!isLinux) return spawnSync('ps', ['-o', 'state=', '-p', `${pid}`], { encoding: 'utf8' }).stdout.trim()[0];
   try {
-    const state = /^State:\s+(\w)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1];
-    if (state === 'Z' || state === 'X') return 'gone';
-    return state === 'T' ? 'stopped' : 'running';
+    return /^State:\s+(\w)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1];
   } catch {
-    return 'gone';
+    return undefined;
   }
+}
+
+export function stateOf(pid: number): 'running' | 'stopped' | 'gone' {
+  const state = stateLetterOf(pid) ?? 'X';
+  if (state === 'Z' || state === 'X') return 'gone';
+  return state === 'T' ? 'stopped' : 'running';
+}
+
+export const isLinux: boolean = process.platform === 'linux';
+
+/** Changes `process.platform` until the end of the test. */
+export function pretendPlatform(value: string): void {
+  const { platform } = process;
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }));
+  Object.defineProperty(process, 'platform', { value });
 }

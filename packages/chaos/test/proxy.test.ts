@@ -2,20 +2,21 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TcpProxy } from '../src/driver/index.js';
-import { until } from './nodes.js';
+import { isLinux, until } from './nodes.js';
 
 /** This process acts as n1 and connects to n2, which it also hosts. */
 let proxy: TcpProxy;
 let server: Server;
 let dialler: Socket;
 let dialled: Socket;
+const route = { caller: isLinux ? undefined : 'n1' };
 const heard = { n1: '', n2: '' };
 
 beforeEach(async () => {
   proxy = new TcpProxy(() => new Map([['n1', [process.pid]]]));
   server = createServer({ noDelay: true });
-  await proxy.listen('n1');
-  const { port, listenPort } = await proxy.listen('n2');
+  await proxy.listen('n1', route);
+  const { port, listenPort } = await proxy.listen('n2', route);
   await once(server.listen(listenPort, '127.0.0.1'), 'listening');
   dialler = connect({ host: '127.0.0.1', port, noDelay: true });
   [dialled] = (await once(server, 'connection')) as [Socket];
@@ -90,7 +91,7 @@ test('a half-closed connection still carries the response', async () => {
   expect(heard).toEqual({ n1: 'response', n2: 'request' });
 });
 
-test('a caller that closes before it is identified does not cross a cut', async () => {
+test.runIf(isLinux)('a caller that closes before it is identified does not cross a cut (needs Linux)', async () => {
   proxy.change('n1', 'n2', { cut: 'hold' });
   const brief = connect(dialler.remotePort!, '127.0.0.1', () => brief.write('late', () => brief.destroy()));
   const [accepted] = (await once(server, 'connection')) as [Socket];

@@ -1,11 +1,13 @@
 /** The stores here are variables of the test, so that each verdict is certain. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   type Cluster,
   cluster,
+  idempotencyWorkload,
   listAppendWorkload,
   lockWorkload,
+  queueWorkload,
   type RecordOptions,
   randomFaults,
   record,
@@ -14,16 +16,20 @@ import {
   type Workload,
 } from '../src/index.js';
 import { reportPage } from '../src/report/page.js';
-import { idle, pidsIn, quiet, shell, start } from './nodes.js';
+import { idle, pidsIn, pretendPlatform, quiet, shell, start } from './nodes.js';
 
 let system: Cluster<'a' | 'b'>;
 beforeAll(async () => {
-  system = await cluster({ nodes: { a: idle, b: shell('echo "</pre><script>ready"; exec sleep 600') }, ...quiet });
+  system = await cluster({
+    nodes: { a: idle, b: shell('echo "</pre><script>ready"; exec sleep 600') },
+    proxyPorts: 'per-caller',
+    ...quiet,
+  });
 });
 afterAll(() => system.close());
 
 const run = (workload: Workload, options: Partial<RecordOptions> = {}, on: Cluster = system) =>
-  record(on, { workload, intervalMs: 0, seed: 1, timeoutMs: 60_000, ...quiet, ...options });
+  record(on, { workload, intervalMs: 0, settleMs: 0, seed: 1, timeoutMs: 60_000, ...quiet, ...options });
 const refuse = (): Promise<never> => Promise.reject(new Error('<b>refused\u001b'));
 const hang = (): Promise<never> => new Promise(() => undefined);
 
@@ -69,7 +75,17 @@ function lock(isSplit: boolean): Workload {
   });
 }
 
+function payments(isSplit: boolean): Workload {
+  const at = storeOf<number>(isSplit);
+  const paid: number[] = [];
+  return idempotencyWorkload({
+    send: (key, { client }) => at(client).get(key) ?? at(client).set(key, paid.push(key)).get(key),
+    read: () => paid,
+  });
+}
+
 test.each([
+  ['idempotency', 'duplicate-request', payments],
   ['set', 'lost-write', set],
   ['register', 'not-linearizable', register],
   ['list-append', 'incompatible-order', lists],
@@ -102,9 +118,9 @@ test('an error is definite only if the user says so, and a timeout never is', as
     const options = { timeoutMs: 10, waitTimeoutMs: 1, isDefiniteFailure: () => isDefinite };
     return (await run(setWorkload({ add, read: () => [] }), options)).counts;
   };
-  expect(await countsOf(refuse, true)).toMatchObject({ ok: 2, info: 0 });
-  expect(await countsOf(refuse, false)).toMatchObject({ ok: 2, fail: 0 });
-  expect(await countsOf(hang, true)).toMatchObject({ ok: 2, fail: 0 });
+  expect(await countsOf(refuse, true)).toMatchObject({ ok: 6, info: 0 });
+  expect(await countsOf(refuse, false)).toMatchObject({ ok: 6, fail: 0 });
+  expect(await countsOf(hang, true)).toMatchObject({ ok: 6, fail: 0 });
 });
 
 test('a lock that is granted after its timeout is released', async () => {
@@ -135,30 +151,143 @@ test('a node that exits by itself makes the run unknown, unless that is allowed'
   expect((await run(set(), { faults, allowExits: true }, own)).verdict).toBe('ok');
 });
 
-test('a seed repeats the schedule, which contains every kind of fault', async () => {
-  const scheduleOf = async (seed: number): Promise<string> => {
-    const from = system.events.length;
-    await run(set(), { seed, faults: randomFaults({ durationMs: 0 }) });
-    return system.events
-      .slice(from)
-      .map(({ type, target }) => `${type} ${target}`)
-      .join();
-  };
-  const first = await scheduleOf(1);
-  for (const fault of [/kill/, /pause/, /partition . ↔/, /partition . →/, /delay/]) expect(first).toMatch(fault);
-  expect(await scheduleOf(1)).toBe(first);
-  expect(await scheduleOf(2)).not.toBe(first);
+const scheduleOf = async (options: Parameters<typeof randomFaults>[0], on: Cluster = system): Promise<string[]> => {
+  const { faults } = await run(set(), { faults: randomFaults({ durationMs: 0, ...options }) }, on);
+  return faults.map(({ type, target }) => `${type} ${target}`);
+};
+
+test('with a count, a seed gives the schedule that it gave in 0.4.0', async () => {
+  expect(await scheduleOf({ count: 7 })).toEqual([
+    'delay b → a by 99 ms',
+    'kill a',
+    'pause b',
+    'partition a ↔ b',
+    'partition b → a',
+    'pause b',
+    'kill b',
+  ]);
 });
 
-test('a long run reports progress, and an abort ends it and its faults', async () => {
+test('by default, each node is killed, paused and partitioned, from its clients if it has no peers', async () => {
+  const schedule = await scheduleOf({});
+  for (const id of system.ids)
+    expect(schedule).toEqual(expect.arrayContaining([`kill ${id}`, `pause ${id}`, `partition ${id} ↔ client`]));
+});
+
+test('without /proc, the default schedule names the faults that it leaves out, and an explicit one throws', async () => {
+  const own = await start({ a: idle, b: idle });
+  pretendPlatform('darwin');
+  const { summary } = await run(set(), { faults: randomFaults({ count: 1, durationMs: 0 }) }, own);
+  expect(summary).toMatch(/^ok.*uses kill, pause\..*per-caller/s);
+  await expect(scheduleOf({ kinds: ['kill', 'delay'] }, own)).rejects.toMatchObject({ code: 'unsupported' });
+});
+
+test('a network fault on unused links makes the run unknown', async () => {
+  const { summary } = await run(set(), { faults: randomFaults({ kinds: ['partition'], count: 1, durationMs: 0 }) });
+  expect(summary).toMatch(/^unknown.*proves nothing.*partition . ↔ .: 0 bytes/s);
+});
+
+test('a client that cannot write after a fault makes the run unknown, even if the next fault would repair it', async () => {
+  const from = system.events.length;
+  const store = new Map<string, number>();
+  const workload = registerWorkload({
+    read: (key) => store.get(key),
+    write: (key, value, { client }) =>
+      client === 3 && system.events.length === from + 2 ? refuse() : store.set(key, value),
+  });
+  const faults = randomFaults({ kinds: ['pause'], count: 2, durationMs: 0 });
+  const { summary } = await run(workload, {
+    faults: (context) => faults({ ...context, progress: async () => undefined }),
+    waitTimeoutMs: 50,
+  });
+  expect(summary).toMatch(/^unknown.*Client 3 did not recover: no (read or )?write/s);
+});
+
+test('a write that only one client lacks is lost', async () => {
+  const items: number[] = [];
+  const workload = setWorkload({
+    add: (item) => items.push(item),
+    read: ({ client }) => items.slice(client === 3 ? 1 : 0),
+  });
+  expect((await run(workload)).summary).toMatch(/^illegal.*through client 3 lacks 1 of/s);
+});
+
+test('a write that appears during a later final read, or during the settle hook, is not lost', async () => {
+  let reads = 0;
+  const delayed = (items: number[] = []) =>
+    setWorkload({ add: (item) => items.push(item), read: () => (++reads > 6 ? items : []) });
+  expect((await run(delayed(), { settleMs: 60_000 })).verdict).toBe('ok');
+  reads = 0;
+  expect((await run(delayed(), { settle: () => (reads = 6) })).verdict).toBe('ok');
+});
+
+test('a queue is read once it has drained, and one that does not drain is unknown', async () => {
+  const queue = (batch: number, drainTimeoutMs: number): Workload => {
+    const [jobs, done]: [number[], number[]] = [[], []];
+    const pending = (): number => {
+      done.push(...jobs.splice(0, Math.ceil(batch * (jobs.length + done.length))));
+      return jobs.length;
+    };
+    return queueWorkload({ enqueue: (job) => jobs.push(job), pending, read: () => done, drainTimeoutMs });
+  };
+  expect((await run(queue(0.4, 60_000))).verdict).toBe('ok');
+  expect((await run(queue(0, 1))).summary).toMatch(/^unknown.*\d+ jobs are pending/s);
+});
+
+test.each([
+  ['empty text', '', /^illegal: found corrupt-value/],
+  ['a response with broken JSON', new Response('"1'), /^illegal: found corrupt-value/],
+  ['an error response', new Response('busy', { status: 503 }), /^ok/],
+  ['the body of an error response', { statusCode: 500 }, /^ok/],
+])('a read that returns %s gets the right verdict', async (_, value, expected) => {
+  const store = new Map<string, number>();
+  let reads = 0;
+  const read = (key: string) => (++reads === 10 ? value : store.get(key));
+  expect((await run(registerWorkload({ read, write: (key, next) => store.set(key, next) }))).summary).toMatch(expected);
+});
+
+test('a lock is held across a restart, and does not block a schedule that waits for progress during a fault', async () => {
+  let isTaken = false;
+  const workload = lockWorkload({
+    async acquire() {
+      if (isTaken) return false;
+      isTaken = true;
+      return true;
+    },
+    release: () => (isTaken = false),
+  });
+  const faults: RecordOptions['faults'] = async ({ progress, sleep }) => {
+    await progress(2);
+    system.pause('b');
+    await progress(2);
+    system.resume('b');
+    await progress(2);
+    await system.kill('a');
+    await sleep(60);
+    isTaken = false;
+  };
+  const { summary, history, anomalies, faults: impacts } = await run(workload, { faults, waitTimeoutMs: 2 ** 30 });
+  expect(summary).toMatch(/^illegal: found two-holders/);
+  expect(history[anomalies[0]!.invocations[0]!]!.time).toBeLessThan(impacts[1]!.time);
+});
+
+test('a long run reports progress, and an abort ends it and its faults, and leaves its seed and logs', async () => {
+  const lines: string[] = [];
   const stop = new AbortController();
   const running = run(setWorkload({ add: hang, read: () => [] }), {
     faults: () => Promise.all([system.pause('a'), hang()]),
-    onProgress: (status) => stop.abort(new Error(status)),
+    onProgress(status) {
+      lines.push(status);
+      stop.abort(new Error(status));
+    },
     signal: stop.signal,
   });
   await expect(running).rejects.toThrow(/^\d+ s, 1 operations succeeded/);
   expect(system.events.at(-1)).toMatchObject({ type: 'resume', isFaulty: false });
+  expect(lines[1]).toMatch(/^interrupted.*seed 1.*ready/s);
+  const path = /logs: (.*)/.exec(lines[0]!)![1]!;
+  expect(readFileSync(path, 'utf8')).toMatch(/seed 1.*pause a.*ready/s);
+  rmSync(path);
 });
 
 test('the report has the faults, the anomaly and the logs, and their text stays text', async () => {
@@ -181,7 +310,7 @@ test('the report of 100,000 calls stays below 1 MB', () => {
     latencyMs: time % 997,
     outcome: 'ok' as const,
   }));
-  const text = { title: '', verdict: 'ok', headline: '', sections: [], events: [] } as const;
+  const text = { title: '', verdict: 'ok', headline: '', sections: [], events: [], faults: [] } as const;
   const page = reportPage({ ...text, series: [{ name: '', samples }], startedAt: 0, endedAt: 100_000 }, new Map());
   expect(page.length).toBeLessThan(1e6);
 });

@@ -1,7 +1,14 @@
 import { seededRandom, unit } from '@dsys/codec/random';
 import { expect, test } from 'vitest';
 import { Budget } from '../src/budget.js';
-import { listAppendWorkload, lockWorkload, type RecordedEvent, setWorkload } from '../src/index.js';
+import {
+  idempotencyWorkload,
+  listAppendWorkload,
+  lockWorkload,
+  queueWorkload,
+  type RecordedEvent,
+  setWorkload,
+} from '../src/index.js';
 import type { Sample } from '../src/report/summary.js';
 import { requireSuccess, toIntegers } from '../src/workloads/results.js';
 
@@ -21,6 +28,8 @@ test.each([
   ['1 add 7; 1 read []', ['lost-write']],
   ['1 add 7; 1 read []; 1 add 8', ['lost-write']],
   ['1 add 7; 1 read [7,7]', ['duplicate-element']],
+  ['1 add 7; 1 read []; 2 read [7]', ['lost-write']],
+  ['1 add 7; 1 read []; 1 read [7]', []],
   ['1 read [7]', ['unknown-element']],
   ['1 invoke add 7; 1 fail add; 1 read [7]', ['unknown-element']],
   ['1 invoke add 7; 1 info add; 1 read [7]', []],
@@ -47,6 +56,40 @@ test.each([
   );
 });
 
+test.each([
+  ['1 read []; 2 read []', 'the final read lacks 1 of 1 acknowledged elements', 2],
+  ['1 read [7]; 2 read []', 'the final read through client 2 lacks 1 of 1 acknowledged elements', 1],
+])('the final reads "%s" are reported as "%s"', (reads, title, missingWrites) => {
+  const history = historyOf(`1 add 7; 1 invoke add 8; 1 info add; ${reads}`);
+  expect(setWorkload({ add: unused, read: unused }).check(history)).toMatchObject({
+    anomalies: [{ title }],
+    missingWrites,
+  });
+});
+
+test.each([
+  ['[7,7]', false, ['duplicate-job']],
+  ['[7,7]', true, []],
+  ['[]', true, ['lost-write']],
+])('a job with the effects %s and allowDuplicates: %s has the anomalies %j', (effects, allowDuplicates, names) => {
+  const workload = queueWorkload({ enqueue: unused, pending: unused, read: unused, allowDuplicates });
+  expect(workload.check(historyOf(`1 enqueue 7; 1 read ${effects}`)).anomalies.map(({ name }) => name)).toEqual(names);
+});
+
+test.each([
+  ['1 send 7; 2 send 7; 1 send 8; 1 read [7,8]', [], 1],
+  ['1 send 7; 2 send 7; 1 read [7,7]', ['duplicate-request'], 1],
+  ['1 invoke send 7; 1 info send; 2 send 7; 1 read []', ['lost-write'], 0],
+  ['2 send 7; 1 invoke send 7; 1 info send; 1 read []', ['lost-write'], 0],
+  ['1 send 7; 2 invoke send 7; 2 ok send 8; 1 read [7]', ['inconsistent-response'], 1],
+  ['1 send 7; 2 invoke send 7; 2 ok send; 1 read [7]', [], 1],
+  ['1 read []; 1 send 7; 1 read [7]', [], 0],
+])('the idempotency history "%s" has the anomalies %j', (text, names, repeats) => {
+  const { anomalies, successes } = idempotencyWorkload({ send: unused, read: unused }).check(historyOf(text));
+  expect(anomalies.map(({ name }) => name)).toEqual(names);
+  expect(successes['repeated requests']).toBe(repeats);
+});
+
 const APPEND = 'txn [["append",0,7]]';
 const EMPTY_READ = 'txn [["r",0,[]]]';
 
@@ -54,6 +97,7 @@ test.each([
   ['is missing from the final read', `1 ${APPEND}; 2 ${EMPTY_READ}`, ['lost-write']],
   ['was read and is then missing', `1 ${APPEND}; 2 txn [["r",0,[7]]]; 2 ${EMPTY_READ}`, ['lost-write']],
   ['is missing only from an earlier read', `1 ${APPEND}; 2 ${EMPTY_READ}; 2 txn [["r",0,[7]]]`, []],
+  ['is missing for one client', `1 ${APPEND}; 1 ${EMPTY_READ}; 2 txn [["r",0,[7]]]`, ['lost-write']],
   ['has no final read', `1 ${APPEND}; 2 ${EMPTY_READ}; 2 txn [["append",1,1]]`, []],
   ['timed out and is missing', `1 invoke ${APPEND}; 1 info ${APPEND}; 2 ${EMPTY_READ}`, []],
 ])('an append that %s gets the right verdict', (_, text, names) => {

@@ -23,7 +23,7 @@ test.skipIf(process.platform !== 'linux')(
       async faults(context) {
         const anyShard = () => layout[Math.floor(context.random() * layout.length)]!;
         for (const end = performance.now() + 60_000; performance.now() < end; ) {
-          await randomFaults()(context);
+          await randomFaults({ count: 5 })(context);
           system.partition(anyShard());
           await context.sleep(DEADLINE_MS + 1000);
           await Promise.all(anyShard().map((id) => system.kill(id)));

@@ -10,11 +10,15 @@ import type {
   ClusterNode,
   ClusterOptions,
   Endpoint,
+  FaultKind,
   LinkFaults,
+  NodeOptions,
   Side,
 } from '../cluster-types.js';
 import { ChaosError, logExcerpt, messageOf } from '../errors.js';
+import type { Link } from '../traffic.js';
 import { requireNumbers, requireOneOf, requireSubsets } from '../validation.js';
+import { ExternalNode } from './external.js';
 import { type Command, Processes } from './processes.js';
 import { TcpProxy } from './proxy.js';
 import { waitUntilReady } from './readiness.js';
@@ -24,6 +28,7 @@ import { onRunnerExit } from './watchdog.js';
 
 /** Time for a node to release what SIGKILL would leave behind, such as PostgreSQL's shared memory. */
 const GRACE_MS = 1000;
+const READY_TIMEOUT_MS = 60_000;
 
 /**
  * Starts programs behind TCP proxies on 127.0.0.1, and waits until they are ready. They are killed when the cluster is
@@ -72,6 +77,10 @@ class ProcessCluster implements Cluster<string, string> {
   readonly nodes: Record<string, ClusterNode<string>> = {};
   readonly events: ClusterEvent[] = [];
   private readonly options: ClusterOptions<string, string>;
+  private readonly programs = new Map<string, NodeOptions<string, string>>();
+  private readonly externals = new Map<string, ExternalNode>();
+  /** With a proxy port per caller, the addresses that each program is given. */
+  private readonly views = new Map<string, Record<string, ClusterNode<string>>>();
   private readonly processes: Processes;
   private readonly proxy = new TcpProxy(() => this.processes.trees());
   private readonly faulty = new Map<string, 'paused' | 'down'>();
@@ -94,16 +103,25 @@ class ProcessCluster implements Cluster<string, string> {
   }
 
   async allocate(): Promise<void> {
-    for (const id of this.ids) {
-      const ports: Record<string, Endpoint> = {};
-      for (const name of this.options.ports ?? []) ports[name] = await this.proxy.listen(id);
-      this.nodes[id] = { id, dir: this.createDir(id), ports, ...(await this.proxy.listen(id)) };
+    const { nodes, proxyPorts, readyTimeoutMs = READY_TIMEOUT_MS } = this.options;
+    for (const [id, node] of Object.entries(nodes)) {
+      if ('external' in node) this.externals.set(id, new ExternalNode(id, node, readyTimeoutMs));
+      else this.programs.set(id, node);
+      const endpoints = await this.listen(id, proxyPorts === 'per-caller' ? CLIENT : undefined);
+      this.nodes[id] = { id, dir: this.createDir(id), ...endpoints };
+    }
+    if (proxyPorts !== 'per-caller') return;
+    for (const caller of this.programs.keys()) {
+      const view = { ...this.nodes };
+      for (const id of this.ids) if (id !== caller) view[id] = { ...view[id]!, ...(await this.listen(id, caller)) };
+      this.views.set(caller, view);
     }
   }
 
   async startAll(): Promise<void> {
     const ready = new Map<string, Promise<void>>();
-    for (const [id, { after = [], autoStart = true }] of Object.entries(this.options.nodes)) {
+    for (const id of this.ids) {
+      const { after = [], autoStart = true } = this.programs.get(id) ?? {};
       if (!autoStart) continue;
       const started = Promise.all(after.map((other) => ready.get(other))).then(() => this.start(id));
       ready.set(id, started);
@@ -113,7 +131,8 @@ class ProcessCluster implements Cluster<string, string> {
 
   async start(id: string): Promise<void> {
     await this.kills.get(id);
-    if (!this.isRunning(id)) this.starts.set(id, this.launch(id));
+    // An external node is not running until its hook has returned, and the hook must not be called twice.
+    if (!this.isRunning(id) && !this.externals.get(id)?.isStarting) this.starts.set(id, this.launch(id));
     await this.starts.get(id);
   }
 
@@ -132,12 +151,14 @@ class ProcessCluster implements Cluster<string, string> {
     return this.takeDown(id, 'kill', () => this.processes.kill(id));
   }
 
-  wipe(id: string): Promise<void> {
+  async wipe(id: string): Promise<void> {
+    if (this.externals.has(id)) throw new ChaosError('unsupported', `${id} is external, so it cannot be wiped`);
     return this.takeDown(id, 'wipe', () => this.processes.wipe(id).then(() => this.createDir(id)));
   }
 
   pause(id: string): void {
     if (!this.isRunning(id) || this.faulty.has(id)) return;
+    this.requireAvailable('pause', id);
     this.processes.pause(id);
     this.faulty.set(id, 'paused');
     this.addEvent('pause', id);
@@ -155,24 +176,18 @@ class ProcessCluster implements Cluster<string, string> {
     requireOneOf({ oneWay }, [true, false]);
     const others = to ?? this.ids.filter((id) => ![from].flat().includes(id));
     if (others.length === 0) throw outOfRange('to', '"client" if no other node is left', to);
-    this.changeLinks(from, others, { cut: 'hold' });
-    if (!oneWay) this.changeLinks(others, from, { cut: 'hold' });
-    this.addEvent('partition', `${from} ${oneWay ? '→' : '↔'} ${others}`);
-    this.proxy.audit();
+    const links = [...this.linksOf(from, others), ...(oneWay ? [] : this.linksOf(others, from))];
+    this.changeLinks('partition', `${from} ${oneWay ? '→' : '↔'} ${others}`, links, { cut: 'hold' });
   }
 
   delay(from: Side, to: Side, delayMs: number): void {
     requireNumbers({ delayMs }, 0);
-    this.changeLinks(from, to, { delayMs });
-    this.addEvent('delay', `${from} → ${to} by ${delayMs} ms`);
-    this.proxy.audit();
+    this.changeLinks('delay', `${from} → ${to} by ${delayMs} ms`, this.linksOf(from, to), { delayMs });
   }
 
   link(from: Side, to: Side, faults: LinkFaults): void {
     checkLinkFaults(faults);
-    this.changeLinks(from, to, faults);
-    this.addEvent('link', `${from} → ${to} ${JSON.stringify(faults)}`);
-    this.proxy.audit();
+    this.changeLinks('link', `${from} → ${to} ${JSON.stringify(faults)}`, this.linksOf(from, to), faults);
   }
 
   heal(): void {
@@ -194,9 +209,21 @@ class ProcessCluster implements Cluster<string, string> {
     }
   }
 
+  whyUnavailable(kind: FaultKind, id: string): string | undefined {
+    requireOneOf({ id }, this.ids);
+    if (kind !== 'kill' && kind !== 'pause') return this.proxy.whyUnavailable();
+    const external = this.externals.get(id);
+    if (kind === 'kill')
+      return external?.canRestart === false
+        ? `${id} is external, and cannot be killed without a start hook`
+        : undefined;
+    if (external !== undefined) return `${id} is external, so it cannot be paused`;
+    return process.platform === 'win32' ? 'Windows has no SIGSTOP, so a pause needs Linux or macOS' : undefined;
+  }
+
   isRunning(id: string): boolean {
     requireOneOf({ id }, this.ids);
-    return this.processes.isRunning(id);
+    return this.externals.get(id)?.isRunning ?? this.processes.isRunning(id);
   }
 
   log(id: string): string {
@@ -206,7 +233,10 @@ class ProcessCluster implements Cluster<string, string> {
 
   close(): Promise<void> {
     this.lifetime.abort(new ChaosError('closed', 'the cluster is closed'));
-    this.closing ??= this.processes.close(GRACE_MS).finally(() => this.proxy.close());
+    this.closing ??= this.processes
+      .close(GRACE_MS)
+      .finally(() => this.proxy.close())
+      .finally(() => this.restoreExternals());
     return this.closing;
   }
 
@@ -214,9 +244,48 @@ class ProcessCluster implements Cluster<string, string> {
     return this.close();
   }
 
+  /** Opens a proxy for each port of a node. Further callers get proxies to the same listening ports. */
+  private async listen(
+    id: string,
+    caller: string | undefined,
+  ): Promise<Endpoint & { ports: Record<string, Endpoint> }> {
+    const open = (existing: Endpoint | undefined, external?: ExternalNode): Promise<Endpoint> =>
+      this.proxy.listen(id, { caller, external, ...(existing && { listenPort: existing.listenPort }) });
+    const node = Object.hasOwn(this.nodes, id) ? this.nodes[id] : undefined;
+    const ports: Record<string, Endpoint> = {};
+    for (const name of this.options.ports ?? []) ports[name] = await open(node?.ports[name]);
+    return { ports, ...(await open(node, this.externals.get(id))) };
+  }
+
+  private async restoreExternals(): Promise<void> {
+    for (const [id, external] of this.externals) {
+      await Promise.allSettled([this.kills.get(id), this.starts.get(id)]);
+      await external.restore();
+    }
+  }
+
+  private requireAvailable(kind: FaultKind, id: string): void {
+    const reason = this.whyUnavailable(kind, id);
+    if (reason !== undefined) throw new ChaosError('unsupported', reason);
+  }
+
   private async launch(id: string): Promise<void> {
     this.signal.throwIfAborted();
-    const { nodes, readyTimeoutMs = 60_000, onProgress = printProgress } = this.options;
+    const { onProgress = printProgress } = this.options;
+    const external = this.externals.get(id);
+    const stopProgress = reportProgress(onProgress, () => `waiting for ${id} to become ready`);
+    try {
+      if (external === undefined) return await this.spawn(id);
+      await external.start(this.nodes[id]!, this.signal);
+      this.faulty.delete(id);
+      this.addEvent('start', id);
+    } finally {
+      stopProgress();
+    }
+  }
+
+  private async spawn(id: string): Promise<void> {
+    const { readyTimeoutMs = READY_TIMEOUT_MS } = this.options;
     const child = this.processes.start(id);
     this.faulty.delete(id);
     this.addEvent('start', id);
@@ -225,53 +294,63 @@ class ProcessCluster implements Cluster<string, string> {
       this.faulty.set(id, 'down');
       this.addEvent('exit', id);
     });
-    const stopProgress = reportProgress(onProgress, () => `waiting for ${id} to become ready`);
     try {
-      await waitUntilReady(child, this.nodes[id]!, nodes[id]!.ready, readyTimeoutMs);
+      await waitUntilReady(child, this.nodes[id]!, this.programs.get(id)!.ready, readyTimeoutMs);
     } catch (error) {
       this.signal.throwIfAborted();
       throw new ChaosError('not-ready', `${id} did not become ready. ${messageOf(error)}. ${logExcerpt(this.log(id))}`);
-    } finally {
-      stopProgress();
     }
   }
 
   private async takeDown(id: string, type: 'stop' | 'kill' | 'wipe', action: () => Promise<unknown>): Promise<void> {
     this.signal.throwIfAborted();
+    this.requireAvailable('kill', id);
+    const external = this.externals.get(id);
     if (this.isRunning(id)) this.faulty.set(id, 'down');
     this.addEvent(type, id);
-    this.kills.set(id, Promise.all([this.kills.get(id), action()]));
+    const ended = external === undefined ? action() : external.stop().finally(() => this.proxy.disconnect(id));
+    this.kills.set(id, Promise.allSettled([this.kills.get(id), ended]));
     await this.kills.get(id);
+    await ended;
   }
 
-  private changeLinks(from: Side, to: Side, faults: LinkFaults): void {
+  private changeLinks(type: ClusterEvent['type'], target: string, links: readonly Link[], faults: LinkFaults): void {
+    for (const [from, to] of links) this.proxy.change(from, to, faults);
+    const time = performance.now();
+    try {
+      this.proxy.audit();
+    } finally {
+      // The audit attributes earlier bytes to their links, so the meter starts after it.
+      this.events.push({ time, type, target, isFaulty: true, traffic: this.proxy.traffic.startMeter(links) });
+    }
+  }
+
+  private linksOf(from: Side, to: Side): Link[] {
     this.signal.throwIfAborted();
     const [sources, targets] = [[from].flat(), [to].flat()];
     requireSubsets({ from: sources }, [...this.ids, CLIENT]);
     const remaining = [...this.ids, CLIENT].filter((id) => !sources.includes(id));
     requireSubsets({ to: targets }, remaining);
-    for (const source of sources) for (const target of targets) this.proxy.change(source, target, faults);
+    return sources.flatMap((source) => targets.map((target): Link => [source, target]));
   }
 
   private commandOf(id: string): Command {
-    const { command, env, user } = this.options.nodes[id]!;
-    const words = command(this.nodes[id]!, this.nodes);
+    const { command, env, user } = this.programs.get(id)!;
+    const nodes = this.views.get(id) ?? this.nodes;
+    const words = command(nodes[id]!, nodes);
     if (!Array.isArray(words) || words.length === 0)
       throw wrongType(`the result of nodes.${id}.command`, 'an array with a program and its arguments', words);
     for (const [i, word] of words.entries())
       if (typeof word !== 'string' && typeof word !== 'number')
         throw wrongType(`element ${i} of nodes.${id}.command`, 'a string or a number', word);
     const [program, ...args] = words.map(String);
-    const variables = Object.entries(env?.(this.nodes[id]!, this.nodes) ?? {}).map(([name, value]) => [
-      name,
-      `${value}`,
-    ]);
+    const variables = Object.entries(env?.(nodes[id]!, nodes) ?? {}).map(([name, value]) => [name, `${value}`]);
     return { program: program!, args, env: Object.fromEntries(variables), user };
   }
 
   private createDir(id: string): string {
     const dir = this.processes.dirOf(id);
-    const { user } = this.options.nodes[id]!;
+    const user = this.programs.get(id)?.user;
     mkdirSync(dir, { mode: 0o700 });
     if (user !== undefined) chownSync(dir, user.uid, user.gid);
     return dir;

@@ -141,7 +141,7 @@ function resultOf(run: Run, budget: Budget, instances: [Instance, Instance], sta
     ({ requests, errors, p50Ms, p99Ms }, i) =>
       `${instances[i]!.name}: ${errors} of ${requests} requests failed; median ${p50Ms} ms, 99th percentile ${p99Ms} ms`,
   );
-  const summary = run.finish({
+  const { summary, faults } = run.finish({
     title: 'Controlled experiment',
     verdict,
     headline: `${budget.status()}.`,
@@ -150,7 +150,7 @@ function resultOf(run: Run, budget: Budget, instances: [Instance, Instance], sta
     startedAt,
     endedAt: performance.now(),
   });
-  return { verdict, summary, control, experiment: treated };
+  return { verdict, summary, faults, control, experiment: treated };
 }
 
 function statsOf({ samples }: Instance): InstanceStats {

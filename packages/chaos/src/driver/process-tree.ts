@@ -2,10 +2,12 @@
  * Finds and signals the descendants of a node. A process group is not enough, because PostgreSQL's backends and all
  * daemons leave theirs. On Linux, a process belongs to a node if it is in the node's session, has inherited the node's
  * marker file as descriptor 3, belonged to it in the previous search, or is a child of such a process. Only descendants
- * can meet these conditions, so no other process is signalled. Elsewhere, only the process group is.
+ * can meet these conditions, so no other process is signalled. Without `/proc`, `ps` lists the processes: the process
+ * group then replaces the session, and there is no marker.
  *
  * The watchdog runs the source text of these functions. They may refer only to each other and to globals.
  */
+import type * as ChildProcess from 'node:child_process';
 import type * as FileSystem from 'node:fs';
 
 /** The process that was spawned for a node, as the leader of a new session. */
@@ -17,25 +19,66 @@ export interface Root {
   known: string[];
 }
 
-/** Returns the PIDs of the processes of each root, and updates `known`. */
-export function processTrees(fs: typeof FileSystem, roots: readonly Root[]): Set<number>[] {
-  const table: { pid: number; parent: number; session: number; identity: string; marker: string }[] = [];
-  for (const name of process.platform === 'linux' ? fs.readdirSync('/proc') : []) {
+/** The modules that these functions need. */
+export interface Host {
+  readonly fs: typeof FileSystem;
+  readonly childProcess: typeof ChildProcess;
+}
+
+interface Row {
+  readonly pid: number;
+  readonly parent: number;
+  readonly session: number;
+  readonly identity: string;
+  readonly isZombie: boolean;
+  marker?: string;
+}
+
+export function hasProc(fs: typeof FileSystem): boolean {
+  return process.platform === 'linux' && fs.existsSync('/proc/self/stat');
+}
+
+export function psTable({ childProcess }: Host): Row[] {
+  if (process.platform === 'win32') return [];
+  const columns = ['pid=', 'ppid=', 'pgid=', 'state=', 'lstart='].flatMap((column) => ['-o', column]);
+  const { stdout } = childProcess.spawnSync('ps', ['-A', ...columns], { encoding: 'utf8' });
+  return [...(stdout ?? '').matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S)\S* +(.*\S)/gm)].map(
+    ([, pid, parent, group, state, start]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      session: Number(group),
+      identity: `${pid} ${start}`,
+      isZombie: state === 'Z',
+    }),
+  );
+}
+
+export function processTable(host: Host): Row[] {
+  const { fs } = host;
+  if (!hasProc(fs)) return psTable(host);
+  const table: Row[] = [];
+  for (const name of fs.readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue;
     try {
       // The format is `pid (name) state parent group session …`, with the start time in field 22. The name may contain parentheses.
       const stat = fs.readFileSync(`/proc/${name}/stat`, 'utf8');
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      const [, parent, , session] = fields;
+      const [state, parent, , session] = fields;
       const identity = `${name} ${fields[19]}`;
       if (session === '0') continue; // Kernel threads have no session.
-      const row = { pid: Number(name), parent: Number(parent), session: Number(session), identity, marker: '' };
+      const isZombie = state === 'Z';
+      const row: Row = { pid: Number(name), parent: Number(parent), session: Number(session), identity, isZombie };
       table.push(row);
       row.marker = fs.readlinkSync(`/proc/${name}/fd/3`);
     } catch {
       // The process has exited, has no such descriptor, or belongs to another user.
     }
   }
+  return table;
+}
+
+/** Returns the PIDs of the processes of each root, and updates `known`. */
+export function processTrees(table: readonly Row[], roots: readonly Root[]): Set<number>[] {
   return roots.map((root) => {
     const members = table.filter(
       (row) =>
@@ -49,16 +92,16 @@ export function processTrees(fs: typeof FileSystem, roots: readonly Root[]): Set
 }
 
 /** Signals all processes of a root, and returns the PIDs that it found. */
-export function signalTree(fs: typeof FileSystem, root: Root, signal: NodeJS.Signals): number[] {
+export function signalTree(host: Host, root: Root, signal: NodeJS.Signals): number[] {
   const group = process.platform === 'win32' ? root.pid : -root.pid;
   const stopped = new Set<number>();
   // Stop them all first, so that none forks or loses its parent between the search and the signal.
-  for (let found = [group, ...listedDescendants(fs, root.pid)]; found.length > 0; ) {
+  for (let found = [group, ...listedDescendants(host.fs, root.pid)]; found.length > 0; ) {
     for (const pid of found) {
       trySignal(pid, 'SIGSTOP');
       stopped.add(pid);
     }
-    found = [...processTrees(fs, [root])[0]!].filter((pid) => !stopped.has(pid));
+    found = [...processTrees(processTable(host), [root])[0]!].filter((pid) => !stopped.has(pid));
   }
   return [...stopped].filter((pid) => trySignal(pid, signal) && pid !== group);
 }

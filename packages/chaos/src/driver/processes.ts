@@ -1,15 +1,25 @@
 /** Starts and signals the processes of nodes, and keeps their logs. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import * as childProcess from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@dsys/codec';
-import { ChaosError } from '../errors.js';
-import { processTrees, type Root, signalTree, trySignal } from './process-tree.js';
+import {
+  type Host,
+  hasProc,
+  processTable,
+  processTrees,
+  psTable,
+  type Root,
+  signalTree,
+  trySignal,
+} from './process-tree.js';
 import { sleep } from './waiting.js';
 import { startWatchdog, type Watchdog } from './watchdog.js';
 
 export const MAX_LOG_LENGTH = 262_144;
+const host: Host = { fs, childProcess };
 
 /** A program to spawn. */
 export interface Command {
@@ -30,6 +40,8 @@ export class Processes {
   /** For each node that has exited, a promise that resolves once its descendants have too. */
   private readonly dying = new Map<string, Promise<void>>();
   private readonly exitCodes = new WeakMap<Root, number | null>();
+  /** The nodes that got SIGTERM. They count as running until their descendants have exited too. */
+  private readonly terminating = new WeakSet<Root>();
   private readonly output = new Map<string, string>();
 
   /** Takes ownership of `dir`, and deletes it in the end. */
@@ -55,8 +67,9 @@ export class Processes {
     const root: Root = { pid: child.pid, marker, known: [] };
     this.running.set(id, root);
     this.watchdog.watch([...this.running.values()]);
-    child.once('exit', (code) => {
+    child.once('exit', async (code) => {
       this.exitCodes.set(root, code);
+      if (this.terminating.has(root)) await terminateOrphans(root);
       // Kill its descendants now. Once they are gone, the PID may be reused, and must never be signalled again.
       if (process.platform !== 'win32') this.dying.set(id, killTree(root));
       this.running.delete(id);
@@ -75,9 +88,9 @@ export class Processes {
     return new Map([...this.running].map(([id, { pid }]) => [id, pid]));
   }
 
-  /** Returns all PIDs of each running node. It needs Linux. */
+  /** Returns all PIDs of each running node. */
   trees(): ReadonlyMap<string, ReadonlySet<number>> {
-    const trees = processTrees(fs, [...this.running.values()]);
+    const trees = processTrees(processTable(host), [...this.running.values()]);
     return new Map([...this.running.keys()].map((id, i) => [id, trees[i]!]));
   }
 
@@ -101,7 +114,7 @@ export class Processes {
     const root = this.running.get(id);
     if (root === undefined) return null;
     await this.terminate([root], timeoutMs);
-    if (!this.exitCodes.has(root)) await this.kill(id);
+    if (this.running.get(id) === root) await this.kill(id);
     await this.dying.get(id);
     return this.exitCodes.get(root) ?? null;
   }
@@ -142,17 +155,19 @@ export class Processes {
   /** Sends SIGTERM, and waits until the processes have exited or the timeout has passed. */
   private async terminate(roots: Root[], timeoutMs: number): Promise<void> {
     const deadline = performance.now() + timeoutMs;
-    processTrees(fs, roots); // Remember the descendants before they lose their parents.
+    processTrees(processTable(host), roots); // Remember the descendants before they lose their parents.
     this.watchdog.watch([...this.running.values()]);
-    for (const { pid } of roots) trySignal(pid, 'SIGTERM');
-    while (roots.some((root) => !this.exitCodes.has(root)) && performance.now() < deadline) await sleep(5);
+    for (const root of roots) {
+      this.terminating.add(root);
+      if (!this.exitCodes.has(root)) trySignal(root.pid, 'SIGTERM');
+    }
+    const isRunning = (): boolean => [...this.running.values()].some((root) => roots.includes(root));
+    while (isRunning() && performance.now() < deadline) await sleep(5);
   }
 
   private suspendOrContinue(id: string, signal: 'SIGSTOP' | 'SIGCONT'): void {
-    if (process.platform === 'win32')
-      throw new ChaosError('unsupported', `Windows has no ${signal} to send to ${id}; run this test on Linux or macOS`);
     const root = this.running.get(id);
-    if (root !== undefined) signalTree(fs, root, signal);
+    if (root !== undefined) signalTree(host, root, signal);
   }
 
   private append(id: string, text: string): void {
@@ -165,7 +180,7 @@ export class Processes {
 function spawnMarked({ program, args, env, user }: Command, marker: string): ChildProcessWithoutNullStreams {
   const descriptor = fs.openSync(marker, 'wx', 0o600);
   try {
-    return spawn(program, args, {
+    return childProcess.spawn(program, args, {
       ...user,
       env: { ...process.env, ...env },
       detached: process.platform !== 'win32',
@@ -177,13 +192,30 @@ function spawnMarked({ program, args, env, user }: Command, marker: string): Chi
   }
 }
 
+/**
+ * Sends SIGTERM to each descendant once its parent has exited, until none is left. Signalling all at once would reach a
+ * process twice if its parent forwards the signal, and many programs exit without draining on the second.
+ */
+async function terminateOrphans(root: Root): Promise<void> {
+  const isSignalled = new Map<number, boolean>();
+  for (;;) {
+    const table = processTable(host).filter(({ isZombie }) => !isZombie);
+    const tree = processTrees(table, [root])[0]!;
+    const orphans = table.filter(({ pid, parent }) => tree.has(pid) && !tree.has(parent));
+    for (const { pid } of orphans) if (!isSignalled.has(pid)) isSignalled.set(pid, trySignal(pid, 'SIGTERM'));
+    if (!orphans.some(({ pid }) => isSignalled.get(pid))) return;
+    await sleep(50);
+  }
+}
+
 async function killTree(root: Root): Promise<void> {
-  const pids = signalTree(fs, root, 'SIGKILL');
+  const pids = signalTree(host, root, 'SIGKILL');
   while (pids.some(isAlive)) await sleep(5);
 }
 
 /** A zombie counts as dead once its last thread has exited, because a container may have no init process to reap it. */
 function isAlive(pid: number): boolean {
+  if (!hasProc(fs)) return psTable(host).some((row) => row.pid === pid && !row.isZombie);
   try {
     const status = fs.readFileSync(`/proc/${pid}/status`, 'utf8');
     return !(/^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status));

@@ -1,6 +1,6 @@
 /**
- * TCP proxies that inject network faults. A node has the same proxy port for all callers, because the members of a
- * cluster must agree on addresses. The socket table identifies the caller.
+ * TCP proxies that inject network faults. A port is either dedicated to one caller, or shared by all, for members that
+ * must agree on addresses. On a shared port, the socket table identifies the caller.
  *
  *     n1 ──► n2's port ──► faults from n1 to n2 ──► n2's listenPort
  *        ◄──           ◄── faults from n2 to n1 ◄──
@@ -9,11 +9,14 @@
  * until their caller is known. `audit` detects connections that avoid the proxies.
  */
 import { once } from 'node:events';
+import * as fs from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Endpoint, LinkFaults } from '../cluster-types.js';
 import { ChaosError } from '../errors.js';
+import { Traffic } from '../traffic.js';
 import { Flow } from './flow.js';
 import { bindEndpoint, HOST } from './ports.js';
+import { hasProc } from './process-tree.js';
 import { CLIENT, type OpenSocket, readSocketTable } from './socket-table.js';
 
 /** Minimum time between two lookups of new callers. */
@@ -28,15 +31,34 @@ interface Connection {
   readonly flows: Flow[];
   caller: string | undefined;
   lookups: number;
+  /** Bytes that are not yet attributed to a link, because the caller is unknown. */
+  uncounted: { inbound: number; outbound: number };
+}
+
+interface RouteOptions {
+  /** The only caller that is given this port. */
+  readonly caller?: string | undefined;
+  /** The port to forward to, if it is not a new one. */
+  readonly listenPort?: number;
+  /** The server to forward to, if it is not a process of the cluster. */
+  readonly external?: { readonly port: number; readonly isRunning: boolean } | undefined;
+}
+
+interface Route extends RouteOptions {
+  readonly callee: string;
+  readonly port: number;
+  readonly listenPort: number;
 }
 
 const pair = (from: unknown, to: unknown): string => `${from} ${to}`;
 
 /** The proxies of all nodes, and the faults of the links between them. */
 export class TcpProxy {
+  /** The bytes that each link has carried. */
+  readonly traffic: Traffic = new Traffic();
   private readonly trees: () => ReadonlyMap<string, Iterable<number>>;
   private readonly servers: Server[] = [];
-  private readonly nodeByListenPort = new Map<number, string>();
+  private readonly routes: Route[] = [];
   private readonly connections = new Set<Connection>();
   private readonly links = new Map<string, LinkFaults>();
   /** Both ends of every link in `links`. */
@@ -55,22 +77,30 @@ export class TcpProxy {
   }
 
   /** Allocates a port for a node, and opens its proxy. */
-  async listen(id: string): Promise<Endpoint> {
+  async listen(id: string, options: RouteOptions = {}): Promise<Endpoint> {
     const server = createServer({ noDelay: true, allowHalfOpen: true });
     const endpoint = await bindEndpoint(server);
-    this.servers.push(server.on('connection', (socket) => this.accept(socket, id, endpoint)));
-    this.nodeByListenPort.set(endpoint.listenPort, id);
-    return endpoint;
+    const route: Route = { ...endpoint, ...options, callee: id };
+    this.servers.push(server.on('connection', (socket) => this.accept(socket, route)));
+    this.routes.push(route);
+    return { ...endpoint, listenPort: route.external?.port ?? route.listenPort };
+  }
+
+  /** Returns why there can be no network faults, or `undefined` if there can. */
+  whyUnavailable(): string | undefined {
+    if (this.hasOneNode() || this.routes.every(({ caller }) => caller !== undefined) || hasProc(fs)) return undefined;
+    return "a network fault needs Linux's /proc to identify the callers of a shared port; pass proxyPorts: 'per-caller' to cluster()";
+  }
+
+  /** Resets the connections to a node. */
+  disconnect(id: string): void {
+    for (const { callee, flows } of this.connections) if (callee === id) flows[0]!.reset();
   }
 
   /** Changes a link in one direction. Omitted faults stay as they are. */
   change(from: string, to: string, faults: LinkFaults): void {
-    if (process.platform !== 'linux' && !this.hasOneNode())
-      throw new ChaosError(
-        'unsupported',
-        `a network fault between ${from} and ${to} needs Linux to identify callers, but this is ${process.platform}; ` +
-          'run this test in a Linux container',
-      );
+    const reason = this.whyUnavailable();
+    if (reason !== undefined) throw new ChaosError('unsupported', reason);
     this.links.set(pair(from, to), { ...this.links.get(pair(from, to)), ...faults });
     this.affected.add(from).add(to);
     this.forwardAll();
@@ -80,12 +110,13 @@ export class TcpProxy {
   heal(): void {
     this.links.clear();
     this.affected.clear();
+    this.traffic.stopMeters();
     this.forwardAll();
   }
 
   /** Throws if traffic between two nodes can escape the current faults. */
   audit(): void {
-    if (!this.hasFaults || this.hasOneNode()) return;
+    if (!this.hasFaults || this.hasOneNode() || !hasProc(fs)) return;
     // A port that a node opens during a read appears to have no owner, so a second read must confirm a problem.
     const problems = this.findBypasses();
     if (problems.length === 0) return;
@@ -106,16 +137,24 @@ export class TcpProxy {
     const listeners = new Map<number, string>();
     for (const { owner, localPort, remotePort } of sockets) if (remotePort === 0) listeners.set(localPort, owner);
     const problems: string[] = [];
-    for (const [port, id] of this.nodeByListenPort)
-      if (listeners.get(port) === CLIENT && this.affected.has(id))
+    for (const { listenPort: port, callee: id, external } of this.routes)
+      if (external !== undefined) listeners.set(external.port, id);
+      else if (listeners.get(port) === CLIENT && this.affected.has(id))
         problems.push(
           `the connections of ${id} cannot be identified, because the process on its port ${port} is not a descendant ` +
             'that this user may inspect; run the program directly, without Docker or sudo',
         );
     for (const { owner: from, remotePort } of sockets) {
-      const to = listeners.get(remotePort) ?? CLIENT;
+      const misused = this.routes.find(({ port, caller = from }) => port === remotePort && caller !== from);
+      const to = misused?.callee ?? listeners.get(remotePort) ?? CLIENT;
       if (from === CLIENT || to === CLIENT) continue;
-      if (this.links.has(pair(from, to)) || this.links.has(pair(to, from)))
+      if (!this.links.has(pair(from, to)) && !this.links.has(pair(to, from))) continue;
+      if (misused !== undefined)
+        problems.push(
+          `${from} is connected to ${to} on the proxy port for ${misused.caller}, so a network fault between them has ` +
+            "no effect; if nodes learn addresses from each other, use proxyPorts: 'shared'",
+        );
+      else
         problems.push(
           `${from} is connected directly to ${to} on port ${remotePort}, so a network fault between them has no ` +
             `effect; configure ${to} to advertise its proxy's \`port\`, and ${from} to connect to it`,
@@ -126,22 +165,40 @@ export class TcpProxy {
 
   /** With one node, every caller is a client, and no socket table is needed. */
   private hasOneNode(): boolean {
-    return new Set(this.nodeByListenPort.values()).size === 1;
+    return this.routes.every(({ callee }) => callee === this.routes[0]!.callee);
   }
 
-  private accept(near: Socket, callee: string, { port, listenPort }: Endpoint): void {
-    const far = connect({ host: HOST, port: listenPort, noDelay: true, allowHalfOpen: true });
-    const caller = this.hasOneNode() ? CLIENT : undefined;
-    const connection: Connection = { ports: pair(near.remotePort, port), callee, caller, flows: [], lookups: 0 };
+  private accept(near: Socket, { callee, caller, port, listenPort, external }: Route): void {
+    if (external?.isRunning === false) return void near.resetAndDestroy();
+    const far = connect({ host: HOST, port: external?.port ?? listenPort, noDelay: true, allowHalfOpen: true });
+    const connection: Connection = {
+      ports: pair(near.remotePort, port),
+      callee,
+      caller: this.hasOneNode() ? CLIENT : caller,
+      flows: [],
+      lookups: 0,
+      uncounted: { inbound: 0, outbound: 0 },
+    };
     connection.flows.push(
       new Flow(near, far, () => this.faultsOf(connection, 'inbound')),
       new Flow(far, near, () => this.faultsOf(connection, 'outbound')),
     );
+    near.on('data', ({ length }) => this.count(connection, length, 0));
+    far.on('data', ({ length }) => this.count(connection, 0, length));
     this.connections.add(connection);
     for (const socket of [near, far])
       socket.on('close', () => {
         if (near.destroyed && far.destroyed) this.connections.delete(connection);
       });
+  }
+
+  private count({ caller, callee, uncounted }: Connection, inbound = 0, outbound = 0): void {
+    uncounted.inbound += inbound;
+    uncounted.outbound += outbound;
+    if (caller === undefined) return;
+    this.traffic.add([caller, callee], uncounted.inbound);
+    this.traffic.add([callee, caller], uncounted.outbound);
+    Object.assign(uncounted, { inbound: 0, outbound: 0 });
   }
 
   private faultsOf({ caller, callee, lookups }: Connection, direction: 'inbound' | 'outbound'): LinkFaults {
@@ -161,6 +218,7 @@ export class TcpProxy {
     for (const connection of this.connections) {
       connection.caller ??= owners.get(connection.ports);
       connection.lookups++;
+      this.count(connection);
     }
     clearTimeout(this.lookupTimer);
     this.lookupTimer = undefined;

@@ -8,7 +8,8 @@
 import { below, type Random } from '@dsys/codec/random';
 import { messageOf } from '../errors.js';
 import type { Sample } from '../report/summary.js';
-import type { RecordedEvent, WorkloadClient } from '../workloads/types.js';
+import { CorruptValue, timeOf } from '../workloads/results.js';
+import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.js';
 import type { Run } from './run.js';
 import { sleep, withTimeout } from './waiting.js';
 
@@ -23,6 +24,10 @@ export class Recorder {
   readonly counts = { ok: 0, fail: 0, info: 0 };
   /** The completed calls, by the index of their invocation in `history`. */
   readonly samples: Map<number, Sample> = new Map();
+  /** Before the initial read has succeeded, a corrupt value is more likely a mistake in the test. */
+  hasReadInitialState = false;
+  /** The invocations of the reads that returned a corrupt value. */
+  private readonly corruptReads: number[] = [];
   private readonly run: Run;
   private readonly isDefiniteFailure: (error: Error) => boolean;
 
@@ -39,7 +44,7 @@ export class Recorder {
         const index = this.history.length;
         const time = performance.now();
         this.history.push({ process: client, type: 'invoke', ...operation, time });
-        const completion = await this.complete((signal) => call({ client, signal }));
+        const completion = await this.complete(index, (signal) => call({ client, signal }));
         const completedAt = performance.now();
         this.history.push({ process: client, ...operation, ...completion, time: completedAt });
         this.samples.set(index, {
@@ -59,7 +64,18 @@ export class Recorder {
     return `${ok} operations succeeded, ${fail} failed, and ${info} have an unknown outcome`;
   }
 
-  private async complete(call: (signal: AbortSignal) => Promise<Completion>): Promise<Completion> {
+  /** Returns the anomalies that a checker cannot see, because a corrupt value is recorded as an error. */
+  anomalies(): Anomaly[] {
+    const { history, samples, corruptReads: invocations } = this;
+    if (invocations.length === 0) return [];
+    const title = 'a read returned a value that no client wrote; if that is an error response, make the read throw';
+    const explanation = invocations.map(
+      (index) => `Client ${history[index]!.process} at ${timeOf(history, index)}: ${samples.get(index)!.error}`,
+    );
+    return [{ name: 'corrupt-value', title, explanation, invocations }];
+  }
+
+  private async complete(index: number, call: (signal: AbortSignal) => Promise<Completion>): Promise<Completion> {
     let callSignal: AbortSignal | undefined;
     const start = (signal: AbortSignal): Promise<Completion> => {
       callSignal = signal;
@@ -69,7 +85,9 @@ export class Recorder {
       return await withTimeout(start, this.run.timeoutMs, this.run.signal);
     } catch (error) {
       this.run.signal.throwIfAborted();
-      const isDefinite = !callSignal?.aborted && this.isDefiniteFailure(Object(error));
+      const isCorrupt = error instanceof CorruptValue;
+      if (isCorrupt && this.hasReadInitialState) this.corruptReads.push(index);
+      const isDefinite = !isCorrupt && !callSignal?.aborted && this.isDefiniteFailure(Object(error));
       return { type: isDefinite ? 'fail' : 'info', error: messageOf(error) };
     }
   }

@@ -4,19 +4,32 @@
  */
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { listedDescendants, processTrees, type Root, signalTree, trySignal } from './process-tree.js';
+import {
+  hasProc,
+  listedDescendants,
+  processTable,
+  processTrees,
+  psTable,
+  type Root,
+  signalTree,
+  trySignal,
+} from './process-tree.js';
 
 /** The program is passed as text, because a bundler or a test runner may leave no file to run. */
 const program = (): string => `
+  ${hasProc}
+  ${psTable}
+  ${processTable}
   ${processTrees}
   ${listedDescendants}
   ${trySignal}
   const fileSystem = require('node:fs');
+  const hostModules = { fs: fileSystem, childProcess: require('node:child_process') };
   let runningRoots = [];
   require('node:readline').createInterface({ input: process.stdin })
     .on('line', (line) => { runningRoots = JSON.parse(line); })
     .on('close', () => {
-      for (const root of runningRoots) (${signalTree})(fileSystem, root, 'SIGKILL');
+      for (const root of runningRoots) (${signalTree})(hostModules, root, 'SIGKILL');
       fileSystem.rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 5 });
     });`;
 

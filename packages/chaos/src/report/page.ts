@@ -1,5 +1,6 @@
 /** Builds the HTML report. It has no scripts, and its content security policy forbids scripts and network requests. */
 import { printable } from '../errors.js';
+import { describeImpact } from './impact.js';
 import { latencyChart, mark } from './latency-chart.js';
 import { percentiles, type Report, type Section, sectionsOf } from './summary.js';
 
@@ -16,8 +17,7 @@ export function reportPage(report: Report, logs: ReadonlyMap<string, string>): s
 <main>
 <h1>${escaped(report.title)}</h1>
 <p class="verdict ${report.verdict}"><strong>${report.verdict}:</strong> ${escaped(report.headline)}</p>
-<h2>Latencies</h2>
-${latencies(report)}
+${report.series.length > 0 ? `<h2>Latencies</h2>${latencies(report)}` : ''}
 ${sectionsOf(report).map(section).join('\n')}
 <h2>Faults</h2>
 ${timeline(report)}
@@ -47,9 +47,11 @@ function latencies(report: Report): string {
 const section = ({ heading, lines }: Section): string =>
   `<h2>${escaped(heading)}</h2><ul>${lines.map((line) => `<li>${escaped(line)}</li>`).join('')}</ul>`;
 
-function timeline({ events, startedAt }: Report): string {
+function timeline({ events, faults, startedAt }: Report): string {
   const items = events.map(({ time, type, target }) => {
-    return `<li><span>${((time - startedAt) / 1000).toFixed(3)} s</span> ${type} ${escaped(target)}</li>`;
+    const fault = faults.find((each) => each.time === time && each.type === type);
+    const impact = fault === undefined ? '' : `: ${describeImpact(fault)}`;
+    return `<li><span>${((time - startedAt) / 1000).toFixed(3)} s</span> ${type} ${escaped(target)}${impact}</li>`;
   });
   return items.length === 0 ? '<p>None.</p>' : `<ol>${items.join('')}</ol>`;
 }
@@ -75,7 +77,7 @@ h2 { margin: 1.5rem 0 .5rem; border-top: 1px solid var(--line); padding-top: 1re
 .verdict.unknown { --tone: var(--amber); }
 strong { color: var(--tone); }
 ul { padding-left: 1.2rem; white-space: pre-wrap; }
-ol { padding: 0; list-style: none; columns: 20rem; }
+ol { padding: 0; list-style: none; columns: 32rem; }
 ol span { display: inline-block; min-width: 5rem; color: var(--dim); font-variant-numeric: tabular-nums; }
 figure { margin: 0 0 1rem; }
 .chart { display: block; margin: 1rem 12px 0 52px; width: calc(100% - 64px); overflow: visible; }

@@ -1,6 +1,7 @@
 /** The contents of a report, and their form as plain text. */
 import type { ClusterEvent } from '../cluster-types.js';
 import { printable } from '../errors.js';
+import type { FaultImpact } from '../run-types.js';
 
 const MAX_LINES = 24;
 
@@ -25,6 +26,7 @@ export interface Report {
   readonly sections: readonly Section[];
   readonly series: readonly { readonly name: string; readonly samples: readonly Sample[] }[];
   readonly events: readonly ClusterEvent[];
+  readonly faults: readonly FaultImpact[];
   readonly startedAt: number;
   readonly endedAt: number;
 }

@@ -105,6 +105,8 @@ export function listAppendWorkload(options: ListAppendOptions): Workload {
 
   return {
     name: `list-append (${level})`,
+    kinds: ['append', 'read'],
+    kindOf: (event) => (hasAppend(event) ? 'append' : 'read'),
     step(client) {
       const steps = Array.from({ length: 1 + client.below(maxSteps) }, () => nextStep(client));
       return run(client, steps);
@@ -116,6 +118,8 @@ export function listAppendWorkload(options: ListAppendOptions): Workload {
     check: (history) => checkLists(history, level),
   };
 }
+
+const hasAppend = ({ value }: RecordedEvent): boolean => (value as ListOperation[]).some(([f]) => f === 'append');
 
 /** Converts steps, and their results if there are any, to Jepsen's notation. */
 function toOperations(steps: readonly ListStep[], results?: readonly unknown[]): ListOperation[] {
@@ -135,9 +139,11 @@ function checkLists(history: readonly RecordedEvent[], level: IsolationLevel): F
     explanation: [...transactions.map(describe), ...explanation],
     invocations: transactions.map(({ start }) => start),
   }));
-  if (!found.some(({ name }) => name === 'lost-write')) found.unshift(...checkFinalReads(history));
+  const losses = checkFinalReads(history);
+  if (!found.some(({ name }) => name === 'lost-write')) found.unshift(...losses);
   return {
     anomalies: found,
+    missingWrites: losses[0]?.invocations.length ?? 0,
     successes: { appends, reads: committed.length - appends },
     isUndecided: verdict === 'unknown',
   };
@@ -149,15 +155,18 @@ function checkLists(history: readonly RecordedEvent[], level: IsolationLevel): F
  * used, because they would blame an earlier, legally stale read if the final reads failed.
  */
 function checkFinalReads(history: readonly RecordedEvent[]): Anomaly[] {
-  const lastAppend = history.findLastIndex(({ value }) => (value as ListOperation[]).some(([f]) => f === 'append'));
-  const steps = operationsOf(history).flatMap(({ output = [], start, end }) =>
-    (output as ListOperation[]).map((step) => ({ step, start, end })),
+  const lastAppend = history.findLastIndex(hasAppend);
+  const steps = operationsOf(history).flatMap(({ process, output = [], start, end }) =>
+    (output as ListOperation[]).map((step) => ({ process, step, start, end })),
   );
-  const finalLists = new Map<unknown, ReadonlySet<unknown>>();
-  for (const { step, start } of steps)
-    if (step[0] === 'r' && start > lastAppend) finalLists.set(step[1], new Set(step[2]));
+  /** The last list that each client read, by key. */
+  const finalLists = new Map<unknown, Map<unknown, ReadonlySet<unknown>>>();
+  for (const { process, step, start } of steps)
+    if (step[0] === 'r' && start > lastAppend)
+      finalLists.set(step[1], (finalLists.get(step[1]) ?? new Map()).set(process, new Set(step[2])));
   const lost = steps.filter(
-    ({ step: [f, key, element] }) => f === 'append' && finalLists.get(key)?.has(element) === false,
+    ({ step: [f, key, element] }) =>
+      f === 'append' && [...(finalLists.get(key)?.values() ?? [])].some((list) => !list.has(element)),
   );
   if (lost.length === 0) return [];
   const title = `the final reads lack ${lost.length} of the acknowledged appends`;

@@ -1,6 +1,6 @@
 import { resolveOptions } from '@dsys/codec';
 import { requireFunctions, requireNumbers } from '../validation.js';
-import { countOk, requireSuccess, timeOf } from './results.js';
+import { countOk, performWrite, requireSuccess, timeOf } from './results.js';
 import type { CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.js';
 
 /**
@@ -16,7 +16,8 @@ export interface LockOptions<Handle> {
   /**
    * Callback that runs while a client holds the lock.
    *
-   * @defaultValue waits for 20 ms
+   * @defaultValue waits for 20 ms, and if a fault begins meanwhile, until the other clients have tried to take the lock
+   * after it. That wait ends after `ttlMs`, or half of the run's `waitTimeoutMs`.
    */
   readonly hold?: () => unknown;
   /**
@@ -62,16 +63,14 @@ export function lockWorkload<Handle>(options: LockOptions<Handle>): Workload {
     });
     if (!isAcquired) return false;
     await work();
-    await client.perform({ f: 'release' }, async (context) => {
-      await requireSuccess(await release(handle!, context));
-      return { type: 'ok' };
-    });
+    await performWrite(client, { f: 'release' }, (context) => release(handle!, context));
     return true;
   }
 
   return {
     name: 'lock',
-    step: (client) => withLock(client, hold ?? (() => client.sleep(20))),
+    kinds: ['acquire', 'release'],
+    step: (client) => withLock(client, hold ?? (() => client.hold?.(ttlMs))),
     observe: (client) => withLock(client, () => undefined),
     check: (history) => checkLock(history, ttlMs),
   };
@@ -93,6 +92,7 @@ function checkLock(history: readonly RecordedEvent[], ttlMs: number): Findings {
         `Client ${holder.process} acquired the lock at ${timeOf(history, holder.end)}.`,
         `Client ${process} acquired it at ${timeOf(history, index)}, before client ${holder.process} released it.`,
       ];
+      if (ttlMs === Number.POSITIVE_INFINITY) explanation.push('If the lock is meant to expire, set ttlMs.');
       const title = 'two clients held the lock at the same time';
       return {
         anomalies: [{ name: 'two-holders', title, explanation, invocations: [holder.start, start] }],

@@ -1,7 +1,7 @@
 import { linearizable, type Operation, register, type Witness } from '@dsys/check';
 import { resolveOptions } from '@dsys/codec';
 import { requireFunctions, requireIntegers } from '../validation.js';
-import { countOk, requireSuccess, timeOf, toInteger } from './results.js';
+import { bodyOf, countOk, performWrite, timeOf, toInteger } from './results.js';
 import type { Anomaly, CallContext, RecordedEvent, Workload, WorkloadClient } from './types.js';
 
 /**
@@ -10,7 +10,7 @@ import type { Anomaly, CallContext, RecordedEvent, Workload, WorkloadClient } fr
  * @category Workloads
  */
 export interface RegisterOptions {
-  /** Returns a key's value as a number or as text, or `null` or `undefined` if it has none. */
+  /** Returns a key's value as a number, text or a JSON `Response`, or `null` or `undefined` if it has none. */
   readonly read: (key: string, context: CallContext) => unknown;
   /** Stores a value, and throws unless the write is acknowledged. */
   readonly write: (key: string, value: number, context: CallContext) => unknown;
@@ -42,19 +42,17 @@ export function registerWorkload(options: RegisterOptions): Workload {
   let lastValue = 0;
   const readKey = (client: WorkloadClient, key: string): Promise<boolean> =>
     client.perform({ f: 'read', key }, async (context) => {
-      const value = (await read(key, context)) ?? null;
+      const value = (await bodyOf(await read(key, context))) ?? null;
       return { type: 'ok', value: value === null ? null : toInteger(value) };
     });
   return {
     name: 'register',
+    kinds: ['read', 'write'],
     step(client) {
       const key = `k${client.below(keys)}`;
       if (client.below(2) === 0) return readKey(client, key);
       const value = ++lastValue;
-      return client.perform({ f: 'write', key, value }, async (context) => {
-        await requireSuccess(await write(key, value, context));
-        return { type: 'ok' };
-      });
+      return performWrite(client, { f: 'write', key, value }, (context) => write(key, value, context));
     },
     async observe(client) {
       for (let i = 0; i < keys; i++) if (!(await readKey(client, `k${i}`))) return false;

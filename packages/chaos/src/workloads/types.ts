@@ -1,5 +1,6 @@
 /** The contract between a workload and the recorder. */
 import type { HistoryEvent } from '@dsys/check';
+import type { FaultContext } from '../schedule.js';
 
 /**
  * The last argument of every call to the system under test.
@@ -35,6 +36,12 @@ export interface WorkloadClient {
   below(limit: number): number;
   /** Waits for a number of milliseconds. */
   sleep(ms: number): Promise<void>;
+  /**
+   * Waits while a lock is held, which lasts across a fault that begins meanwhile, for at most `maxMs`.
+   *
+   * @internal
+   */
+  hold?(maxMs: number): Promise<void>;
   /** Records an operation, makes the call with a timeout, and records its outcome. Returns whether it is `ok`. */
   perform(
     operation: Pick<HistoryEvent, 'f' | 'key' | 'value'>,
@@ -68,21 +75,29 @@ export interface Findings {
   readonly anomalies: readonly Anomaly[];
   /** Number of successful operations of each kind that a pass depends on, such as `{ reads: 90, writes: 0 }`. */
   readonly successes: Readonly<Record<string, number>>;
+  /** Number of acknowledged writes that the final reads lack. If there are any, {@link RecordOptions.settleMs} applies. */
+  readonly missingWrites?: number;
   /** Whether the checker reached its step limit. */
   readonly isUndecided?: boolean;
 }
 
 /**
- * Generates operations and checks their history. Implement it if none of the four built-in workloads fits.
+ * Generates operations and checks their history. Implement it if none of the built-in workloads fits.
  *
  * @category Workloads
  */
 export interface Workload {
   /** Name in summaries and reports. */
   readonly name: string;
+  /** Kinds of operation that every client must complete after the faults. Without them, any one operation suffices. */
+  readonly kinds?: readonly string[];
+  /** Returns the kind of a completed operation, if that is not its `f`. */
+  kindOf?(event: RecordedEvent): string;
   /** Performs a client's next operation. */
   step(client: WorkloadClient): Promise<unknown>;
-  /** Reads the whole state, before the first step and after the last. It is retried until it returns true. */
+  /** Waits for background work, after the last step and before the final reads. */
+  settle?(context: FaultContext): Promise<unknown>;
+  /** Reads the whole state: before the first step, and through every client after the last. It is retried until true. */
   observe(client: WorkloadClient): Promise<boolean>;
   /** Checks a history. */
   check(history: readonly RecordedEvent[]): Findings;

@@ -1,0 +1,127 @@
+/** Small services. Each is correct, unless the environment variable `BUG` names one of its bugs. */
+import { openSync, readFileSync, writeSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Call, clientOf, type Methods, serve } from './rpc.js';
+
+const { ROLE, BUG, DIR, PORT, PEER_PORT } = process.env;
+const peer = clientOf(Number(PEER_PORT));
+
+/** A list that survives a restart. */
+function journal<T = number>(name: string): { items: T[]; add(item: T): number } {
+  const file = openSync(`${DIR}/${name}`, 'a+');
+  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  const items: T[] = lines.map((line) => JSON.parse(line));
+  return {
+    items,
+    add(item) {
+      const save = () => writeSync(file, `${JSON.stringify(item)}\n`);
+      if (BUG === 'saves-late') setTimeout(save, 500);
+      else if (BUG !== 'saves-nothing') save();
+      return items.push(item);
+    },
+  };
+}
+
+function database(): Methods {
+  const { items, add } = journal('items');
+  const writes = journal<[string, number]>('writes');
+  const values = new Map<string, unknown>(writes.items);
+  const isReadOnly = BUG === 'restarts-read-only' && values.size > 0;
+  return {
+    add,
+    addOnce: (item: number) => items.includes(item) || add(item),
+    list: () => items,
+    get: (key: string) => values.get(key),
+    async put(key: string, value: number) {
+      if (isReadOnly) throw new Error('read-only');
+      if (BUG === 'overwrites-in-place') values.set(key, '');
+      await sleep(3);
+      writes.add([key, value]);
+      values.set(key, value);
+    },
+  };
+}
+
+function app(): Methods {
+  const cache = new Map<string, unknown>();
+  let hasGivenUp = false;
+  const db: Call = (...args) => {
+    if (hasGivenUp) return Promise.reject(new Error('not connected'));
+    return peer(...args).catch((error) => {
+      hasGivenUp = BUG === 'never-reconnects';
+      throw error;
+    });
+  };
+  const briefly: Call = (...args) =>
+    Promise.race([db(...args), sleep(500).then(() => Promise.reject(new Error('timeout')))]);
+  if (BUG === 'ignores-its-database') return database();
+  return {
+    add(item: number) {
+      const attempt = () => briefly(BUG === 'retries-blindly' ? 'add' : 'addOnce', item);
+      return attempt().catch(attempt);
+    },
+    list: () => db('list'),
+    put: (key: string, value: number) => briefly('put', key, value),
+    async get(key: string) {
+      try {
+        cache.set(key, await briefly('get', key));
+      } catch (error) {
+        if (BUG !== 'falls-back-to-cache') throw error;
+      }
+      return cache.get(key);
+    },
+  };
+}
+
+function replica(): Methods {
+  const { items, add } = journal('items');
+  return { add: (item: number) => peer('copy', item).then(() => add(item)), copy: add, list: () => items };
+}
+
+function locks(): Methods {
+  const { items: owners, add } = journal<number | null>('owners');
+  return {
+    acquire: (client: number) => (owners.at(-1) ?? client) === client && add(client),
+    release: (client: number) => owners.at(-1) === client && add(null),
+  };
+}
+
+function queue(): Methods {
+  const [jobs, acknowledged, effects] = [journal('jobs'), journal('acknowledged'), journal('effects')];
+  let pending = 0;
+  async function work(job: number): Promise<void> {
+    pending++;
+    if (BUG === 'acknowledges-first') acknowledged.add(job);
+    await sleep(100);
+    if (BUG === 'repeats-effects' || !effects.items.includes(job)) effects.add(job);
+    await sleep(500);
+    acknowledged.add(job);
+    pending--;
+  }
+  for (const job of jobs.items) if (!acknowledged.items.includes(job)) void work(job);
+  return {
+    enqueue(job: number) {
+      jobs.add(job);
+      void work(job);
+    },
+    pending: () => pending,
+    list: () => effects.items,
+  };
+}
+
+function payments(): Methods {
+  const { items, add } = journal('payments');
+  const ids = new Map(BUG === 'forgets-keys' ? [] : items.map((key, index) => [key, index + 1]));
+  return {
+    async pay(key: number) {
+      if (ids.has(key)) return ids.get(key);
+      await sleep(1);
+      if (BUG === 'checks-then-acts' || !ids.has(key)) ids.set(key, add(key));
+      return ids.get(key);
+    },
+    list: () => items,
+  };
+}
+
+const ROLES: Record<string, () => Methods> = { database, app, replica, locks, queue, payments };
+serve(Number(PORT), ROLES[ROLE!]!());
