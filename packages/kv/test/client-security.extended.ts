@@ -88,6 +88,16 @@ describeWith([ETCD, ETCDCTL], 'users', () => {
     await expect(kv.watch({ prefix: 'outside', fromRevision: 1 }).ready).rejects.toThrow('permission denied');
   });
 
+  test('a job runs with a warning if the copy of its claim is outside the permitted keys', async () => {
+    const warnings: unknown[] = [];
+    const kv = await connectTo([etcd], {
+      ...app,
+      log: (level, _, fields) => level === 'warn' && warnings.push(fields),
+    });
+    await new Promise((resolve, onError) => kv.namespace('app/').every('job', 3_600_000, resolve, { onError }));
+    expect(warnings).toMatchObject([{ key: '.dsys/claims/app/job' }]);
+  });
+
   test('calls, watches and locks continue after etcd has invalidated the token', async () => {
     const kv = await connectTo([etcd], app);
     const invalidate = () =>

@@ -225,12 +225,13 @@ describe('register and discover', () => {
     expect(errors).toHaveLength(reported);
   });
 
-  test('a view has no value before it is ready, and leaving its loop closes its watch', async () => {
+  test('a view has no value before it is ready, and closing it frees its watch', async () => {
     const { a, finish } = await virtualCluster();
     const watches = a.backend.status().watches;
     const view = a.discover('s');
     expect(() => view.current).toThrow('Await its `ready` promise');
     expect(await finish(take(view, 1))).toEqual([[]]);
+    view.close();
     await finish(a.put('round-trip', ''));
     expect(a.backend.status().watches).toBe(watches);
   });

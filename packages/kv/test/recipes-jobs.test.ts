@@ -333,6 +333,7 @@ describe('draining', () => {
 describe('records', () => {
   /** Format version 1. Never change these samples. */
   const FROZEN = {
+    '.dsys/claims/job': '{"version":1,"startMs":1000,"token":7}',
     'job/.last-run':
       '{"version":1,"instance":"a","token":7,"scheduledMs":1000,"attempt":1,"maxAttempts":1,"startedMs":1000,"durationMs":0,"outcome":"failed","error":"no route","lastSuccessMs":0}',
     'job/.schedule': '{"version":1,"schedule":"every 1000 ms","sinceMs":-1}',

@@ -1,5 +1,6 @@
 /** The ticks of cron expressions. In 2027, Berlin skips 02:00 to 03:00 on 28 March, and repeats it on 31 October. */
-import { expect, test } from 'vitest';
+import { Cron } from 'croner';
+import { expect, test, vi } from 'vitest';
 import { cronTimetable } from '../src/recipes/jobs/cron.js';
 
 test.each([
@@ -28,4 +29,32 @@ test.each([
 
 test('spacing does not make an expression a different schedule', () => {
   expect(cronTimetable(' 0  3 * * *\r\n', 'UTC').description).toBe('0 3 * * * (UTC)');
+});
+
+test('jobs with the same expression compute a tick once', () => {
+  cronTimetable('7 * * * *', 'UTC');
+  const spies = [vi.spyOn(Cron.prototype, 'nextRun'), vi.spyOn(Cron.prototype, 'previousRuns')];
+  for (let i = 0; i < 100; i++) {
+    const { next, latest } = cronTimetable('7 * * * *', 'UTC');
+    expect([next(i * 1_000), next(420_000), latest(420_000 + i)]).toEqual([420_000, 4_020_000, 420_000]);
+  }
+  expect(spies.map(({ mock }) => mock.calls.length)).toEqual([2, 1]);
+  vi.restoreAllMocks();
+});
+
+// 1 January 2027 is a Friday.
+test.each([
+  ['0 12 * * ? *', '0 12 * * *', '2027-01-01T12:00'],
+  [' cron(0 18 ? * 2-5 *)\n', '0 18 * * MON-THU', '2027-01-04T18:00'],
+  ['5/15 * ? * 1,2 *', '5-59/15 * * * SUN,MON', '2027-01-03T00:05'],
+  ['0 0 ? * 3#2 *', '0 0 * * TUE#2', '2027-01-12T00:00'],
+  ['0 0 ? * 6L *', '0 0 * * FRI#L', '2027-01-29T00:00'],
+  ['0 8 L * ? 2028', '0 0 8 L * * 2028', '2028-01-31T08:00'],
+])("EventBridge's %j is refused in favour of %s", (given, suggested, first) => {
+  expect(() => cronTimetable(given, 'UTC')).toThrow(`written as "${suggested}"`);
+  expect(cronTimetable(suggested, 'UTC').next(Date.parse('2027-01-01'))).toBe(Date.parse(`${first}Z`));
+});
+
+test.each(['0 12 * * ?', '0 0 12 * * ?', '0 0 12 ? * *'])('%s, with ? as a day, is due at noon', (expression) => {
+  expect(cronTimetable(expression, 'UTC').next(0)).toBe(12 * 3_600_000);
 });

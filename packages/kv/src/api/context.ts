@@ -5,6 +5,8 @@ import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, KvBackend } from '../backend.js';
 import { KvError } from '../errors.js';
 import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
+import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
+import type { NameChecks } from '../recipes/name-checks.js';
 import type { UpdateQueue } from '../recipes/update.js';
 import type { Telemetry } from './telemetry.js';
 
@@ -22,6 +24,8 @@ export interface Context {
   readonly backend: Backend;
   /** The prefix that `backend` adds to all keys. A store's namespaces share all other fields. */
   readonly prefix: string;
+  /** The backend without that prefix. */
+  readonly root: Backend;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
   /** The default timeout of a call. */
@@ -30,6 +34,8 @@ export interface Context {
   readonly opening: Set<Promise<unknown>>;
   /** The keys that have unfinished updates. */
   readonly updates: Map<string, UpdateQueue>;
+  readonly names: NameChecks;
+  readonly jobStarts: StartLimiter;
   /** Aborts when `close` is called. Jobs then start no further runs. */
   readonly stopping: AbortSignal;
   /** One signal per job, which aborts and is removed once the job has drained. */

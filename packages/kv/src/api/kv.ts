@@ -2,6 +2,8 @@ import type { Clock } from '@dsys/core/driver';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, KvBackend } from '../backend.js';
+import { StartLimiter } from '../recipes/jobs/start-limiter.js';
+import { NameChecks } from '../recipes/name-checks.js';
 import { CALL_NAMES, callOptionsOf, integerOf } from './arguments.js';
 import type { Context } from './context.js';
 import { KvNamespace } from './namespace.js';
@@ -59,14 +61,18 @@ export class Kv extends KvNamespace {
   constructor(backend: KvBackend, clock: Clock, settings: Settings = defaultSettings()) {
     const [stopping, closing] = [new Scope(), new Scope()];
     const telemetry = new Telemetry(settings, clock);
+    const root = measured(backend, telemetry.calls);
     const context: Context = {
-      backend: measured(backend, telemetry.calls),
+      backend: root,
       prefix: '',
+      root,
       clock,
       telemetry,
       timeoutMs: settings.timeoutMs,
       opening: new Set(),
       updates: new Map(),
+      names: new NameChecks(telemetry.log),
+      jobStarts: new StartLimiter(clock),
       stopping: stopping.signal,
       drains: new Set(),
       closing: closing.signal,

@@ -1,5 +1,5 @@
 /**
- * The keys of the recipes. All keys of a recipe are directly under `name/`.
+ * The keys of the recipes. All keys of a recipe are directly under `name/`, except for the copy of a job's claim.
  *
  * A contender for a lock or an election is the key `name/` + its lease ID in hexadecimal, attached to that lease, and
  * the lowest create revision wins. This is the layout of etcd's `Mutex` and `Election`
@@ -9,7 +9,7 @@
  * key `a/x`. Only keys of the exact form count here. Both sides still see all contenders for the same name.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { type Bytes, keyOf } from '../api/bytes.js';
+import { type Bytes, keyOf, textOf } from '../api/bytes.js';
 import { compareBytes, prefixRange } from '../keys.js';
 import type { KeyRange, KeyValue } from '../model.js';
 
@@ -17,6 +17,8 @@ import type { KeyRange, KeyValue } from '../model.js';
 export const LAST_TICK = 'last-tick';
 export const LAST_RUN = '.last-run';
 export const SCHEDULE = '.schedule';
+/** The prefix of the copies of all jobs' claims, outside any namespace. It is followed by the job's full name. */
+export const CLAIM_COPIES = '.dsys/claims/';
 
 /** The keys of a semaphore. `SLOT` is followed by the slot's number. */
 export const LIMIT = '.limit';
@@ -57,3 +59,10 @@ export const contenderKey = (name: Bytes, lease: bigint): Uint8Array => keyUnder
 
 export const isContender = (name: Bytes, { key, lease }: KeyValue): boolean =>
   lease !== 0n && compareBytes(key, contenderKey(name, lease)) === 0;
+
+/** Whether a key belongs to a lock, a job or a semaphore of any name. */
+export function isRecipeKey({ key, lease }: KeyValue): boolean {
+  const child = textOf(key).split('/').at(-1)!;
+  if (lease === 0n) return [LAST_TICK, LAST_RUN, SCHEDULE, LIMIT].includes(child);
+  return child === lease.toString(16) || slotOf(child) !== null;
+}

@@ -7,6 +7,7 @@ import { Entry } from '../api/entry.js';
 import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.js';
 import { closingOnReturn, Deferred, Scope } from '../api/scope.js';
 import { openStream } from '../api/watch.js';
+import { closeWhenCollected } from '../driver/finalizer.js';
 import { Compacted, WatchStalled } from '../errors.js';
 import type { KeyRange, KeyValue } from '../model.js';
 
@@ -15,7 +16,8 @@ import type { KeyRange, KeyValue } from '../model.js';
  * keeps the last known value.
  *
  * A `for await` loop receives the current value, and then the latest one after each change. A slow loop skips values.
- * The loop ends when the view or the store is closed, and leaving the loop closes the view.
+ * The loop ends when the view or the store is closed. Leaving a loop does not affect the view or its other loops. A view
+ * that is never closed frees its watch when it is garbage-collected.
  */
 export interface LiveView<T> extends AsyncIterable<T> {
   /** Resolves once the first value has been read. It rejects if the view is closed before that. */
@@ -47,13 +49,65 @@ interface ViewState<T> {
   summary?: { readonly value: T };
 }
 
+/** The object that the application holds. Only a waiting loop makes the background work refer to it. */
 export class RangeView<T> implements LiveView<T> {
+  readonly #follower: Follower<T>;
+  readonly ready: Promise<void>;
+
+  constructor(context: Context, definition: ViewDefinition<T>) {
+    this.#follower = new Follower(context, definition);
+    this.ready = this.#follower.ready;
+    // Until then, the application may hold only the promise.
+    this.ready.then(
+      () => closeWhenCollected(this, this.#follower),
+      () => undefined,
+    );
+  }
+
+  protected get state(): ViewState<T> {
+    return this.#follower.state;
+  }
+
+  get current(): T {
+    return this.#follower.current;
+  }
+
+  [Symbol.asyncIterator](): AsyncIterableIterator<T> {
+    const loop = { isLeft: false };
+    return closingOnReturn(this.#values(loop), () => {
+      loop.isLeft = true;
+      this.#follower.wakeLoops();
+    });
+  }
+
+  async *#values(loop: { readonly isLeft: boolean }): AsyncGenerator<T, void> {
+    for (let seen: unknown; !loop.isLeft && !this.#follower.isClosed; ) {
+      const { latest, changed } = this.#follower;
+      if (latest === seen) await changed.promise;
+      else {
+        seen = latest;
+        yield this.current;
+      }
+    }
+  }
+
+  close(): void {
+    this.#follower.close();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+  }
+}
+
+/** The background work of a view. */
+class Follower<T> {
   readonly #context: Context;
   readonly #definition: ViewDefinition<T>;
   readonly #scope: Scope;
   readonly #loaded = new Deferred();
-  #changed = new Deferred();
-  #latest: ViewState<T> | undefined;
+  changed = new Deferred();
+  latest: ViewState<T> | undefined;
   readonly ready: Promise<void> = this.#loaded.promise;
 
   constructor(context: Context, definition: ViewDefinition<T>) {
@@ -64,7 +118,7 @@ export class RangeView<T> implements LiveView<T> {
     const { signal } = this.#scope;
     shared.onAbort(signal, () => {
       this.#loaded.reject(new NotApplied('closed', 'The view was closed before it had a value.'));
-      this.#changed.resolve();
+      this.changed.resolve();
     });
     const onFailure = (error: unknown): void => {
       if (!(error instanceof Compacted || error instanceof WatchStalled)) definition.report(error);
@@ -75,9 +129,13 @@ export class RangeView<T> implements LiveView<T> {
     });
   }
 
-  protected get state(): ViewState<T> {
-    if (this.#latest === undefined) throw new TypeError('The view has no value yet. Await its `ready` promise first.');
-    return this.#latest;
+  get isClosed(): boolean {
+    return this.#scope.signal.aborted;
+  }
+
+  get state(): ViewState<T> {
+    if (this.latest === undefined) throw new TypeError('The view has no value yet. Await its `ready` promise first.');
+    return this.latest;
   }
 
   get current(): T {
@@ -86,31 +144,13 @@ export class RangeView<T> implements LiveView<T> {
     return state.summary.value;
   }
 
-  [Symbol.asyncIterator](): AsyncIterableIterator<T> {
-    return closingOnReturn(this.#values(), () => this.close());
-  }
-
-  async *#values(): AsyncGenerator<T, void> {
-    try {
-      for (let seen: unknown; !this.#scope.signal.aborted; ) {
-        const latest = this.#latest;
-        if (latest === seen) await this.#changed.promise;
-        else {
-          seen = latest;
-          yield this.current;
-        }
-      }
-    } finally {
-      this.close();
-    }
+  wakeLoops(): void {
+    this.changed.resolve();
+    this.changed = new Deferred();
   }
 
   close(): void {
     this.#scope.abort();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
   }
 
   async #follow(): Promise<void> {
@@ -144,11 +184,10 @@ export class RangeView<T> implements LiveView<T> {
     const { summarize, isEqual } = this.#definition;
     if (isEqual !== undefined) {
       state.summary = { value: summarize(state.entries) };
-      if (this.#latest !== undefined && isEqual(this.current, state.summary.value)) return;
+      if (this.latest !== undefined && isEqual(this.current, state.summary.value)) return;
     }
-    this.#latest = state;
+    this.latest = state;
     this.#loaded.resolve();
-    this.#changed.resolve();
-    this.#changed = new Deferred();
+    this.wakeLoops();
   }
 }

@@ -32,6 +32,8 @@ export interface Waiter {
   readonly signal: AbortSignal;
   /** Whether to wait for earlier contenders and through outages. */
   readonly waits: boolean;
+  /** Called before each wait for an earlier contender. */
+  readonly onWait?: () => void;
 }
 
 export interface Contender extends Waiter {
@@ -111,7 +113,9 @@ export function findPredecessor(
       { signal },
     );
     if (!succeeded) throw new LeaseEnded('key-deleted');
-    return { ...(responses[0] as RangeResponse), revision };
+    const response = responses[0] as RangeResponse;
+    if (typeof name === 'string') context.names.checkOverlap(context.prefix, name, response.entries);
+    return { ...response, revision };
   });
 }
 
@@ -158,6 +162,7 @@ export async function untilFirst(context: Context, contender: Waiter, ticket: Pl
       findPredecessor(context, contender, ticket),
     );
     if (found === undefined) return revision;
+    contender.onWait?.();
     await withinTtl(context, ticket.lease, contender.signal, (stop) =>
       untilGone(context, found.key, revision, isVersionOf(found.createRevision, found.lease), stop),
     );

@@ -4,12 +4,18 @@ import * as shared from '@dsys/core/service/internal';
 import { Cron } from 'croner';
 import { checkNames } from '../../api/arguments.js';
 import type { KvNamespace } from '../../api/namespace.js';
+import { fromEventBridge } from './eventbridge.js';
 import { startSchedule } from './schedule.js';
 import { JOB_NAMES, jobSettingsOf } from './settings.js';
-import type { Timetable } from './timetable.js';
+import { memoized, type Timetable } from './timetable.js';
 import type { CronOptions, Run, Schedule } from './types.js';
 
 const NEVER = Number.POSITIVE_INFINITY;
+const EXPECTED = 'a cron expression such as "0 3 * * *"';
+const MAX_SHARED_TIMETABLES = 1_024;
+
+/** Jobs with the same schedule share a timetable, because computing a tick in a time zone is slow. */
+const timetables = /* @__PURE__ */ new Map<string, Timetable>();
 
 /**
  * Like {@link KvNamespace.every}, at the times of a cron expression. A new or changed schedule waits for its first tick.
@@ -47,6 +53,16 @@ export function cron(
 }
 
 export function cronTimetable(expression: string, timeZone: string): Timetable {
+  if (typeof timeZone !== 'string') throw wrongType('timeZone', 'a string', timeZone);
+  if (typeof expression !== 'string') throw wrongType('expression', EXPECTED, expression);
+  const key = JSON.stringify([expression, timeZone]);
+  const timetable = timetables.get(key) ?? memoized(newTimetable(expression, timeZone));
+  if (timetables.size === MAX_SHARED_TIMETABLES) timetables.clear();
+  timetables.set(key, timetable);
+  return timetable;
+}
+
+function newTimetable(expression: string, timeZone: string): Timetable {
   const cron = parse(expression, checkTimeZone(timeZone));
   return {
     description: `${expression.trim().replace(/\s+/g, ' ')} (${timeZone})`,
@@ -59,7 +75,6 @@ export function cronTimetable(expression: string, timeZone: string): Timetable {
 }
 
 function checkTimeZone(timeZone: string): string {
-  if (typeof timeZone !== 'string') throw wrongType('timeZone', 'a string', timeZone);
   try {
     new Intl.DateTimeFormat('en-US', { timeZone });
   } catch {
@@ -70,16 +85,21 @@ function checkTimeZone(timeZone: string): string {
 
 /** Without a callback, a `Cron` only computes dates, and starts no timer. */
 function parse(expression: string, timezone: string): Cron {
-  const expected = 'a cron expression such as "0 3 * * *"';
-  if (typeof expression !== 'string') throw wrongType('expression', expected, expression);
+  const translated = fromEventBridge(expression);
+  if (translated !== null)
+    throw outOfRange(
+      'expression',
+      `written as "${translated}" (six fields start with the second, unlike in Amazon EventBridge)`,
+      expression,
+    );
   let cron: Cron;
   try {
     // By default, `30 2,14 * * *` would lose a tick in spring, and gain one in autumn (croner's README, "Pattern").
     cron = new Cron(expression, { timezone, fixedTimeRule: 'no-wildcard' });
   } catch (error) {
-    throw outOfRange('expression', `${expected} (${shared.messageOf(error)})`, expression);
+    throw outOfRange('expression', `${EXPECTED} (${shared.messageOf(error)})`, expression);
   }
-  if (cron.getOnce() !== null) throw outOfRange('expression', `${expected}, and not a date`, expression);
+  if (cron.getOnce() !== null) throw outOfRange('expression', `${EXPECTED}, and not a date`, expression);
   if (cron.nextRun(new Date(0)) === null) throw outOfRange('expression', 'one that matches some date', expression);
   return cron;
 }

@@ -18,11 +18,13 @@ export function every(context: Context, name: string, periodMs: number, job: Job
 }
 
 export function startSchedule(context: Context, settings: JobSettings): Schedule {
-  const { clock, drains } = context;
+  const { clock, drains, names } = context;
   context.stopping.throwIfAborted();
   const stopping = new Scope(context.stopping, settings.signal);
   const aborting = new Scope(context.closing);
   const abortRun = (): void => aborting.abort(stopping.signal.reason);
+  names.addJob(settings.fullName);
+  shared.onAbort(stopping.signal, () => names.removeJob(settings.fullName));
   drains.add(aborting.signal);
   shared.onAbort(aborting.signal, () => drains.delete(aborting.signal));
   shared.onAbort(stopping.signal, () => wakeUnlessAborted(clock, settings.drainMs, aborting.signal, abortRun));

@@ -13,15 +13,13 @@ import { type Context, isFull, isOutage, retry, wallNow } from '../../api/contex
 import { Scope, wakeUnlessAborted } from '../../api/scope.js';
 import { LAST_TICK } from '../layout.js';
 import { contend, instanceOf, type Ticket } from '../queue.js';
-import { JobRecords, type JobState } from './records.js';
+import { JobKeys, type JobState, MAX_SKEW_MS } from './job-keys.js';
 import type { JobSettings } from './settings.js';
 import { type Ending, Supervisor } from './supervisor.js';
 import type { RunRecord } from './types.js';
 
 /** Timers do not follow the wall clock when it is set or the machine is suspended, so it is read again this often. */
 const MAX_SLEEP_MS = 10_000;
-/** A claim that is further in the future than this is reported. */
-const MAX_SKEW_MS = 60_000;
 /** Timeout for recording an outcome after the schedule has stopped or the lease has ended. */
 const LAST_WRITE_MS = 2000;
 
@@ -32,10 +30,12 @@ export class Scheduler {
   readonly #settings: JobSettings;
   readonly #stopping: AbortSignal;
   readonly #aborting: AbortSignal;
-  readonly #records: JobRecords;
+  readonly #keys: JobKeys;
   readonly #supervisor: Supervisor;
   /** Only later ticks are due. */
   #sinceMs: number;
+  /** The ticks up to this time that exceeded `maxLatenessMs` have been logged. */
+  #loggedMs = Number.NEGATIVE_INFINITY;
 
   /**
    * @param stopping - Prevents further runs.
@@ -46,7 +46,7 @@ export class Scheduler {
     this.#settings = settings;
     this.#stopping = stopping;
     this.#aborting = aborting;
-    this.#records = new JobRecords(context.backend, settings.name);
+    this.#keys = new JobKeys(context, settings.fullName);
     this.#supervisor = new Supervisor(context, settings, aborting);
     this.#sinceMs = settings.timetable.since(wallNow(context));
   }
@@ -56,13 +56,18 @@ export class Scheduler {
     const { timetable, report } = this.#settings;
     const signal = this.#stopping;
     const own = { schedule: timetable.description, sinceMs: this.#sinceMs };
-    this.#sinceMs = await retry(this.#context, signal, () => this.#records.register(own, { signal }), report);
-    for (;;) await retry(this.#context, signal, () => this.#step(), report);
+    const inSlot = <T>(work: (release: () => void) => Promise<T>): Promise<T> =>
+      retry(this.#context, signal, () => this.#context.jobStarts.withSlot(signal, work), report);
+    this.#sinceMs = await inSlot(() => this.#keys.register(own, { signal }));
+    for (;;) await inSlot((release) => this.#step(release));
   }
 
-  async #step(): Promise<void> {
+  /** @param release - Releases this job's slot in the `StartLimiter`. */
+  async #step(release: () => void): Promise<void> {
     const { fullName, timetable, report } = this.#settings;
-    const state = await this.#records.read({ signal: this.#stopping });
+    const call = { signal: this.#stopping };
+    const state = await this.#keys.read(call);
+    await this.#keys.repair(state, { schedule: timetable.description, sinceMs: this.#sinceMs }, call);
     const nowMs = wallNow(this.#context);
     // The clock may have been ahead when this instance started.
     this.#sinceMs = Math.min(this.#sinceMs, timetable.since(nowMs));
@@ -73,8 +78,12 @@ export class Scheduler {
       const remedy = `Correct the clocks, and delete the key ${JSON.stringify(`${fullName}/${LAST_TICK}`)}.`;
       report(new RangeError(`The job is suspended, because its last run is ${aheadMs} ms in the future. ${remedy}`));
     }
-    if (state.run?.outcome === 'running' || this.#due(state, nowMs) !== null) await this.#takeTurn();
-    else await this.#sleep(nowMs, timetable.next(nowMs));
+    this.#logLateTicks(state, nowMs);
+    const due = this.#due(state, nowMs);
+    if (due !== null) this.#keys.noteContested(due.scheduledMs);
+    if (state.run?.outcome === 'running' || due !== null) return this.#takeTurn(release);
+    release();
+    await this.#sleep(nowMs, timetable.next(nowMs));
   }
 
   /** Returns the run that should start now. */
@@ -85,7 +94,7 @@ export class Scheduler {
       return { scheduledMs: run.scheduledMs, attempt: run.attempt + 1 };
     const oldestMs = timetable.next(Math.max(claimedMs, this.#sinceMs, nowMs - maxLatenessMs - 1));
     if (oldestMs > nowMs) return null;
-    return { scheduledMs: missedTicks === 'all' ? oldestMs : timetable.latest(nowMs), attempt: 1 };
+    return { scheduledMs: missedTicks === 'all' ? oldestMs : Math.max(oldestMs, timetable.latest(nowMs)), attempt: 1 };
   }
 
   /** Also ends if the wall clock is set back, because an earlier tick may then be the next one. */
@@ -96,22 +105,30 @@ export class Scheduler {
     }
   }
 
-  async #takeTurn(): Promise<void> {
+  async #takeTurn(release: () => void): Promise<void> {
     const { name, timing } = this.#settings;
     const value = instanceOf(this.#context);
     // Waiting for the lock, instead of giving up, lets this instance take over if the holder dies.
-    const contender = { name, value, timing, holder: 'callback', signal: this.#stopping, waits: true } as const;
+    const contender = {
+      name,
+      value,
+      timing,
+      holder: 'callback',
+      signal: this.#stopping,
+      waits: true,
+      onWait: release,
+    } as const;
     const ticket = (await contend(this.#context, contender))!;
     const scope = new Scope(this.#aborting, ticket.lease.signal);
     const { signal } = scope;
     let ending: Ending | undefined;
     try {
-      const started = await this.#persistently(signal, () => this.#start(ticket, signal));
+      const started = await this.#persistently(signal, () => this.#start(ticket, signal, release));
       if (started === null) return;
-      ending = await this.#supervisor.run(ticket, started);
+      ending = await this.#supervisor.run(ticket, started, release);
       const { record } = ending;
-      await this.#persistently(signal, () => this.#records.finish(ticket, record, { signal })).catch(() =>
-        this.#records.finish(ticket, record, { timeoutMs: LAST_WRITE_MS }),
+      await this.#persistently(signal, () => this.#keys.finish(ticket, record, { signal })).catch(() =>
+        this.#keys.finish(ticket, record, { timeoutMs: LAST_WRITE_MS }),
       );
     } finally {
       scope.abort();
@@ -130,20 +147,22 @@ export class Scheduler {
   }
 
   /** Records the start of a run and returns it, or returns `null` if none is due. It is idempotent. */
-  async #start(ticket: Ticket, signal: AbortSignal): Promise<RunRecord | null> {
+  async #start(ticket: Ticket, signal: AbortSignal, release: () => void): Promise<RunRecord | null> {
     for (;;) {
-      const state = await this.#records.read({ signal });
+      const state = await this.#keys.read({ signal });
       const { run: last } = state;
       if (last?.token === ticket.token) return last;
       if (last?.outcome === 'running') {
         const crashed = { ...last, outcome: 'crashed' } as const;
-        if (await this.#records.advance(ticket, state, crashed, { signal })) this.#supervisor.reportCrash(crashed);
+        if (await this.#keys.advance(ticket, state, crashed, { signal })) this.#supervisor.reportCrash(crashed);
         continue;
       }
       const due = this.#due(state, wallNow(this.#context));
       if (due === null) return null;
-      if (due.attempt > 1) await this.#backOff(due.attempt, signal);
-      else this.#logSkippedTicks(state, due);
+      if (due.attempt > 1) {
+        release();
+        await this.#backOff(due.attempt, signal);
+      } else this.#logSkippedTicks(state, due);
       this.#stopping.throwIfAborted();
       const run: RunRecord = {
         instance: this.#context.telemetry.instance,
@@ -157,7 +176,7 @@ export class Scheduler {
         lastSuccessMs: last?.lastSuccessMs ?? null,
       };
       // If the state has changed, an earlier write with an unknown outcome was applied after the read.
-      if (await this.#records.advance(ticket, state, run, { signal })) return run;
+      if (await this.#keys.advance(ticket, state, run, { signal })) return run;
     }
   }
 
@@ -169,6 +188,14 @@ export class Scheduler {
     wakeUnlessAborted(this.#context.clock, delayMs, waiting.signal, () => waiting.abort());
     await shared.whenAborted(waiting.signal);
     signal.throwIfAborted();
+  }
+
+  #logLateTicks({ claimedMs }: JobState, nowMs: number): void {
+    const { timetable, fullName, maxLatenessMs } = this.#settings;
+    const firstSkippedMs = timetable.next(Math.max(claimedMs, this.#sinceMs, this.#loggedMs));
+    if (firstSkippedMs >= nowMs - maxLatenessMs) return;
+    this.#loggedMs = nowMs - maxLatenessMs - 1;
+    this.#context.telemetry.log('warn', 'job skipped late ticks', { job: fullName, firstSkippedMs, maxLatenessMs });
   }
 
   #logSkippedTicks({ claimedMs }: JobState, { scheduledMs }: Due): void {

@@ -39,8 +39,19 @@ export class Supervisor {
     for (const outcome of FINAL_OUTCOMES) context.telemetry.jobRuns(settings.fullName, outcome);
   }
 
-  /** Performs a run that has been recorded as started. It never rejects. */
-  async run(ticket: Ticket, started: RunRecord): Promise<Ending> {
+  /**
+   * Performs a run that has been recorded as started. It never rejects.
+   *
+   * @param onStart - Called just before the job.
+   */
+  run(ticket: Ticket, started: RunRecord, onStart: () => void): Promise<Ending> {
+    return this.#context.jobStarts.inSlice(() => {
+      onStart();
+      return this.#supervise(ticket, started);
+    });
+  }
+
+  async #supervise(ticket: Ticket, started: RunRecord): Promise<Ending> {
     const { clock, closing, telemetry } = this.#context;
     const { fullName, runTimeoutMs } = this.#settings;
     const startMs = clock.now();

@@ -23,3 +23,28 @@ export function periodicTimetable(periodMs: number): Timetable {
     since: (nowMs) => latest(nowMs) - 1,
   };
 }
+
+const REMEMBERED_TICKS = 8;
+
+/** Returns a timetable that remembers its recent results. Its ticks must be multiples of its unit. */
+export function memoized(timetable: Timetable): Timetable {
+  /** By tick, the earliest time after which it is known to be the next one. The most recently used comes last. */
+  const nextAfter = new Map<number, number>();
+  let last = { unit: Number.NaN, latestMs: 0 };
+  return {
+    ...timetable,
+    next(afterMs) {
+      const known = [...nextAfter].find(([tickMs, fromMs]) => fromMs <= afterMs && afterMs < tickMs);
+      const [tickMs, fromMs] = known ?? [timetable.next(afterMs), afterMs];
+      nextAfter.delete(tickMs);
+      nextAfter.set(tickMs, fromMs);
+      if (nextAfter.size > REMEMBERED_TICKS) nextAfter.delete(nextAfter.keys().next().value!);
+      return tickMs;
+    },
+    latest(atMs) {
+      const unit = Math.floor(atMs / timetable.unitMs);
+      if (unit !== last.unit) last = { unit, latestMs: timetable.latest(atMs) };
+      return last.latestMs;
+    },
+  };
+}

@@ -32,7 +32,7 @@ export interface EveryOptions extends LeaseTiming, BackgroundOptions {
    */
   readonly missedTicks?: 'latest' | 'all' | undefined;
   /**
-   * Maximum time between a tick and its first run, in milliseconds. An older tick is skipped.
+   * Maximum time between a tick and its first run, in milliseconds. An older tick is skipped with a warning.
    *
    * @defaultValue no limit
    */
@@ -115,7 +115,7 @@ export interface RunRecord {
   readonly durationMs: number | null;
   /** Its state. */
   readonly outcome: RunOutcome;
-  /** The first 500 characters of the error's message, or `null`. */
+  /** The first 500 characters of the messages of the error and its causes, or `null`. */
   readonly error: string | null;
   /** The time at which the job's last successful run ended, or `null` if there was none. */
   readonly lastSuccessMs: number | null;

@@ -1,0 +1,181 @@
+/**
+ * Reads and writes the keys of one job.
+ *
+ * Earlier releases look for the claim under `name/`, where the application can delete it together with its own keys. So
+ * each claim also writes a copy outside all namespaces, from which a missing claim is restored. If the copy is gone too,
+ * or etcd denies access to it, this instance falls back on the claim that it last saw.
+ */
+import { assert } from '@dsys/codec';
+import { NotApplied } from '@dsys/core/service';
+import { keyOf, textOf } from '../../api/bytes.js';
+import { type Context, wallNow } from '../../api/context.js';
+import { LeaseEnded } from '../../api/lease.js';
+import type { CallOptions } from '../../backend.js';
+import type { Comparison, KvRequest, PutRequest, RangeResponse, TxnRequest, TxnResponse } from '../../model.js';
+import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.js';
+import { isQueued, type Ticket } from '../queue.js';
+import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.js';
+import type { RunRecord } from './types.js';
+
+/** A claim that is further in the future than this comes from a wrong clock. */
+export const MAX_SKEW_MS = 60_000;
+const UNCLAIMED = Number.NEGATIVE_INFINITY;
+/** Number of keys under a job's name among which to look for the application's keys. */
+const OVERLAP_SAMPLE = 32;
+
+export interface JobState {
+  /** The time of the latest claimed tick, or minus infinity. */
+  readonly claimedMs: number;
+  readonly run: RunRecord | null;
+  /** The conditions under which this state is still current. */
+  readonly isUnchanged: readonly Comparison[];
+  /** The writes that restore a deleted claim, or copy the claim of an earlier release. */
+  readonly repairs: readonly PutRequest[];
+  readonly hasSchedule: boolean;
+}
+
+const txn = (compare: readonly Comparison[], success: readonly KvRequest[], failure: KvRequest[] = []): TxnRequest => ({
+  type: 'txn',
+  compare,
+  success,
+  failure,
+});
+
+const isDenied = (error: unknown): boolean =>
+  error instanceof NotApplied && error.message.includes('etcdserver: permission denied');
+
+export class JobKeys {
+  readonly #context: Context;
+  readonly #name: string;
+  /** The key of the claim's copy, or null if this client may not use it. */
+  #copyKey: Uint8Array | null;
+  #lastClaimedMs = UNCLAIMED;
+  #contestedMs = UNCLAIMED;
+
+  constructor(context: Context, fullName: string) {
+    this.#context = context;
+    this.#name = fullName;
+    this.#copyKey = keyOf('name', CLAIM_COPIES + fullName);
+  }
+
+  /** Stores a schedule unless the job already has it. Returns the time since which the job has had it. */
+  async register(own: ScheduleRecord, call: CallOptions): Promise<number> {
+    const { root, names } = this.#context;
+    const put = this.#put(SCHEDULE, own);
+    const sample = { type: 'range', ...rangeUnder(this.#name), keysOnly: true, limit: OVERLAP_SAMPLE } as const;
+    const { responses } = await root.execute(txn([], [{ type: 'range', key: put.key }, sample]), call);
+    const [schedule, sampled] = responses as [RangeResponse, RangeResponse];
+    names.checkOverlap('', this.#name, sampled.entries);
+    const stored = scheduleIn(schedule.entries[0]);
+    if (stored?.schedule === own.schedule && stored.sinceMs <= own.sinceMs) return stored.sinceMs;
+    await root.execute(put, call);
+    return own.sinceMs;
+  }
+
+  /** Notes that the instances now compete for a tick. If all keys then vanish, the winner's run may have deleted them. */
+  noteContested(scheduledMs: number): void {
+    this.#contestedMs = scheduledMs;
+  }
+
+  async read(call: CallOptions): Promise<JobState> {
+    const keys = [SCHEDULE, LAST_TICK, LAST_RUN].map((child) => keyUnder(this.#name, child));
+    if (this.#copyKey !== null) keys.push(this.#copyKey);
+    const response = await this.#execute(
+      txn(
+        [],
+        keys.map((key) => ({ type: 'range', key })),
+      ),
+      call,
+    );
+    if (response === null) return this.read(call);
+    const [schedule, ...stored] = response.responses.map((each) => (each as RangeResponse).entries[0]);
+    const [lastTick, lastRun, copy] = stored;
+    const claim = claimIn(lastTick);
+    if (claim === null && lastTick !== undefined) {
+      const key = JSON.stringify(textOf(lastTick.key));
+      throw new TypeError(`The key ${key} does not hold a claim. Delete it, or rename the job.`);
+    }
+    const hasSchedule = schedule !== undefined;
+    const copiedMs = claimIn(copy)?.startMs;
+    const claimedMs = claim?.startMs ?? this.#recall(copiedMs ?? (hasSchedule ? UNCLAIMED : this.#contestedMs));
+    this.#lastClaimedMs = claimedMs;
+    const restored = { startMs: claimedMs, token: 0 };
+    const repairs: PutRequest[] = [];
+    if (claimedMs !== UNCLAIMED && claim === null) repairs.push(this.#put(LAST_TICK, restored));
+    if (claimedMs !== UNCLAIMED && copiedMs !== claimedMs) repairs.push(...this.#copy(restored));
+    const isUnchanged = keys
+      .slice(1)
+      .map(
+        (key, i): Comparison => ({ key, field: 'modRevision', operator: '=', operand: stored[i]?.modRevision ?? 0 }),
+      );
+    return { claimedMs, run: runIn(lastRun), isUnchanged, repairs, hasSchedule };
+  }
+
+  /** Writes the keys that a state lacks, unless it has changed. */
+  async repair({ isUnchanged, repairs, hasSchedule }: JobState, own: ScheduleRecord, call: CallOptions): Promise<void> {
+    const writes = hasSchedule ? repairs : [...repairs, this.#put(SCHEDULE, own)];
+    if (writes.length === 0) return;
+    const response = await this.#execute(txn(isUnchanged, writes), call);
+    if (response?.succeeded && !hasSchedule)
+      this.#context.telemetry.log('warn', 'restored the deleted keys of a job', { job: this.#name });
+  }
+
+  /**
+   * Records a run if the lock is held and the state is unchanged, and returns whether it was unchanged. The start of a
+   * first attempt also claims its tick.
+   *
+   * @throws LeaseEnded if the lock is lost.
+   */
+  async advance(ticket: Ticket, from: JobState, run: RunRecord, call: CallOptions): Promise<boolean> {
+    const success = [this.#put(LAST_RUN, run)];
+    if (run.outcome === 'running' && run.attempt === 1) {
+      assert(run.scheduledMs > from.claimedMs, 'claims only move forward');
+      const claim = { startMs: run.scheduledMs, token: run.token };
+      success.push(this.#put(LAST_TICK, claim), ...this.#copy(claim));
+    }
+    const isHeld = this.#isHeld(ticket);
+    const response = await this.#execute(txn([...isHeld, ...from.isUnchanged], success, [txn(isHeld, [])]), call);
+    if (response === null) return false;
+    if (response.succeeded) this.#lastClaimedMs = Math.max(from.claimedMs, run.scheduledMs);
+    else if (!(response.responses[0] as TxnResponse).succeeded) throw new LeaseEnded('key-deleted');
+    return response.succeeded;
+  }
+
+  /** Records a run's outcome if the lock is still held. Otherwise the next holder records it as crashed. */
+  async finish(ticket: Ticket, run: RunRecord, call: CallOptions): Promise<void> {
+    await this.#context.root.execute(txn(this.#isHeld(ticket), [this.#put(LAST_RUN, run)]), call);
+  }
+
+  /** Returns the time of a missing claim. Deleting a claim from a wrong clock is the documented way to resume a job. */
+  #recall(knownMs: number): number {
+    const maxMs = wallNow(this.#context) + MAX_SKEW_MS;
+    return Math.max(UNCLAIMED, ...[knownMs, this.#lastClaimedMs].filter((ms) => ms <= maxMs));
+  }
+
+  /** Returns null if etcd denies the request. Later requests then leave the copy out. */
+  async #execute(request: TxnRequest, call: CallOptions): Promise<TxnResponse | null> {
+    const { root, telemetry } = this.#context;
+    try {
+      return await root.execute(request, call);
+    } catch (error) {
+      if (this.#copyKey === null || !isDenied(error)) throw error;
+      const fields = { job: this.#name, key: textOf(this.#copyKey) };
+      telemetry.log('warn', 'a job cannot keep a copy of its claim; let the etcd user read and write this key', fields);
+      this.#copyKey = null;
+      return null;
+    }
+  }
+
+  /** A ticket's own key is relative to its namespace. */
+  #isHeld(ticket: Ticket): Comparison[] {
+    return isQueued({ ...ticket, key: contenderKey(this.#name, ticket.lease.id) });
+  }
+
+  #copy(claim: Claim): PutRequest[] {
+    return this.#copyKey === null ? [] : [{ type: 'put', key: this.#copyKey, value: encodeRecord(claim) }];
+  }
+
+  #put(child: string, record: Claim | ScheduleRecord | RunRecord): PutRequest {
+    return { type: 'put', key: keyUnder(this.#name, child), value: encodeRecord(record) };
+  }
+}
