@@ -1117,6 +1117,9 @@ importers:
       '@dsys/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@dsys/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../machine-kit

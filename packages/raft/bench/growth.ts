@@ -53,6 +53,7 @@ await grow('entries applied at restart', [10_000, 100_000, 1_000_000], async (si
     storage: openMemory(disk),
     stateMachine: machine,
     snapshotAfterBytes: Number.MAX_SAFE_INTEGER,
+    snapshotAfterEntries: Number.MAX_SAFE_INTEGER,
   });
   const before = await RaftNode.bootstrap({ ...options(counter()), members: [{ id: 'n1', address: '' }] });
   await leads(before);
