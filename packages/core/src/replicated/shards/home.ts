@@ -11,6 +11,7 @@
  *
  * Only the home's own log compares the deadline with a clock, so wrong clocks affect nothing but progress.
  */
+import { assert } from '@dsys/codec';
 import { checkKeys, MAX_TRANSACTION_TIMEOUT_MS } from './limits.js';
 import { enqueue, isLocked } from './lock-queue.js';
 import {
@@ -82,12 +83,14 @@ export function commit(
 ): Uint8Array | Committed | Blocked | Refused {
   const current = read(state, context, keys, earlierPlace, held);
   if (current.type !== 'values') return current;
+  assert(state.isOpen, 'a closed shard commits nothing');
   if (held.length === 0) {
     const { result, writes } = execute(current.values);
     writeValues(state, writes);
     return result;
   }
   const { id, deadline } = held[0]!.transaction;
+  assert(!state.decisions.has(id), 'a transaction is decided only once');
   // If the command throws, this decision remains, and the transaction has aborted.
   state.decisions.set(id, { deadline, parts: [] });
   const { result, writes } = execute(current.values);

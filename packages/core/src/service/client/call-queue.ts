@@ -18,6 +18,8 @@ export interface CallWindow {
   readonly maxBytes?: number;
   /** A further condition for starting a call. It is polled, and `drain` checks it at once. */
   readonly isOpen?: () => boolean;
+  /** Lengthens the interval at which deadlines and signals are checked, for an owner of many queues. */
+  readonly extraSweepMs?: () => number;
 }
 
 interface Waiting {
@@ -181,7 +183,7 @@ export class CallQueue {
   }
 
   private scheduleSweep(): void {
-    const delayMs = SWEEP_MS + Math.floor(this.length / RECORDS_PER_SWEEP_MS);
+    const delayMs = SWEEP_MS + Math.floor(this.length / RECORDS_PER_SWEEP_MS) + (this.window.extraSweepMs?.() ?? 0);
     this.cancelSweep ??= this.clock.wakeAfter(delayMs, () => this.sweep());
   }
 
