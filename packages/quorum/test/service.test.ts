@@ -160,3 +160,27 @@ describe('errors', () => {
     expect(readdirSync(dir)).toEqual([]);
   });
 });
+
+describe('bursts', () => {
+  test('calls beyond the budget are refused, and all others are stored', async () => {
+    const { member, run } = await virtualCluster({ members: ['n1'], n: 1, maxQueuedBytes: 50_000 });
+    const db = member('n1');
+    const puts = await run(Promise.allSettled(Array.from({ length: 400 }, (_, i) => db.put(`${i}`, i))));
+    const stored = puts.flatMap(({ status }, i) => (status === 'fulfilled' ? [`${i}`] : []));
+    expect(stored.length).toBeGreaterThan(256);
+    expect(puts.at(-1)).toMatchObject({ reason: failure('NotApplied', 'overloaded', 'maxQueuedBytes') });
+    expect(db.health().warnings.map(({ code }) => code)).toContain('overloaded');
+    expect(await run(keysOf(db.list()))).toEqual(stored.sort());
+  });
+
+  test('an update may call the store in a burst, and a waiting call has its own copy of the value', async () => {
+    const { member, run } = await virtualCluster({ members: ['n1'], n: 1, prefixes });
+    const db = member('n1');
+    const updates = Array.from({ length: 260 }, (_, i) => db.update(`${i}`, async () => (await db.get('k')) ?? i));
+    const element = ['before'];
+    const added = db.getSet('s/k').add(element);
+    element[0] = 'after';
+    await run(Promise.all([...updates, added]));
+    expect(await run(Promise.all([db.get('259'), db.getSet('s/k').get()]))).toEqual([259, [['before']]]);
+  });
+});

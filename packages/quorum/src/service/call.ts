@@ -7,6 +7,8 @@ import type { Member } from './member.js';
 import type { StoreCallOptions } from './types.js';
 
 const RETRY_INTERVAL_MS = 50;
+/** Heap that a waiting call takes without its key and value. */
+const WAITING_BYTES = 2 * shared.CALL_BYTES;
 
 /** The cause and the remedy of each failure. */
 const EXPLANATIONS: Readonly<Record<StoreFailureCode | shared.Interruption, string>> = {
@@ -38,8 +40,12 @@ interface Result {
 /** One call of the public API. All its requests share one deadline. */
 export class Call {
   private readonly member: Member;
-  private readonly description: string;
+  private readonly method: string;
+  private readonly subject: string;
   private readonly deadline: shared.Deadline;
+  /** The memory that the call retains while it waits. */
+  private bytes: number;
+  private isAdmitted = false;
 
   /**
    * @param subject - The key or other argument that errors name.
@@ -62,8 +68,29 @@ export class Call {
     });
     shared.checkSignal(signal);
     this.member = member;
-    this.description = typeof subject === 'string' ? `${method}(${JSON.stringify(subject.slice(0, 100))})` : method;
+    this.method = method;
+    this.subject = subject;
+    this.bytes = WAITING_BYTES + (typeof subject === 'string' ? subject.length : 0);
     this.deadline = shared.deadlineIn(member.clock, shared.timeoutOf(timeoutMs), signal);
+  }
+
+  /** Runs `work` once the member's window has capacity. Only the first step of a call can be refused for overload. */
+  enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const { calls, continuations, signal } = this.member;
+    if (signal.aborted) return Promise.reject(this.notApplied('closed'));
+    if (this.isAdmitted) return continuations.run(work, this.deadline, this.bytes);
+    const refusal = calls.refusal();
+    if (refusal !== null) return Promise.reject(refusal);
+    this.isAdmitted = true;
+    return calls.run(work, this.deadline, this.bytes);
+  }
+
+  /** Like {@link run}, once the member's window has capacity. */
+  runQueued<R extends Result>(
+    effect: 'read' | 'write',
+    request: (signal: AbortSignal) => Promise<R>,
+  ): Promise<Exclude<R, { readonly outcome: Failure }>> {
+    return this.enqueue(() => this.run(effect, request));
   }
 
   /**
@@ -114,10 +141,12 @@ export class Call {
     return new NotApplied(code, `${this.explain(code, obstacle)}.`);
   }
 
-  /** Serializes a value. */
+  /** Serializes a value, and counts it towards the call's memory. */
   encode(value: unknown, name: string): Uint8Array {
     try {
-      return shared.encodeValue(value, name);
+      const encoded = shared.encodeValue(value, name);
+      this.bytes += encoded.length;
+      return encoded;
     } catch (error) {
       throw new NotApplied('bad-value', `${this.description}: ${shared.messageOf(error)}`);
     }
@@ -131,6 +160,11 @@ export class Call {
       const remedy = 'If it was written as raw bytes, read it through the node property.';
       throw new NotApplied('bad-value', `${this.description}: ${shared.messageOf(error)} ${remedy}`);
     }
+  }
+
+  private get description(): string {
+    const { method, subject } = this;
+    return typeof subject === 'string' ? `${method}(${JSON.stringify(subject.slice(0, 100))})` : method;
   }
 
   private interruption(): shared.Interruption | null {

@@ -23,26 +23,27 @@ export const writeOptions = (
   ...(sloppyQuorum !== undefined && { sloppyQuorum }),
 });
 
-/** Returns a function that runs one update of a CRDT. */
+/** Returns a function that runs one update of a CRDT. `prepare` serializes its argument before the call waits. */
 const updaterOf =
   (member: Member, key: string) =>
   async (
     method: string,
     options: StoreWriteOptions,
-    request: (call: Call, options: StoreWriteOptions) => Promise<PutResult>,
+    prepare: (call: Call) => (options: StoreWriteOptions) => Promise<PutResult>,
   ): Promise<void> => {
     const call = new Call(member, method, key, options, WRITE_NAMES);
-    await call.run('write', (signal) => request(call, writeOptions(options, signal)));
+    const request = prepare(call);
+    await call.runQueued('write', (signal) => request(writeOptions(options, signal)));
   };
 
 export function counterOf(member: Member, key: string): StoreCounter {
   const counter = member.node.getCounter(key);
   const update = updaterOf(member, key);
   return {
-    add: (amount, options = {}) => update('counter.add', options, (_, write) => counter.add(amount, write)),
+    add: (amount, options = {}) => update('counter.add', options, () => (write) => counter.add(amount, write)),
     async get(options: StoreReadOptions = {}) {
       const call = new Call(member, 'counter.get', key, options, READ_NAMES);
-      return (await call.run('read', (signal) => counter.read(readOptions(options, signal)))).count;
+      return (await call.runQueued('read', (signal) => counter.read(readOptions(options, signal)))).count;
     },
   };
 }
@@ -52,12 +53,12 @@ export function setOf<T>(member: Member, key: string): StoreSet<T> {
   const update = updaterOf(member, key);
   return {
     add: (element, options = {}) =>
-      update('set.add', options, (call, write) => set.add(call.encode(element, 'element'), write)),
+      update('set.add', options, (call) => set.add.bind(set, call.encode(element, 'element'))),
     remove: (element, options = {}) =>
-      update('set.remove', options, (call, write) => set.remove(call.encode(element, 'element'), write)),
+      update('set.remove', options, (call) => set.remove.bind(set, call.encode(element, 'element'))),
     async get(options = {}) {
       const call = new Call(member, 'set.get', key, options, READ_NAMES);
-      const { elements } = await call.run('read', (signal) => set.read(readOptions(options, signal)));
+      const { elements } = await call.runQueued('read', (signal) => set.read(readOptions(options, signal)));
       return elements.map((bytes) => call.decode<T>(bytes));
     },
   };
@@ -68,11 +69,11 @@ export function mapOf<Fields>(member: Member, key: string): StoreMap<Fields> {
   const update = updaterOf(member, key);
   return {
     set: (name, value, options = {}) =>
-      update('map.set', options, (call, write) => map.set(name, call.encode(value, 'value'), write)),
-    remove: (name, options = {}) => update('map.remove', options, (_, write) => map.remove(name, write)),
+      update('map.set', options, (call) => map.set.bind(map, name, call.encode(value, 'value'))),
+    remove: (name, options = {}) => update('map.remove', options, () => (write) => map.remove(name, write)),
     async get(options = {}) {
       const call = new Call(member, 'map.get', key, options, READ_NAMES);
-      const { fields } = await call.run('read', (signal) => map.read(readOptions(options, signal)));
+      const { fields } = await call.runQueued('read', (signal) => map.read(readOptions(options, signal)));
       return Object.fromEntries(Array.from(fields, ([name, bytes]) => [name, call.decode(bytes)])) as Partial<Fields>;
     },
   };

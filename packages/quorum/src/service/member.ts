@@ -15,12 +15,20 @@ import type { StoreEvents, StoreMemberInfo } from './types.js';
 
 const READY_POLL_MS = 20;
 const CHECK_INTERVAL_MS = 1_000;
+/** The requests in flight must finish well within `requestTimeoutMs`, after which their replicas count as down. */
+const WINDOW = { maxCalls: 256, maxBytes: 4 * 2 ** 20 };
 
 export class Member {
   readonly settings: Settings;
   readonly clock: Clock;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
+  /** The application's calls. Membership changes do not wait in it. */
+  readonly calls: shared.CallQueue;
+  /** The writes of `update`, whose reads have already waited in `calls`. They go first. */
+  readonly continuations: shared.CallQueue;
+  private readonly admission: shared.Admission;
+  private readonly metrics: shared.MetricSet;
   private readonly events: shared.Emitter<StoreEvents> = new shared.Emitter(['members', 'dataLoss', 'closed']);
   private readonly environment: shared.ServiceEnvironment;
   private readonly lifeCycle: shared.LifeCycle;
@@ -41,6 +49,12 @@ export class Member {
     this.clock = clock;
     this.lifeCycle = new shared.LifeCycle(settings, clock, { release: (event) => this.release(event) });
     this.signal = this.lifeCycle.signal;
+    this.admission = new shared.Admission(clock, settings.maxQueuedBytes);
+    this.continuations = new shared.CallQueue(this.admission, WINDOW);
+    this.calls = new shared.CallQueue(this.admission, { ...WINDOW, isOpen: () => this.continuations.isEmpty });
+    const { metrics }: Pick<shared.CommonOptions, 'metrics'> = settings.nodeOptions;
+    this.metrics = new shared.MetricSet(metrics, { 'dsys.node': settings.id });
+    this.admission.observe(this.metrics);
     this.sender = { name: settings.name, network, clock, signal: this.signal };
     this.waits = new shared.WaitLog(clock, settings.log, settings.id);
     this.splits = new shared.SplitDetector({
@@ -94,7 +108,7 @@ export class Member {
     if (this.lifeCycle.isClosing) return { ...own, ready: false };
     if (this.lifeCycle.isReady) {
       const splits = [...this.splits.warnings(), ...shared.splitWarnings(this.settings, this.list())];
-      return { ...own, warnings: [...own.warnings, ...splits] };
+      return { ...own, warnings: [...own.warnings, ...splits, ...this.admission.warnings()] };
     }
     return { ...own, ready: false, reasons: [{ code: 'starting', detail: `waiting for ${this.waits.reason}` }] };
   }
@@ -262,6 +276,9 @@ export class Member {
   }
 
   private async release(event: shared.CloseEvent): Promise<void> {
+    this.calls.close();
+    this.continuations.close();
+    this.metrics.close();
     try {
       await (this.running?.node ?? this.environment.storage).close();
     } finally {

@@ -26,7 +26,7 @@ export function storeOf<V>(
 
   async function readResolved(call: Call, key: string, { r, resolve = defaultResolver }: StoreGetOptions<V>) {
     checkResolver(resolve);
-    const { values, context } = await read(call, key, r);
+    const { values, context } = await call.enqueue(() => read(call, key, r));
     const siblings = values.map((bytes) => call.decode<V>(bytes));
     if (siblings.length > 1 && resolve !== undefined) return { value: resolve(siblings, key), context };
     // A repeated write can leave equal siblings, which need no resolver.
@@ -35,7 +35,13 @@ export function storeOf<V>(
   }
 
   /** Writes a value, or deletes the key if `bytes` is null. */
-  async function write(call: Call, key: string, bytes: Uint8Array | null, options: StorePutOptions): Promise<void> {
+  function write(call: Call, key: string, bytes: Uint8Array | null, options: StorePutOptions): Promise<void> {
+    // The caller may reuse its object while the call waits.
+    const copied = { ...options };
+    return call.enqueue(() => sendWrite(call, key, bytes, copied));
+  }
+
+  async function sendWrite(call: Call, key: string, bytes: Uint8Array | null, options: StorePutOptions): Promise<void> {
     let { context } = options;
     // Without a context, each write would add a sibling, and a delete would do nothing.
     if (context === undefined && typeof key === 'string' && ruleOf(node['core'].state.placement, key) === 'siblings')
@@ -54,12 +60,13 @@ export function storeOf<V>(
       (await readResolved(new Call(member, 'get', key, options, GET_NAMES), key, options)).value,
     async getSiblings(key, options = {}) {
       const call = new Call(member, 'getSiblings', key, options, READ_NAMES);
-      const { values, context } = await read(call, key, options.r);
+      const { r } = options;
+      const { values, context } = await call.enqueue(() => read(call, key, r));
       return { values: values.map((bytes) => call.decode<V>(bytes)), context };
     },
     async put(key, value, options = {}) {
       const call = new Call(member, 'put', key, options, PUT_NAMES);
-      await write(call, key, encodeDefined(call, value), options);
+      return write(call, key, encodeDefined(call, value), options);
     },
     delete: async (key, options = {}) => write(new Call(member, 'delete', key, options, PUT_NAMES), key, null, options),
     async update(key, change, options = {}) {
@@ -78,7 +85,7 @@ export function storeOf<V>(
       do {
         const call: Call = new Call(member, 'list', options?.prefix ?? '', options, ['prefix']);
         const request = { prefix: options.prefix ?? '', after, limit: PAGE_KEYS } as const;
-        const page: { keys: readonly string[]; next: string | null } = await call.run('read', (signal) =>
+        const page: { keys: readonly string[]; next: string | null } = await call.runQueued('read', (signal) =>
           node.list({ ...request, signal }),
         );
         yield* page.keys;
