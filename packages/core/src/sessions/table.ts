@@ -46,6 +46,18 @@ interface Session {
   readonly answers: Map<number, Answer>;
 }
 
+/** The results that one session has in the table. */
+export interface CachedResults {
+  readonly session: number;
+  /** The highest of their sequence numbers. */
+  readonly lastSequence: number;
+  /** An estimate of their memory. */
+  readonly bytes: number;
+}
+
+/** Heap that a cached result takes besides its bytes. */
+const ANSWER_BYTES = 200;
+
 /** How to handle one entry: apply it, or return a known result. */
 export type Verdict =
   | { readonly type: 'apply'; readonly entry: Entry; readonly keep: Answer | null }
@@ -128,6 +140,21 @@ export class SessionTable {
       if (nowMs - heardMs <= this.settings.expireAfterMs) return;
       this.sessions.delete(id);
     }
+  }
+
+  /** Lists the sessions that have cached results, least recently used first. */
+  cachedResults(): CachedResults[] {
+    const cached: CachedResults[] = [];
+    for (const [session, { answers }] of this.sessions) {
+      let lastSequence = 0;
+      let bytes = 0;
+      for (const [sequence, { result }] of answers) {
+        lastSequence = Math.max(lastSequence, sequence);
+        bytes += ANSWER_BYTES + (result?.length ?? 0);
+      }
+      if (bytes > 0) cached.push({ session, lastSequence, bytes });
+    }
+    return cached;
   }
 
   clone(): SessionTable {

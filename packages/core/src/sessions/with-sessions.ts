@@ -70,8 +70,8 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
       stateMachine,
     );
   let table = new SessionTable(sessionSettings(options));
-  const wrapped: StateMachine & { readonly [HAS_SESSIONS]: true } = {
-    [HAS_SESSIONS]: true,
+  const wrapped: Wrapped = {
+    [HAS_SESSIONS]: () => table,
     apply(entries: readonly Entry[]): readonly Uint8Array[] | Promise<readonly Uint8Array[]> {
       const batch = judgeAll(table, entries);
       const applied = batch.toApply.length === 0 ? [] : stateMachine.apply(batch.toApply);
@@ -90,6 +90,13 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
 
 /** A registered symbol, so that the check also works across two installed copies of this package. */
 const HAS_SESSIONS: unique symbol = /* @__PURE__ */ Symbol.for('@dsys/raft has sessions');
+
+interface Wrapped extends StateMachine {
+  readonly [HAS_SESSIONS]: () => SessionTable;
+}
+
+/** Returns the current table of a state machine that {@link withSessions} has returned. */
+export const sessionTableOf = (wrapped: StateMachine): SessionTable => (wrapped as Wrapped)[HAS_SESSIONS]();
 
 /** Returns whether {@link withSessions} has wrapped this state machine. */
 export const hasSessions = (stateMachine: StateMachine): boolean => HAS_SESSIONS in stateMachine;

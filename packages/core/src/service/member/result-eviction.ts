@@ -1,0 +1,72 @@
+/**
+ * Bounds the bytes of the results that the session table caches for retries. A caller acknowledges results with its next
+ * command, so one that is idle or has crashed would leave them in memory and in snapshots until its session expires.
+ *
+ * The leader acknowledges them in the caller's place, with a keep-alive, which every format level has.
+ *
+ * Guarantee: no command runs twice. The keep-alive raises the session's `firstUnanswered` above the dropped results, and the
+ * table never applies a command below that number. The caller reports such a retry as `OutcomeUnknown`.
+ */
+import type { Clock } from '../../driver/clock.js';
+import { encodeCommand } from '../../sessions/commands.js';
+import type { CachedResults } from '../../sessions/table.js';
+import { deadlineIn } from '../deadline.js';
+import type { Forwarder } from './forwarder.js';
+
+export const EVICTION_TICK_MS = 1_000;
+/** Twice the default timeout, so the caller has usually stopped retrying. A new leader counts from the start. */
+const IDLE_MS = 60_000;
+const MAX_IDLE_BYTES = 8 * 2 ** 20;
+const MAX_TOTAL_BYTES = 256 * 2 ** 20;
+const ATTEMPT_MS = 2_000;
+
+/** The parts of a member that eviction uses. */
+export interface EvictionContext {
+  readonly id: string;
+  readonly leader: string | null;
+  readonly clock: Clock;
+  readonly machine: { cachedResults(): CachedResults[] };
+  readonly forwarder: Pick<Forwarder, 'submit'>;
+}
+
+export class ResultEviction {
+  private readonly context: EvictionContext;
+  /** By session, the time at which this leader first saw its latest command. */
+  private seen = new Map<number, { readonly lastSequence: number; readonly atMs: number }>();
+
+  constructor(context: EvictionContext) {
+    this.context = context;
+  }
+
+  async tick(): Promise<void> {
+    const { id, leader, clock, machine, forwarder } = this.context;
+    const evicted = this.select(leader === id ? machine.cachedResults() : [], clock.now());
+    const deadline = deadlineIn(clock, ATTEMPT_MS);
+    const acknowledge = ({ session, lastSequence }: CachedResults): Promise<unknown> =>
+      forwarder.submit(encodeCommand({ type: 'keepAlive', session, firstUnanswered: lastSequence + 1 }), deadline);
+    await Promise.allSettled(evicted.map(acknowledge));
+  }
+
+  /** Keeps the results of the most recently used sessions, as far as they fit, and returns the others. */
+  private select(cached: readonly CachedResults[], now: number): CachedResults[] {
+    const before = this.seen;
+    this.seen = new Map();
+    const evicted: CachedResults[] = [];
+    let idleBytes = 0;
+    let totalBytes = 0;
+    for (const results of cached.toReversed()) {
+      const { session, lastSequence, bytes } = results;
+      const known = before.get(session);
+      const seen = known?.lastSequence === lastSequence ? known : { lastSequence, atMs: now };
+      this.seen.set(session, seen);
+      const ownIdleBytes = now - seen.atMs >= IDLE_MS ? bytes : 0;
+      if (idleBytes + ownIdleBytes > MAX_IDLE_BYTES || totalBytes + bytes > MAX_TOTAL_BYTES) {
+        evicted.push(results);
+        continue;
+      }
+      idleBytes += ownIdleBytes;
+      totalBytes += bytes;
+    }
+    return evicted;
+  }
+}
