@@ -1108,6 +1108,9 @@ importers:
 
   tests/cluster:
     devDependencies:
+      '@dsys/bench-kit':
+        specifier: workspace:^
+        version: link:../bench-kit
       '@dsys/chaos':
         specifier: workspace:^
         version: link:../../packages/chaos

@@ -1,0 +1,52 @@
+/** Starts three member processes of a service. The first leads, and makes the calls. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { freePort } from '@dsys/machine-kit/ports';
+import { build } from 'esbuild';
+import type { Jobs } from './member-process.js';
+import { SERVICES, type Setup } from './services.js';
+
+const IDS = ['n1', 'n2', 'n3'];
+export const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
+
+export async function startMembers(service: string, checkout: string, execArgv: string[] = []) {
+  if (!(service in SERVICES)) throw new Error(`Unknown service "${service}". Use ${Object.keys(SERVICES).join(', ')}.`);
+  const folder = await mkdtemp(join(process.cwd(), '.bench-'));
+  // The members run without a TypeScript loader, which would resolve packages to their sources.
+  const outfile = join(folder, 'member.mjs');
+  const entryPoints = [fileURLToPath(new URL('member-process.ts', import.meta.url))];
+  await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
+  const clusters: Setup['clusters'] = [{}, {}];
+  for (const addresses of clusters) for (const id of IDS) addresses[id] = `127.0.0.1:${await freePort()}`;
+  const children = IDS.map((id) =>
+    fork(outfile, [service, JSON.stringify({ checkout, id, dir: join(folder, id), clusters })], { execArgv }),
+  );
+  const exits = children.map((child) => once(child, 'exit'));
+
+  async function close(): Promise<void> {
+    for (const child of children) child.kill('SIGKILL');
+    await Promise.all(exits);
+    await rm(folder, { recursive: true, force: true });
+  }
+  async function replyOf(child: ChildProcess): Promise<unknown> {
+    const reply = await Promise.race([once(child, 'message'), Promise.race(exits).then(() => null)]);
+    if (reply !== null) return reply[0].result;
+    await close();
+    throw new Error(`A member of ${service} has exited.`);
+  }
+  const runOn =
+    (child: ChildProcess) =>
+    <Name extends keyof Jobs>(name: Name, ...args: Parameters<Jobs[Name]>) => {
+      child.send([name, ...args]);
+      return replyOf(child) as ReturnType<Jobs[Name]>;
+    };
+
+  await Promise.all(children.map(replyOf));
+  for (const child of children.slice(1)) await runOn(child)('transferLeadership', 'n1');
+  const run = runOn(children[0]!);
+  await run('connect');
+  return { run, close };
+}

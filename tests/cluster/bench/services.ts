@@ -1,0 +1,92 @@
+/** The services under load. They come from the `dist` folders of a checkout, so that two releases can be compared. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type * as Kv from '@dsys/kv';
+import type * as Quorum from '@dsys/quorum/service';
+import type { RaftNode } from '@dsys/raft/driver';
+import type * as Raft from '@dsys/raft/service';
+import type * as Shards from '@dsys/raft/shards';
+
+export interface Setup {
+  readonly checkout: string;
+  readonly id: string;
+  readonly dir: string;
+  /** The addresses of two clusters. Only shards use the second. */
+  readonly clusters: readonly [Record<string, string>, Record<string, string>];
+}
+
+interface Running {
+  /** Returns the function that makes the call with a given number. */
+  caller(): Promise<(i: number) => Promise<unknown>>;
+  /** The nodes that can lead. */
+  readonly nodes: readonly RaftNode[];
+  /** Acquires a lock, and returns the signal of its loss. */
+  lock?(): Promise<AbortSignal>;
+}
+
+const VALUE = new Uint8Array(256).fill(7);
+const keyOf = (i: number): string => `key/${i % 10_000}`;
+const load = <T>({ checkout }: Setup, name: string, entry: string): Promise<T> =>
+  import(pathToFileURL(join(checkout, 'packages', name, 'dist', `${entry}.js`)).href);
+const optionsOf = ({ id, dir, clusters }: Setup) => ({ name: 'bench', id, dir, members: clusters[0], log() {} });
+
+async function counter(setup: Setup, isRemote: boolean, kind: 'call' | 'query'): Promise<Running> {
+  const { connect, defineService, replicate } = await load<typeof Raft>(setup, 'raft', 'service');
+  const definition = defineService({
+    state: { bytes: 0 },
+    commands: { add: (state, value: Uint8Array) => (state.bytes += value.length) },
+    queries: { total: (state) => state.bytes },
+  });
+  const db = await replicate({ ...definition, ...optionsOf(setup) });
+  return {
+    nodes: [db.node],
+    async caller() {
+      const members = { [setup.id]: setup.clusters[0][setup.id]! };
+      const { call, query } = isRemote ? await connect<typeof definition>({ name: 'bench', members }) : db;
+      return kind === 'call' ? () => call.add(VALUE) : () => query.total();
+    },
+  };
+}
+
+export const SERVICES: Readonly<Record<string, (setup: Setup) => Promise<Running>>> = {
+  replicate: (setup) => counter(setup, false, 'call'),
+  connect: (setup) => counter(setup, true, 'call'),
+  query: (setup) => counter(setup, false, 'query'),
+  async kv(setup) {
+    const kv = await (await load<typeof Kv>(setup, 'kv', 'index')).openKv(optionsOf(setup));
+    return {
+      nodes: [kv.node],
+      caller: async () => (i) => kv.put(keyOf(i), VALUE),
+      lock: async () => (await kv.lock('held')).signal,
+    };
+  },
+  async shards(setup) {
+    const { connectSharded, defineSharded, replicateShard } = await load<typeof Shards>(setup, 'raft', 'shards');
+    const bank = defineSharded({
+      initial: () => ({ cents: 0 }),
+      commands: {
+        transfer([from, to], cents: number) {
+          from.cents -= cents;
+          to.cents += cents;
+        },
+      },
+    });
+    const { id, dir, clusters: shards } = setup;
+    const members = await Promise.all(
+      shards.map((_, shard) =>
+        replicateShard(bank, { name: 'bench', shards, shard, id, dir: `${dir}-${shard}`, log() {} }),
+      ),
+    );
+    return {
+      nodes: members.map(({ node }) => node),
+      async caller() {
+        const db = await connectSharded(bank, { name: 'bench', shards });
+        return (i) => db.at(keyOf(2 * i), keyOf(2 * i + 1)).transfer(1);
+      },
+    };
+  },
+  async quorum(setup) {
+    const db = await (await load<typeof Quorum>(setup, 'quorum', 'service')).openQuorum(optionsOf(setup));
+    return { nodes: [], caller: async () => (i) => db.put(keyOf(i), VALUE) };
+  },
+};
