@@ -5,6 +5,7 @@ import { networkOver, startClient } from '@dsys/core/service/internal';
 import { commonEpisodes } from '../episodes.js';
 import { NODE_OPTIONS } from '../system.js';
 import type { Application } from '../types.js';
+import { bursts, MAX_QUEUED_BYTES } from './bursts.js';
 import { type Client, type Db, type first, type LogNode, RELEASES } from './definition.js';
 import { deployment } from './deployment.js';
 import { ledger, liveQueries } from './ledger.js';
@@ -32,6 +33,7 @@ export const replicatedService = (
       members,
       nodeOptions: NODE_OPTIONS,
       timeoutMs: 1_500,
+      maxQueuedBytes: MAX_QUEUED_BYTES,
       checkIntervalMs: 2_000,
     }),
   connect(env, { name, members }) {
@@ -39,7 +41,15 @@ export const replicatedService = (
     const peers = members.map((id) => ({ id, address: id }));
     const network = networkOver(env.transport, random());
     // The timeout is long enough for a call to be retried on a second member.
-    return startClient({ name, members: peers, network, clock: env.clock, random, timeoutMs: 4_000 });
+    return startClient({
+      name,
+      members: peers,
+      network,
+      clock: env.clock,
+      random,
+      timeoutMs: 4_000,
+      maxQueuedBytes: MAX_QUEUED_BYTES,
+    });
   },
   async backUp(db) {
     await db.query.get('a');
@@ -56,6 +66,6 @@ export const replicatedService = (
     describe: (op) => op,
     run: (db, { f, key, value }) => (f === 'get' ? db.query.get(key) : db.call.append(key, value!)),
   },
-  workloads: [agreement, tokens, ledger, liveQueries],
+  workloads: [agreement, tokens, ledger, liveQueries, bursts],
   episodes: [...commonEpisodes<Db, Client>(), deployment, deployment, deployment],
 });
