@@ -38,7 +38,7 @@ test.each([{ maxCalls: 2 }, { maxCalls: 9, maxBytes: 200 }])(
   async (window) => {
     const { clock, started, call, finish } = queueOf(window);
     for (let i = 0; i < 5; i++) call();
-    expect([started, clock.pending.wakeUps]).toEqual([[0, 1], 1]);
+    expect([started, clock.pending.wakers]).toEqual([[0, 1], 1]);
     await finish();
     expect(started).toEqual([0, 1, 2]);
   },
@@ -55,9 +55,9 @@ test('a full budget refuses calls until one has started, but not those of an emp
   expect(admission.warnings()).toEqual([]);
 });
 
-test('by default, the callers of a process share a third of its heap', () => {
+test('by default, the callers of a process share 40 % of its heap', () => {
   const [first, second] = [new Admission(systemClock()), new Admission(systemClock())];
-  const bytes = Math.ceil(heapLimitBytes()! / 6);
+  const bytes = Math.ceil(heapLimitBytes()! / 5);
   for (const admission of [first, second]) admission.charge(bytes);
   expect(first.refusal()?.code).toBe('overloaded');
   second.release(bytes);
@@ -79,7 +79,7 @@ test('waiting calls that time out, are aborted or are closed never start, and fr
   expect(calls.map((outcome) => outcome()).join()).toBe(
     '0,NotApplied timeout,2,NotApplied aborted,NotApplied closed,NotApplied closed',
   );
-  expect([started, queue.refusal(), clock.pending.wakeUps]).toEqual([[0, 2], null, 0]);
+  expect([started, queue.refusal(), clock.pending.wakers]).toEqual([[0, 2], null, 0]);
 });
 
 test.each([

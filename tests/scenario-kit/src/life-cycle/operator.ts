@@ -7,7 +7,7 @@ import { between, pick, type Random } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { ServiceClock, ServiceEnv } from '@dsys/sim';
 import { CLIENT, type Cluster } from './cluster.js';
-import { isDiskError, type Process } from './process.js';
+import { hasCode, isDiskError, type Process } from './process.js';
 import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.js';
 import type { Deployment, Member } from './types.js';
 
@@ -174,7 +174,7 @@ export class Operator<M extends Member = Member, C = unknown> {
     cluster.isProbing = false;
   }
 
-  /** A probe is repeated only if its process ends, which an I/O error that was injected earlier can cause. */
+  /** A probe is repeated only if a burst has filled its queue, or if an earlier injected I/O error ends its process. */
   private async probe(id: string): Promise<void> {
     const { cluster } = this;
     const endMs = cluster.nowMs() + LIVENESS_MS;
@@ -188,7 +188,7 @@ export class Operator<M extends Member = Member, C = unknown> {
           );
           return true;
         } catch (error) {
-          if (process.env.storage.status().failure === null) throw error;
+          if (process.env.storage.status().failure === null && !hasCode(error, 'overloaded')) throw error;
           return false;
         }
       });

@@ -12,7 +12,7 @@ import type { MetricSet } from '../telemetry/metric-set.js';
 
 /** Heap that the record and the promises of a waiting call take, without its arguments. */
 export const CALL_BYTES = 640;
-const HEAP_SHARE = 1 / 3;
+const HEAP_SHARE = 0.4;
 /** The budget if the heap limit is unknown, or if the clock is simulated and the result must not depend on the process. */
 const FIXED_BUDGET_BYTES = 2 ** 30;
 /** Share of the budget that a queue may always use, so that one backlog does not fail all other calls. */

@@ -3,15 +3,15 @@
  * turn of the event loop would delay heartbeats until the other members hold an election.
  */
 import type { Clock } from '../../driver/clock.js';
-import { type Admission, CALL_BYTES } from '../client/admission.js';
+import type { Admission } from '../client/admission.js';
 import { CallQueue } from '../client/call-queue.js';
 import type { Deadline } from '../deadline.js';
 import type { LogAccess } from './log-access.js';
 
 const SLICE_MS = 10;
 const MAX_READS_IN_FLIGHT = 4_096;
-/** A read has a record of its own, whereas commands share one per batch. */
-const READ_BYTES = 2 * CALL_BYTES;
+/** Heap that a waiting read takes. It has a record of its own, whereas commands share one per batch. */
+const READ_BYTES = 1_024;
 
 export class QueryScheduler {
   private readonly clock: Clock;
