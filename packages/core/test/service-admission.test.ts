@@ -93,6 +93,16 @@ test.each([
   expect(last()).toBe(expected);
 });
 
+test.each(['timeout', 'aborted'])('a call behind a patient one still ends with %s', async (code) => {
+  const { advance, call } = queueOf({ maxCalls: 0 });
+  const controller = new AbortController();
+  const calls = [call(100), call(), code === 'timeout' ? call(200) : call(60_000, controller.signal)];
+  await advance(100);
+  controller.abort();
+  await advance(100);
+  expect(calls.map((outcome) => outcome())).toEqual(['NotApplied timeout', 'pending', `NotApplied ${code}`]);
+});
+
 test('a burst that expires at once is rejected completely', async () => {
   const { advance, call } = queueOf({ maxCalls: 0 });
   const calls = Array.from({ length: 3_000 }, () => call(10));

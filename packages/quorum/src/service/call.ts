@@ -80,7 +80,7 @@ export class Call {
     if (signal.aborted) return Promise.reject(this.notApplied('closed'));
     if (this.isAdmitted) return continuations.run(work, this.deadline, this.bytes);
     const refusal = calls.refusal();
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return shared.refuse(refusal);
     this.isAdmitted = true;
     return calls.run(work, this.deadline, this.bytes);
   }

@@ -38,6 +38,8 @@ export class Admission {
   readonly clock: Clock;
   private readonly budget: Budget;
   private readonly refusalMessage: string;
+  /** The calls of one synchronous run share it. */
+  private currentRefusal: NotApplied | null = null;
   private queuedBytes = 0;
   private readonly shedCalls = { refused: 0, expired: 0 };
   private warnUntilMs = Number.NEGATIVE_INFINITY;
@@ -53,7 +55,11 @@ export class Admission {
     const { usedBytes, maxBytes } = this.budget;
     if (usedBytes < maxBytes || ownBytes < GUARANTEED_SHARE * maxBytes) return null;
     this.recordShed('refused', 1);
-    return withoutStack(() => new NotApplied('overloaded', this.refusalMessage));
+    if (this.currentRefusal === null) {
+      this.currentRefusal = withoutStack(() => new NotApplied('overloaded', this.refusalMessage));
+      queueMicrotask(() => (this.currentRefusal = null));
+    }
+    return this.currentRefusal;
   }
 
   /** Counts the memory of a waiting call, until it is released. */
@@ -88,6 +94,14 @@ export class Admission {
       for (const [reason, calls] of Object.entries(this.shedCalls)) put(calls, { reason });
     });
   }
+}
+
+let latest: { readonly error: Error; readonly rejection: Promise<never> } | undefined;
+
+/** Like `Promise.reject`, but a microtask later. In Node.js, rejecting a promise without a handler costs four times as much. */
+export function refuse(error: Error): Promise<never> {
+  if (latest?.error !== error) latest = { error, rejection: Promise.reject(error) };
+  return latest.rejection.then();
 }
 
 /** A stack trace costs more than a successful call, so shedding load with one would add to the overload. */

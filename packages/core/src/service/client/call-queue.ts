@@ -28,6 +28,8 @@ interface Waiting {
   readonly bytes: number;
   readonly calls: number;
   readonly sinceMs: number;
+  /** Whether it may end before a call that is ahead of it, through its signal or an earlier deadline. */
+  readonly mayEndEarly: boolean;
   readonly resolve: (result: Promise<never>) => void;
   readonly reject: (error: unknown) => void;
   next: Waiting | null;
@@ -48,6 +50,9 @@ export class CallQueue {
   private first: Waiting | null = null;
   private last: Waiting | null = null;
   private length = 0;
+  /** The number of calls that may end early. Without any, a sweep stops at the first call that has time left. */
+  private earlyCalls = 0;
+  private latestDeadlineMs = 0;
   private queuedBytes = 0;
   private callsInFlight = 0;
   private bytesInFlight = 0;
@@ -91,8 +96,20 @@ export class CallQueue {
     if (this.isReady) return this.launch(start, bytes, calls);
     const reason = interruptionOf(this.clock, deadline);
     if (reason !== null) return Promise.reject(interrupted(reason));
+    if (this.isEmpty || deadline.atMs > this.latestDeadlineMs) this.latestDeadlineMs = deadline.atMs;
+    const mayEndEarly = deadline.signal !== undefined || deadline.atMs < this.latestDeadlineMs;
     return new Promise((resolve, reject) =>
-      this.append({ start, deadline, bytes, calls, sinceMs: this.clock.now(), resolve, reject, next: null }),
+      this.append({
+        start,
+        deadline,
+        bytes,
+        calls,
+        sinceMs: this.clock.now(),
+        mayEndEarly,
+        resolve,
+        reject,
+        next: null,
+      }),
     );
   }
 
@@ -155,6 +172,7 @@ export class CallQueue {
     else this.last.next = call;
     this.last = call;
     this.length++;
+    if (call.mayEndEarly) this.earlyCalls++;
     this.queuedBytes += call.bytes;
     this.admission.charge(call.bytes);
     this.scheduleSweep();
@@ -168,6 +186,7 @@ export class CallQueue {
     if (call === this.last) this.last = previous;
     call.next = null;
     this.length--;
+    if (call.mayEndEarly) this.earlyCalls--;
     this.queuedBytes -= call.bytes;
     this.admission.release(call.bytes);
     return call;
@@ -196,6 +215,7 @@ export class CallQueue {
       const { deadline, next }: Waiting = call;
       if (deadline.signal?.aborted) this.drop(this.removeAfter(kept), 'aborted');
       else if (now >= deadline.atMs) this.drop(this.removeAfter(kept), 'timeout');
+      else if (this.earlyCalls === 0) break;
       else kept = call;
       call = next;
     }

@@ -3,7 +3,7 @@
  * turn of the event loop would delay heartbeats until the other members hold an election.
  */
 import type { Clock } from '../../driver/clock.js';
-import type { Admission } from '../client/admission.js';
+import { type Admission, refuse } from '../client/admission.js';
 import { CallQueue } from '../client/call-queue.js';
 import type { Deadline } from '../deadline.js';
 import type { LogAccess } from './log-access.js';
@@ -43,7 +43,7 @@ export class QueryScheduler {
   run<T>(read: () => T, deadline: Deadline, isStale = false, argumentBytes = 0): Promise<T> {
     const queue = isStale ? this.stale : this.linearizable;
     const refusal = queue.refusal();
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return refuse(refusal);
     const start = (): Promise<T> => this.log.barrier(deadline, isStale).then(() => this.runInSlice(read, deadline));
     return queue.run(start, deadline, READ_BYTES + argumentBytes);
   }

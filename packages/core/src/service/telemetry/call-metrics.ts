@@ -42,7 +42,12 @@ export class CallMetrics {
   /** Records a call that started at the time `since`. It has failed if it has a `code`. */
   record(name: string, since: number, code?: string): void {
     this.durations(name).record(this.clock.now() - since);
-    if (code !== undefined) this.errors(name, code).value++;
+    if (code !== undefined) this.countError(name, code);
+  }
+
+  /** Counts a failure without a latency. Refusals would make an overloaded member look fast. */
+  countError(name: string, code: string): void {
+    this.errors(name, code).value++;
   }
 }
 
