@@ -89,6 +89,16 @@ describe('dsys check with an EDN history', () => {
     expect(await verdict('9007199254740993N', '9007199254740992N')).toBe(1);
   });
 
+  test.each([
+    ['a read that is stale by its times', [3, 4, 1, 2], 'nil', 3, 'violation in the order of its times'],
+    ['a read that overlaps the write by its times', [1, 3, 2, 4], 'nil', 0, ''],
+    ['a read that is wrong in the order of the file', [3, 4, 1, 2], '1', 1, 'not in order of time'],
+  ])('checks both orders of %s', async (_, times, value, code, message) => {
+    const events = [...call(0, 'read', 'nil', value), ...call(1, 'write', '1')];
+    const text = events.map((event, i) => event.replace('{', `{:time ${times[i]}, `)).join('\n');
+    expect(await check(text)).toMatchObject({ code, err: expect.stringContaining(message) });
+  });
+
   test('accepts times that decrease', async () => {
     const events = call(0, 'write', '1').map((event, i) => event.replace('{', `{:time ${9 - i}, `));
     expect((await check(events.join('\n'))).code).toBe(0);
@@ -108,6 +118,8 @@ describe('dsys check with an EDN history', () => {
       'line 2: "value" must be a [key',
     ],
     ['deep nesting', op(0, 'invoke', 'write', '['.repeat(50_000) + ']'.repeat(50_000)), 'nested deeper'],
+    ['deep nesting before the event ends', `{:value ${'['.repeat(2000)}`, 'nested deeper'],
+    ['a long chain of tags before the event ends', `{:value ${'#a '.repeat(2000)}`, 'nested deeper'],
     ['only nemesis events', NEMESIS, 'no events from clients'],
   ])('rejects %s', async (_, text, message) => {
     expect(await check(text)).toMatchObject({ code: 3, err: expect.stringContaining(message) });

@@ -165,6 +165,7 @@ export function parseHistory(text: string): HistoryEvent[] {
  */
 export function parseEvent(line: string, number: number): HistoryEvent {
   const refuse = (why: string) => new HistoryError('line', number, why);
+  if (opensTooMany(String(line))) throw refuse(`a value is nested deeper than ${MAX_DEPTH} levels`);
   let event: unknown;
   try {
     event = JSON.parse(line);
@@ -181,6 +182,21 @@ export function parseEvent(line: string, number: number): HistoryEvent {
 
 /** Models and renderers traverse values recursively, so deeper nesting could overflow the call stack. */
 const MAX_DEPTH = 1_000;
+
+/** `JSON.parse` allocates for each level, so far deeper nesting is refused before parsing. */
+const MAX_PARSED_DEPTH = 1_000_000;
+
+function opensTooMany(json: string): boolean {
+  if (json.length <= MAX_PARSED_DEPTH) return false;
+  let depth = 0;
+  let isInString = false;
+  for (const [token] of json.matchAll(/\\.|["[\]{}]/g)) {
+    if (token === '"') isInString = !isInString;
+    else if (!isInString) depth += '[{'.includes(token) ? 1 : -1;
+    if (depth > MAX_PARSED_DEPTH) return true;
+  }
+  return false;
+}
 
 const isDeeper = (value: unknown, levels: number): boolean =>
   typeof value === 'object' &&

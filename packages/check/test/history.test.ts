@@ -170,3 +170,11 @@ describe('faulty models', () => {
     expect(linearizable(history, model).verdict).toBe('illegal');
   });
 });
+
+test('extreme nesting is refused before parsing, unless the brackets are in a string', () => {
+  const brackets = '['.repeat(1_000_001);
+  expect(() => parseHistory(`{"value":${brackets}`)).toThrow('nested deeper');
+  expect(parseHistory(JSON.stringify({ process: 1, type: 'invoke', f: 'write', value: `"${brackets}` }))).toHaveLength(
+    1,
+  );
+});

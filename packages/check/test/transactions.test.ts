@@ -196,3 +196,13 @@ describe('invalid input', () => {
     (options) => expect(() => checkTransactions([], options as never)).toThrow(Object.keys(options)[0]),
   );
 });
+
+test.each(['info', 'fail'] as const)('a history whose only transaction ends with %s is unknown', (type) => {
+  const call = { process: 1, f: 'txn', value: [['append', 'x', 1]] };
+  expect(
+    checkTransactions([
+      { ...call, type: 'invoke' },
+      { ...call, type },
+    ]).verdict,
+  ).toBe('unknown');
+});

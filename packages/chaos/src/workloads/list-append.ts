@@ -145,7 +145,7 @@ function checkLists(history: readonly RecordedEvent[], level: IsolationLevel): F
     anomalies: found,
     missingWrites: losses[0]?.invocations.length ?? 0,
     successes: { appends, reads: committed.length - appends },
-    isUndecided: verdict === 'unknown',
+    isUndecided: verdict === 'unknown' && committed.length > 0,
   };
 }
 

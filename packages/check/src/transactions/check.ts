@@ -65,7 +65,7 @@ export function checkTransactions(
   const lost = findLostWrites(keys, level === 'strict-serializable');
   if (anomalies.length === 0) {
     const warnings = lost === null ? [] : [lost.anomaly];
-    return { verdict: isComplete ? 'ok' : 'unknown', level, counts, anomalies, warnings };
+    return { verdict: isComplete && counts.ok > 0 ? 'ok' : 'unknown', level, counts, anomalies, warnings };
   }
   if (!lost?.isCorroborated) return { verdict: 'illegal', level, counts, anomalies, warnings: [] };
   // One lost write causes cycles of many kinds, which would hide their cause. Report only those on other keys.

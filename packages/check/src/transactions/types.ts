@@ -93,7 +93,7 @@ export interface TransactionOptions {
 
 /** The result of {@link checkTransactions}. */
 export interface TransactionVerdict {
-  /** `unknown` means that the step limit was reached, which cannot happen if every key is read at the end. */
+  /** `unknown` means that no transaction committed, or the step limit was reached. Final reads of all keys avoid the limit. */
   readonly verdict: 'ok' | 'illegal' | 'unknown';
   readonly level: IsolationLevel;
   /** Number of transactions by outcome. A history in which few are `ok` proves little. */

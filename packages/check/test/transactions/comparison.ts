@@ -17,7 +17,8 @@ export function compareWithBruteForce(level: IsolationLevel, seeds: number): Rec
     const { history, transactions } = randomTransactions(seed);
     try {
       const { verdict, anomalies } = checkTransactions(history, { level });
-      assert.equal(verdict, hasExecution(transactions, level) ? 'ok' : 'illegal');
+      const ifValid = transactions.some(({ outcome }) => outcome === 'ok') ? 'ok' : 'unknown';
+      assert.equal(verdict, hasExecution(transactions, level) ? ifValid : 'illegal');
       for (const anomaly of anomalies) if (anomaly.cycle.length > 0) verifyCycle(anomaly, transactions);
       for (const name of [verdict, ...anomalies.map((each) => each.name)]) seen[name] = (seen[name] ?? 0) + 1;
     } catch (cause) {

@@ -142,10 +142,26 @@ async function checkFile(context: Context, source: Source, options: Options): Pr
   const { name } = source;
   const hasTransactions = options.model === LIST_APPEND;
   let history: readonly FileEvent[] = [];
-  try {
-    history = await readHistory(context, source, { hasTransactions, independent });
+  async function check(events: readonly FileEvent[]): Promise<Report> {
+    history = events;
     if (hasTransactions) return reportIsolation(context, name, history, { level, steps });
-    return await reportLinearizability(context, name, history, { model: modelOf(options), steps, explainSteps });
+    return reportLinearizability(context, name, history, { model: modelOf(options), steps, explainSteps });
+  }
+  try {
+    const { listed, byTime } = await readHistory(context, source, { hasTransactions, independent });
+    const report = await check(listed);
+    if (byTime === undefined) return report;
+    if (report.verdict !== 'ok') {
+      context.note(`${name}: the events are not in order of time, and were checked in the order of the file`);
+      return report;
+    }
+    const other = await check(byTime);
+    if (other.verdict === 'illegal')
+      throw inputError(
+        `${name}: the history is valid in the order of the file, but has a violation in the order of its times`,
+        'Sort the events by time. If the times come from different clocks, remove them.',
+      );
+    return other.verdict === 'ok' ? report : other;
   } catch (error) {
     if (error instanceof HistoryError)
       throw inputError(

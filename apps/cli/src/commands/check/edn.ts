@@ -25,7 +25,7 @@ interface EdnMap {
 
 const FIELDS: readonly string[] = ['process', 'type', 'f', 'key', 'value', 'time'];
 /** Values are converted recursively. `parseEvent` has the same limit. */
-const MAX_DEPTH = 1_000;
+export const MAX_DEPTH = 1_000;
 
 /** Whether an event is EDN. The first key of a JSON object is a string. */
 export const isEdn = (event: string): boolean => /^\{[\s,]*[:;#]/.test(event);

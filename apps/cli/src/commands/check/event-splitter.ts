@@ -3,17 +3,20 @@
  * then parsed separately, so that an error names the event's line and the document is never in memory as a whole.
  */
 import { HistoryError } from '@dsys/check';
+import { MAX_DEPTH } from './edn.js';
 
 /** Between events: a comment, an EDN tag such as `#jepsen.history.Op`, the discard marker, or any other character. */
 const OUTER_TOKEN = /;.*|#[a-z:][^\s,{[(]*|#_|[^\s,]/gi;
-/** Within an event: an escape or EDN character literal, a quote, the start of a comment, or a bracket. */
-const INNER_TOKEN = /\\.|[";[\](){}]/g;
+/** Within an event: an escape or EDN character literal, a quote, the start of a comment or tag, or a bracket. */
+const INNER_TOKEN = /\\.|[";[\](){}]|(?<!#)#(?!#)/g;
 const MAX_EVENT_CHARACTERS = 256 * 2 ** 20;
 
 export class EventSplitter {
   readonly #onEvent: (text: string, line: number) => void;
   #vectorLine: number | null = null;
   #event: { readonly line: number; text: string; depth: number; isInString: boolean } | null = null;
+  /** Number of EDN tags since the last bracket or quote. Each nests the value that follows it. */
+  #tags = 0;
   #discardsNext = false;
 
   constructor(onEvent: (text: string, line: number) => void) {
@@ -78,6 +81,10 @@ export class EventSplitter {
       if (token === '"') event.isInString = !event.isInString;
       else if (!event.isInString && '[({'.includes(token)) event.depth++;
       else if (!event.isInString && '])}'.includes(token)) event.depth--;
+      this.#tags = token === '#' && !event.isInString ? this.#tags + 1 : 0;
+      // A parser allocates for each level. The event itself is one more.
+      if (event.depth + this.#tags > MAX_DEPTH + 1)
+        throw new HistoryError('line', event.line, `a value is nested deeper than ${MAX_DEPTH} levels`);
     } while (event.depth > 0);
 
     const end = INNER_TOKEN.lastIndex;

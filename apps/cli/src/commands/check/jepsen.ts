@@ -56,9 +56,21 @@ export function withIndependentKeys(history: readonly FileEvent[]): FileEvent[] 
   });
 }
 
-/** Drops the times if they ever decrease. The order of events is authoritative, and times are only displayed. */
-export function withUsableTimes(history: FileEvent[]): FileEvent[] {
+/**
+ * If the times ever decrease, returns the events in the file's order and in the order of their times, both without times.
+ * Real histories have small steps back, so they cannot be refused: 1.1 ms in `data/mutex/bad/etcd.edn` of jepsen-io/knossos.
+ */
+export function possibleOrders(history: FileEvent[]): { listed: FileEvent[]; byTime?: FileEvent[] } {
   const times = history.flatMap(({ time }) => time ?? []);
-  if (times.every((time, i) => i === 0 || time >= times[i - 1]!)) return history;
-  return history.map(({ time: _, ...event }) => event);
+  if (times.every((time, i) => i === 0 || time >= times[i - 1]!)) return { listed: history };
+  // The events of one process keep their order, and an event without a time follows the one before it.
+  const latest = new Map<unknown, number>();
+  let previous = times[0]!;
+  const timed = history.map(({ time = previous, ...event }) => {
+    previous = Math.max(time, latest.get(event.process) ?? time);
+    latest.set(event.process, previous);
+    return { event, time: previous };
+  });
+  const listed = timed.map(({ event }) => event);
+  return { listed, byTime: timed.sort((a, b) => a.time - b.time).map(({ event }) => event) };
 }

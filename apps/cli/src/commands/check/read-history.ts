@@ -6,7 +6,7 @@ import { startProgress } from '../../shared/progress.js';
 import type { Source } from '../../shared/source.js';
 import { ednToJson, isEdn } from './edn.js';
 import { EventSplitter } from './event-splitter.js';
-import { type FileEvent, isIndependent, withIndependentKeys, withoutNemesis, withUsableTimes } from './jepsen.js';
+import { type FileEvent, isIndependent, possibleOrders, withIndependentKeys, withoutNemesis } from './jepsen.js';
 
 const MAX_BYTES = 512 * 2 ** 20;
 /** A client's value may be long, but an endless line must not fill the memory. */
@@ -26,7 +26,7 @@ export async function readHistory(
   context: Context,
   source: Source,
   { hasTransactions, independent }: ReadOptions,
-): Promise<FileEvent[]> {
+): Promise<ReturnType<typeof possibleOrders>> {
   const events: FileEvent[] = [];
   const addJson = (json: string, line: number): void => {
     events.push(Object.assign(parseEvent(hasTransactions ? withDefaults(json) : json, line), { line }));
@@ -50,7 +50,7 @@ export async function readHistory(
     context.note(`${source.name}: values are read as [key value] pairs of jepsen.independent`);
     history = withIndependentKeys(history);
   }
-  return isDocument ? withUsableTimes(history) : history;
+  return isDocument ? possibleOrders(history) : { listed: history };
 }
 
 /** Visits the lines that are not blank. They are not retained, because that would double the memory of a long history. */

@@ -19,7 +19,7 @@ export function reportIsolation(
   const title = { ok: level, illegal: `not ${level}`, unknown: 'undecided' }[verdict];
   const size = `${plural(counts.ok, 'transaction')} committed, ${count(counts.fail)} failed, ${count(counts.info)} unknown`;
   const remarks: string[] = [];
-  if (verdict === 'unknown')
+  if (verdict === 'unknown' && counts.ok > 0)
     remarks.push('Too many appends were never read. Read every key at the end, or raise --steps.');
   if (counts.ok === 0) remarks.push('Warning: no transaction committed, so this history proves nothing.');
   if (warnings.length > 0)
