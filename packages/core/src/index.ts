@@ -6,6 +6,19 @@
  * This entry point is synchronous and works in any runtime. `@dsys/core/driver` runs a protocol over a transport,
  * storage and a clock.
  */
+
+export {
+  below,
+  between,
+  chance,
+  nextUint32,
+  pick,
+  type Random,
+  seededRandom,
+  shuffle,
+  split,
+  unit,
+} from '@dsys/codec/random';
 export type { ApplyWork } from './apply-queue.js';
 export { type BufferedStateMachine, withBufferedSnapshots } from './buffered-snapshots.js';
 export type { Core, CoreOf, Rename } from './core.js';
@@ -43,7 +56,6 @@ export type {
 export type { Flush } from './persist-queue.js';
 export type { Protocol, Recovered, Recovery } from './protocol.js';
 export type { ProtocolTypes } from './protocol-types.js';
-export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from '@dsys/codec/random';
 export type { StateMachine } from './state-machine.js';
 export { type PositionMismatch, StorageOutOfOrder } from './storage-out-of-order.js';
 export { suspendResumeHooks, suspendResumeInput } from './suspend-resume.js';

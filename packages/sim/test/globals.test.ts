@@ -1,7 +1,11 @@
-import { randomBytes, randomInt } from 'node:crypto';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { generateKeyPair, randomBytes, randomInt, scrypt, scryptSync } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { createServer, type ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { setTimeout as sleep, setInterval as ticks } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import * as zlib from 'node:zlib';
 import { linearizable, register } from '@dsys/check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -127,6 +131,14 @@ describe('simulated time and randomness', () => {
     expect(fired).toEqual(['immediate 1', 'interval 20', 'interval 40', 'AbortError 50', 'refreshed 110']);
   });
 
+  test('a timer sees the AsyncLocalStorage of the code that set it', async () => {
+    const tenant = new AsyncLocalStorage<string>();
+    const seenBy = (name: string) =>
+      tenant.run(name, () => new Promise((resolve) => setTimeout(() => resolve(tenant.getStore()), 5)));
+    expect(await onNode(() => Promise.all(['x', 'y'].map(seenBy)))).toEqual(['x', 'y']);
+    tenant.disable();
+  });
+
   test('random values depend only on the seed', async () => {
     const draw = () => [
       Math.random(),
@@ -147,6 +159,49 @@ describe('simulated time and randomness', () => {
     expect(setTimeout(() => undefined).close().constructor.name).toBe('Timeout');
     await run;
     expect(globals()).toEqual(before);
+  });
+});
+
+describe('work on the thread pool', () => {
+  // These references are saved before the run, as at the top of a module.
+  const [gzip, gunzip, brotli] = [promisify(zlib.gzip), promisify(zlib.gunzip), promisify(zlib.brotliCompress)];
+  const derive = promisify<string, string, number, object, Buffer>(scrypt);
+  const text = 'text '.repeat(10_000);
+  const digest = () => crypto.subtle.digest('SHA-256', new Uint8Array(8));
+
+  test.each<[string, () => Promise<unknown>]>([
+    ['gzip and gunzip', async () => String(await gunzip(await gzip(text)))],
+    ['gunzip of invalid data', () => gunzip('invalid').catch(({ code }) => code)],
+    ['Brotli', () => brotli('text')],
+    [
+      'CompressionStream',
+      () => new Response(new Response(text).body!.pipeThrough(new CompressionStream('gzip'))).text(),
+    ],
+    ['scrypt', async () => [await derive('a', 'b', 8, { N: 1024 }), scryptSync('a', 'b', 8, { N: 2 })]],
+    ['subtle.digest', async () => new Uint8Array(await digest())],
+    ['an invalid subtle.digest', () => crypto.subtle.digest('none', new Uint8Array(8)).catch(({ name }) => name)],
+  ])('%s gives the real result within a few virtual milliseconds', async (_, work) => {
+    const timed = async () => [await work(), performance.now() - 10];
+    const [result, ms] = await onNode(timed);
+    expect(result).toEqual(await work());
+    expect(ms).toBeLessThan(10);
+    expect(await onNode(timed)).toEqual([result, ms]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['node:crypto.generateKeyPair', () => generateKeyPair('ed25519', {}, () => undefined)],
+    ['crypto.subtle.generateKey', () => crypto.subtle.generateKey('Ed25519', false, ['sign'])],
+    ['crypto.subtle.sign with ECDSA', () => crypto.subtle.sign('ECDSA', null as never, new Uint8Array(1))],
+  ])('%s is refused, because its result is random', async (called, call) => {
+    await expect(onNode(call)).rejects.toMatchObject({ code: 'real-world', called });
+  });
+
+  test.each<[string, () => unknown]>([
+    ['asynchronous node:zlib', () => gzip(text)],
+    ['node:crypto.scrypt', () => scrypt('a', 'b', 8, () => undefined)],
+    ['crypto.subtle.digest', digest],
+  ])('without simulated globals, %s is refused', async (called, start) => {
+    await expect(simulateService({ name: 'x', nodes: ['a'], start }, { seed: 1 })).rejects.toMatchObject({ called });
   });
 });
 
@@ -203,6 +258,19 @@ describe('simulated fetch', () => {
         () => () => JSON.parse(''),
       ),
     ).toBe(500);
+  });
+
+  test.each([
+    ['an Express app', Object.assign(() => undefined, { listen: () => undefined })],
+    ['a server', createServer()],
+    ['a (req, res) listener', (_: unknown, response: ServerResponse) => response.end()],
+  ])('a request to %s fails the run', async (name, app) => {
+    await expect(
+      onNode(
+        () => outcomeOf('http://b'),
+        () => app,
+      ),
+    ).rejects.toThrow(`start returned ${name}`);
   });
 
   test('env.transport still works beside it', async () => {

@@ -26,7 +26,7 @@ describeWith([REDIS], 'the quick start of @dsys/chaos', () => {
     chmodSync(folder, 0o755);
     const tarballs = new Map<string, string>();
     for (const member of published(readMembers(ROOT)))
-      if (/\/(?:chaos|check|codec|core|hash|transport|wal)$/.test(member.folder))
+      if (/\/(?:chaos|check|codec|hash)$/.test(member.folder))
         tarballs.set(member.manifest.name, await pack(member, join(folder, 'tarballs')));
     const user = { ours: ['@dsys/chaos'], others: { vitest: versionOf('vitest'), iovalkey: versionOf('iovalkey') } };
     cwd = (await install(join(folder, 'projects'), { user }, tarballs)).user.folder;

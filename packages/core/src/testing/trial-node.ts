@@ -1,3 +1,4 @@
+import { below, chance, nextUint32, type Random } from '@dsys/codec/random';
 import type { Lane, NodeId } from '@dsys/transport';
 import { MemoryDisk, SnapshotDigest, type SnapshotInfo } from '@dsys/wal';
 import type { ApplyWork } from '../apply-queue.js';
@@ -7,7 +8,6 @@ import type { Input, Ref } from '../input.js';
 import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../output.js';
 import type { Flush } from '../persist-queue.js';
 import type { ProtocolTypes } from '../protocol-types.js';
-import { below, chance, nextUint32, type Random } from '@dsys/codec/random';
 import { Intercepted } from './intercept.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';

@@ -4,9 +4,9 @@
  * simulator.
  */
 import { InvariantViolation } from '@dsys/codec';
+import { below, between, chance, pick, type Random, seededRandom, split } from '@dsys/codec/random';
 import type { NodeId } from '@dsys/transport';
 import type { ProtocolTypes } from '../protocol-types.js';
-import { below, between, chance, pick, type Random, seededRandom, split } from '@dsys/codec/random';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';
 import { TrialNode } from './trial-node.js';

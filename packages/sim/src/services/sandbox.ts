@@ -9,6 +9,7 @@
 import { BrandedError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { runtime, turnsOf } from './turn.js';
+import { zlibHandlePrototypes } from './zlib-handles.js';
 
 /**
  * A simulated service called a real timer, clock, random generator or network API.
@@ -117,11 +118,7 @@ const FORBIDDEN: readonly (readonly [path: string, instead: string])[] = [
   ['Math.random', CHANCE],
   ['crypto.getRandomValues', CHANCE],
   ['crypto.randomUUID', CHANCE],
-  ['crypto.subtle.digest', NOTHING],
-  ['crypto.subtle.sign', NOTHING],
-  ['crypto.subtle.verify', NOTHING],
-  ['crypto.subtle.importKey', NOTHING],
-  ['crypto.subtle.generateKey', NOTHING],
+  ['crypto.subtle.generateKey', 'a key that was generated before the run'],
   ['fetch', WIRE],
   ['WebSocket', WIRE],
   ['XMLHttpRequest', WIRE],
@@ -145,17 +142,54 @@ const FORBIDDEN_IN_NODE: readonly (readonly [module: string, name: string, inste
   ['crypto', 'randomFillSync', CHANCE],
 ];
 
+export const SUBTLE_METHODS: readonly string[] = [
+  'digest',
+  'sign',
+  'verify',
+  'encrypt',
+  'decrypt',
+  'importKey',
+  'exportKey',
+  'deriveBits',
+  'deriveKey',
+  'wrapKey',
+  'unwrapKey',
+];
+const ASYNC_CRYPTO = [
+  'pbkdf2',
+  'scrypt',
+  'hkdf',
+  'checkPrime',
+  'generatePrime',
+  'generateKey',
+  'generateKeyPair',
+  'randomFill',
+];
+
 type Bag = Record<string, unknown>;
 
 function install(): () => void {
   const undo: (() => void)[] = [];
   for (const [path, instead] of FORBIDDEN) undo.push(forbid(...locate(path), path, instead));
-  undo.push(forbidDates());
+  undo.push(forbidDates(), ...forbidThreadPool());
   const load = runtime().process?.getBuiltinModule;
   for (const [module, name, instead] of load === undefined ? [] : FORBIDDEN_IN_NODE)
     undo.push(forbid(load!(`node:${module}`), name, `${name} of node:${module}`, instead));
   undo.push(catchTheUncaught());
   return publish(undo);
+}
+
+/** Work on the thread pool finishes at a real time. Processes with simulated globals are exempt, as they never are `inside`. */
+function forbidThreadPool(): (() => void)[] {
+  const instead = `${NOTHING}, or globals: 'simulated'`;
+  const paths = [
+    ...SUBTLE_METHODS.map((name) => `crypto.subtle.${name}`),
+    ...ASYNC_CRYPTO.map((name) => `node:crypto.${name}`),
+  ];
+  return [
+    ...paths.map((path) => forbid(...locate(path), path, instead, () => inside)),
+    ...zlibHandlePrototypes().map((handle) => forbid(handle, 'write', 'asynchronous node:zlib', instead, () => inside)),
+  ];
 }
 
 /** Updates the bindings of ES modules that have imported replaced names. Returns a function that undoes the replacements. */

@@ -48,6 +48,7 @@ export interface ReplayedService<S, Op = unknown> extends ReplayedIn<ServiceWorl
  *
  * @throws RangeError if an option is invalid.
  * @throws RealWorldError if the service uses a real timer, clock, random generator or network API.
+ * @throws TypeError if `start` returns a service that needs `node:http`, or one whose state all its processes share.
  * @example
  * ```ts
  * import { type ServiceSystem, simulateService } from '@dsys/sim';

@@ -29,6 +29,7 @@ export interface ServiceSystem<S, Op = unknown> {
   /**
    * Starts the service and recovers its state from `env.storage`. Clients send requests after the result has resolved.
    * Frames arrive as soon as a receiver is registered. An error thrown here, or uncaught later, fails the node.
+   * Create all state here: the run rejects if several processes get the same service, and its answers show shared state.
    */
   start(env: ServiceEnv): S | Promise<S>;
   /**

@@ -21,7 +21,7 @@ import { checkNodes } from '../world.js';
 import type { LifeHost } from './life.js';
 import { ServiceNode } from './node.js';
 import type { RunRequest, ServiceRun } from './run-control.js';
-import { enter, type Inside, leave, type RealWorldError, turn } from './sandbox.js';
+import { enter, type Inside, leave, turn } from './sandbox.js';
 import type { ServiceEvent, ServiceOutcome, ServiceSystem } from './system.js';
 
 /** Options of {@link ServiceWorld}. */
@@ -88,7 +88,10 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   /** The next acceptable frame number per lane. Earlier frames count as lost. */
   private readonly delivered = new Map<string, number>();
   private readonly acted = new Set<ServiceNode<S>>();
-  private escape: RealWorldError | null = null;
+  private escape: Error | null = null;
+  /** Real work on the thread pool, which must finish before the next event. */
+  private readonly work: Promise<unknown>[] = [];
+  private readonly services: LifeHost['services'] = new WeakMap();
   /** Nodes that have not had their first start yet. */
   private toStart: ServiceNode<S>[] = [];
   /** The reading of each node's clock when the run started. */
@@ -183,6 +186,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   async settle(): Promise<void> {
     do await turn();
     while (this.startNext() || this.completeFused());
+    if (this.work.length > 0) await Promise.all(this.work.splice(0));
     if (this.escape !== null) throw this.escape;
     for (const node of this.acted) {
       this.watcher?.stepped(node);
@@ -257,7 +261,13 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
       const asked = this.ledger.answer(node.id, ref);
       if (asked !== undefined) this.hear(asked, outcome);
     };
-    void node.life!.run(async () => workload.ask(service, op)).then(hear, () => hear({ type: 'info' }));
+    void node
+      .life!.answer(
+        op,
+        async () => workload.ask(service, op),
+        (outcome) => outcome,
+      )
+      .then(hear, () => hear({ type: 'info' }));
   }
 
   /**
@@ -380,6 +390,8 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
       escaped: (error) => {
         this.escape ??= error;
       },
+      waitFor: (work) => void this.work.push(work),
+      services: this.services,
       localMs: () => node.nowMs(this.now),
       suspendedMs: () => node.suspendedMs,
       flushing: () => this.watcher?.flushing(node),

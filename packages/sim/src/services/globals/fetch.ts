@@ -64,13 +64,29 @@ function redirected(request: RequestData, { status, headers }: ResponseData): Re
   return { method: 'GET', url: href, headers: kept.filter(([name]) => !name.startsWith('content-')), body: null };
 }
 
-/** Passes a request to a service that is a handler or has a `fetch` method. Returns null for other services. */
-export function serve(service: unknown, request: RequestData): Promise<ResponseData> | null {
+/** V8's message when a `(req, res)` listener uses its missing second argument. */
+const MISSING_RES = /of undefined \(\w+ '(?:end|writeHead|setHeader|statusCode)'\)/;
+
+/**
+ * Passes a request to a service that is a handler or has a `fetch` method. Returns null for other services.
+ *
+ * @param refuse - Called with the description of a service that needs `node:http`.
+ */
+export function serve(
+  service: unknown,
+  request: RequestData,
+  refuse: (what: string) => void,
+): Promise<ResponseData> | null {
   const handler = (service as { fetch?: unknown } | null)?.fetch ?? service;
-  if (typeof handler !== 'function') return null;
+  const isServer = typeof (handler as { listen?: unknown } | null)?.listen === 'function';
+  if (isServer) refuse(typeof handler === 'function' ? 'an Express app' : 'a server, such as Fastify or Koa,');
+  if (isServer || typeof handler !== 'function') return null;
   const respond = async (): Promise<ResponseData> =>
     dataOf(await handler.call(service, new Request(request.url, { ...request, body: bodyOf(request) })));
-  return respond().catch((error: unknown) => dataOf(new Response(String(error), { status: 500 })));
+  return respond().catch((error: unknown) => {
+    if (handler.length > 1 && MISSING_RES.test(String(error))) refuse('a (req, res) listener');
+    return dataOf(new Response(String(error), { status: 500 }));
+  });
 }
 
 async function dataOf(response: unknown): Promise<ResponseData> {

@@ -1,25 +1,7 @@
-/**
- * Routes calls of global functions to the simulated process that makes them, and all other calls to the sandbox.
- *
- * The caller is identified by an `AsyncLocalStorage`. The sandbox's own attribution ends with an event's microtasks,
- * but ordinary code also continues in `process.nextTick`. The storage slows down every promise, so it is enabled only
- * during runs that have simulated globals.
- */
-import { type Caller, extendSandbox, forbid, locate, replace } from '../sandbox.js';
-import { runtime } from '../turn.js';
-
-/** Implementations by path, such as `Date.now` or `node:timers.setTimeout`. All processes have the same paths. */
-export type Implementations = Readonly<Record<string, (...args: never[]) => unknown>>;
-
-export interface ProcessContext extends Caller {
-  readonly implementations: Implementations;
-}
-
-interface ContextStorage {
-  run<T>(context: ProcessContext, code: () => T): T;
-  getStore(): ProcessContext | undefined;
-  disable(): void;
-}
+/** Routes calls of global functions to the simulated process that makes them, and all other calls to the sandbox. */
+import { extendSandbox, forbid, locate, replace } from '../sandbox.js';
+import { currentProcess, enableContexts, hasContexts } from './context.js';
+import { simulateThreadPool } from './thread-pool.js';
 
 type Callable = (...args: unknown[]) => unknown;
 
@@ -44,6 +26,8 @@ const REAL_IO: Readonly<Record<string, readonly string[]>> = {
     'node:net.Socket.prototype.connect',
     'node:net.Server.prototype.listen',
     'node:dgram.createSocket',
+    'node:dns.lookup',
+    'node:dns/promises.lookup',
   ],
   'env.storage': [
     ...FILE_FUNCTIONS.flatMap((name) => [`node:fs.${name}`, `node:fs/promises.${name}`]),
@@ -51,33 +35,18 @@ const REAL_IO: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-let storage: ContextStorage | null = null;
-
-/** Runs code, and everything that it schedules, as part of a process. */
-export const runIn = <T>(context: ProcessContext, code: () => T): T =>
-  storage === null ? code() : storage.run(context, code);
-
-const currentProcess = (): ProcessContext | null => storage?.getStore() ?? null;
-
 /** Intercepts these functions for as long as the sandbox is installed. */
 export function intercept(paths: readonly string[]): void {
-  if (storage !== null) return;
-  const hooks = runtime().process?.getBuiltinModule?.('node:async_hooks');
-  if (hooks === undefined) throw new TypeError("globals: 'simulated' requires Node.js; in other runtimes, use env");
-  extendSandbox(currentProcess, () => {
-    storage = new (hooks['AsyncLocalStorage'] as new () => ContextStorage)();
-    return [
-      () => {
-        storage!.disable();
-        storage = null;
-      },
-      ...paths.map(redirect),
-      redirectDates(),
-      ...Object.entries(REAL_IO).flatMap(([instead, forbidden]) =>
-        forbidden.map((path) => forbid(...locate(path), path, instead, currentProcess)),
-      ),
-    ];
-  });
+  if (hasContexts()) return;
+  extendSandbox(currentProcess, () => [
+    enableContexts(),
+    ...simulateThreadPool(),
+    ...paths.map(redirect),
+    redirectDates(),
+    ...Object.entries(REAL_IO).flatMap(([instead, forbidden]) =>
+      forbidden.map((path) => forbid(...locate(path), path, instead, currentProcess)),
+    ),
+  ]);
 }
 
 function redirect(path: string): () => void {
@@ -88,7 +57,9 @@ function redirect(path: string): () => void {
 
 /** The entry point of every redirected call. The stack frame below it is the service's. */
 export function dispatch(this: { path: string }, target: Callable, self: unknown, args: unknown[]): unknown {
-  return Reflect.apply(currentProcess()?.implementations[this.path] ?? target, self, args);
+  const context = currentProcess();
+  context?.used?.add(this.path);
+  return Reflect.apply(context?.implementations[this.path] ?? target, self, args);
 }
 
 /** Makes `Date()` and `new Date()` follow the redirected `Date.now`. */

@@ -3,10 +3,11 @@ import type { Lane, NodeId } from '@dsys/transport';
 import { RealWorldError } from '../sandbox.js';
 import type { ServiceEnv } from '../system.js';
 import type { Carrier } from '../transport.js';
-import { fetchOf, loadFetchClasses, serve } from './fetch.js';
-import { HttpEndpoint } from './http-endpoint.js';
+import { type ProcessContext, runIn } from './context.js';
+import { fetchOf, loadFetchClasses } from './fetch.js';
+import { type EndpointHost, HttpEndpoint } from './http-endpoint.js';
 import { isHttpFrame } from './http-messages.js';
-import { dispatch, intercept, type ProcessContext, runIn } from './interception.js';
+import { dispatch, intercept } from './interception.js';
 import { randomnessOf } from './randomness.js';
 import { clocksOf, timersOf } from './time.js';
 
@@ -18,7 +19,9 @@ export interface GlobalsHost {
   /** The reading of the node's clock when the run started. */
   readonly runStartMs: number;
   /** Fails the run, even if the service catches the error. */
-  escaped(error: RealWorldError): void;
+  escaped(error: Error): void;
+  /** Stops virtual time until real work has finished. */
+  waitFor(work: Promise<unknown>): void;
 }
 
 /** The simulated clocks, timers, randomness and `fetch` of one service process. They end with its `env`. */
@@ -28,14 +31,14 @@ export class ProcessGlobals {
   readonly #endpoint: HttpEndpoint;
   readonly #context: ProcessContext;
 
-  constructor(env: ServiceEnv, host: GlobalsHost, service: () => unknown) {
+  constructor(env: ServiceEnv, host: GlobalsHost, serve: EndpointHost['serve']) {
     this.#env = env;
     this.#host = host;
     this.#endpoint = new HttpEndpoint({
       clock: env.clock,
       random: split(env.random, 'connections'),
       send: (to, frame, lane) => this.#send(to, frame, lane),
-      serve: (request) => serve(service(), request),
+      serve,
     });
     const implementations = {
       ...clocksOf(env.clock, host.runStartMs),
@@ -43,14 +46,14 @@ export class ProcessGlobals {
       ...randomnessOf(split(env.random, 'globals')),
       fetch: fetchOf(this.#endpoint, (hostname) => this.#resolve(hostname)),
     };
-    this.#context = { node: env.id, caught: host.escaped, implementations };
+    this.#context = { node: env.id, caught: host.escaped, waitFor: host.waitFor, implementations };
     loadFetchClasses();
     intercept(Object.keys(implementations));
   }
 
-  /** Runs code with these globals. */
-  run<T>(code: () => T): T {
-    return runIn(this.#context, code);
+  /** Runs code with these globals, and adds the names of those that it calls to `used`. */
+  run<T>(code: () => T, used?: Set<string>): T {
+    return runIn(used === undefined ? this.#context : { ...this.#context, used }, code);
   }
 
   /** Handles a frame, or returns false if it is for `env.transport`. */

@@ -1,7 +1,7 @@
 /** The clocks and timers of Node.js, on a simulated clock. */
 import { wrongType } from '@dsys/codec';
 import type { ServiceClock, SleepOptions, Timer } from '../clock.js';
-import type { Implementations } from './interception.js';
+import { type Implementations, withCurrentContext } from './context.js';
 
 /** The date at which every run starts: 2025-01-01T00:00:00Z. */
 const EPOCH_MS = 1_735_689_600_000;
@@ -34,11 +34,11 @@ export function timersOf(clock: ServiceClock): Implementations {
     const id = ++lastId;
     let timer: Timer | undefined;
     let isClosed = false;
-    const fire = (): void => {
+    const fire = withCurrentContext(() => {
       pending.delete(id);
       if (repeats) handle.refresh();
       Reflect.apply(callback, handle, args);
-    };
+    });
     const handle = {
       refresh(): object {
         if (isClosed) return handle;
