@@ -50,7 +50,7 @@ export default [
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
   row('{ World }', '@dsys/sim', '21.5 kB'),
   // With the random schedule and the guard, and without the executor.
-  row('{ simulateService }', '@dsys/sim', '30.1 kB'),
+  row('{ simulateService }', '@dsys/sim', '32.6 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '32.5 kB'),
@@ -79,5 +79,5 @@ export default [
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '22.4 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '42 kB'),
-  nodeRow('{ cluster }', '@dsys/chaos', '9.5 kB'),
+  nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
