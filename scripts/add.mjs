@@ -1,41 +1,90 @@
 #!/usr/bin/env node
 /**
  * Installs packages from this clone into the project in the current folder, under their `@dsys/…` names. It writes
- * their tarballs to `vendor/dsys/`, and passes those to the project's own package manager.
+ * their tarballs to `vendor/dsys/`, lists them in `package.json`, and runs the project's own package manager.
+ *
+ * Packages from different commits may be incompatible, and the projects of a workspace share what is installed. Each
+ * run therefore replaces all packages in all projects of the workspace, from one `vendor/dsys/` in its root.
  *
  * It imports nothing that has to be installed first.
  */
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { manifestIn, replaceManifest } from './add/manifest.mjs';
+import { ancestors, workspaceOf } from './add/workspace.mjs';
 import { spawnSync } from './spawn.mjs';
 
 const VENDOR = 'vendor/dsys';
+const TARBALL = /^dsys-(.+)-([0-9a-f]+)\.tgz$/;
 const LOCKFILES = { npm: 'package-lock.json', pnpm: 'pnpm-lock.yaml', yarn: 'yarn.lock' };
+/** A package that several of these fields need goes into the first of them. */
+const FIELDS = ['dependencies', 'optionalDependencies', 'devDependencies'];
 const USAGE = `Usage: node /path/to/dsys/scripts/add.mjs [--use npm|pnpm|yarn] @dsys/NAME …
 
 Run it in your project's folder. It builds the packages and their @dsys dependencies, saves them
-in ${VENDOR}/ and installs them. Packages that it added earlier are updated too.
+in ${VENDOR}/ and installs them. Packages that it added earlier are updated too, in every
+project of the workspace.
 
   --use   Package manager. Default: the one that package.json or a lockfile names, or npm.`;
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const project = process.cwd();
+const clone = realpathSync.native(dirname(dirname(fileURLToPath(import.meta.url))));
+const project = realpathSync.native(process.cwd());
+const published = new Map(
+  ['packages', 'apps']
+    .flatMap((parent) => readdirSync(join(clone, parent)).map((name) => manifestIn(join(clone, parent, name))))
+    .filter((manifest) => manifest.name !== undefined && !manifest.private)
+    .map((manifest) => [manifest.name, manifest]),
+);
+/** Functions that restore the manifests if the command fails. */
+const undoSteps = [];
 
-const { values, positionals } = readArguments();
-if (values.help) {
-  console.log(USAGE);
-  process.exit(0);
+// Node.js 20 would print a warning that `path.matchesGlob` is experimental.
+process.removeAllListeners('warning');
+try {
+  main(readArguments());
+} catch (error) {
+  fail(error.message);
 }
-if (`${project}${sep}`.startsWith(`${root}${sep}`))
-  fail(`${project} is inside the clone. Run this command in your own project's folder.`);
-const manager = values.use ?? detectManager(project);
-if (!Object.hasOwn(LOCKFILES, manager)) fail(`"${manager}" is not supported. Pass --use npm, pnpm or yarn.`);
-const names = [...new Set([...positionals.map(packageName), ...addedEarlier()])];
-if (names.length === 0) fail(`Name at least one package.\n\n${USAGE}`);
-install(pack(names));
+
+function main({ values, positionals }) {
+  if (values.help) return console.log(USAGE);
+  if (ancestors(project).includes(clone))
+    fail(`${project} is inside the clone. Run this command in your own project's folder.`);
+  const manager = values.use ?? ancestors(project).map(managerIn).find(Boolean) ?? 'npm';
+  if (!Object.hasOwn(LOCKFILES, manager)) fail(`"${manager}" is not supported. Pass --use npm, pnpm or yarn.`);
+  const named = positionals.map(packageName);
+  // Without a manifest here, the package manager would install into a parent folder.
+  if (named.length > 0 && !existsSync('package.json')) {
+    writeFileSync('package.json', '{\n  "private": true,\n  "type": "module"\n}\n');
+    undoSteps.push(() => rmSync('package.json'));
+  }
+  const { root, projects } = workspaceOf(project, manager);
+  const plans = projects
+    .map((folder) => ({ folder, fields: fieldsOfPackages(manifestIn(folder), folder === project ? named : []) }))
+    .filter(({ fields }) => fields.size > 0);
+  const names = [...new Set(plans.flatMap(({ fields }) => [...fields.keys()]))].sort();
+  if (names.length === 0) fail(`Name at least one package.\n\n${USAGE}`);
+
+  const tarballs = pack(names, join(root, VENDOR));
+  for (const plan of plans) undoSteps.push(replaceManifest(plan.folder, withTarballs(plan, tarballs)));
+  install(manager, root);
+  for (const plan of plans) verify(plan, tarballs, manager, root);
+  undoSteps.length = 0;
+  for (const folder of projects) removeReplaced(join(folder, VENDOR), tarballs);
+  console.log(`• Installed ${names.join(', ')}. Commit ${pathFrom(project, join(root, VENDOR))}/ with your project.`);
+}
 
 function readArguments() {
   try {
@@ -47,66 +96,105 @@ function readArguments() {
 
 /** Returns the full name for `raft` or `@dsys/raft`. */
 function packageName(argument) {
-  const known = ['packages', 'apps']
-    .flatMap((parent) => readdirSync(join(root, parent)).map((name) => manifestIn(join(root, parent, name))))
-    .filter((manifest) => manifest.name !== undefined && !manifest.private)
-    .map((manifest) => manifest.name);
-  const name = known.find((each) => each === argument || each === `@dsys/${argument}`);
-  return name ?? fail(`There is no package "${argument}". Choose from ${known.sort().join(', ')}.`);
+  const name = [argument, `@dsys/${argument}`].find((each) => published.has(each));
+  return name ?? fail(`There is no package "${argument}". Choose from ${[...published.keys()].sort().join(', ')}.`);
 }
 
-/** Packages from different commits may be incompatible, so each run replaces all of them. */
-function addedEarlier() {
-  const { dependencies, devDependencies } = manifestIn(project);
-  const all = Object.entries({ ...dependencies, ...devDependencies });
-  return all.filter(([, range]) => range.includes(`${VENDOR}/`)).map(([name]) => packageName(name));
-}
-
-/** Searches upward, because a workspace keeps its lockfile in its root. */
-function detectManager(folder) {
+function managerIn(folder) {
   const declared = manifestIn(folder).packageManager?.split('@')[0];
   const locked = Object.keys(LOCKFILES).find((name) => existsSync(join(folder, LOCKFILES[name])));
-  return declared ?? locked ?? (dirname(folder) === folder ? 'npm' : detectManager(dirname(folder)));
+  return declared ?? locked ?? (existsSync(join(folder, 'pnpm-workspace.yaml')) ? 'pnpm' : undefined);
 }
 
-/** Writes the tarballs to the vendor folder, and returns their file names. */
-function pack(names) {
+/** Maps the named packages, those added earlier, and their dependencies to the manifest's field that will list them. */
+function fieldsOfPackages(manifest, named) {
+  const fields = new Map();
+  function visit(name, field) {
+    if (fields.has(name) || !published.has(name)) return;
+    fields.set(name, field);
+    const { dependencies, optionalDependencies, peerDependencies } = published.get(name);
+    for (const other of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }))
+      visit(other, field);
+  }
+  for (const name of named) if (!FIELDS.some((field) => manifest[field]?.[name])) visit(name, 'dependencies');
+  for (const field of FIELDS)
+    for (const [name, range] of Object.entries(manifest[field] ?? {}))
+      if (named.includes(name) || range.replaceAll('\\', '/').includes(`${VENDOR}/`)) visit(packageName(name), field);
+  return fields;
+}
+
+/** Writes the tarballs to the vendor folder, and returns them by package name. */
+function pack(names, vendor) {
   const folder = mkdtempSync(join(tmpdir(), 'dsys-add-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const args = [join(root, 'scripts', 'run.mjs'), 'tarballs', folder, ...names];
+  const args = [join(clone, 'scripts', 'run.mjs'), 'tarballs', folder, ...names];
   if (spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0)
     fail('The packages could not be built; see above. Your project is unchanged.', 1);
-  cpSync(folder, join(project, VENDOR), { recursive: true });
+  const tarballs = new Map(tarballsIn(folder).map((each) => [each.name, { ...each, path: join(vendor, each.file) }]));
+  const missing = names.filter((name) => !tarballs.has(name));
+  if (missing.length > 0) fail(`The build wrote no tarball for ${missing.join(', ')}. Your project is unchanged.`, 1);
+  cpSync(folder, vendor, { recursive: true });
   // Many projects ignore `*.tgz`, but a fresh checkout needs these files to install.
-  writeFileSync(join(project, VENDOR, '.gitignore'), '!*.tgz\n');
-  return readdirSync(folder);
+  writeFileSync(join(vendor, '.gitignore'), '!*.tgz\n');
+  return tarballs;
 }
 
-function install(tarballs) {
-  // Without a manifest here, the package manager would install into a parent folder.
-  if (!existsSync('package.json')) writeFileSync('package.json', '{\n  "private": true,\n  "type": "module"\n}\n');
-  const nameOf = (file) => file.replace(/^dsys-(.+)-[0-9a-f]+\.tgz$/, '@dsys/$1');
-  const args = ['add', ...tarballs.map((file) => `${nameOf(file)}@file:./${VENDOR}/${file}`)];
+function tarballsIn(folder) {
+  const matches = readdirSync(folder).map((file) => TARBALL.exec(file));
+  return matches.filter(Boolean).map(([file, name, digest]) => ({ file, name: `@dsys/${name}`, digest }));
+}
+
+function withTarballs({ folder, fields }, tarballs) {
+  const manifest = manifestIn(folder);
+  for (const [name, field] of fields) {
+    for (const other of FIELDS) delete manifest[other]?.[name];
+    const entries = Object.entries({ ...manifest[field], [name]: `file:${pathFrom(folder, tarballs.get(name).path)}` });
+    manifest[field] = Object.fromEntries(entries.sort(([a], [b]) => a.localeCompare(b, 'en')));
+  }
+  return manifest;
+}
+
+function install(manager, root) {
+  // If `CI` is set, pnpm and Yarn refuse to change the lockfile by default.
+  const args = manager === 'pnpm' ? ['install', '--no-frozen-lockfile'] : ['install'];
+  process.env.YARN_ENABLE_IMMUTABLE_INSTALLS = 'false';
   console.log(`• ${manager} ${args.join(' ')}`);
-  const { status, error } = spawnSync(manager, args, { stdio: 'inherit' });
+  const { status, error } = spawnSync(manager, args, { cwd: root, stdio: 'inherit' });
   if (error) fail(`${manager} could not be started (${error.code}). Install it, or choose another with --use.`, 1);
   if (status !== 0) fail(`${manager} could not install the tarballs in ${VENDOR}/; see above.`, 1);
-  const current = new Set(tarballs.map(nameOf));
-  for (const file of readdirSync(VENDOR))
-    if (current.has(nameOf(file)) && !tarballs.includes(file)) rmSync(join(VENDOR, file));
-  console.log(`• Installed ${[...current].join(', ')}. Commit ${VENDOR}/ with your project.`);
 }
 
-function manifestIn(folder) {
-  const path = join(folder, 'package.json');
-  try {
-    return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) : {};
-  } catch (error) {
-    return fail(`${path} could not be read: ${error.message}`);
+/** Fails unless the project would load this build. A package manager can succeed without installing it. */
+function verify({ folder, fields }, tarballs, manager, root) {
+  // Yarn's Plug'n'Play has a table of packages in place of `node_modules`.
+  const pnpFile = ['.pnp.data.json', '.pnp.cjs', '.pnp.js'].map((file) => join(root, file)).find(existsSync);
+  const pnpTable = pnpFile === undefined ? '' : readFileSync(pnpFile, 'utf8');
+  // A production install may leave out the other fields.
+  const required = [...fields].filter(([, field]) => field === 'dependencies');
+  for (const [name] of required.length > 0 ? required : fields) {
+    const { file, digest } = tarballs.get(name);
+    const copies = ancestors(folder).map((each) => manifestIn(join(each, 'node_modules', name)));
+    if (pnpTable.includes(file) || copies.find((copy) => copy.name === name)?.dsysDigest === digest) continue;
+    const remedy = 'Check that its settings and its workspace include this project, and that dry-run is off.';
+    fail(`${manager} reported success, but did not install ${file} in ${folder}. ${remedy}`, 1);
   }
+}
+
+/** Removes older tarballs, and the whole folder if a project of the workspace had its own. */
+function removeReplaced(vendor, tarballs) {
+  if (!existsSync(vendor)) return;
+  for (const { file, name } of tarballsIn(vendor))
+    if (tarballs.has(name) && tarballs.get(name).path !== join(vendor, file)) rmSync(join(vendor, file));
+  if (readdirSync(vendor).every((file) => file === '.gitignore')) rmSync(vendor, { recursive: true });
+}
+
+/** Returns a relative path that is the same on every system. */
+function pathFrom(folder, target) {
+  return relative(folder, target).replaceAll(sep, '/');
 }
 
 function fail(message, status = 2) {
   console.error(message);
+  for (const undo of undoSteps.toReversed()) undo();
   process.exit(status);
 }

@@ -51,13 +51,16 @@ async function writeTarball(member: Member, folder: string): Promise<void> {
   // GNU tar, which Git for Windows includes, would take the `C:` of an absolute path for a host name.
   await run(dirname(original), 'tar', '-xzf', basename(original));
   const path = join(dirname(original), 'package');
-  const edit = (file: string, change: (text: string) => string): void =>
-    writeFileSync(join(path, file), change(readFileSync(join(path, file), 'utf8')));
-  edit('package.json', (text) => `${JSON.stringify(withPeers(JSON.parse(text) as Manifest), null, 2)}\n`);
-  edit('README.md', (text) => withAbsoluteLinks(text, member));
+  const read = (file: string): string => readFileSync(join(path, file), 'utf8');
+  const manifest = withPeers(JSON.parse(read('package.json')) as Manifest);
+  const readme = withAbsoluteLinks(read('README.md'), member);
+  // Package managers cache a tarball by its name, and the version changes only with a release. The digest is also in
+  // the manifest, so that `add.mjs` can check which build is installed.
+  const hash = createHash('sha256').update(readFileSync(original)).update(JSON.stringify(manifest)).update(readme);
+  const digest = hash.digest('hex').slice(0, 8);
+  writeFileSync(join(path, 'package.json'), `${JSON.stringify({ ...manifest, dsysDigest: digest }, null, 2)}\n`);
+  writeFileSync(join(path, 'README.md'), readme);
   const tarball = await pack({ ...member, path }, path);
-  // Package managers cache a tarball by its name, and the version changes only with a release.
-  const digest = createHash('sha256').update(readFileSync(tarball)).digest('hex').slice(0, 8);
   copyFileSync(tarball, join(folder, `dsys-${member.manifest.name.slice(SCOPE.length)}-${digest}.tgz`));
 }
 

@@ -1,4 +1,4 @@
-/** Runs the documented install command in empty projects, with each package manager. */
+/** Runs the documented install command in empty projects and workspaces, with each package manager. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -6,6 +6,7 @@ import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
 import { brokenPromises, extract } from '../../../scripts/check/snippets/extract.js';
+import { miniatureClone } from './miniature-clone.js';
 import { hasRecentNode, installTool, NEWEST, succeed } from './tools.js';
 
 const ADD = join(ROOT, 'scripts/add.mjs');
@@ -23,26 +24,72 @@ const MANAGERS = [
   ...(hasRecentNode() ? [{ title: 'npm 12', command: 'npm', tool: 'npm@12.2.3', frozen: ['ci'] }] : []),
 ];
 
-describe.each(MANAGERS)('$title', ({ title, command, tool, frozen }) => {
+/** Installs a package manager once, and returns functions that run programs with it. */
+function useManager({ title, tool }: (typeof MANAGERS)[number]) {
   const home = join(folder, title.replace(' ', '-'));
-  const cwd = join(home, 'my project');
   const node = title === 'npm 12' ? NEWEST : HERE;
-  const env: Record<string, string> = { NODE_OPTIONS: '', YARN_CACHE_FOLDER: join(home, 'cache') };
-  const run = (name: string, ...args: string[]) => succeed(name, args, { cwd, env });
+  const env: Record<string, string> = { CI: '1', NODE_OPTIONS: '', YARN_CACHE_FOLDER: join(home, 'cache') };
+  const runIn = (cwd: string, name: string, ...args: string[]) => succeed(name, args, { cwd, env });
   // Yarn 4 has no `node_modules` by default, so programs run through it.
-  const runNode = (...args: string[]) => (title === 'Yarn 4' ? run('yarn', 'node', ...args) : run(node.path, ...args));
+  const runNodeIn = (cwd: string, ...args: string[]) =>
+    title === 'Yarn 4' ? runIn(cwd, 'yarn', 'node', ...args) : runIn(cwd, node.path, ...args);
+
+  beforeAll(async () => {
+    if (tool === undefined) return;
+    if (!existsSync(join(home, 'tool'))) await installTool(join(home, 'tool'), tool);
+    env['PATH'] = [join(home, 'tool/node_modules/.bin'), dirname(node.path), process.env['PATH']].join(delimiter);
+    const registry = (await runIn(home, 'npm', 'config', 'get', 'registry')).trim();
+    if (title === 'Yarn 4')
+      Object.assign(env, { YARN_NPM_REGISTRY_SERVER: registry, YARN_ENABLE_GLOBAL_CACHE: 'false' });
+    if (title === 'Yarn 1') env['YARN_REGISTRY'] = registry;
+  });
+  return { home, env, runIn, runNodeIn };
+}
+
+describe.each(MANAGERS)('$title in a workspace', (manager) => {
+  const { home, runIn, runNodeIn } = useManager(manager);
+
+  test('two projects add packages, and an update in one of them moves both to the next release', async () => {
+    const clone = miniatureClone(join(home, 'the clone'));
+    const root = join(home, 'my monorepo');
+    const [a, b] = [join(root, 'apps/a'), join(root, 'services/eu/b')];
+    for (const [name, path] of Object.entries({ a, b })) {
+      mkdirSync(path, { recursive: true });
+      writeFileSync(join(path, 'package.json'), JSON.stringify({ name, version: '1.0.0' }));
+    }
+    const workspaces = ['apps/*', 'services/**'];
+    const isPnpm = manager.command === 'pnpm';
+    writeFileSync(join(root, 'package.json'), JSON.stringify({ private: true, ...(isPnpm ? {} : { workspaces }) }));
+    if (isPnpm) writeFileSync(join(root, 'pnpm-workspace.yaml'), `packages: ${JSON.stringify(workspaces)}\n`);
+    async function expectVersion(version: string): Promise<void> {
+      expect(await runNodeIn(a, '-p', "require('@dsys/hashring')")).toBe(`${version} ${version}\n`);
+      expect(await runNodeIn(b, '-p', "require('@dsys/bloom')")).toBe(`${version} ${version}\n`);
+      if (manager.command === 'npm') await runIn(root, 'npm', 'ls', '--all');
+    }
+
+    clone.release('0.1.0');
+    await runIn(a, HERE.path, clone.add, '--use', manager.command, 'hashring');
+    await runIn(b, HERE.path, clone.add, 'bloom');
+    await expectVersion('0.1.0');
+
+    clone.release('0.2.0');
+    await runIn(a, HERE.path, clone.add);
+    expect(readdirSync(join(root, 'vendor/dsys')).filter((file) => file.endsWith('.tgz'))).toHaveLength(3);
+    for (const path of [root, a, b]) rmSync(join(path, 'node_modules'), { recursive: true, force: true });
+    await runIn(root, manager.command, ...manager.frozen);
+    await expectVersion('0.2.0');
+  });
+});
+
+describe.each(MANAGERS)('$title', (manager) => {
+  const { title, command, frozen } = manager;
+  const { home, env, runIn, runNodeIn } = useManager(manager);
+  const cwd = join(home, 'my project');
+  const run = (name: string, ...args: string[]) => runIn(cwd, name, ...args);
+  const runNode = (...args: string[]) => runNodeIn(cwd, ...args);
 
   beforeAll(async () => {
     mkdirSync(cwd, { recursive: true });
-    if (tool !== undefined) {
-      await installTool(join(home, 'tool'), tool);
-      env['PATH'] = [join(home, 'tool/node_modules/.bin'), dirname(node.path), process.env['PATH']].join(delimiter);
-    }
-    if (title === 'Yarn 4') {
-      const registry = (await run('npm', 'config', 'get', 'registry')).trim();
-      Object.assign(env, { YARN_NPM_REGISTRY_SERVER: registry, YARN_ENABLE_GLOBAL_CACHE: 'false' });
-    }
-    if (title === 'Yarn 1') env['YARN_REGISTRY'] = (await run('npm', 'config', 'get', 'registry')).trim();
     // The second call must keep the first one's packages, and detect the package manager.
     await run(HERE.path, ADD, '--use', command, '@dsys/hashring', '@dsys/bloom');
     await run(HERE.path, ADD, 'kv');
