@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { extended, test } from '@dsys/machine-kit';
-import { afterAll, expect } from 'vitest';
+import { afterAll, beforeEach, expect } from 'vitest';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-built-'));
 afterAll(() => rmSync(folder, { recursive: true }));
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs bash and POSIX signals'));
 
 /**
  * Runs a shell line in which `dsys` is the built command, and returns its output and exit code. It fails if any
@@ -98,7 +99,8 @@ test('stops without an error when the output pipe is closed', async () => {
   expect(out).toMatch(/^y\t[ab]\ny\t[ab]\n$/);
 });
 
-test('reports a full disk and exits with 3', async () => {
+test('reports a full disk and exits with 3', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'needs /dev/full');
   const { code, err } = await shell('seq 1 100000 | dsys ring explain --nodes a,b > /dev/full');
   expect(code).toBe(3);
   expect(err).toContain("the output can't be written");

@@ -1,10 +1,11 @@
 /** Common usage mistakes. */
 import { readFileSync, symlinkSync } from 'node:fs';
 import { HyperLogLog } from '@dsys/hll';
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { dsys, file, missing } from './dsys.js';
 
-test('output never overwrites an input file of keys, histories or runs', async () => {
+testWith([POSIX], 'output never overwrites an input file of keys, histories or runs', async () => {
   const event = (type: string): string =>
     `${JSON.stringify({ process: 1, type, f: 'put', value: 1, at: 0, node: 'a' })}\n`;
   const text = event('invoke') + event('ok');

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { PbftNode } from '@dsys/pbft/driver';
 import { SigningKey } from '@dsys/pbft/keys';
 import { operatorListener } from '@dsys/pbft/operator';
@@ -19,7 +20,7 @@ function scratch(): string {
 }
 
 describe('dsys pbft keys', () => {
-  test('makes keys that only their owner may read, and never replaces one', async () => {
+  testWith([POSIX], 'makes keys that only their owner may read, and never replaces one', async () => {
     const folder = join(scratch(), 'keys');
     const made = await dsys(['pbft', 'keys', 'acme', 'bolt', '--out', folder]);
     expect([made.code, made.err]).toEqual([0, '']);

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { BloomFilter } from '@dsys/bloom';
 import { TopK } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
 import { dsys, file, missing } from './dsys.js';
 
@@ -76,21 +77,25 @@ describe('dsys distinct', () => {
     expect(readdirSync(folder).filter((name) => name.endsWith('.tmp'))).toEqual([]);
   });
 
-  test('a pipe or a device is written to and never replaced, and a link keeps leading to its file', async () => {
-    execFileSync('mkfifo', [at('pipe')]);
-    const [bytes] = await Promise.all([
-      readFile(at('pipe')),
-      dsys(['distinct', '--out', at('pipe')], { stdin: 'a\n' }),
-    ]);
-    expect(HyperLogLog.fromBytes(bytes).estimate()).toBe(1);
-    expect(lstatSync(at('pipe')).isFIFO()).toBe(true);
-    symlinkSync(file('monday.hll', ''), at('latest.hll'));
-    await dsys(['distinct', '--out', at('latest.hll')], { stdin: 'a\n' });
-    expect(lstatSync(at('latest.hll')).isSymbolicLink()).toBe(true);
-    expect(HyperLogLog.fromBytes(readFileSync(at('monday.hll'))).estimate()).toBe(1);
-  });
+  testWith(
+    [POSIX],
+    'a pipe or a device is written to and never replaced, and a link keeps leading to its file',
+    async () => {
+      execFileSync('mkfifo', [at('pipe')]);
+      const [bytes] = await Promise.all([
+        readFile(at('pipe')),
+        dsys(['distinct', '--out', at('pipe')], { stdin: 'a\n' }),
+      ]);
+      expect(HyperLogLog.fromBytes(bytes).estimate()).toBe(1);
+      expect(lstatSync(at('pipe')).isFIFO()).toBe(true);
+      symlinkSync(file('monday.hll', ''), at('latest.hll'));
+      await dsys(['distinct', '--out', at('latest.hll')], { stdin: 'a\n' });
+      expect(lstatSync(at('latest.hll')).isSymbolicLink()).toBe(true);
+      expect(HyperLogLog.fromBytes(readFileSync(at('monday.hll'))).estimate()).toBe(1);
+    },
+  );
 
-  test('overwriting a file preserves its permissions', async () => {
+  testWith([POSIX], 'overwriting a file preserves its permissions', async () => {
     chmodSync(file('own.top', ''), 0o600);
     await dsys(['top', '--out', at('own.top')], { stdin: 'a\n' });
     expect(statSync(at('own.top')).mode & 0o777).toBe(0o600);

@@ -1,8 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { blockThreadPool, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { openKv } from '../src/index.js';
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs mkfifo'));
 
 test("writes continue across a segment change and a snapshot while libuv's thread pool is blocked", async () => {
   const dir = newFolder('dsys-blocked-pool-');

@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs SIGSTOP'));
 
 const readme = readFileSync(join(import.meta.dirname, '../README.md'), 'utf8');
 const example = /## Quick start\n[\s\S]*?```js.*\n([\s\S]*?)\n```/.exec(readme)![1]!;

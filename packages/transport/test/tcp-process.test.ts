@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { Bundles } from '@dsys/machine-kit';
+import { Bundles, POSIX, testWith } from '@dsys/machine-kit';
 import { afterEach, expect, test } from 'vitest';
 import type { TcpTransport } from '../src/tcp/index.js';
 import { eventsOf, isUp, Network, until } from './tcp-network.js';
@@ -22,7 +22,7 @@ async function parent(options: Parameters<Network['open']>[1]): Promise<TcpTrans
   return node;
 }
 
-test('a suspended process is detected within idleTimeoutMs plus a quarter of heartbeatMs', async () => {
+testWith([POSIX], 'a suspended process is detected within idleTimeoutMs plus a quarter of heartbeatMs', async () => {
   const idleTimeoutMs = 400;
   const node = await parent({ idleTimeoutMs, heartbeatMs: 100 });
   const events = eventsOf(node);

@@ -3,9 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, copyFileSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Bundles, newFolder } from '@dsys/machine-kit';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { openLog } from '../src/file/index.js';
 import { thisMachine } from '../src/file/machine.js';
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs mkfifo'));
 
 const root = newFolder('dsys-io-');
 const program = join(root, 'program.mjs');

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, fstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { blockThreadPool, newFolder } from '@dsys/machine-kit';
+import { blockThreadPool, newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { perform } from '../src/file/file-call.js';
 import { readWhole } from '../src/file/filesystem.js';
@@ -13,19 +13,23 @@ import { nodeFiles } from '../src/file/node-files.js';
 const root = newFolder('dsys-io-');
 const { files } = thisMachine;
 
-test("a log opens, changes segments, stores a snapshot and closes while libuv's pool is blocked", async () => {
-  blockThreadPool();
-  const log = await openLog(join(root, 'blocked'), { segmentBytes: 16_384 });
-  for (let i = 0; i < 5; i++) await log.append([new Uint8Array(10_000)]);
-  const snapshot = await log.snapshots.create('state');
-  await snapshot.write(Uint8Array.of(7));
-  await snapshot.finish();
-  await log.compact(5, []);
-  expect(log.status()).toMatchObject({ firstPosition: 5, durablePosition: 5, segments: 1 });
-  expect(log.status().sharesThreadPool).toBeUndefined();
-  expect(await log.snapshots.list()).toMatchObject([{ name: 'state', bytes: 1 }]);
-  await log.close();
-});
+testWith(
+  [POSIX],
+  "a log opens, changes segments, stores a snapshot and closes while libuv's pool is blocked",
+  async () => {
+    blockThreadPool();
+    const log = await openLog(join(root, 'blocked'), { segmentBytes: 16_384 });
+    for (let i = 0; i < 5; i++) await log.append([new Uint8Array(10_000)]);
+    const snapshot = await log.snapshots.create('state');
+    await snapshot.write(Uint8Array.of(7));
+    await snapshot.finish();
+    await log.compact(5, []);
+    expect(log.status()).toMatchObject({ firstPosition: 5, durablePosition: 5, segments: 1 });
+    expect(log.status().sharesThreadPool).toBeUndefined();
+    expect(await log.snapshots.list()).toMatchObject([{ name: 'state', bytes: 1 }]);
+    await log.close();
+  },
+);
 
 test('a write and a read that exceed the shared memory are complete', async () => {
   const path = join(root, 'größer');

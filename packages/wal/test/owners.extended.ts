@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { describeWith, MOUNTS } from '@dsys/machine-kit';
+import { describeWith, LINUX, MOUNTS, testWith } from '@dsys/machine-kit';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { openLog, readLog } from '../src/file/index.js';
 import { acquireLock } from '../src/file/lock.js';
@@ -53,7 +53,7 @@ describeWith([MOUNTS], 'in containers', () => {
   });
 });
 
-test('a suspended owner keeps its log', async () => {
+testWith([LINUX], 'a suspended owner keeps its log', async () => {
   const folder = join(root, 'suspended');
   const owner = start(folder);
   await owner.hears('open 1');
@@ -67,7 +67,7 @@ test('a suspended owner keeps its log', async () => {
 
 const tokenOf = (folder: string): string => JSON.parse(readFileSync(join(folder, 'lock'), 'utf8')).token;
 
-test('a suspended owner keeps its log when its socket backlog is full', async () => {
+testWith([LINUX], 'a suspended owner keeps its log when its socket backlog is full', async () => {
   const folder = join(root, 'backlog');
   const owner = start(folder);
   await owner.hears('open 1');
@@ -78,21 +78,25 @@ test('a suspended owner keeps its log when its socket backlog is full', async ()
   await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
 });
 
-test('a running owner keeps its log when its socket is unreachable, as through a second mount', async () => {
-  const folder = join(root, 'unreachable');
-  const owner = start(folder);
-  await owner.hears('open 1');
-  // A plain file refuses connections, as a socket does when it is reached through FUSE or NFS.
-  const socket = join(folder, `lock-${tokenOf(folder)}.socket`);
-  rmSync(socket);
-  writeFileSync(socket, '');
-  expect(await probeOwner(folder, tokenOf(folder))).toBe('dead');
-  await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
-  await expect(readLog(folder)).rejects.toMatchObject(LOCKED);
-  owner.process.kill('SIGKILL');
-  await owner.ended;
-  await (await openLog(folder)).close();
-});
+testWith(
+  [LINUX],
+  'a running owner keeps its log when its socket is unreachable, as through a second mount',
+  async () => {
+    const folder = join(root, 'unreachable');
+    const owner = start(folder);
+    await owner.hears('open 1');
+    // A plain file refuses connections, as a socket does when it is reached through FUSE or NFS.
+    const socket = join(folder, `lock-${tokenOf(folder)}.socket`);
+    rmSync(socket);
+    writeFileSync(socket, '');
+    expect(await probeOwner(folder, tokenOf(folder))).toBe('dead');
+    await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
+    await expect(readLog(folder)).rejects.toMatchObject(LOCKED);
+    owner.process.kill('SIGKILL');
+    await owner.ended;
+    await (await openLog(folder)).close();
+  },
+);
 
 test('a log owned by a worker thread can be reopened only after that thread exits', async () => {
   const folder = join(root, 'worker');
@@ -112,7 +116,7 @@ test('a log owned by a worker thread can be reopened only after that thread exit
   await log.close();
 });
 
-test('a folder with a long path is locked like any other', async () => {
+testWith([LINUX], 'a folder with a long path is locked like any other', async () => {
   const folder = join(root, 'a'.repeat(100), 'b'.repeat(100));
   const log = await openLog(folder);
   expect(readdirSync(folder).filter((name) => name.endsWith('.socket')).length).toBe(1);
@@ -122,25 +126,29 @@ test('a folder with a long path is locked like any other', async () => {
   await (await openLog(folder)).close();
 });
 
-test('the first release and this one exclude each other, and take over each other’s stale locks', async () => {
-  const folder = mkdtempSync(join(root, 'releases-'));
-  const ways = [acquireLock, acquireReleased].map((acquire) => () => acquire(nodeFiles, folder, { takeOver: false }));
-  for (const [mine, theirs] of [ways, ways.toReversed()]) {
-    const lock = await mine!();
-    await expect(theirs!()).rejects.toMatchObject(LOCKED);
-    await lock.release();
-    await (await theirs!()).release();
-  }
-  expect(readdirSync(folder)).toEqual([]);
+testWith(
+  [LINUX],
+  'the first release and this one exclude each other, and take over each other’s stale locks',
+  async () => {
+    const folder = mkdtempSync(join(root, 'releases-'));
+    const ways = [acquireLock, acquireReleased].map((acquire) => () => acquire(nodeFiles, folder, { takeOver: false }));
+    for (const [mine, theirs] of [ways, ways.toReversed()]) {
+      const lock = await mine!();
+      await expect(theirs!()).rejects.toMatchObject(LOCKED);
+      await lock.release();
+      await (await theirs!()).release();
+    }
+    expect(readdirSync(folder)).toEqual([]);
 
-  const killed = join(root, 'killed-before');
-  const owner = start(killed);
-  await owner.hears('open 1');
-  owner.process.kill('SIGKILL');
-  await owner.ended;
-  expect(readdirSync(killed).filter((name) => name.endsWith('.socket')).length).toBe(1);
-  const released = await acquireReleased(nodeFiles, killed, { takeOver: false });
-  await released.release();
-  await (await openLog(killed)).close();
-  expect(readdirSync(killed).filter((name) => name.startsWith('lock'))).toEqual([]);
-});
+    const killed = join(root, 'killed-before');
+    const owner = start(killed);
+    await owner.hears('open 1');
+    owner.process.kill('SIGKILL');
+    await owner.ended;
+    expect(readdirSync(killed).filter((name) => name.endsWith('.socket')).length).toBe(1);
+    const released = await acquireReleased(nodeFiles, killed, { takeOver: false });
+    await released.release();
+    await (await openLog(killed)).close();
+    expect(readdirSync(killed).filter((name) => name.startsWith('lock'))).toEqual([]);
+  },
+);

@@ -11,7 +11,9 @@ import { openQuorum } from '@dsys/quorum/service';
 import * as raft from '@dsys/raft/service';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs mkfifo'));
 
 const VALUE = new Uint8Array(128 << 10);
 const TIMEOUT_MS = 300_000;

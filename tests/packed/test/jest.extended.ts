@@ -28,6 +28,7 @@ import { HyperLogLog } from '@dsys/hll';
 import { openKv } from '@dsys/kv';
 import { testKvCluster } from '@dsys/kv/testing';
 import { testCluster } from '@dsys/raft/service-testing';
+import { jest } from '@jest/globals';
 
 const fetched = (value) => new Response(JSON.stringify(value)).json();
 const bytes = () => structuredClone(Uint8Array.of(1, 2, 3));
@@ -64,12 +65,33 @@ test('kv accepts cloned keys and values, and fetched options', async () => {
   }
 });
 
+async function freeAddresses(...ids) {
+  const probes = ids.map(() => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(probes.map((probe) => once(probe, 'listening')));
+  const members = Object.fromEntries(ids.map((id, i) => [id, '127.0.0.1:' + probes[i].address().port]));
+  await Promise.all(probes.map((probe) => once(probe.close(), 'close')));
+  return members;
+}
+
+test.each([
+  [['alone'], {}],
+  [['n1', 'n2', 'n3'], { doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] }],
+])('the members %j write under useFakeTimers(%j)', async (ids, options) => {
+  const members = await freeAddresses(...ids);
+  const stores = await Promise.all(ids.map((id) => openKv({ name: 'jest', id, dir: id, members, create: 'if-all-empty' })));
+  jest.useFakeTimers(options);
+  try {
+    for (const kv of stores) await kv.put('key', 'value');
+    expect((await stores[0].get('key')).version).toBe(ids.length);
+  } finally {
+    jest.useRealTimers();
+    await Promise.all(stores.map((kv) => kv.close()));
+  }
+});
+
 // The errors of node:fs also belong to another realm.
 test('kv creates and reopens a data directory', async () => {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const members = { n1: '127.0.0.1:' + probe.address().port };
-  await once(probe.close(), 'close');
+  const members = await freeAddresses('n1');
   for (const version of [1, 2]) {
     const kv = await openKv(await fetched({ name: 'jest', id: 'n1', dir: 'data', members, create: 'if-all-empty' }));
     try {

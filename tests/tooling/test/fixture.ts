@@ -1,5 +1,5 @@
 /** Small repositories below the system's temporary folder, for checks to be tried on. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -13,8 +13,10 @@ export type Files = Readonly<Record<string, string | object>>;
 
 /** Creates a folder that contains only the real `node_modules`. The caller must delete it. */
 export function emptyFolder(): { root: string; discard: () => void } {
-  const root = mkdtempSync(join(tmpdir(), 'dsys-tooling-'));
-  symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'), 'dir');
+  // On macOS the temporary folder is behind a symbolic link, and programs report the real path.
+  const root = realpathSync.native(mkdtempSync(join(tmpdir(), 'dsys-tooling-')));
+  // On Windows, a junction needs no administrator rights. Other systems ignore the type.
+  symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'), 'junction');
   return { root, discard: () => rmSync(root, { recursive: true, force: true }) };
 }
 

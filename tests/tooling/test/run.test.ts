@@ -1,9 +1,11 @@
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
 import { published, readMembers } from '../../../scripts/check/workspace.js';
 import { type Files, folder } from './fixture.js';
+
+beforeEach(({ skip }) => skip(process.platform === 'win32', 'the fake pnpm and turbo are shell scripts'));
 
 /** One file of vitest's JSON results. */
 function results(root: string, file: string, ...statuses: string[]): string {
