@@ -1300,6 +1300,9 @@ importers:
       '@dsys/bloom':
         specifier: workspace:^
         version: link:../../packages/bloom
+      '@dsys/chaos':
+        specifier: workspace:^
+        version: link:../../packages/chaos
       '@dsys/check':
         specifier: workspace:^
         version: link:../../packages/check
@@ -1354,9 +1357,21 @@ importers:
       '@dsys/wal':
         specifier: workspace:^
         version: link:../../packages/wal
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      fastify:
+        specifier: 'catalog:'
+        version: 5.12.10
+      iovalkey:
+        specifier: 'catalog:'
+        version: 0.4.0(supports-color@7.2.0)
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
       ws:
         specifier: 'catalog:'
         version: 8.23.0

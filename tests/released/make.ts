@@ -56,6 +56,20 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     earlier: ['35d365c', '89dfd511'],
     compiledSnippets: true,
   },
+  '64404c1f': {
+    parts: ['node', 'data', 'programs', 'exports'],
+    node: { module: 'service-api-64404c1f.ts' },
+    dataWriter: [
+      'write-data-64404c1f.ts',
+      'clusters-64404c1f.ts',
+      'sketches-64404c1f.ts',
+      'clusters-0ece5630.ts',
+      'clusters-89dfd511.ts',
+      'service-api.ts',
+    ],
+    earlier: ['35d365c', '89dfd511', '0ece5630'],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));

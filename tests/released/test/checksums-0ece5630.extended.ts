@@ -1,9 +1,10 @@
 /** State checks in a cluster that has members of release 0ece5630, and replays of that release's log. */
 import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
+import { APIS } from './apis-0ece5630.js';
 import { valueOfEveryType } from './clusters-0ece5630.js';
 import { until } from './clusters-89dfd511.js';
-import { APIS, freeAddresses, NO_TIMEOUT_MS, type Version } from './rolling-upgrade.js';
+import { freeAddresses, NO_TIMEOUT_MS, type Version } from './rolling-upgrade.js';
 
 /** Starts n1 and n2 with the release, and n3 with the given version. Each member computes NaN with its own bits. */
 async function mixedCluster(third: Version) {

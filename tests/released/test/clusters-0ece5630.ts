@@ -31,6 +31,10 @@ const FIRST_PORTS = {
   'kv-restored': 7690,
   quorum: 7700,
   'quorum-restored': 7710,
+  // Since release 64404c1f:
+  'raft-migrations': 7720,
+  'paxos-migrations': 7730,
+  shards: 7740,
 };
 export type ClusterName = keyof typeof FIRST_PORTS;
 

@@ -2,12 +2,6 @@
  * The current code reads exactly what release 0ece5630 read from the directories and backups that it wrote. The members
  * restart at their recorded addresses.
  */
-import { createReadStream } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { createGunzip, gunzipSync } from 'node:zlib';
 import { type KvMember, restoreKv } from '@dsys/kv';
 import { PbftClient } from '@dsys/pbft/clients';
 import { openBackup, PbftNode, type PbftNodeOptions, restoreReplica, serveClients } from '@dsys/pbft/driver';
@@ -15,10 +9,9 @@ import { openStoreBackup } from '@dsys/quorum';
 import { restoreStore } from '@dsys/quorum/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   ADDED_CLIENT_KEY,
-  addressesOf,
   addressOf,
   type ClusterName,
   contentsOf,
@@ -34,42 +27,12 @@ import {
   toJson,
 } from './clusters-0ece5630.js';
 import { CLIENT_KEYS, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, replicaKey, THREE, until } from './clusters-89dfd511.js';
-import { unpack } from './packed.js';
-import { VECTORS } from './releases.js';
+import { useReleasedData } from './released-data.js';
+import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 import { openKv, openQuorum } from './service-api.js';
 import { decode, encode, Store } from './vectors/0ece5630/examples/http-kv/store.js';
 
-const DATA = join(VECTORS['0ece5630'], 'data');
-/** Long enough that no request times out on a slow machine. */
-const NO_TIMEOUT_MS = 600_000;
-
-/** The ports are fixed, so concurrent runs of this file take turns: each holds this port while it runs. */
-const LOCK_PORT = 7600;
-const lock = createServer();
-beforeAll(async () => {
-  await until(
-    () =>
-      new Promise<boolean>((resolve) => {
-        lock.removeAllListeners().once('error', () => resolve(false));
-        lock.listen(LOCK_PORT, '127.0.0.1', () => resolve(true));
-      }),
-  );
-});
-afterAll(() => void lock.close());
-
-let folder: string;
-let running: { close(): Promise<unknown> }[];
-let errors: string[];
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'released-data-'));
-  running = [];
-  errors = [];
-});
-afterEach(async () => {
-  await Promise.all(running.map((node) => node.close()));
-  await rm(folder, { recursive: true, force: true });
-  expect(errors).toEqual([]);
-});
+const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0ece5630');
 
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
   type Application = ReturnType<typeof ledgerWith>;
@@ -78,7 +41,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     closedLater(await REPLICATE[protocol]({ ...application, ...optionsOf(name, id, ids), checkIntervalMs: 100 }));
 
   async function restart(name: ClusterName, applications: readonly Application[]): Promise<Member[]> {
-    await unpack(join(DATA, name), folder);
+    await unpackCluster(name);
     const ids = THREE.slice(0, applications.length);
     return Promise.all(ids.map((id, i) => start(name, id, ids, applications[i]!)));
   }
@@ -111,7 +74,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     expect(before).not.toBe((await recorded<{ balance: number }>(`${protocol}-versions`)).balance);
     await members[1]!.call.deposit(1);
     expect(await members[2]!.query.balance()).toBe(before + 4);
-    errors = []; // A member may report the mismatch.
+    takeErrors(); // A member may report the mismatch.
   });
 
   test('a cluster restarts with its learner and its invitation, which both can still be used', async () => {
@@ -139,7 +102,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     ['learner', ledgerWith(1), 1],
   ])('the backup "%s" restores to a cluster that has the state and accepts commands', async (from, code, version) => {
     const file = `${protocol}-${from}.backup`;
-    await restoreService(protocol, backup(file), join(folder, 'n1'));
+    await restoreService(protocol, backup(file), dirOf('n1'));
     const n1 = await start(`${protocol}-restored`, 'n1', ['n1'], code);
     await expectLedger([n1], file, version);
     expect(await n1.members.list()).toMatchObject([{ id: 'n1', state: 'voter' }]);
@@ -170,7 +133,7 @@ describe('@dsys/kv', () => {
       history: unknown;
       locks: Tokens;
     }>('kv');
-    await unpack(join(DATA, 'kv'), folder);
+    await unpackCluster('kv');
     const members = await Promise.all(THREE.map((id) => start('kv', id, THREE)));
     for (const kv of members) {
       expect(await historyOf(kv, compactRevision, revision), kv.id).toEqual(history);
@@ -188,7 +151,7 @@ describe('@dsys/kv', () => {
 
   test('a cluster that the release restored from a backup keeps its raised revision', async () => {
     const { revision, keys } = await recorded<{ revision: number; keys: unknown }>('kv-restored');
-    await unpack(join(DATA, 'kv-restored'), folder);
+    await unpackCluster('kv-restored');
     const kv = await start('kv-restored', 'n1', ['n1']);
     expect(await keysAt(kv)).toEqual(keys);
     expect((await kv.put('next', '')).revision).toBe(revision + 1);
@@ -196,7 +159,7 @@ describe('@dsys/kv', () => {
 
   test('a backup restores to a cluster that has the keys, leases and locks', async () => {
     const { keys, locks } = await recorded<{ keys: unknown; locks: Tokens }>('kv.backup');
-    const target = { name: 'kv-restored', id: 'n1', dir: join(folder, 'n1'), address: addressOf('kv-restored', 'n1') };
+    const target = { name: 'kv-restored', id: 'n1', dir: dirOf('n1'), address: addressOf('kv-restored', 'n1') };
     await restoreKv({ ...target, backup: backup('kv.backup') });
     const kv = await start('kv-restored', 'n1', ['n1']);
     expect(await keysAt(kv)).toEqual(keys);
@@ -209,7 +172,7 @@ describe('openQuorum()', () => {
     closedLater(await openQuorum({ ...options, ...optionsOf(name, id, ids) }));
 
   test('a cluster restarts with its keys, and with the member and the prefix that were added', async () => {
-    await unpack(join(DATA, 'quorum'), folder);
+    await unpackCluster('quorum');
     const stores = await Promise.all(FOUR.map((id) => start('quorum', id, FOUR)));
     for (const store of stores) {
       expect(await store.members.list()).toMatchObject(FOUR.map((id) => ({ id, state: 'active' })));
@@ -222,7 +185,7 @@ describe('openQuorum()', () => {
 
   test('a backup restores to a cluster that has all keys and accepts writes', async () => {
     const target = { cluster: 'quorum-restored', member: { id: 'n1', address: addressOf('quorum-restored', 'n1') } };
-    const storage = await openLog(join(folder, 'n1'), { segmentBytes: SEGMENT_BYTES });
+    const storage = await openLog(dirOf('n1'), { segmentBytes: SEGMENT_BYTES });
     await restoreStore(storage, target, await openStoreBackup(backup('quorum.backup')));
     await storage.close();
     const prefixes = { ...QUORUM_STORE.prefixes, 'added/': 'counter' } as const;
@@ -241,7 +204,7 @@ describe('PBFT', () => {
     const [network, clientNetwork] = [memoryNetwork(), memoryNetwork()];
     const stores = FOUR.map(() => new Store());
     for (const [i, id] of FOUR.entries()) {
-      const storage = await openLog(join(folder, id), { create: 'never' });
+      const storage = await openLog(dirOf(id), { create: 'never' });
       const own = { id, key: keyOf(id), storage, transport: network.join(id), stateMachine: stores[i]! };
       const options = { cluster, clients: PBFT_CLIENTS, threads: 0, viewChangeTimeoutMs: 60_000 };
       serveClients(closedLater(await PbftNode.restart({ ...options, ...own })), clientNetwork.join(id));
@@ -256,7 +219,7 @@ describe('PBFT', () => {
   // Request timestamps come from the clock. Clients that the writer did not use keep the tests independent of the date.
   test('a cluster restarts with its bundled requests, its rotated key and its added client', async () => {
     const total = await recorded<number>('pbft');
-    await unpack(join(DATA, 'pbft'), folder);
+    await unpackCluster('pbft');
     const keyOf = (id: string) => (id === 'n4' ? ROTATED_KEY : replicaKey(id));
     expect(await restartAndAdd(PBFT_CLUSTER, keyOf, ADDED_CLIENT_KEY, total)).toBe(total + 1);
   });
@@ -267,27 +230,10 @@ describe('PBFT', () => {
     expect(configuration.epoch).toBe(1);
     const cluster = { ...PBFT_CLUSTER, name: 'restored', restoredFrom: checkpoint };
     for (const id of FOUR) {
-      const storage = await openLog(join(folder, id), { segmentBytes: SEGMENT_BYTES });
+      const storage = await openLog(dirOf(id), { segmentBytes: SEGMENT_BYTES });
       await restoreReplica(storage, backup('pbft.backup'), { cluster, id });
       await storage.close();
     }
     expect(await restartAndAdd(cluster, replicaKey, CLIENT_KEYS.bob, total)).toBe(total + 1);
   });
 });
-
-function optionsOf(name: ClusterName, id: string, ids: readonly string[]) {
-  const log = (level: string, message: string): void => void (level === 'error' && errors.push(`${id}: ${message}`));
-  return { name, id, dir: join(folder, id), members: addressesOf(name, ids), timeoutMs: NO_TIMEOUT_MS, log };
-}
-
-function closedLater<Node extends { close(): Promise<unknown> }>(node: Node): Node {
-  running.push(node);
-  return node;
-}
-
-/** Returns the contents that the release read from a cluster, or at the time of a backup. */
-const recorded = async <Contents>(name: string): Promise<Contents> =>
-  JSON.parse(`${gunzipSync(await readFile(join(DATA, `${name}.json.gz`)))}`) as Contents;
-
-const backup = (name: string): AsyncIterable<Uint8Array> =>
-  createReadStream(join(DATA, `${name}.gz`)).pipe(createGunzip());

@@ -1,6 +1,7 @@
 /** A job is shared by an instance of release 0ece5630 and a current one, on a store of either version. */
 import { expect, onTestFinished, test } from 'vitest';
-import { APIS, NO_TIMEOUT_MS, VERSIONS, type Version } from './rolling-upgrade.js';
+import { APIS } from './apis-0ece5630.js';
+import { NO_TIMEOUT_MS, VERSIONS, type Version } from './rolling-upgrade.js';
 
 test.each(VERSIONS)('on a %s store, both versions take turns, and only the current one retries', async (version) => {
   const store = await APIS[version].openKv();

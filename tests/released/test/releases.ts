@@ -2,13 +2,14 @@
 import { fileURLToPath } from 'node:url';
 
 /** A release, named by its commit. */
-export type Release = '35d365c' | '89dfd511' | '0ece5630';
+export type Release = '35d365c' | '89dfd511' | '0ece5630' | '64404c1f';
 
 /** The directory that contains each release's vectors. */
 export const VECTORS: Readonly<Record<Release, string>> = {
   '35d365c': fileURLToPath(new URL('vectors', import.meta.url)),
   '89dfd511': fileURLToPath(new URL('vectors/89dfd511', import.meta.url)),
   '0ece5630': fileURLToPath(new URL('vectors/0ece5630', import.meta.url)),
+  '64404c1f': fileURLToPath(new URL('vectors/64404c1f', import.meta.url)),
 };
 
 /** The file in a release's directory that contains the output of `listExports`. */

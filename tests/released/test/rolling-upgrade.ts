@@ -1,4 +1,4 @@
-/** Upgrades three members from release 0ece5630 to the current code, under load, over TLS and on files. */
+/** Moves three members between a release and the current code, under load, over TLS and on files. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -7,25 +7,27 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished } from 'vitest';
 import { SEGMENT_BYTES } from './clusters-0ece5630.js';
 import { THREE, until } from './clusters-89dfd511.js';
-import { loadBundle } from './released-bundle.js';
-import * as current from './service-api.js';
+import type * as api from './service-api.js';
 
-export const APIS = { released: await loadBundle<typeof current>('0ece5630'), current };
-export type Version = keyof typeof APIS;
+export type Version = 'released' | 'current';
 export const VERSIONS: readonly Version[] = ['released', 'current'];
+export type Apis = Readonly<Record<Version, typeof api>>;
 
-/**
- * Each step restarts one member. n1 is rolled back in the middle. In the last step, a member reopens what the current
- * code has written since the whole cluster was upgraded.
- */
-const STEPS: readonly (readonly [id: string, version: Version])[] = [
-  ['n1', 'current'],
-  ['n2', 'current'],
-  ['n1', 'released'],
-  ['n1', 'current'],
-  ['n3', 'current'],
-  ['n2', 'current'],
-];
+/** What a member runs. */
+export interface Deployment {
+  readonly version: Version;
+  readonly maxFormatLevel?: number;
+  /** Whether the application has a second version of its command, which prevents a rollback once it is active. */
+  readonly hasNewCommand?: boolean;
+}
+
+export interface Plan {
+  readonly apis: Apis;
+  /** The version that creates the cluster. */
+  readonly createdBy: Version;
+  /** Each step restarts one member. If it has a format level, all members must then reach that level. */
+  readonly steps: readonly (readonly [id: string, deployment: Deployment, formatLevel?: number])[];
+}
 
 /** Pause between the operations of a worker. It bounds the amount of data that each step verifies. */
 const THINK_MS = 200;
@@ -33,13 +35,14 @@ const THINK_MS = 200;
 export const NO_TIMEOUT_MS = 600_000;
 
 /** The options that all kinds of members take. */
-export interface CommonOptions {
+interface CommonOptions {
   readonly name: string;
   readonly id: string;
   readonly dir: string;
   readonly members: Readonly<Record<string, string>>;
   readonly secret: string;
   readonly timeoutMs: number;
+  readonly maxFormatLevel?: number;
   readonly log: (level: string, message: string) => void;
 }
 
@@ -49,7 +52,9 @@ interface Member {
 }
 
 interface Scenario<M> {
-  start(version: Version, options: CommonOptions): Promise<M>;
+  start(deployment: Deployment, options: CommonOptions): Promise<M>;
+  /** Returns a member's active format level. The quorum store has none. */
+  formatLevel?(member: M): number;
   /** The operations that run in a loop on each member while it is up. */
   workers(member: M): readonly Operation[];
 }
@@ -68,32 +73,37 @@ interface Worker {
 export const freeAddresses = async (): Promise<Record<string, string>> =>
   Object.fromEntries(await Promise.all(THREE.map(async (id) => [id, `127.0.0.1:${await freePort()}`])));
 
+/** Only `openLog` takes a segment size, and preallocating the default one would take most of the time. */
+export async function createLog({ apis, createdBy }: Plan, dir: string): Promise<void> {
+  await (await apis[createdBy].openLog(dir, { segmentBytes: SEGMENT_BYTES })).close();
+}
+
 export class RollingUpgrade<M extends Member> {
   /** The running members. */
   readonly members = new Map<string, M>();
   readonly addresses: Readonly<Record<string, string>>;
+  private readonly plan: Plan;
   private readonly scenario: Scenario<M>;
   private readonly folder = newScratch('released-upgrade-');
   private readonly workers = new Set<Worker>();
   /** Logged errors, members that stopped by themselves, and failed operations. */
   private readonly problems: unknown[] = [];
 
-  /** Starts a cluster of the release. It is stopped when the test ends. */
-  static async start<M extends Member>(scenario: Scenario<M>): Promise<RollingUpgrade<M>> {
-    const cluster = new RollingUpgrade(scenario, await freeAddresses());
+  /** Starts the plan's cluster. It is stopped when the test ends. */
+  static async start<M extends Member>(plan: Plan, scenario: Scenario<M>): Promise<RollingUpgrade<M>> {
+    const cluster = new RollingUpgrade(plan, scenario, await freeAddresses());
     onTestFinished(async () => {
       for (const worker of cluster.workers) worker.isStopping = true;
       await Promise.all([...cluster.members.keys()].map((id) => cluster.stopMember(id)));
       await rm(cluster.folder, { recursive: true, force: true });
     });
-    // Only `openLog` takes a segment size, and preallocating the default one would take most of the time.
-    for (const id of THREE)
-      await (await APIS.released.openLog(join(cluster.folder, id), { segmentBytes: SEGMENT_BYTES })).close();
-    await Promise.all(THREE.map((id) => cluster.startMember(id, 'released')));
+    await Promise.all(THREE.map((id) => createLog(plan, join(cluster.folder, id))));
+    await Promise.all(THREE.map((id) => cluster.startMember(id, { version: plan.createdBy })));
     return cluster;
   }
 
-  private constructor(scenario: Scenario<M>, addresses: Readonly<Record<string, string>>) {
+  private constructor(plan: Plan, scenario: Scenario<M>, addresses: Readonly<Record<string, string>>) {
+    this.plan = plan;
     this.scenario = scenario;
     this.addresses = addresses;
   }
@@ -107,11 +117,12 @@ export class RollingUpgrade<M extends Member> {
    */
   async run(afterStep: (restarted: M) => Promise<void>, whileDown?: () => Promise<void>): Promise<void> {
     await this.awaitProgress();
-    for (const [id, version] of STEPS) {
+    for (const [id, deployment, formatLevel] of this.plan.steps) {
       await this.stopMember(id);
       await this.awaitProgress();
       await whileDown?.();
-      await this.startMember(id, version);
+      await this.startMember(id, deployment);
+      if (formatLevel !== undefined) await this.expectFormatLevel(formatLevel);
       await afterStep(this.members.get(id)!);
       await this.awaitProgress();
     }
@@ -147,20 +158,31 @@ export class RollingUpgrade<M extends Member> {
     expect(this.problems).toEqual([]);
   }
 
+  private async expectFormatLevel(expected: number): Promise<void> {
+    const { formatLevel } = this.scenario;
+    if (formatLevel === undefined) return;
+    for (const [id, member] of this.members) {
+      await this.until(() => formatLevel(member) >= expected);
+      expect(formatLevel(member), id).toBe(expected);
+    }
+  }
+
   private async awaitProgress(): Promise<void> {
     // The first operation may have started before the step.
     const goals = [...this.workers].map((worker) => ({ worker, goal: worker.completed + 2 }));
     await this.until(() => goals.every(({ worker, goal }) => worker.completed >= goal));
   }
 
-  private async startMember(id: string, version: Version): Promise<void> {
-    const member = await this.scenario.start(version, {
+  private async startMember(id: string, deployment: Deployment): Promise<void> {
+    const { version, maxFormatLevel } = deployment;
+    const member = await this.scenario.start(deployment, {
       name: 'upgrade',
       id,
       dir: join(this.folder, id),
       members: this.addresses,
       secret: 'a secret that only the members of this test know',
       timeoutMs: NO_TIMEOUT_MS,
+      ...(maxFormatLevel !== undefined && { maxFormatLevel }),
       log: (level, message) => void (level === 'error' && this.problems.push(`${version} ${id}: ${message}`)),
     });
     member.on('closed', ({ error }) => error !== null && this.problems.push(error));

@@ -1,259 +1,37 @@
 /** Rolling upgrades from release 0ece5630, with a rollback of one member, and with clients of both versions. */
-import type { Kv, KvMember } from '@dsys/kv';
-import { newFolder } from '@dsys/machine-kit';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { PROTOCOLS, toJson, valueOfEveryType } from './clusters-0ece5630.js';
-import { THREE, until } from './clusters-89dfd511.js';
-import {
-  APIS,
-  type CommonOptions,
-  freeAddresses,
-  NO_TIMEOUT_MS,
-  RollingUpgrade,
-  VERSIONS,
-  type Version,
-  Writes,
-} from './rolling-upgrade.js';
+import { describe, test } from 'vitest';
+import { APIS } from './apis-0ece5630.js';
+import { PROTOCOLS } from './clusters-0ece5630.js';
+import type { Deployment, Plan } from './rolling-upgrade.js';
+import { checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
 
-type Replicate = typeof APIS.current.replicateOnRaft;
-
-type LogMember = Pick<KvMember, 'id' | 'leader' | 'node' | 'on' | 'close'>;
-
-/** A follower's snapshot discards all earlier entries. */
-const NO_RETAINED_LOG = { keepBytes: 0 };
+const CURRENT: Deployment = { version: 'current', hasNewCommand: true };
 
 /**
- * Upgrades a cluster that has a log. Each restarted member must install a snapshot from the others, and then becomes
- * the leader, so that each version reads the other's snapshots and leads the other's followers.
+ * n1 is rolled back in the middle. In the last step, a member reopens what the current code has written since the whole
+ * cluster was upgraded.
  */
-async function upgradeLog<M extends LogMember>(cluster: RollingUpgrade<M>, afterStep: (leader: M) => Promise<void>) {
-  const members = () => [...cluster.members.values()];
-  let snapshotIndex = 0;
-  const makeLeader = (next: M) =>
-    cluster.until(async () => {
-      const leader = members().find((member) => member.leader === member.id);
-      if (leader !== undefined && leader !== next) await leader.node.transferLeadership(next.id);
-      return members().every((member) => member.leader === next.id);
-    });
-  async function compact({ node }: M): Promise<void> {
-    await cluster.until(() => node.status().appliedIndex >= snapshotIndex);
-    node.takeSnapshot();
-    await cluster.until(() => node.status().snapshotIndex >= snapshotIndex);
-  }
-  /** A leader retains entries for a lagging follower, so a follower compacts its log and then takes over. */
-  async function compactLog(): Promise<void> {
-    const follower = members().find((member) => member.leader !== member.id)!;
-    snapshotIndex = follower.node.status().appliedIndex;
-    await compact(follower);
-    await makeLeader(follower);
-    // On a busy machine, an election can make the other member the leader again.
-    await compact(members().find((member) => member !== follower)!);
-  }
-  await cluster.run(async (restarted) => {
-    expect(restarted.node.status().snapshotIndex).toBeGreaterThanOrEqual(snapshotIndex);
-    await makeLeader(restarted);
-    await afterStep(restarted);
-  }, compactLog);
-}
+const UPGRADE: Plan = {
+  apis: APIS,
+  createdBy: 'released',
+  steps: [
+    ['n1', CURRENT],
+    ['n2', CURRENT],
+    ['n1', { version: 'released' }],
+    ['n1', CURRENT],
+    ['n3', CURRENT],
+    ['n2', CURRENT],
+  ],
+};
 
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
-  const replicateOf = (version: Version) =>
-    (protocol === 'raft' ? APIS[version].replicateOnRaft : APIS[version].replicateOnPaxos) as Replicate;
+  test('an upgrade that also deploys a new command version loses and repeats no call, and reports no divergence', () =>
+    checkService(UPGRADE, protocol));
 
-  interface List {
-    readonly items: string[];
-    /** The version of `add` that ran for each item. */
-    versions: string;
-    /** Makes the checksums depend on the encoding of every type. */
-    readonly typed: unknown;
-  }
-  const addIn = (version: number) => (list: List, item: string) => {
-    list.versions += version;
-    return list.items.push(item);
-  };
-  const applicationWith = (first: number, ...later: number[]) => ({
-    state: { items: [], versions: '', typed: valueOfEveryType() } as List,
-    commands: { add: [addIn(first), ...later.map(addIn)] as unknown as readonly [ReturnType<typeof addIn>] },
-    queries: { list: (list: List) => list },
-    checkIntervalMs: 200,
-  });
-
-  test('an upgrade that also deploys a new command version loses and repeats no call, and reports no divergence', async () => {
-    const clientSecret = 'a secret that the clients of this test know too';
-    const writes = new Writes();
-    const start = (version: Version, options: CommonOptions) =>
-      replicateOf(version)({
-        ...(version === 'released' ? applicationWith(1) : applicationWith(1, 2)),
-        ...options,
-        clientSecret,
-        nodeOptions: NO_RETAINED_LOG,
-      });
-    /** Concurrent calls, which the current release must not batch while a member cannot read that. */
-    const inPairs = (add: (item: string) => Promise<number>) => {
-      const write = writes.operation(add);
-      return () => Promise.all([write(), write()]);
-    };
-    const cluster = await RollingUpgrade.start({ start, workers: (member) => [inPairs(member.call.add)] });
-    const options = { name: 'upgrade', members: cluster.addresses, secret: clientSecret, timeoutMs: NO_TIMEOUT_MS };
-    const readers = new Map<string, () => Promise<List>>();
-    for (const version of VERSIONS) {
-      const client = await APIS[version].connect<ReturnType<typeof applicationWith>>(options);
-      onTestFinished(() => client.close());
-      cluster.addWorker(`${version} client`, inPairs(client.call.add));
-      readers.set(`${version} client`, client.query.list);
-    }
-
-    async function expectLists(): Promise<void> {
-      const members = Array.from(cluster.members, ([id, member]) => [id, member.query.list] as const);
-      for (const [name, read] of [...readers, ...members]) {
-        await writes.expectStored(name, async () => (await read()).items);
-        expect(toJson((await read()).typed), name).toEqual(toJson(valueOfEveryType()));
-      }
-    }
-
-    await upgradeLog(cluster, expectLists);
-    const n1 = cluster.members.get('n1')!;
-    await cluster.until(() => n1.read(({ versions }) => versions.endsWith('2')));
-    await cluster.stopLoad();
-    await expectLists();
-    const list = await n1.query.list();
-    expect(list.versions).toMatch(/^1+2+$/);
-    for (const member of cluster.members.values()) {
-      expect(await member.query.list()).toEqual(list);
-      expect(member.health().warnings.map(({ code }) => code)).not.toContain('diverged');
-    }
-  });
-
-  test('members of both versions detect a real divergence between them', async () => {
-    const [addresses, folder] = [await freeAddresses(), newFolder('released-divergence-')];
-    const diverged = new Set<string>();
-    const start = async (id: string, version: Version, application = applicationWith(1)) => {
-      const own = { name: 'divergence', id, dir: `${folder}/${id}`, members: addresses, log: () => undefined };
-      const member = await replicateOf(version)({ ...application, ...own, timeoutMs: NO_TIMEOUT_MS });
-      onTestFinished(() => member.close());
-      member.on('diverged', () => diverged.add(id));
-      return member;
-    };
-    const [n1] = await Promise.all([
-      start('n1', 'released'),
-      start('n2', 'released'),
-      start('n3', 'current', applicationWith(9)),
-    ]);
-    await n1.call.add('item');
-    await until(() => diverged.size === THREE.length);
-    expect([...diverged].sort()).toEqual(THREE);
-  });
+  test('members of both versions detect a real divergence between them', () => checkDivergence(APIS, protocol));
 });
 
-test('an upgrade of @dsys/kv keeps locks exclusive, leases alive, and writes and watches complete', async () => {
-  const endpoints = await freeAddresses();
-  const writes = new Writes();
-  const holders: { readonly token: number; readonly signal: AbortSignal }[] = [];
-  const violations: string[] = [];
+test('an upgrade of @dsys/kv keeps locks exclusive, leases alive, and writes and watches complete', () =>
+  checkKv(UPGRADE));
 
-  /** A call of a remote client fails if the member that serves it stops. */
-  const unlessInterrupted = (operation: () => Promise<unknown>) => () =>
-    operation().catch((error: Error) => {
-      if (['NotApplied', 'OutcomeUnknown', 'LeaseEnded'].includes(error.name)) return false;
-      throw error;
-    });
-
-  /** Takes the lock. Every earlier holder's signal must have aborted, which releasing the lock does too. */
-  const contend = (kv: Kv) => () =>
-    kv.withLock('contended', async ({ token, signal, guard }) => {
-      const previous = holders.at(-1);
-      if (previous !== undefined && !previous.signal.aborted) violations.push(`${token} overlaps ${previous.token}`);
-      if (previous !== undefined && token <= previous.token) violations.push(`${token} follows ${previous.token}`);
-      holders.push({ token, signal });
-      const { succeeded } = await kv.txn({ if: [guard], do: [{ put: 'fenced', value: `${token}` }] });
-      if (!succeeded && !signal.aborted) violations.push(`${token} lost the lock before its signal`);
-    });
-  const workersOf = (kv: Kv) => [writes.operation((item) => kv.put(item, '')), contend(kv)].map(unlessInterrupted);
-
-  const cluster = await RollingUpgrade.start<KvMember>({
-    async start(version, options) {
-      const member = await APIS[version].openKv({ ...options, nodeOptions: NO_RETAINED_LOG });
-      await APIS[version].serveEtcd(member, { listen: endpoints[options.id]! });
-      return member;
-    },
-    workers: workersOf,
-  });
-
-  // Each client holds one lock and one watch for the whole upgrade.
-  const clients = await Promise.all(
-    VERSIONS.map(async (version) => {
-      const kv = await APIS[version].connectKv({ endpoints: Object.values(endpoints), timeoutMs: NO_TIMEOUT_MS });
-      onTestFinished(() => kv.close());
-      const held = await kv.lock(`held-by-${version}`, { ttlSeconds: 60 });
-      const { lease } = (await kv.list({ prefix: `held-by-${version}/` })).entries[0]!;
-      const watched = (async () => {
-        const items: string[] = [];
-        for await (const { key } of kv.watch({ prefix: 'item/', fromRevision: 1 })) {
-          if (key === 'item/end') break;
-          items.push(key);
-        }
-        return items;
-      })();
-      watched.catch(() => undefined); // It is awaited at the end, unless the test fails earlier.
-      for (const operation of workersOf(kv)) cluster.addWorker(`${version} client`, operation);
-      return { version, kv, held, lease: lease!, watched };
-    }),
-  );
-
-  async function expectStore(): Promise<void> {
-    const members = [...cluster.members.values()];
-    for (const [name, kv] of [...cluster.members, ...clients.map(({ version, kv }) => [version, kv] as const)]) {
-      // A repeated put would raise its key's version.
-      const read = async () =>
-        (await kv.list({ prefix: 'item/' })).entries.flatMap(({ key, version }) => Array<string>(version).fill(key));
-      await writes.expectStored(name, read);
-      for (const { version, lease, held } of clients) {
-        expect(await kv.backend.renewLease(lease), `${name} renews the ${version} client's lease`).toBe(60);
-        expect((await kv.txn({ if: [held.guard] })).succeeded, name).toBe(true);
-      }
-    }
-    const { revision } = await members[0]!.put('marker', '');
-    await Promise.all(members.map((member) => member.backend.sync()));
-    const hashes = await Promise.all(members.map(async (member) => (await member.backend.hash(revision)).hash));
-    expect(new Set(hashes).size).toBe(1);
-    for (const member of members) expect(member.health().warnings.map(({ code }) => code)).not.toContain('diverged');
-    expect(violations).toEqual([]);
-  }
-
-  await upgradeLog(cluster, async (leader) => {
-    // A mixed cluster would start its first hash check only after ten minutes.
-    await Reflect.get(leader.backend, 'parts').replica.trySystem({ type: 'check' });
-    // This lease is not renewed. Whatever the leader logs about it must be readable by the other version.
-    await leader.put('abandoned', '', { lease: await leader.lease({ ttlSeconds: 2, keepAlive: false }) });
-    await expectStore();
-    await cluster.until(async () => (await leader.get('abandoned', { stale: true })) === null);
-  });
-  await cluster.stopLoad();
-  await expectStore();
-  const n1 = cluster.members.get('n1')!;
-  const { entries } = await n1.list({ prefix: 'item/' });
-  await n1.put('item/end', '');
-  for (const { kv, version, held, watched } of clients) {
-    expect(await watched).toEqual(entries.toSorted((a, b) => a.modRevision - b.modRevision).map(({ key }) => key));
-    expect(held.signal.aborted).toBe(false);
-    await held.release();
-    expect(await kv.withLock(`held-by-${version}`, ({ token }) => token)).toBeGreaterThan(held.token);
-  }
-});
-
-test('an upgrade of openQuorum() loses no write', async () => {
-  const writes = new Writes();
-  const cluster = await RollingUpgrade.start({
-    start: (version, options) =>
-      APIS[version].openQuorum<string>({ ...options, nodeOptions: { requestTimeoutMs: 60_000 } }),
-    workers: (store) => [writes.operation((item) => store.put(item, item))],
-  });
-  await cluster.run((store) =>
-    writes.expectStored(store.id, async () => {
-      const keys: string[] = [];
-      for await (const key of store.list()) keys.push(key);
-      return (await Promise.all(keys.map((key) => store.getSiblings(key)))).flatMap(({ values }) => values);
-    }),
-  );
-  await cluster.stopLoad();
-});
+test('an upgrade of openQuorum() loses no write', () => checkQuorum(UPGRADE));

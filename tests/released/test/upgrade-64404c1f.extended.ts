@@ -1,0 +1,53 @@
+/** Rolling upgrades from release 64404c1f, and rollbacks to it, which must work below format level 5. */
+import { newFolder } from '@dsys/machine-kit';
+import { describe, expect, test } from 'vitest';
+import { until } from './clusters-89dfd511.js';
+import { type Deployment, freeAddresses, NO_TIMEOUT_MS, type Plan, type Version } from './rolling-upgrade.js';
+import { checkDivergence } from './upgrade-tests.js';
+import { apis, testServices } from './upgrade-tests-64404c1f.js';
+
+const RELEASED: Deployment = { version: 'released' };
+const CURRENT: Deployment = { version: 'current' };
+const LEVEL_5: Deployment = { version: 'current', maxFormatLevel: 5, hasNewCommand: true };
+
+/** n1 is rolled back after the whole cluster has been upgraded. It then keeps the others at level 4 until it returns. */
+const UPGRADE: Plan = {
+  apis,
+  createdBy: 'released',
+  steps: [
+    ['n1', CURRENT, 4],
+    ['n2', CURRENT, 4],
+    ['n3', CURRENT, 4],
+    ['n1', RELEASED, 4],
+    ['n2', LEVEL_5, 4],
+    ['n3', LEVEL_5, 4],
+    ['n1', LEVEL_5, 5],
+  ],
+};
+
+describe('an upgrade, a rollback of one member, and a raise to level 5', () => testServices(UPGRADE));
+
+test('members of both versions detect a real divergence between them', () => checkDivergence(apis, 'raft'));
+
+test('the release reads a new directory without help from peers, and refuses it unharmed at level 5', async () => {
+  const [dir, { n1 }] = [newFolder('released-rollback-'), await freeAddresses()];
+  const common = { name: 'single', id: 'n1', dir, members: { n1: n1! }, timeoutMs: NO_TIMEOUT_MS, log() {} };
+  const counter = { state: { count: 0 }, commands: { increment: (state: { count: number }) => ++state.count } };
+  /** Leaves one call in a snapshot, and one in the log. */
+  async function incrementTwice(version: Version, options: Pick<Deployment, 'maxFormatLevel'> = {}): Promise<number> {
+    const member = await apis[version].replicateOnRaft({ ...counter, ...common, ...options, create: 'if-all-empty' });
+    try {
+      await until(() => member.status().formatLevel.active >= (options.maxFormatLevel ?? 4));
+      await member.call.increment();
+      await member.snapshot();
+      return await member.call.increment();
+    } finally {
+      await member.close();
+    }
+  }
+  expect(await incrementTwice('current')).toBe(2);
+  expect(await incrementTwice('released')).toBe(4);
+  expect(await incrementTwice('current', { maxFormatLevel: 5 })).toBe(6);
+  await expect(incrementTwice('released')).rejects.toThrow(/format level|newer/);
+  expect(await incrementTwice('current', { maxFormatLevel: 5 })).toBe(8);
+});
