@@ -203,6 +203,20 @@ test('a client that cannot write after a fault makes the run unknown, even if th
   expect(summary).toMatch(/^unknown.*Client 3 did not recover: no (read or )?write/s);
 });
 
+test.each([1, 2, 3, 4])(
+  'a register that the last fault empties is read before it is overwritten, with seed %i',
+  async (seed) => {
+    const store = new Map<string, number>();
+    const workload = registerWorkload({
+      keys: 1,
+      read: (key) => store.get(key),
+      write: (key, value) => store.set(key, value),
+    });
+    const faults: RecordOptions['faults'] = ({ progress }) => progress(20).then(() => store.clear());
+    expect((await run(workload, { faults, seed })).verdict).toBe('illegal');
+  },
+);
+
 test('a write that only one client lacks is lost', async () => {
   const items: number[] = [];
   const workload = setWorkload({

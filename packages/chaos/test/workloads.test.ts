@@ -83,11 +83,21 @@ test.each([
   ['2 send 7; 1 invoke send 7; 1 info send; 1 read []', ['lost-write'], 0],
   ['1 send 7; 2 invoke send 7; 2 ok send 8; 1 read [7]', ['inconsistent-response'], 1],
   ['1 send 7; 2 invoke send 7; 2 ok send; 1 read [7]', [], 1],
-  ['1 read []; 1 send 7; 1 read [7]', [], 0],
+  ['1 invoke read; 1 ok read []; 1 send 7; 1 invoke read; 1 ok read [7]', [], 0],
 ])('the idempotency history "%s" has the anomalies %j', (text, names, repeats) => {
   const { anomalies, successes } = idempotencyWorkload({ send: unused, read: unused }).check(historyOf(text));
   expect(anomalies.map(({ name }) => name)).toEqual(names);
   expect(successes['repeated requests']).toBe(repeats);
+});
+
+test.each([
+  [99, false],
+  [Number.POSITIVE_INFINITY, true],
+])('with a TTL of %d ms, two holders suggest setting ttlMs: %s', (ttlMs, isSuggested) => {
+  const { anomalies } = lockWorkload({ acquire: unused, release: unused, ttlMs }).check(
+    historyOf('1 acquire; 2 acquire'),
+  );
+  expect(anomalies[0]!.explanation.join().includes('set ttlMs')).toBe(isSuggested);
 });
 
 const APPEND = 'txn [["append",0,7]]';

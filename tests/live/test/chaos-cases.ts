@@ -1,7 +1,8 @@
 /** Known anomalies of real systems that `@dsys/chaos` must find, and controls in which it must find none. */
 import { fileURLToPath } from 'node:url';
 import { type Cluster, cluster, type FaultContext, type NodeOptions, type RecordResult } from '@dsys/chaos';
-import { Bundles, ETCD, POSTGRES, type Program, pathOf } from '@dsys/machine-kit';
+import { Bundles, ETCD, POSTGRES, type Program, pathOf, testWith } from '@dsys/machine-kit';
+import { test } from 'vitest';
 import { isolateEach, testReads } from '../../../examples/kv-under-faults/reads.js';
 import { testLock } from '../../../examples/paused-lock/scenario.js';
 import { startPostgres, testIsolation } from '../../../examples/postgres-isolation/postgres.js';
@@ -28,6 +29,12 @@ export const CONTROLS: readonly Case[] = [
   ['a lock whose holder is not paused', SERVER, () => lock({ shouldPause: false, ttlMs: 30_000 })],
   ['etcd partitioned with default reads', ETCD, () => etcd('default')],
 ];
+
+/** Like `testWith`. Sentinel and etcd advertise their addresses, so their partitions need Linux. */
+export const testCase: typeof testWith = (programs, name, run, timeoutMs) => {
+  if (/Sentinel|etcd/.test(name) && process.platform !== 'linux') test.skipIf(true)(`${name} (needs Linux)`, run);
+  else testWith(programs, name, run, timeoutMs);
+};
 
 const closing = (system: Cluster, result: Promise<RecordResult>) => result.finally(() => system.close());
 

@@ -1,20 +1,19 @@
 /** The cases of `@dsys/chaos` whose result does not depend on timing. */
-import { testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { CONTROLS } from './chaos-cases.js';
+import { CONTROLS, testCase } from './chaos-cases.js';
 import { SERVER, testRedlock, testSentinel } from './chaos-valkey.js';
 
 // The tests of `examples` already run PostgreSQL at serializable, and the lock service.
 for (const [name, needs, run] of CONTROLS.filter(([title]) => !/at serializable|^a lock/.test(title)))
-  testWith([needs], `${name} is ok`, async () => {
+  testCase([needs], `${name} is ok`, async () => {
     const { verdict, summary } = await run();
     expect(verdict, summary).toBe('ok');
   });
 
-testWith([SERVER], 'Redlock has two holders after its servers restart without persistence', async () => {
+testCase([SERVER], 'Redlock has two holders after its servers restart without persistence', async () => {
   expect((await testRedlock()).summary).toMatch(/^illegal: found two-holders/);
 });
 
-testWith([SERVER], 'Sentinel without its announce options fails with an error that names both nodes', async () => {
+testCase([SERVER], 'Sentinel without its announce options fails with an error that names both nodes', async () => {
   await expect(testSentinel({ announces: false })).rejects.toThrow(/^s\d is connected directly to [ns]\d/);
 });

@@ -1,9 +1,8 @@
 /** Measures how reliably `@dsys/chaos` finds known anomalies. Each case runs 10 × `DSYS_SCALE` times. */
 import { loadavg } from 'node:os';
 import type { RecordResult } from '@dsys/chaos';
-import { testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { ANOMALIES, CONTROLS } from './chaos-cases.js';
+import { ANOMALIES, CONTROLS, testCase } from './chaos-cases.js';
 
 const RUNS = Math.ceil(10 * Number(process.env['DSYS_SCALE']));
 const TIMEOUT_MS = RUNS * 180_000;
@@ -34,10 +33,10 @@ for (const [anomaly, name, needs, run] of ANOMALIES) {
     const found = await repeat(name, run, ({ anomalies }) => anomalies.some((each) => each.name === anomaly));
     expect(found / RUNS).toBeGreaterThanOrEqual(0.9);
   };
-  testWith([needs], `anomaly: ${name} shows ${anomaly} in 90% of the runs`, body, TIMEOUT_MS);
+  testCase([needs], `anomaly: ${name} shows ${anomaly} in 90% of the runs`, body, TIMEOUT_MS);
 }
 
 for (const [name, needs, run] of CONTROLS) {
   const body = async (): Promise<void> => expect(await repeat(name, run, ({ verdict }) => verdict === 'ok')).toBe(RUNS);
-  testWith([needs], `control: ${name} is ok in every run`, body, TIMEOUT_MS);
+  testCase([needs], `control: ${name} is ok in every run`, body, TIMEOUT_MS);
 }

@@ -22,7 +22,10 @@ const ledger = { name: 'ledger', replicas };
 
 /** Calls that do not validate their arguments, with reasons. */
 const UNCHECKED: readonly (readonly [calls: RegExp, reason: string])[] = [
-  [/(?:core|codec\/random) (?:below|nextUint32|pick|shuffle|split|unit)$/, 'A simulated run draws millions of numbers.'],
+  [
+    /(?:core|codec\/random) (?:below|nextUint32|pick|shuffle|split|unit)$/,
+    'A simulated run draws millions of numbers.',
+  ],
   [/^@dsys\/(?:core|raft)\S* (?:encode\w+|decodeCommand)$/, 'Every message and every entry passes through these.'],
   [/^@dsys\/core\/snapshots /, 'Cores call these with fields of their own state, and each chunk passes through them.'],
   [/ EtcdTrace\.\w+$/, 'The trace sees every step of a simulated run.'],

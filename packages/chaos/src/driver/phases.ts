@@ -66,9 +66,11 @@ export class Phases {
   /** Runs the clients during `schedule`, ends the faults, and stops each client once it has recovered. */
   async runClients(schedule: () => unknown, intervalMs: number): Promise<void> {
     const { run } = this;
+    let healing: Promise<void> | undefined;
     const injectAndHeal = async (): Promise<void> => {
       await run.attempt(schedule);
-      await run.attempt(() => run.cluster.recover());
+      healing = run.attempt(() => run.cluster.recover());
+      await healing;
       await this.awaitRecovery({ isLast: true });
     };
     const runClient = async (client: WorkloadClient, id: number): Promise<void> => {
@@ -77,7 +79,7 @@ export class Phases {
         await client.sleep(client.below(Math.round(2 * intervalMs) + 1));
       };
       for (let round: Round | undefined; !round?.isLast; ) {
-        while (this.round === undefined) await step();
+        while (this.round === undefined) await (healing ?? step());
         round = this.round;
         if (!this.failed.has(id)) await this.recover(id, step);
         await round.arrive();
@@ -126,6 +128,8 @@ export class Phases {
     const { history } = this.recorder;
     const deadline = performance.now() + run.waitTimeoutMs;
     const missing = new Set(workload.kinds);
+    while (workload.overwrites && !(await workload.observe(this.clients[id]!)) && performance.now() < deadline)
+      await sleep(RETRY_MS, run.signal);
     let lastError: string | undefined;
     do {
       const from = history.length;

@@ -38,6 +38,7 @@ export function hasProc(fs: typeof FileSystem): boolean {
   return process.platform === 'linux' && fs.existsSync('/proc/self/stat');
 }
 
+/** Lists all processes with the BSD keywords of ps(1): https://keith.github.io/xcode-man-pages/ps.1.html. */
 export function psTable({ childProcess }: Host): Row[] {
   if (process.platform === 'win32') return [];
   const columns = ['pid=', 'ppid=', 'pgid=', 'state=', 'lstart='].flatMap((column) => ['-o', column]);

@@ -4,6 +4,9 @@ import { requireFunctions, requireIntegers } from '../validation.js';
 import { bodyOf, countOk, performWrite, timeOf, toInteger } from './results.js';
 import type { Anomaly, CallContext, RecordedEvent, Workload, WorkloadClient } from './types.js';
 
+/** `k0` gets one in this many of its writes, so that a loss is read before the next write hides it. */
+const COLD_KEY_RATIO = 50;
+
 /**
  * Options of {@link registerWorkload}.
  *
@@ -15,7 +18,7 @@ export interface RegisterOptions {
   /** Stores a value, and throws unless the write is acknowledged. */
   readonly write: (key: string, value: number, context: CallContext) => unknown;
   /**
-   * Number of keys, which are named `k0`, `k1` and so on.
+   * Number of keys, which are named `k0`, `k1` and so on. If there are several, `k0` is rarely overwritten.
    *
    * @defaultValue 3
    */
@@ -40,6 +43,7 @@ export function registerWorkload(options: RegisterOptions): Workload {
   requireFunctions({ read, write });
   requireIntegers({ keys }, 1);
   let lastValue = 0;
+  let isFirstKeyWritten = false;
   const readKey = (client: WorkloadClient, key: string): Promise<boolean> =>
     client.perform({ f: 'read', key }, async (context) => {
       const value = (await bodyOf(await read(key, context))) ?? null;
@@ -48,11 +52,16 @@ export function registerWorkload(options: RegisterOptions): Workload {
   return {
     name: 'register',
     kinds: ['read', 'write'],
-    step(client) {
-      const key = `k${client.below(keys)}`;
+    overwrites: true,
+    async step(client) {
+      let key = `k${client.below(keys)}`;
       if (client.below(2) === 0) return readKey(client, key);
+      if (key === 'k0' && keys > 1 && isFirstKeyWritten && client.below(COLD_KEY_RATIO) > 0)
+        key = `k${1 + client.below(keys - 1)}`;
       const value = ++lastValue;
-      return performWrite(client, { f: 'write', key, value }, (context) => write(key, value, context));
+      const isOk = await performWrite(client, { f: 'write', key, value }, (context) => write(key, value, context));
+      isFirstKeyWritten ||= isOk && key === 'k0';
+      return isOk;
     },
     async observe(client) {
       for (let i = 0; i < keys; i++) if (!(await readKey(client, `k${i}`))) return false;

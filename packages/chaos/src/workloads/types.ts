@@ -93,6 +93,8 @@ export interface Workload {
   readonly kinds?: readonly string[];
   /** Returns the kind of a completed operation, if that is not its `f`. */
   kindOf?(event: RecordedEvent): string;
+  /** Whether a new write can hide a lost one. After a fault, each client then calls `observe` before its next step. */
+  readonly overwrites?: boolean;
   /** Performs a client's next operation. */
   step(client: WorkloadClient): Promise<unknown>;
   /** Waits for background work, after the last step and before the final reads. */

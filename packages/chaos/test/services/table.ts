@@ -82,7 +82,11 @@ export const SERVICES: readonly Service[] = [
     name: 'registers',
     roles: { db: 'database' },
     workload: register,
-    bugs: { 'db overwrites-in-place': /corrupt-value/, 'db restarts-read-only': /no write succeeded/ },
+    bugs: {
+      'db saves-nothing': /not-linearizable/,
+      'db overwrites-in-place': /corrupt-value/,
+      'db restarts-read-only': /no write succeeded/,
+    },
   },
   { name: 'a lock', roles: { a: 'locks' }, workload: lock, bugs: { 'a saves-nothing': /two-holders/ } },
   {
