@@ -158,9 +158,21 @@ export class RecordReader {
     this.type = type;
     this.length = length;
     this.boot = view.getUint32(at + 12, true);
-    this.position = view.getUint32(at + 16, true) + (view.getUint32(at + 20, true) & 0xff_ffff) * 0x1_0000_0000;
+    this.position = this.positionAt(at);
     this.end = end;
     return this.position >= 1 && this.position <= MAX_POSITION;
+  }
+
+  /** @internal Whether the header at `at` could be that of a mark, or of data up to `maxPosition`. It computes no checksum. */
+  isPlausible(at: number, maxPosition: number): boolean {
+    const type = this.bytes[at + 23];
+    if (type !== DATA) return type === MARK;
+    const position = this.positionAt(at);
+    return position >= 1 && position <= maxPosition;
+  }
+
+  private positionAt(at: number): number {
+    return this.view.getUint32(at + 16, true) + (this.view.getUint32(at + 20, true) & 0xff_ffff) * 0x1_0000_0000;
   }
 
   /** Returns the current record's payload as a view. */

@@ -346,19 +346,25 @@ const NO_CLAIMS: MarkPayload = { frontier: 0, start: 1 };
 /**
  * Searches every 8-byte offset after `from`, in this and all later segments, and updates `seen` from each valid record.
  * Returns the first record at which the scan can resume.
+ *
+ * The old payloads in a recycled segment can resemble thousands of headers, each with a length of megabytes. Verifying
+ * their checksums would take minutes, so data is skipped if its position is further ahead than all segments so far can hold.
  */
 async function lookAhead(source: LogSource, from: Place, here: RecordReader, seen: ScanState): Promise<Place | null> {
   let resume: Place | null = null;
+  let knownPosition = from.position;
   for (let index = from.index; index < source.segments.length; index++) {
     const reader = index === from.index ? here : (await openSegment(source, source.segments[index]!)).reader;
     let at = index === from.index ? from.at : RECORDS_OFFSET;
+    const maxRecords = (source.segments[index]!.number * source.segmentBytes) / RECORD_HEADER_BYTES;
     while (at + RECORD_HEADER_BYTES <= reader.bytes.length) {
-      if (!reader.read(at)) {
+      if (!reader.isPlausible(at, knownPosition + maxRecords) || !reader.read(at)) {
         at += 8;
         continue;
       }
       learn(seen, reader);
       const { position, boot } = reader;
+      knownPosition = Math.max(knownPosition, position);
       if (resume === null && position >= from.position && boot >= from.boot) resume = { index, at, position, boot };
       at = reader.end;
     }
