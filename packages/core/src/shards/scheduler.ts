@@ -8,7 +8,7 @@
  * than it can commit in time. Each set of shards has its own queues, so a shard that is down delays only its own calls.
  */
 import { NotApplied } from '../replicated/errors.js';
-import { type Admission, withoutStack } from '../service/client/admission.js';
+import { type Admission, refuse, withoutStack } from '../service/client/admission.js';
 import { CallQueue } from '../service/client/call-queue.js';
 import { type Deadline, interrupted } from '../service/deadline.js';
 
@@ -16,11 +16,11 @@ import { type Deadline, interrupted } from '../service/deadline.js';
 const WINDOW_CALLS = 1_024;
 const MIN_WINDOW_CALLS = 16;
 /**
- * What a waiting call counts towards the budget. It takes nearly twice as much, so the default budget of a third of the
- * heap fills about 60 % of it. Counting all of it would refuse bursts that fit, such as 200,000 calls in 512 MiB.
+ * What a waiting call counts towards the budget. It takes about half as much again, so the default budget fills
+ * 60 % of the heap. Counting all of it would refuse bursts that fit, such as 200,000 calls in 512 MiB.
  */
-const BYTES_PER_CALL = 800;
-const BYTES_PER_KEY_QUEUE = 1_400;
+const BYTES_PER_CALL = 950;
+const BYTES_PER_KEY_QUEUE = 1_500;
 /** Limit on the calls that have left their window to wait for a lock, which bounds their memory. */
 const MAX_BLOCKED_CALLS = 4_096;
 /** Each key queue with waiting calls has a timer, so they tick less often when there are many. */
@@ -92,7 +92,7 @@ export class Scheduler {
     if (this.isClosed) return Promise.reject(interrupted('closed'));
     const group = this.groupOf(call.shards);
     const refusal = this.admission.refusal(group.bytes * Math.max(1, this.groups.size / GUARANTEED_GROUPS));
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return refuse(refusal);
     const bytes = call.bytes + BYTES_PER_CALL + BYTES_PER_KEY_QUEUE * call.keysToLock.length;
     group.bytes += bytes;
     return new Promise((resolve, reject) => this.enter({ call, group, bytes, resolve, reject, releaseKeys: null }, 0));
