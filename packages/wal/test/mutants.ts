@@ -31,7 +31,7 @@ export const mutants: readonly Mutant[] = [
     id: 'R42',
     sentence: 'Corruption in the middle of the log is mistaken for a torn write.',
     file: 'src/format/walk.ts',
-    find: 'isShort || (position === 0',
+    find: 'isShort || isNextMissing || (position === 0',
     replace: 'seen.frontier < 0 && (position === 0',
     killedBy: SUITE,
   },
@@ -277,6 +277,14 @@ export const mutants: readonly Mutant[] = [
     find: "env: { TZ: 'UTC0', LC_ALL: 'C' },",
     replace: '',
     killedBy: ['test/lock-platforms.test.ts'],
+  },
+  {
+    id: 'W34',
+    sentence: 'A deleted segment is mistaken for the end of the log.',
+    file: 'src/format/walk.ts',
+    find: 'isShort || isNextMissing || (',
+    replace: 'isShort || (',
+    killedBy: ['test/deleted-files.test.ts'],
   },
   {
     id: 'W33',
