@@ -6,6 +6,8 @@ export class CallMetrics {
   readonly clock: Clock;
   private readonly durations: Labelled<{ record(ms: number): void }>;
   private readonly errors: Labelled<{ value: number }>;
+  /** Under overload, one error repeats, and looking up its series would double the cost of a refusal. */
+  private lastError: { readonly name: string; readonly code: string; readonly series: { value: number } } | null = null;
 
   /** Defines `<prefix>.duration` and `<prefix>.errors`. `label` is the noun for one call, such as `command`. */
   constructor(metrics: MetricSet, clock: Clock, prefix: string, label: string) {
@@ -47,7 +49,9 @@ export class CallMetrics {
 
   /** Counts a failure without a latency. Refusals would make an overloaded member look fast. */
   countError(name: string, code: string): void {
-    this.errors(name, code).value++;
+    if (this.lastError?.name !== name || this.lastError.code !== code)
+      this.lastError = { name, code, series: this.errors(name, code) };
+    this.lastError.series.value++;
   }
 }
 
