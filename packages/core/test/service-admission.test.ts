@@ -103,10 +103,26 @@ test.each(['timeout', 'aborted'])('a call behind a patient one still ends with %
   expect(calls.map((outcome) => outcome())).toEqual(['NotApplied timeout', 'pending', `NotApplied ${code}`]);
 });
 
-test('a burst that expires at once is rejected completely', async () => {
-  const { advance, call } = queueOf({ maxCalls: 0 });
-  const calls = Array.from({ length: 3_000 }, () => call(10));
+test('a new call does not overtake waiting ones, also after one of them was aborted', async () => {
+  let isOpen = false;
+  const { clock, advance, admission, started, call } = queueOf({ maxCalls: 9, isOpen: () => isOpen });
+  const controller = new AbortController();
+  for (const signal of [undefined, controller.signal, undefined]) call(60_000, signal);
+  controller.abort();
   await advance(10);
+  isOpen = true;
+  call();
+  await advance(10);
+  expect([started, admission.warnings(), clock.pending.wakers]).toEqual([[0, 2, 3], [], 0]);
+});
+
+test('a burst that expires at once is rejected over several turns', async () => {
+  const { clock, advance, admission, queue, call } = queueOf({ maxCalls: 1, isOpen: () => clock.now() >= 10 });
+  const calls = Array.from({ length: 2_049 }, () => call(10));
+  let wasEmpty = true;
+  clock.wakeAfter(10, () => (wasEmpty = queue.isEmpty));
+  await advance(10);
+  expect([wasEmpty, admission.warnings().length]).toEqual([false, 1]);
   expect(new Set(calls.map((outcome) => outcome()))).toEqual(new Set(['NotApplied timeout']));
 });
 
@@ -141,12 +157,13 @@ test.each([
 ])('%s', async (_, leader, mebibytes, elapsedMs, laterSequence, expected) => {
   const { clock } = manualTime();
   const cached = [1, 2, 3].map((session) => ({ session, lastSequence: 7, bytes: mebibytes * 2 ** 20 }));
+  cached.unshift({ session: 9, lastSequence: 7, bytes: 0 }); // It still fits after a larger one was dropped.
   const sent: unknown[] = [];
   const forwarder = { submit: async (command: Uint8Array) => sent.push(decodeCommand(command)) as never };
   const eviction = new ResultEviction({ id: 'n1', leader, clock, machine: { cachedResults: () => cached }, forwarder });
   await eviction.tick();
   clock.advance(elapsedMs);
-  cached[2]!.lastSequence = laterSequence;
+  cached[3]!.lastSequence = laterSequence;
   await eviction.tick();
   expect(sent).toEqual(expected.map((session) => ({ type: 'keepAlive', session, firstUnanswered: 8 })));
 });
