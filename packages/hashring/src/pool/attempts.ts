@@ -34,12 +34,19 @@ function endOnAbort(signal: AbortSignal, attempt: Attempt<unknown>): () => void 
 /** One invocation of a callback, which receives this object as its context. */
 class Attempt<N> {
   readonly node: N;
+  /** The neighbours in the batch's list. */
+  previous: Attempt<unknown> | undefined;
+  next: Attempt<unknown> | undefined;
   private onEnd: OnEnd | undefined;
   private controller: InstanceType<typeof AbortController> | undefined;
+  private readonly batch: Batch;
+  private readonly unwatch: (() => void) | undefined;
 
-  constructor(node: N, onEnd: OnEnd) {
+  constructor(node: N, batch: Batch, signal: AbortSignal | undefined, onEnd: OnEnd) {
     this.node = node;
     this.onEnd = onEnd;
+    this.batch = batch;
+    this.unwatch = signal && endOnAbort(signal, this);
   }
 
   /** Created on demand, because a signal costs more than the rest of a call's bookkeeping. */
@@ -48,10 +55,10 @@ class Attempt<N> {
     return this.controller.signal;
   }
 
-  run(callback: (context: this) => unknown): void {
+  run<A>(callback: (argument: A, context: this) => unknown, argument: A): void {
     const onError = (error: unknown): void => this.end('threw', error);
     try {
-      Promise.resolve(callback(this)).then((value) => this.end('returned', value), onError);
+      Promise.resolve(callback(argument, this)).then((value) => this.end('returned', value), onError);
     } catch (error) {
       queueMicrotask(() => onError(error));
     }
@@ -61,6 +68,8 @@ class Attempt<N> {
     const { onEnd } = this;
     if (onEnd === undefined) return;
     this.onEnd = undefined;
+    this.batch.remove(this);
+    this.unwatch?.();
     if (ending === 'timeout' || ending === 'aborted') {
       this.controller ??= new AbortController();
       this.controller.abort(result);
@@ -69,49 +78,114 @@ class Attempt<N> {
   }
 }
 
+/** Attempts that share a timer. They form a linked list, which is much cheaper to change than a `Set`. */
+class Batch {
+  readonly timeoutMs: number;
+  /** Whether new attempts may join. */
+  isOpen = true;
+  private readonly owner: Attempts;
+  private last: Attempt<unknown> | undefined;
+  private cancelTimer: () => void;
+
+  /** The timeout starts after `windowMs`, so that it is never too short for an attempt that joins late. */
+  constructor(owner: Attempts, clock: PoolClock, subject: string, timeoutMs: number, windowMs: number) {
+    this.owner = owner;
+    this.timeoutMs = timeoutMs;
+    const expire = (): void =>
+      this.endAll('timeout', new PoolError('timeout', `${subject} exceeded its timeout of ${timeoutMs} ms`));
+    // After a stall of this process, timers fire before waiting responses are read. The last tenth of the timeout has
+    // its own timer, so that a stall does not eject every node.
+    const graceMs = Math.floor(timeoutMs / 10);
+    this.cancelTimer = clock.wakeAfter(windowMs, () => {
+      this.cancelTimer = clock.wakeAfter(timeoutMs - graceMs, () => {
+        this.cancelTimer = clock.wakeAfter(graceMs, expire);
+      });
+      this.seal();
+    });
+    owner.batches.add(this);
+  }
+
+  add<N>(node: N, signal: AbortSignal | undefined, onEnd: OnEnd): Attempt<N> {
+    const attempt = new Attempt(node, this, signal, onEnd);
+    attempt.previous = this.last;
+    if (this.last) this.last.next = attempt;
+    this.last = attempt;
+    this.owner.size++;
+    return attempt;
+  }
+
+  remove(attempt: Attempt<unknown>): void {
+    const { previous, next } = attempt;
+    if (previous) previous.next = next;
+    if (next) next.previous = previous;
+    else this.last = previous;
+    attempt.previous = undefined;
+    attempt.next = undefined;
+    this.owner.size--;
+    if (!this.isOpen) this.stopIfEmpty();
+  }
+
+  seal(): void {
+    this.isOpen = false;
+    this.stopIfEmpty();
+  }
+
+  endAll(ending: Ending, result: unknown): void {
+    this.seal();
+    const attempts: Attempt<unknown>[] = [];
+    for (let attempt = this.last; attempt; attempt = attempt.previous) attempts.push(attempt);
+    // Oldest first, so that retries keep their order.
+    for (const attempt of attempts.reverse()) attempt.end(ending, result);
+  }
+
+  private stopIfEmpty(): void {
+    if (this.last) return;
+    this.cancelTimer();
+    this.owner.batches.delete(this);
+  }
+}
+
 /** A set of pending attempts. */
 export class Attempts {
+  size = 0;
+  readonly batches: Set<Batch> = new Set();
   private readonly clock: PoolClock;
-  private readonly pending = new Set<Attempt<unknown>>();
+  private shared: Batch | undefined;
 
   constructor(clock: PoolClock) {
     this.clock = clock;
   }
 
-  get size(): number {
-    return this.pending.size;
+  /** Starts an attempt with its own timer. `subject` names the attempt in the timeout's message. */
+  start<N>(subject: string, node: N, { timeoutMs, signal }: Limits, onEnd: OnEnd): Attempt<N> {
+    const batch = new Batch(this, this.clock, subject, timeoutMs, 0);
+    const attempt = batch.add(node, signal, onEnd);
+    batch.seal();
+    return attempt;
   }
 
-  /** Starts an attempt's timeout. `subject` names the attempt in the timeout's message. */
-  start<N>(subject: string, node: N, { timeoutMs, signal }: Limits, onEnd: OnEnd): Attempt<N> {
-    const attempt: Attempt<N> = new Attempt(node, (ending, result) => {
-      cancelTimer();
-      this.pending.delete(attempt);
-      unwatch?.();
-      onEnd(ending, result);
-    });
-    // After a stall of this process, timers fire before waiting responses are read. The last tenth of the timeout has
-    // its own timer, so that a stall does not eject every node.
-    const graceMs = Math.ceil(timeoutMs / 10);
-    let cancelTimer = this.clock.wakeAfter(timeoutMs - graceMs, () => {
-      cancelTimer = this.clock.wakeAfter(graceMs, () =>
-        attempt.end('timeout', new PoolError('timeout', `${subject} exceeded its timeout of ${timeoutMs} ms`)),
-      );
-    });
-    this.pending.add(attempt);
-    const unwatch = signal && endOnAbort(signal, attempt);
-    return attempt;
+  /**
+   * Starts an attempt on a shared timer, because a timer per call would slow a Redis GET noticeably. The timeout can be
+   * 5 % late. The timer outlives its attempts by as much, unless `endAll` is called.
+   */
+  startShared<N>(subject: string, node: N, { timeoutMs, signal }: Limits, onEnd: OnEnd): Attempt<N> {
+    if (!this.shared?.isOpen || this.shared.timeoutMs !== timeoutMs) {
+      this.shared?.seal();
+      this.shared = new Batch(this, this.clock, subject, timeoutMs, Math.floor(timeoutMs / 20));
+    }
+    return this.shared.add(node, signal, onEnd);
   }
 
   /** Runs a callback as an attempt, and settles with its result. */
   run<N, T>(subject: string, node: N, limits: Limits, callback: (context: Attempt<N>) => T): Promise<Awaited<T>> {
     return new Promise((resolve, reject) => {
       const onEnd: OnEnd = (ending, result) => (ending === 'returned' ? resolve(result as Awaited<T>) : reject(result));
-      this.start(subject, node, limits, onEnd).run(callback);
+      const attempt = this.start(subject, node, limits, onEnd);
+      attempt.run(callback, attempt);
     });
   }
 
   endAll(ending: Ending, result?: unknown): void {
-    for (const attempt of [...this.pending]) attempt.end(ending, result);
+    for (const batch of [...this.batches]) batch.endAll(ending, result);
   }
 }

@@ -77,23 +77,14 @@ export class Endpoint<N extends RingNode, C> {
     const { epoch } = this;
     this.isTrialDue = false;
     this.totals.calls++;
-    const attempt = this.calls.start(this.name, this.node, options, (ending, result) => {
+    const attempt = this.calls.startShared(this.name, this.node, options, (ending, result) => {
       if (this.calls.size === 0) this.onIdle?.();
-      try {
-        const { isFailure, isUnsent } = this.settings;
-        const hasFailed = ending === 'timeout' || (ending === 'threw' && isFailure(result));
-        const mayRetry = hasFailed && (options.idempotent || (ending === 'threw' && isUnsent?.(result)));
-        if (hasFailed) this.recordFailure(epoch, result);
-        else this.recordResponse(epoch, ending);
-        if (ending === 'returned') done('resolve', result);
-        else done(mayRetry ? 'retry' : 'reject', result);
-      } catch (error) {
-        // `isFailure` or `isUnsent` threw, so the node's health is unknown.
-        this.recordResponse(epoch, 'aborted');
-        done('reject', error);
-      }
+      if (ending === 'returned' || ending === 'aborted') {
+        this.recordResponse(epoch, ending);
+        done(ending === 'returned' ? 'resolve' : 'reject', result);
+      } else done(...this.classify(epoch, ending, result, options.idempotent));
     });
-    attempt.run((context) => call(this.opened!.client, context));
+    attempt.run(call, this.opened!.client);
   }
 
   /** Holds back calls until a `reset` that starts after this moment has succeeded. */
@@ -108,7 +99,7 @@ export class Endpoint<N extends RingNode, C> {
   async drain(): Promise<void> {
     const { clock, drainTimeoutMs } = this.settings;
     this.enter('draining');
-    await this.opening?.catch(() => {});
+    await this.opening?.catch(() => undefined);
     if (this.calls.size > 0) {
       const message = `a call to ${this.name} exceeded drainTimeoutMs (${drainTimeoutMs})`;
       const cancel = clock.wakeAfter(drainTimeoutMs, () =>
@@ -119,6 +110,7 @@ export class Endpoint<N extends RingNode, C> {
       });
       cancel();
     }
+    this.calls.endAll('aborted'); // Only the shared timer is left.
     if (this.opened) await this.close(this.opened.client);
   }
 
@@ -128,6 +120,21 @@ export class Endpoint<N extends RingNode, C> {
       else
         done('retry', new PoolError('node-down', `${this.name} is still ${this.state} after ${options.timeoutMs} ms`));
     });
+  }
+
+  /** Records a call's error or timeout, and decides whether the call may be retried. */
+  private classify(epoch: number, ending: Ending, error: unknown, isIdempotent: boolean): [Verdict, unknown] {
+    const { isFailure, isUnsent } = this.settings;
+    try {
+      const hasFailed = ending === 'timeout' || isFailure(error);
+      const mayRetry = hasFailed && (isIdempotent || (ending === 'threw' && isUnsent?.(error)));
+      if (hasFailed) this.recordFailure(epoch, error);
+      else this.recordResponse(epoch, ending);
+      return [mayRetry ? 'retry' : 'reject', error];
+    } catch (predicateError) {
+      this.recordResponse(epoch, 'aborted');
+      return ['reject', predicateError];
+    }
   }
 
   private recordFailure(epoch: number, error: unknown): void {

@@ -19,7 +19,7 @@ export function follow<N extends RingNode, C>(settings: Settings<N, C>, subscrib
   if (typeof nodes === 'function') return poll(nodes, settings, subscriber);
   if (Symbol.asyncIterator in Object(nodes)) return iterate(nodes as AsyncIterable<Iterable<N>>, subscriber);
   subscriber.onList(nodes as Iterable<N>);
-  return () => {};
+  return () => undefined;
 }
 
 function poll<N extends RingNode, C>(

@@ -90,7 +90,8 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly isUnsent?: ((error: unknown) => boolean) | undefined;
   /**
-   * Timeout for each attempt of a call, and for `open`, `probe`, `reset` and `close`, in milliseconds.
+   * Timeout for each attempt of a call, and for `open`, `probe`, `reset` and `close`, in milliseconds. Calls
+   * share timers, so theirs can be 5 % late.
    *
    * @defaultValue 2,000
    */
@@ -249,12 +250,8 @@ export function runSettingsOf(
   pool: Pick<RunSettings, 'failover' | 'timeoutMs'>,
   options: RunOptions = {},
 ): RunSettings {
-  const {
-    idempotent = false,
-    failover = pool.failover,
-    timeoutMs = pool.timeoutMs,
-    signal,
-  } = resolveOptions('Pool.run', options, RUN_NAMES, STRICT);
+  if (!hasOnlyRunNames(options)) resolveOptions('Pool.run', options, RUN_NAMES, STRICT);
+  const { idempotent = false, failover = pool.failover, timeoutMs = pool.timeoutMs, signal } = options;
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw wrongType('signal', 'an AbortSignal', signal);
   return {
@@ -263,6 +260,12 @@ export function runSettingsOf(
     timeoutMs: checkInteger('timeoutMs', timeoutMs, 1, MAX_DELAY_MS),
     signal,
   };
+}
+
+/** A fast check for every call. `resolveOptions` is needed only to explain a mistake. */
+function hasOnlyRunNames(options: RunOptions): boolean {
+  for (const name in options) if (name !== 'idempotent' && !(name in RUN_NAMES)) return false;
+  return typeof options === 'object' && options !== null;
 }
 
 export function checkFunction(name: string, value: unknown): void {

@@ -68,6 +68,15 @@ interface History<N extends RingNode, C> {
 
 const NO_ATTEMPTS = { tried: [] } as const;
 
+function extended<N extends RingNode, C>(
+  history: History<N, C>,
+  verdict: Verdict,
+  endpoint: Endpoint<N, C> | undefined,
+  error: unknown,
+): History<N, C> {
+  return verdict === 'retry' ? { tried: [...history.tried, endpoint!], error } : history;
+}
+
 class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   readonly ready: Promise<void>;
   private readonly settings: Settings<N, C>;
@@ -108,20 +117,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     // Callbacks instead of `await`, so that a call costs only one additional promise.
     return new Promise((resolve, reject) => {
       checkFunction('call', call);
-      const settings = runSettingsOf(this.settings, options);
-      const dispatch = (history: History<N, C>): void => {
-        try {
-          const endpoint = this.choose(key, settings, history);
-          this.attempt(endpoint, key, call, settings, history, (verdict, result) => {
-            if (verdict === 'resolve') resolve(result as Awaited<T>);
-            else if (verdict === 'reject') reject(result);
-            else dispatch(verdict === 'retry' ? { tried: [...history.tried, endpoint!], error: result } : history);
-          });
-        } catch (error) {
-          reject(error);
-        }
-      };
-      dispatch(NO_ATTEMPTS);
+      this.dispatch(key, call, runSettingsOf(this.settings, options), NO_ATTEMPTS, resolve, reject);
     });
   }
 
@@ -141,7 +137,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
         );
         if (verdict === 'resolve') return [{ node, keys, status: 'fulfilled', value: result as Awaited<T> }];
         if (verdict === 'reject') return [{ node, keys, status: 'rejected', reason: result }];
-        return dispatch(keys, verdict === 'retry' ? { tried: [...history.tried, endpoint!], error: result } : history);
+        return dispatch(keys, extended(history, verdict, endpoint, result));
       });
       return (await Promise.all(groups)).flat();
     };
@@ -218,6 +214,26 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  private dispatch<T>(
+    key: Key,
+    call: (client: C, context: CallContext<N>) => unknown,
+    settings: RunSettings,
+    history: History<N, C>,
+    resolve: (value: T) => void,
+    reject: (error: unknown) => void,
+  ): void {
+    try {
+      const endpoint = this.choose(key, settings, history);
+      this.attempt(endpoint, key, call, settings, history, (verdict, result) => {
+        if (verdict === 'resolve') resolve(result as T);
+        else if (verdict === 'reject') reject(result);
+        else this.dispatch(key, call, settings, extended(history, verdict, endpoint, result), resolve, reject);
+      });
+    } catch (error) {
+      reject(error);
+    }
   }
 
   private choose(key: Key, { failover }: RunSettings, { tried }: History<N, C>): Endpoint<N, C> | undefined {

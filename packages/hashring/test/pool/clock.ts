@@ -7,7 +7,7 @@ async function settle(): Promise<void> {
 
 export class TestClock implements PoolClock {
   readonly timers = new Set<{ atMs: number; wake(): void }>();
-  private nowMs = 0;
+  nowMs = 0;
 
   wakeAfter(delayMs: number, wake: () => void): () => void {
     const timer = { atMs: this.nowMs + delayMs, wake };

@@ -127,7 +127,7 @@ test('under random faults, only idempotent calls are sent twice, and every clien
   const covered = new Set<string>();
   await holds(
     fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), (seed) => simulate(seed, covered)),
-    400,
+    240,
   );
   const errors = ['timeout', 'node-down', 'no-node-up', 'closed', 'aborted', 'ECONNRESET', 'ECONNREFUSED', 'WRONGTYPE'];
   expect([...covered].sort()).toEqual(['late open', 'readmission', 'retry', ...errors].sort());

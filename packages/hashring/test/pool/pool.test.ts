@@ -106,6 +106,16 @@ describe('health', () => {
     expect(log).toEqual(['eject a', 'readmit a']);
   });
 
+  test('a probe that an ejection interrupts does not replace the reason for the ejection', async () => {
+    const { pool, clock, failCalls } = await setUp({ probe: never });
+    await clock.advance(1_000);
+    await failCalls(3);
+    await clock.advance(500);
+    expect(pool.status().nodes[0]!.lastError).toContain('ECONNRESET');
+    await clock.advance(2_500);
+    expect(pool.status().nodes[0]!.lastError).toContain('the probe of node "a" exceeded');
+  });
+
   test('a node whose open failed is opened again, and serves after two probes', async () => {
     let opens = 0;
     const { clock, log, get } = await setUp({ nodes: ['a'], open: () => (opens++ === 0 ? fail() : 'a') });
@@ -144,7 +154,7 @@ describe('calls', () => {
     const results = [never, () => Promise.reject(errorWith('WRONGTYPE'))].map((onOwner) =>
       pool.run(KEY, (id) => (id === 'a' ? onOwner() : id)).catch(codeOf),
     );
-    await clock.advance(2_000);
+    await clock.advance(2_100);
     expect(await Promise.all(results)).toEqual(['timeout', 'WRONGTYPE']);
   });
 
@@ -164,10 +174,23 @@ describe('calls', () => {
     const results = [() => clock.sleep(5_000), never].map((call) =>
       pool.run(KEY, (_, { signal }) => signals.push(signal) && call()).catch(codeOf),
     );
+    await clock.advance(100);
     clock.stall(5_000);
     await clock.advance(200);
     expect(await Promise.all(results)).toEqual([undefined, 'timeout']);
     expect(signals.map(({ aborted }) => aborted)).toEqual([false, true]);
+  });
+
+  test('each call times out after its own timeout, never earlier and at most 5 % later', async () => {
+    const { pool, clock } = await setUp({ unhealthyThreshold: 99 });
+    const ratios: number[] = [];
+    for (const timeoutMs of [1_000, 1_000, 1_000, 200, 1_000]) {
+      const startMs = clock.nowMs;
+      void pool.run(KEY, never, { timeoutMs }).catch(() => ratios.push((clock.nowMs - startMs) / timeoutMs));
+      await clock.advance(40);
+    }
+    await clock.advance(2_000);
+    expect(ratios.filter((ratio) => ratio >= 1 && ratio <= 1.05)).toHaveLength(5);
   });
 
   test('calls that share a signal add one listener, and their abort ejects no node', async () => {
@@ -226,6 +249,30 @@ describe('node lists', () => {
     expect(log).toEqual([]);
     await clock.advance(1);
     expect([log, await call]).toEqual([['close a'], outcome]);
+  });
+
+  test.each([
+    ['open', 'succeeds'],
+    ['open', 'fails'],
+    ['probe', 'succeeds'],
+    ['probe', 'fails'],
+  ])('if %s %s after its node was removed, no reset, event or timer follows', async (hook, outcome) => {
+    const server = new TestClock();
+    const late = () => server.sleep(1).then(outcome === 'fails' ? fail : () => 'b');
+    const resets: string[] = [];
+    const { pool, clock, log } = await setUp({
+      nodes: ['a'],
+      [hook]: late,
+      close: undefined,
+      reset: (id) => resets.push(id),
+      unhealthyThreshold: 1,
+    });
+    pool.setNodes(['b']);
+    await clock.advance(1_000);
+    resets.length = 0;
+    pool.setNodes([]);
+    await server.advance(1);
+    expect([log, resets, clock.timers.size]).toEqual([[], [], 0]);
   });
 
   test('a new address replaces the client, even if changed in place, and a new weight does not', async () => {
