@@ -25,9 +25,9 @@ export default [
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
   row('{ openMemory }', '@dsys/wal', '9 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
-  row('{ Ring }', '@dsys/hashring/lean', '5.4 kB'),
+  row('{ Ring }', '@dsys/hashring/lean', '5.6 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '14.5 kB'),
+  row('{ Ring }', '@dsys/hashring', '15.1 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.1 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '10.6 kB'),
@@ -37,14 +37,14 @@ export default [
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '6.8 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '13.5 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '14 kB'),
   row('{ CountMinSketch }', '@dsys/cms/lean', '6.8 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
   row('{ CountMinSketch }', '@dsys/cms', '14.5 kB'),
   // XXH64 and the rules of keys are 3.7 kB of it.
   row('{ HyperLogLog }', '@dsys/hll/lean', '8 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '15.6 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '15.7 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.6 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.

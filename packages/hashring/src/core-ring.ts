@@ -3,7 +3,7 @@ import type { RingChange } from './change.js';
 import { defaultDialect } from './default-dialect.js';
 import { type Key, RING_SEED, type RingDialect } from './dialect.js';
 import { outOfRange, requireOptions, wrongType } from './errors.js';
-import type { Member, RingNode, RingNodeObject } from './node.js';
+import { checkedWeight, type Member, type RingNode, type RingNodeObject } from './node.js';
 import type { OwnersOptions, Ranked, Removable, Weighted } from './placement.js';
 import { checkLists } from './placement.js';
 import { mergedTable, type PointTable, runOf } from './points.js';
@@ -21,6 +21,13 @@ export interface RingOptions {
    */
   readonly pointsPerNode?: number | undefined;
   /**
+   * The weight that gets `pointsPerNode` virtual nodes. Set it to a typical weight if weights are far from 1, such as
+   * megabytes or fractions of a total. Changing it moves keys. Only the default dialect supports it.
+   *
+   * @defaultValue 1
+   */
+  readonly weightUnit?: number | undefined;
+  /**
    * Placement rules (compatibility mode). `@dsys/hashring/compat` provides the rules of other clients.
    *
    * @defaultValue The built-in `dsys` dialect.
@@ -34,6 +41,7 @@ export interface RingParts<N extends RingNode> {
   readonly table: PointTable;
   readonly dialect: RingDialect;
   readonly pointsPerNode: number;
+  readonly weightUnit: number;
 }
 
 const CAPABILITIES = {
@@ -78,6 +86,8 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   readonly dialect: RingDialect;
   /** Number of virtual nodes per unit of weight. */
   readonly pointsPerNode: number;
+  /** The weight that gets `pointsPerNode` virtual nodes. */
+  readonly weightUnit: number;
   /** The features that this strategy supports. */
   readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
   /** @internal */
@@ -86,11 +96,12 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   readonly roster: Roster<N>;
 
   /** @internal */
-  protected constructor({ roster, table, dialect, pointsPerNode }: RingParts<N>) {
+  protected constructor({ roster, table, dialect, pointsPerNode, weightUnit }: RingParts<N>) {
     this.nodes = roster.nodes;
     this.members = roster.members;
     this.dialect = dialect;
     this.pointsPerNode = pointsPerNode;
+    this.weightUnit = weightUnit;
     this.table = table;
     this.roster = roster;
   }
@@ -211,13 +222,13 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
 
   /** @internal */
   protected changed<M extends RingNode>(change: RingChange<M>): RingParts<N | M> {
-    const { dialect, pointsPerNode } = this;
+    const { dialect, pointsPerNode, weightUnit } = this;
     const { roster, renumbered, fresh } = this.roster.changed(change);
     // If a node's points depend on the other nodes, all points must be recomputed.
     const table = dialect.independent
-      ? tableWith(roster, dialect, pointsPerNode, fresh, this.table, renumbered)
-      : tableWith(roster, dialect, pointsPerNode);
-    return { roster, table, dialect, pointsPerNode };
+      ? tableWith(roster, dialect, pointsPerNode / weightUnit, fresh, this.table, renumbered)
+      : tableWith(roster, dialect, pointsPerNode / weightUnit);
+    return { roster, table, dialect, pointsPerNode, weightUnit };
   }
 }
 
@@ -228,11 +239,13 @@ export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOpt
   if (typeof dialect?.pointsPerNode !== 'object')
     throw wrongType('dialect', 'a dialect object, such as the result of twemproxy()', dialect);
   const { min, max } = dialect.pointsPerNode;
-  const { pointsPerNode = dialect.pointsPerNode.default } = options;
+  const { pointsPerNode = dialect.pointsPerNode.default, weightUnit = 1 } = options;
   if (!(Number.isInteger(pointsPerNode) && pointsPerNode >= min && pointsPerNode <= max))
     throw outOfRange('pointsPerNode', `an integer ${min}..${max}`, pointsPerNode);
+  if (checkedWeight(weightUnit, 'weightUnit') !== 1 && dialect.name !== defaultDialect.name)
+    throw outOfRange('weightUnit', `1 in the dialect ${dialect.name}`, weightUnit);
   const roster = Roster.of(nodes, dialect.ties === 'id');
-  return { roster, table: tableWith(roster, dialect, pointsPerNode), dialect, pointsPerNode };
+  return { roster, table: tableWith(roster, dialect, pointsPerNode / weightUnit), dialect, pointsPerNode, weightUnit };
 }
 
 /**
@@ -241,7 +254,7 @@ export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOpt
 function tableWith(
   { members }: Roster<RingNode>,
   dialect: RingDialect,
-  pointsPerNode: number,
+  pointsPerWeight: number,
   fresh: readonly number[] = [...members.keys()],
   table?: PointTable,
   renumbered?: Int32Array,
@@ -256,6 +269,6 @@ function tableWith(
         weight,
       );
   }
-  const run = runOf(dialect.points(some, pointsPerNode), fresh, dialect.bits === 64, dialect.ties);
+  const run = runOf(dialect.points(some, pointsPerWeight), fresh, dialect.bits === 64, dialect.ties);
   return mergedTable(table, renumbered, run, members.length, dialect.ties);
 }

@@ -9,9 +9,9 @@ import { checkPointCount } from './points.js';
  *
  *     id in UTF-8 ‖ 00 ‖ k as u32 little-endian        "a", k = 258:   61 00 02 01 00 00
  *
- * A node of weight w has max(1, round(w · pointsPerNode)) points, numbered from 0. A higher weight only appends points,
- * so reweighting moves keys only to or from that node. XXH32 is used because XXH64 took more than twice as long in
- * benchmarks.
+ * A node of weight w has max(1, round(w · (pointsPerNode / weightUnit))) points, numbered from 0. A higher weight only
+ * appends points, so reweighting moves keys only to or from that node. XXH32 is used because XXH64 took more than twice
+ * as long in benchmarks.
  */
 export const defaultDialect: RingDialect = {
   name: 'dsys',
@@ -24,7 +24,10 @@ export const defaultDialect: RingDialect = {
   position: (key) => xxh32(key, RING_SEED),
   points(members, pointsPerNode) {
     const counts = members.map((member) => pointCountOf(member, pointsPerNode));
-    checkPointCount(counts.reduce((sum, count) => sum + count, 0));
+    checkPointCount(
+      counts.reduce((sum, count) => sum + count, 0),
+      ' (for large weights, set weightUnit)',
+    );
     return members.map((member, i) => pointsOf(member.id, counts[i]!));
   },
 };

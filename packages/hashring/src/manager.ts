@@ -102,10 +102,10 @@ export class RingManager<N extends RingNode = RingNode> {
     return this.#swap(this.#ring.apply(change));
   }
 
-  /** Replaces all nodes, keeping the dialect and `pointsPerNode`. */
+  /** Replaces all nodes, keeping the ring's options. */
   replaceAll(nodes: Iterable<N>): Ring<N> {
-    const { dialect, pointsPerNode } = this.#ring;
-    return this.#swap(Ring.of(nodes, { dialect, pointsPerNode }));
+    const { dialect, pointsPerNode, weightUnit } = this.#ring;
+    return this.#swap(Ring.of(nodes, { dialect, pointsPerNode, weightUnit }));
   }
 
   /** Reports how many keys a change would move, without applying it. */

@@ -51,9 +51,9 @@ export function memberOf(node: RingNode): Member {
 }
 
 /** Validates a weight and returns it. */
-export function checkedWeight(weight: number): number {
+export function checkedWeight(weight: number, option = 'weight'): number {
   if (typeof weight === 'number' && weight > 0 && weight <= MAX_WEIGHT) return weight;
-  throw outOfRange('weight', `a number above 0 and at most ${MAX_WEIGHT}`, weight);
+  throw outOfRange(option, `a number above 0 and at most ${MAX_WEIGHT}`, weight);
 }
 
 function checkedName(option: string, name: unknown, minBytes: number): string {

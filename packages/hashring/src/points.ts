@@ -221,6 +221,6 @@ export function mergedTable(
 }
 
 /** Throws if a ring would have too many points. Dialects call this before allocating the points. */
-export function checkPointCount(count: number): void {
-  if (count > MAX_POINTS) throw outOfRange('number of points', `at most ${MAX_POINTS}`, count);
+export function checkPointCount(count: number, remedy = ''): void {
+  if (count > MAX_POINTS) throw outOfRange('number of points', `at most ${MAX_POINTS}${remedy}`, count);
 }

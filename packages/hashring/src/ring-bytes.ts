@@ -22,12 +22,14 @@ import { MAX_POINTS } from './points.js';
 export interface RingJson {
   /** Identifies the format. */
   readonly kind: 'dsys-ring';
-  /** Format version. */
-  readonly version: 1;
+  /** Format version: 2 if the ring has a `weightUnit`, and otherwise 1. */
+  readonly version: 1 | 2;
   /** Name of the ring's dialect. */
   readonly dialect: string;
   /** Number of virtual nodes per unit of weight. */
   readonly pointsPerNode: number;
+  /** The unit of weight, unless it is 1. */
+  readonly weightUnit?: number;
   /** The nodes, in the order of `ring.nodes`. A weight of 1 and an empty zone are omitted. */
   readonly nodes: readonly { readonly id: string; readonly weight?: number; readonly zone?: string }[];
   /** The ring's fingerprint, which is verified on restore. */
@@ -38,26 +40,30 @@ export interface RingJson {
 export interface StoredRing {
   readonly dialect: RingDialect;
   readonly pointsPerNode: number;
+  readonly weightUnit: number;
   readonly members: readonly Member[];
 }
 
 const KIND = 'ring';
-const VERSION = 1;
+/** Version 2 adds `weightUnit`. A ring without one keeps the bytes and fingerprint of version 1. */
+const versionOf = (weightUnit = 1): 1 | 2 => (weightUnit === 1 ? 1 : 2);
 const MAX_NAME_BYTES = 255;
 /** Minimum encoded size of a node: a one-byte ID, an empty zone, and a weight. */
 const MIN_NODE_BYTES = 11;
 
 /**
- * Encodes the version 1 payload. Nodes are in the order of `ring.nodes`, so that equal rings
+ * Encodes the payload. Nodes are in the order of `ring.nodes`, so that equal rings
  * have equal bytes.
  *
  *     dialect: string ‖ pointsPerNode: varint ‖ count: varint ‖ count × (id: string ‖ zone: string ‖ weight: float64)
+ *     ‖ weightUnit: float64, only in version 2
  */
-function payloadOf({ dialect, pointsPerNode, members }: StoredRing): Uint8Array {
+function payloadOf({ dialect, pointsPerNode, weightUnit, members }: StoredRing): Uint8Array {
   const writer = new ByteWriter();
   writeString(writer, dialect.name, MAX_NAME_BYTES);
   writeVarint(writer, pointsPerNode);
   writeList(writer, members, writeMember);
+  if (versionOf(weightUnit) === 2) writeF64(writer, weightUnit);
   return writer.finish();
 }
 
@@ -77,7 +83,7 @@ export function fingerprintOf(ring: StoredRing): string {
 
 /** Serializes a ring into an envelope. */
 export function ringBytes(ring: StoredRing): Uint8Array<ArrayBuffer> {
-  return sealEnvelope({ kind: KIND, version: VERSION }, payloadOf(ring));
+  return sealEnvelope({ kind: KIND, version: versionOf(ring.weightUnit) }, payloadOf(ring));
 }
 
 /**
@@ -86,7 +92,7 @@ export function ringBytes(ring: StoredRing): Uint8Array<ArrayBuffer> {
  * a different dialect.
  */
 export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build: (stored: StoredRing) => R): R {
-  const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: 2 ** 31 });
+  const { payload, version } = openEnvelope(bytes, { kind: KIND, versions: [1, 2], maxBytes: 2 ** 31 });
   const reader = new ByteReader(payload);
   checkDialect(readString(reader, 'dialect', MAX_NAME_BYTES), dialect);
   const pointsPerNode = readVarint(reader, 'pointsPerNode');
@@ -103,9 +109,11 @@ export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build:
     return { id, weight, zone };
   };
   const members = readList(reader, 'nodes', { maxCount: MAX_POINTS, minItemBytes: MIN_NODE_BYTES }, readMember);
+  const weightUnit = version === 2 ? readF64(reader, 'weightUnit') : 1;
+  if (versionOf(weightUnit) !== version) throw reader.invalid('weightUnit', 'a value other than 1', weightUnit);
   reader.end();
   try {
-    return build({ dialect, pointsPerNode, members });
+    return build({ dialect, pointsPerNode, weightUnit, members });
   } catch (error) {
     // Errors for invalid values have a code. Any other error is a bug.
     if ((error as { code?: unknown }).code === undefined) throw error;
@@ -120,8 +128,10 @@ export function ringJson(ring: StoredRing & { readonly fingerprint: string }): R
     ...(weight === 1 ? {} : { weight }),
     ...(zone === '' ? {} : { zone }),
   }));
-  const { dialect, pointsPerNode, fingerprint } = ring;
-  return { kind: 'dsys-ring', version: VERSION, dialect: dialect.name, pointsPerNode, nodes, fingerprint };
+  const { dialect, pointsPerNode, weightUnit, fingerprint } = ring;
+  const version = versionOf(weightUnit);
+  const unit = version === 2 ? { weightUnit } : {};
+  return { kind: 'dsys-ring', version, dialect: dialect.name, pointsPerNode, ...unit, nodes, fingerprint };
 }
 
 /**
@@ -131,7 +141,8 @@ export function ringJson(ring: StoredRing & { readonly fingerprint: string }): R
 export function checkRingJson(json: RingJson, dialect: RingDialect): void {
   expectJson(typeof json === 'object' && json !== null, 'ring', 'an object', json);
   expectJson(json.kind === 'dsys-ring', 'kind', '"dsys-ring"', json.kind);
-  expectJson(json.version === VERSION, 'version', `${VERSION}`, json.version);
+  const version = versionOf(json.weightUnit);
+  expectJson(json.version === version, 'version', `${version}`, json.version);
   checkDialect(json.dialect, dialect);
   expectJson(Array.isArray(json.nodes), 'nodes', 'an array', json.nodes);
 }

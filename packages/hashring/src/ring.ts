@@ -9,6 +9,7 @@ import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from 
 import { Recent } from './recent.js';
 import { checkRingJson, fingerprintOf, type RingJson, readRingBytes, ringBytes, ringJson } from './ring-bytes.js';
 import { Roster } from './roster.js';
+import { checkWeightScale } from './weight-scale.js';
 
 /** Options for {@link Ring.from}. */
 export interface RestoreOptions<N extends RingNode = Member> {
@@ -60,10 +61,10 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     resolveOptions(
       'Ring.of',
       options,
-      { pointsPerNode: true, dialect: true },
+      { pointsPerNode: true, weightUnit: true, dialect: true },
       { suggestions: { vnodes: 'pointsPerNode', virtualNodes: 'pointsPerNode', replicas: 'pointsPerNode' } },
     );
-    return new Ring(partsOf(nodes, options));
+    return checkWeightScale(new Ring(partsOf(nodes, options)));
   }
 
   /**
@@ -86,7 +87,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     const { dialect = defaultDialect, revive } = resolveOptions('Ring.from', options, { dialect: true, revive: true });
     // Unlike `instanceof`, `isView` also recognizes arrays from another realm (`node:vm` or an iframe).
     const ring = ArrayBuffer.isView(source)
-      ? readRingBytes(source, dialect, ({ members, pointsPerNode }) => Ring.of(members, { dialect, pointsPerNode }))
+      ? readRingBytes(source, dialect, ({ members, ...stored }) => Ring.of(members, stored))
       : ringOfJson(source, dialect);
     return revive === undefined ? ring : new Ring({ ...ring, roster: revived(ring, revive) });
   }
@@ -153,7 +154,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   /**
-   * A hash of the dialect, `pointsPerNode` and the nodes' IDs, weights and zones, as 16 hexadecimal digits. Compare it
+   * A hash of the ring's options and the nodes' IDs, weights and zones, as 16 hexadecimal digits. Compare it
    * to verify that processes use the same ring. The order of the node list matters only if the dialect depends on it.
    */
   get fingerprint(): string {
@@ -184,14 +185,14 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   override apply<M extends RingNode = N>(change: RingChange<M>): Ring<N | M> {
-    return new Ring(this.changed(change));
+    return checkWeightScale(new Ring(this.changed(change)));
   }
 }
 
 function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
   checkRingJson(json, dialect);
-  const { nodes, pointsPerNode, fingerprint } = json;
-  const ring = Ring.of(nodes.map(memberOf), { dialect, pointsPerNode });
+  const { nodes, pointsPerNode, weightUnit, fingerprint } = json;
+  const ring = Ring.of(nodes.map(memberOf), { dialect, pointsPerNode, weightUnit });
   expectJson(
     fingerprint === ring.fingerprint,
     'fingerprint',

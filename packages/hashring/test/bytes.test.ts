@@ -37,9 +37,9 @@ describe.each([own, listed])('the codec of the bytes, in the dialect $name', (di
     ],
     [{ id: 'größe', zone: 'süd' }, { id: '\u{1f511}' }, { id: '\uffff' }],
     [{ id: 'x'.repeat(130) }],
-  ].map((nodes): StoredRing => {
+  ].map((nodes, i): StoredRing => {
     const { members } = Ring.of(nodes, { dialect: { ...light, ties: dialect.ties } });
-    return { dialect, pointsPerNode: 160, members };
+    return { dialect, pointsPerNode: 160, weightUnit: i === 1 ? 0.25 : 1, members };
   });
   const codec: CodecUnderTest<StoredRing> = {
     encode: ringBytes,

@@ -98,7 +98,7 @@ function firstDifference<T>(
 
 function pointCounts(ring: Ring): (readonly [string, number])[] {
   const halves = ring.dialect.bits / 32;
-  const points = ring.dialect.points(ring.members, ring.pointsPerNode);
+  const points = ring.dialect.points(ring.members, ring.pointsPerNode / ring.weightUnit);
   return ring.members.map(({ id }: Member, i) => [id, points[i]!.length / halves]);
 }
 
