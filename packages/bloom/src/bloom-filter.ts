@@ -21,6 +21,7 @@ import { insertAll, searchAll } from './bits.js';
 import { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
 import { openSketch, readWords, sealSketch, writeWords } from './format.js';
 import { insertBySimd } from './kernel.js';
+import { checkRate } from './rate-check.js';
 import {
   type BloomLayout,
   checkParameters,
@@ -72,10 +73,19 @@ export interface FromBytesOptions {
  * ```
  */
 export class BloomFilter extends CoreBloomFilter {
-  /** Creates the smallest filter that meets `falsePositiveRate` with `expected` items. Warns about unknown options. */
+  /**
+   * Creates the smallest filter that meets `falsePositiveRate` with `expected` items. Warns about unknown options, and
+   * once about a filter so tiny or huge that it will exceed the rate by more than 25 %.
+   */
   static override forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
     // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
-    return super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
+    const filter = super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
+    checkRate(
+      filter,
+      options,
+      (bits, hashes) => `use BloomFilter.create({ layout: 'classic', bitCount: ${bits}, hashCount: ${hashes} })`,
+    );
+    return filter;
   }
 
   /**

@@ -28,6 +28,7 @@ import { BloomFilter } from './bloom-filter.js';
 import { checkAlike, moved } from './errors.js';
 import { openSketch, sealSketch } from './format.js';
 import { multiplyHigh } from './multiply-high.js';
+import { checkRate } from './rate-check.js';
 import { MAX_BITS, MAX_HASHES, planBloomFilter, SIZING_POLICY } from './sizing.js';
 
 const KIND = 'bloom-c';
@@ -120,6 +121,11 @@ export class CountingBloomFilter {
       SIZING_POLICY,
     );
     const { bitCount, hashCount } = planBloomFilter({ expected, falsePositiveRate, layout: 'classic' });
+    checkRate(
+      { layout: 'classic', bitCount, hashCount },
+      options,
+      (counters, hashes) => `use CountingBloomFilter.create({ counterCount: ${counters}, hashCount: ${hashes} })`,
+    );
     return CountingBloomFilter.create({ counterCount: bitCount, hashCount, counterBits });
   }
 

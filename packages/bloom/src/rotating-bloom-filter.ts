@@ -15,6 +15,7 @@ import { BloomFilter, filterBytes, readFilter, writeFilter } from './bloom-filte
 import type { BloomFilterParts } from './core-bloom-filter.js';
 import { checkAlike } from './errors.js';
 import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from './format.js';
+import { checkRate, resizeRemedy } from './rate-check.js';
 import { computePlan, type ItemOptions, SIZING_POLICY } from './sizing.js';
 
 const KIND = 'bloom-r';
@@ -78,6 +79,7 @@ export class RotatingBloomFilter {
     // With a false positive rate of p in each of g generations, the overall rate is 1 − (1 − p)^g. Solve for p.
     const falsePositiveRate = wanted > 0 && wanted < 1 ? -Math.expm1(Math.log1p(-wanted) / generations) : wanted;
     const plan = computePlan({ ...items, falsePositiveRate });
+    checkRate(plan, { ...items, falsePositiveRate }, () => resizeRemedy(plan, 'expected'));
     const empty = (): BloomFilterParts => ({ ...plan, words: new Uint32Array(plan.bitCount / 32) });
     return new RotatingBloomFilter({ generations: Array.from({ length: generations }, empty) });
   }

@@ -30,6 +30,8 @@ import { insert, isIn } from './bits.js';
 import { BloomFilter, filterBytes, readFilter, writeFilter } from './bloom-filter.js';
 import type { BloomFilterParts } from './core-bloom-filter.js';
 import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from './format.js';
+import { checkRate, resizeRemedy } from './rate-check.js';
+import { computePlan } from './sizing.js';
 
 const KIND = 'bloom-s';
 const MAX_LAYERS = 64;
@@ -262,7 +264,12 @@ export class ScalableBloomFilter {
     const i = this.#layers.length;
     const capacity = this.initialCapacity * this.growth ** i;
     const rate = this.falsePositiveRate * (1 - this.tightening) * this.tightening ** i;
-    const layer = { count: 0, capacity, filter: BloomFilter.forItems({ expected: capacity, falsePositiveRate: rate }) };
+    const plan = computePlan({ expected: capacity, falsePositiveRate: rate });
+    // The layers' rates leave slack, so a layer is compared with the rate of the whole filter.
+    checkRate(plan, { expected: capacity, falsePositiveRate: this.falsePositiveRate }, () =>
+      resizeRemedy(plan, 'initialCapacity'),
+    );
+    const layer = { count: 0, capacity, filter: BloomFilter.create(plan) };
     this.#layers.push(layer);
     return layer;
   }

@@ -47,7 +47,7 @@ export interface BloomParameters {
 export interface BloomPlan extends BloomParameters {
   /** `bitCount` divided by the expected number of items. */
   readonly bitsPerItem: number;
-  /** The predicted false positive rate, which is at most the requested rate. */
+  /** The rate with ideal hashing, which is at most the requested rate. Tiny and huge classic filters exceed it. */
   readonly falsePositiveRate: number;
 }
 
