@@ -190,3 +190,33 @@ test('strategies reject unsupported options', async () => {
   expect((await dsys('ring ownership --nodes a,b --strategy maglev --table-size 8')).code).not.toBe(0);
   expect((await dsys('ring ownership --nodes a,b --strategy rong')).code).toBe(2);
 });
+
+test.each([
+  ['a YAML list', '---\ncache:\n  servers:\n  - a\n  - "b"\n', ['a 1', 'b 1']],
+  ['an INI section', '; production\n[caches]\na\nb=2\n', ['a 1', 'b 2']],
+  ['IPv6 addresses', '[::1]\nfe80::\n', ['[::1] 1', 'fe80:: 1']],
+  ['pasted cells', 'Name\tInstance type\tWeight\tCores\na\tm5, large\t1,5\t8\nb\t\t3\t8\n', ['a 1.5', 'b 3']],
+  ['an empty first cell', 'Note\tName\tWeight\nold\ta\t1\n\tb\t3\n', ['a 1', 'b 3']],
+  ['columns aligned with tabs', 'name\tweight\na\t\t2\nb\t3\n', ['a 2', 'b 3']],
+  ['a port column', 'server,port\na,11212\na,11213\n', ['a:11212 1', 'a:11213 1']],
+  ['a twemproxy document', '---\npool:\n  servers:\n  - 10.0.0.1:6379:2 a\n...\n', ['a 2']],
+])('a file with %s gives its nodes', async (_, text, nodes) => {
+  expect(await nodesOf(file('saved.txt', text))).toEqual(nodes);
+});
+
+test.each([
+  ['[caches]\na\n[databases]\nb\n', ':3: a second group'],
+  ['servers:\n- a\ntimeout: 5\n', ':3: "timeout: 5" is a YAML or INI setting'],
+  ['[cache]\nhost=a\n', 'YAML or INI setting'],
+  ['Name Instance type Weight Cores\na m5 1 8\n', 'the columns are ambiguous'],
+  ['server,port\na,http\n', 'the port must be a number'],
+])('the file %j is rejected with its cause', async (text, cause) => {
+  const { out, err } = await dsys(['ring', 'ownership', '--nodes', file('ambiguous.txt', text)]);
+  expect([out, err]).toEqual(['', expect.stringContaining(cause)]);
+});
+
+test('a unit of weight comes from --weight-unit or from a stored ring', async () => {
+  const ring = Ring.of([{ id: 'a', weight: 65_536 }], { weightUnit: 65_536 });
+  expect(await nodesOf('a=65536', '--weight-unit 65536')).toEqual(['a 65536']);
+  expect(await nodesOf(file('unit.json', JSON.stringify(ring)))).toEqual(['a 65536']);
+});

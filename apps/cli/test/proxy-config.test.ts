@@ -207,3 +207,18 @@ test('plan and compare follow the settings too', async () => {
   const rehashed = await dsys(['ring', 'plan', '--nodes', murmur, '--after', file('md5.yml', pool('hash: md5'))]);
   expect(rehashed).toMatchObject({ code: 2, err: expect.stringContaining('from twemproxy(murmur) to twemproxy(md5)') });
 });
+
+test.each([
+  ['balance uri', 'http://host/N'],
+  ['balance uri whole', 'http://host/N?page=2'],
+  ['balance uri path-only', '/N'],
+])('with "%s", HAProxy hashes %s', async (balance, hashed) => {
+  const numbered = (uri: string): string[] => KEYS.map((_, i) => uri.replace('N', String(i)));
+  const nodes = file('uri.conf', backend(balance, 'hash-type consistent'));
+  const { out } = await dsys(['ring', 'explain', ...numbered('http://host/N?page=2'), '--json', '--nodes', nodes]);
+  const owners = out
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line).owner);
+  expect(owners).toEqual(Ring.of(ABC, { dialect: haproxy({ ids: 'listed' }) }).ownerMany(numbered(hashed)));
+});

@@ -150,7 +150,7 @@ const KINDS: Readonly<Record<string, (bytes: Uint8Array) => Explanation>> = {
 
 /** Reads the dialect of a ring, which is its first field. */
 function dialectIn(bytes: Uint8Array): RingDialect {
-  const reader = new ByteReader(openEnvelope(bytes, { kind: 'ring', versions: [1], maxBytes: 2 ** 32 }).payload);
+  const reader = new ByteReader(openEnvelope(bytes, { kind: 'ring', versions: [1, 2], maxBytes: 2 ** 32 }).payload);
   const name = readString(reader, 'dialect', 1_024);
   try {
     return dialectOf(name);

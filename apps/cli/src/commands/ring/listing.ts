@@ -15,6 +15,8 @@ export type Fail = (message: string, hint: string) => CommandError;
 export interface WrittenLine {
   readonly where: string;
   readonly text: string;
+  /** The white space before `text`. In pasted cells, each of its tabs is an empty cell. */
+  readonly indent?: string;
 }
 
 /** Collects nodes with their source locations, for error messages. */

@@ -10,7 +10,7 @@ import { misspelt } from './misspelt.js';
 /** The nodes of a ring, and how it places keys. */
 export interface StoredRing {
   readonly nodes: readonly ListedNode[];
-  readonly snapshot: { readonly dialect: string; readonly pointsPerNode: number };
+  readonly snapshot: { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number };
 }
 
 /** Whether a text begins as JSON does. `[::1]:80` is a server. */
@@ -66,7 +66,10 @@ function identified(where: string, item: object, fail: Fail): ListedNode {
 function ringOfJson(source: string, snapshot: RingJson): StoredRing {
   try {
     const ring = Ring.from(snapshot, { dialect: dialectOf(String(snapshot.dialect)) });
-    return { nodes: ring.members, snapshot: { dialect: snapshot.dialect, pointsPerNode: ring.pointsPerNode } };
+    return {
+      nodes: ring.members,
+      snapshot: { dialect: snapshot.dialect, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
+    };
   } catch (error) {
     throw inputError(`${source}: this is not the JSON of a ring: ${(error as Error).message}`, WRITE_AGAIN);
   }
@@ -96,6 +99,9 @@ export function ringOfBytes(source: string, bytes: Uint8Array, dialect: string |
 
   function restored(name: string): StoredRing {
     const ring = Ring.from(bytes, { dialect: dialectOf(name) });
-    return { nodes: ring.members, snapshot: { dialect: name, pointsPerNode: ring.pointsPerNode } };
+    return {
+      nodes: ring.members,
+      snapshot: { dialect: name, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
+    };
   }
 }

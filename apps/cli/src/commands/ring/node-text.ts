@@ -3,7 +3,8 @@
  *
  *     cache-1                    cache-1 2 eu-1a          cache-1=2             one node per line: id [weight] [zone]
  *     cache-1,2,eu-1a            "cache-1";1,5;"eu-1a"                          CSV without a header, same columns
- *     zone,host,port,weight      …                                              CSV with a header, any column order
+ *     zone,host,port,weight      …                                              CSV or TSV with a header, any order
+ *     servers:                   [caches]                                       one YAML list or INI section
  *     cache-1,cache-2=2,cache-3                                                 all on one line
  *     server 10.0.0.1:80 weight=2;                                              the lines of a proxy: proxy/config.ts
  */
@@ -14,6 +15,7 @@ import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.j
 import { misspelt } from './misspelt.js';
 import { isJson } from './node-json.js';
 import { addServers } from './proxy/config.js';
+import { about, secondGroup } from './proxy/errors.js';
 import type { ProxyConfig } from './proxy/types.js';
 
 /**
@@ -28,20 +30,44 @@ export function addText(
 ): ProxyConfig | undefined {
   const written = lines
     .map(
-      (line, i): WrittenLine => ({ where: `${source}:${i + 1}`, text: line.replace(/^([^"]*?)\s#.*$/, '$1').trim() }),
+      (line, i): WrittenLine => ({
+        where: `${source}:${i + 1}`,
+        text: line.replace(/^([^"]*?)\s#.*$/, '$1').trim(),
+        indent: /^\s*/.exec(line)![0],
+      }),
     )
-    .filter(({ text }) => text !== '' && !text.startsWith('#'));
+    .filter(({ text }) => text !== '' && !text.startsWith('#') && !YAML_MARKER.test(text));
   const proxy = addServers(listing, written, fail);
   if (proxy === undefined) addRows(listing, written, fail);
   return proxy;
 }
 
-function addRows(listing: Listing, written: readonly WrittenLine[], fail: Fail): void {
-  const json = written.find(({ text }) => isJson(text));
+const YAML_MARKER = /^(?:---|\.\.\.|%YAML .*)$/;
+/** A YAML key without a value, or an INI section. Neither matches an IPv6 address, such as `fe80::` or `[::1]`. */
+const HEADING = /^(?:[^:]+:|\[[^:\]]+(?::[a-z]+)?\])$/;
+
+/** Removes the headings before a list. Any other heading begins a second list, or is itself a node. */
+function withoutHeadings(lines: readonly WrittenLine[], fail: Fail): readonly WrittenLine[] {
+  const isIni = lines.some(({ text }) => text.startsWith('[') && HEADING.test(text));
+  const content = isIni ? lines.filter(({ text }) => !text.startsWith(';')) : lines;
+  const start = content.findIndex(({ text }) => !HEADING.test(text));
+  const body = content.slice(Math.max(start, 0));
+  for (const line of body) {
+    if (start >= 0 && HEADING.test(line.text)) throw secondGroup(fail, line.where);
+    if (/^(?:- +)?[^\s:,;]+(?::(?: |$)| += )/.test(line.text) || (isIni && /=(?![\d.]+$)/.test(line.text)))
+      throw fail(about(line, 'is a YAML or INI setting, not a node'), 'List one node per line, or use JSON.');
+  }
+  if (start < 0) return [];
+  return body.map((line) => ({ ...line, text: line.text.replace(/^- +(["'])(.*)\1$/, '$2') }));
+}
+
+function addRows(listing: Listing, lines: readonly WrittenLine[], fail: Fail): void {
+  const json = lines.find(({ text }) => isJson(text));
   if (json !== undefined)
     throw fail(`${json.where}: JSON begins here, after other text`, 'Remove the lines that are not part of the JSON.');
+  const written = withoutHeadings(lines, fail);
   const isTable = written.some(({ text }) => /[,;"]/.test(text));
-  const rows = isTable ? cellsOf(written, fail) : wordsOf(written);
+  const rows = pastedCells(written, fail) ?? (isTable ? cellsOf(written, fail) : wordsOf(written));
   const [first] = rows;
   if (first === undefined) return;
   const head =
@@ -52,6 +78,7 @@ function addRows(listing: Listing, written: readonly WrittenLine[], fail: Fail):
       `${last.where}: "${last.cells[0]}" may be the sum of the table, or a node`,
       'Remove the row if it is a total.',
     );
+  if (head !== undefined && first.isSplitAtSpaces) checkAligned(head, rows, fail);
   if (head !== undefined) for (const row of rows.slice(1)) addRow(listing, row, head, fail);
   else if (isTable && rows.length === 1 && isList(first, fail)) addItems(listing, first.where, first.cells, fail);
   else for (const row of rows) addRow(listing, row, NO_HEAD, fail);
@@ -62,13 +89,33 @@ interface Row {
   readonly cells: readonly string[];
   /** Whether a weight may be written as `1,5`. */
   readonly hasDecimalComma?: boolean;
+  readonly isSplitAtSpaces?: boolean;
 }
 
 const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
   lines.map(({ where, text }) => {
     const cells = text.replace(/^[-*]\s+/, '').split(/\s+/);
-    return { where, cells: weighted(cells) };
+    return { where, cells: weighted(cells), isSplitAtSpaces: true };
   });
+
+/**
+ * Reads cells pasted from a spreadsheet, which may be empty or contain spaces. Returns undefined unless the first line is
+ * a header with single tabs between its cells.
+ */
+function pastedCells(lines: readonly WrittenLine[], fail: Fail): Row[] | undefined {
+  const titles = lines[0]?.text.split('\t') ?? [];
+  if (titles.length < 2 || titles.includes('') || !titles.some((title) => isColumn(title.replaceAll('"', '').trim())))
+    return undefined;
+  // A row with spaces in place of tabs was typed, not pasted.
+  if (lines.some(({ text }) => text.includes(' ') && !text.includes('\t'))) return undefined;
+  const rows = cellsOf(
+    lines.map((line) => ({ ...line, text: (line.indent ?? '') + line.text })),
+    fail,
+    '\t',
+  );
+  // A row that is longer than the header uses tabs for alignment.
+  return rows.some(({ cells }) => cells.length > rows[0]!.cells.length) ? undefined : rows;
+}
 
 /** Splits `a=2` into `a` and `2`. In a file, an ID may contain `=` followed by non-numeric text. */
 function weighted(cells: readonly string[]): readonly string[] {
@@ -79,10 +126,10 @@ function weighted(cells: readonly string[]): readonly string[] {
 /**
  * Parses CSV rows. The separator is a comma, or a semicolon as written by spreadsheets in locales with a decimal comma.
  */
-function cellsOf(lines: readonly WrittenLine[], fail: Fail): Row[] {
+function cellsOf(lines: readonly WrittenLine[], fail: Fail, knownDelimiter?: string): Row[] {
   const [, separator] = /^sep=(.)$/i.exec(lines[0]!.text) ?? [];
   const body = separator === undefined ? lines : lines.slice(1);
-  const delimiter = separator ?? (body[0]?.text.includes(';') ? ';' : ',');
+  const delimiter = knownDelimiter ?? separator ?? (body[0]?.text.includes(';') ? ';' : ',');
   let records: readonly { readonly record: readonly string[]; readonly info: { readonly lines: number } }[];
   try {
     // The parser would count a carriage return as a line.
@@ -92,7 +139,7 @@ function cellsOf(lines: readonly WrittenLine[], fail: Fail): Row[] {
       record_delimiter: '\n',
       relax_column_count: true,
       skip_records_with_empty_values: true,
-      trim: true,
+      trim: delimiter !== '\t',
     }) as unknown as typeof records;
   } catch (error) {
     const { message, lines: at } = error as CsvError & { readonly lines?: number };
@@ -100,8 +147,10 @@ function cellsOf(lines: readonly WrittenLine[], fail: Fail): Row[] {
   }
   return records.map(({ record, info }) => {
     // A quoted cell may have several lines. The error then names the last one.
-    const cells = record.slice(0, record.findLastIndex((cell) => cell !== '') + 1);
-    return { where: body[info.lines - 1]!.where, cells: weighted(cells), hasDecimalComma: delimiter === ';' };
+    const cells = record
+      .slice(0, record.findLastIndex((cell) => cell !== '') + 1)
+      .map((cell) => (delimiter === '\t' ? cell.trim() : cell));
+    return { where: body[info.lines - 1]!.where, cells: weighted(cells), hasDecimalComma: delimiter !== ',' };
   });
 }
 
@@ -137,8 +186,31 @@ function headOf({ where, cells }: Row, fail: Fail): readonly (Column | undefined
       `Put # before a title; a node of this name is written as JSON: [${JSON.stringify(cells[0])}].`,
     );
   const wrong = misspelt(names);
-  if (wrong === undefined) return columns;
+  if (wrong === undefined) return withHostForPort(columns, names);
   throw fail(`${where}: there is no column "${showText(wrong.written)}"`, `Did you mean ${wrong.meant}?`);
+}
+
+/** If a port has no host column, the server, node or name is the host. A column called `id` is always the whole ID. */
+function withHostForPort(
+  columns: readonly (Column | undefined)[],
+  names: readonly string[],
+): readonly (Column | undefined)[] {
+  if (!columns.includes('port') || columns.includes('host') || names.includes('id')) return columns;
+  // With a separate address column, the name is only a name.
+  if (names.some((name) => /^ip|addr/.test(name))) return columns;
+  return columns.with(columns.indexOf(columns.includes('id') ? 'id' : 'name'), 'host');
+}
+
+/** Between spaces, a title or value of two words shifts the later columns, and so does an empty cell. */
+function checkAligned(head: readonly (Column | undefined)[], rows: readonly Row[], fail: Fail): void {
+  const firstUnknown = head.indexOf(undefined);
+  const mayShift = firstUnknown >= 0 && head.slice(firstUnknown).some((column) => column !== undefined);
+  const uneven = mayShift && rows.find(({ cells }) => cells.length !== head.length);
+  if (uneven)
+    throw fail(
+      `${uneven.where}: the header has ${head.length} words and this line has ${uneven.cells.length}, so the columns are ambiguous`,
+      'Separate the columns with commas or single tabs.',
+    );
 }
 
 function addRow(listing: Listing, row: Row, head: readonly (Column | undefined)[], fail: Fail): void {
@@ -150,6 +222,8 @@ function addRow(listing: Listing, row: Row, head: readonly (Column | undefined)[
   const server: Server = { id, name, host, port: port === undefined ? undefined : Number(port) };
   if (id === undefined && name === undefined && host === undefined)
     throw fail(`${where}: the node has no id`, LINE_HINT);
+  if ((id ?? name) === undefined && port !== undefined && !/^\d+$/.test(port))
+    throw fail(`${where}: the port must be a number, got "${showText(port, 40)}"`, LINE_HINT);
   listing.addWritten(where, {
     id: nodesOf([server])[0]!.id,
     ...(weight === undefined ? {} : { weight: weightOf(fail, where, withDecimalPoint(row, weight), LINE_HINT) }),

@@ -18,7 +18,9 @@ export interface NodeList {
   readonly source: string;
   readonly nodes: readonly ListedNode[];
   /** How the ring places keys, when the list came from a stored ring. */
-  readonly snapshot?: { readonly dialect: string; readonly pointsPerNode: number } | undefined;
+  readonly snapshot?:
+    | { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number }
+    | undefined;
   /** How the proxy places keys, when the list came from its configuration. */
   readonly proxy?: ProxyConfig | undefined;
 }
@@ -73,7 +75,7 @@ function lookAlikes(texts: readonly string[]): readonly [string, string] | undef
   return undefined;
 }
 
-const LOOKS_LIKE_A_PATH = /^[^,\n]*(?:[/\\][^,\n]*|\.(?:txt|json|bin|ring|conf|list|csv|tsv|ya?ml|gz))$/i;
+const LOOKS_LIKE_A_PATH = /^[^,\n]*(?:[/\\][^,\n]*|\.(?:txt|json|bin|ring|conf|ini|list|csv|tsv|ya?ml|gz))$/i;
 
 /**
  * Whether the path is a file, or a pipe such as `<(command)` makes. A folder doesn't count, since a node may have the

@@ -23,7 +23,7 @@ import type { Context } from '../../shared/context.js';
 import { CommandError, inputError, usageError } from '../../shared/exit.js';
 import { count, plural } from '../../shared/table.js';
 import { dialectOf, dialects, parseDialect } from './dialect-names.js';
-import { type ListedNode, memberOf } from './listing.js';
+import { type ListedNode, memberOf, weightOf } from './listing.js';
 import type { NodeList } from './nodes.js';
 import { notFollowed, type ProxyChoice, proxyDialect } from './proxy/dialect.js';
 
@@ -32,6 +32,7 @@ export interface PlacementOptions {
   readonly strategy?: StrategyName | undefined;
   readonly dialect?: string | undefined;
   readonly points?: number | undefined;
+  readonly weightUnit?: number | undefined;
   readonly tableSize?: number | undefined;
 }
 
@@ -46,6 +47,9 @@ export const placementOptions = (): Option[] =>
       'virtual nodes per unit of weight, if the dialect allows a choice (default: 512)',
       1,
       65_536,
+    ),
+    new Option('--weight-unit <weight>', 'weight that gets --points virtual nodes (default: 1)').argParser((text) =>
+      weightOf(usageError, '--weight-unit', text, 'Pass a typical weight of your nodes.'),
     ),
     new Option('--strategy <name>', 'placement algorithm').choices(Object.keys(STRATEGIES)).default('ring'),
     integerOption(
@@ -163,7 +167,7 @@ interface BuildOptions extends PlacementOptions {
 }
 
 const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], options: BuildOptions) => Built>> = {
-  ring(nodes, { dialect: name = 'dsys', configured, points }) {
+  ring(nodes, { dialect: name = 'dsys', configured, points, weightUnit }) {
     const dialect = configured ?? dialectOf(name);
     const { min, max } = dialect.pointsPerNode;
     if (points !== undefined && min === max && points !== min) {
@@ -172,8 +176,8 @@ const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], o
         'Leave --points out.',
       );
     }
-    checkPointCount(nodes, dialect, points);
-    const ring = Ring.of(nodes, { dialect, pointsPerNode: points });
+    checkPointCount(nodes, dialect, points, weightUnit);
+    const ring = Ring.of(nodes, { dialect, pointsPerNode: points, weightUnit });
     return { placement: ring, shares: ring.ownership().nodes.map(({ share }) => share) };
   },
   rendezvous: (nodes) => ({ placement: Rendezvous.of(nodes) }),
@@ -199,10 +203,15 @@ const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], o
  * Throws an input error if the ring would exceed the point limit. This check runs first because generating the points
  * is slow.
  */
-function checkPointCount(nodes: readonly ListedNode[], dialect: RingDialect, points: number | undefined): void {
+function checkPointCount(
+  nodes: readonly ListedNode[],
+  dialect: RingDialect,
+  points: number | undefined,
+  weightUnit = 1,
+): void {
   const { min, max, default: usual } = dialect.pointsPerNode;
   const isChoice = min < max;
-  const weights = nodes.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const weights = nodes.reduce((sum, { weight = 1 }) => sum + weight, 0) / weightUnit;
   const least = isChoice ? weights * (points ?? usual) : leastPoints(nodes, dialect);
   if (least <= MOST_POINTS) return;
   const fitting = Math.floor(MOST_POINTS / weights);
@@ -257,10 +266,17 @@ function withSlots(nodes: readonly ListedNode[]): SlotNode[] {
 
 function withSnapshot({ snapshot }: NodeList, { dialect, points, ...options }: PlacementOptions): PlacementOptions {
   const stored = dialect === undefined || dialect === snapshot?.dialect ? snapshot : undefined;
-  return { ...options, dialect: dialect ?? stored?.dialect, points: points ?? stored?.pointsPerNode };
+  return {
+    ...options,
+    dialect: dialect ?? stored?.dialect,
+    points: points ?? stored?.pointsPerNode,
+    weightUnit: options.weightUnit ?? stored?.weightUnit,
+  };
 }
 
-function checkOptions(strategy: StrategyName, { dialect, points, tableSize }: PlacementOptions): void {
+function checkOptions(strategy: StrategyName, { dialect, points, weightUnit, tableSize }: PlacementOptions): void {
+  if (weightUnit !== undefined && !(strategy === 'ring' && weightUnit > 0))
+    throw usageError('--weight-unit is for rings, and must be above 0', 'Pass a typical weight, without --strategy.');
   if (strategy !== 'ring' && (dialect !== undefined || points !== undefined)) {
     const option = dialect === undefined ? '--points' : '--dialect';
     throw usageError(
@@ -288,9 +304,10 @@ function guarded<T>({ source }: NodeList, hint: string | undefined, build: () =>
 
 function titleOf(strategy: StrategyName, placement: Placement): string {
   if (placement instanceof Ring) {
-    const { dialect, pointsPerNode, pointCount } = placement;
+    const { dialect, pointsPerNode, weightUnit, pointCount } = placement;
+    const unit = weightUnit === 1 ? 'node' : `weight of ${weightUnit}`;
     const isChoice = dialect.pointsPerNode.min < dialect.pointsPerNode.max;
-    return `ring, dialect ${dialect.name}, ${isChoice ? `${count(pointsPerNode)} points per node` : plural(pointCount, 'point')}`;
+    return `ring, dialect ${dialect.name}, ${isChoice ? `${count(pointsPerNode)} points per ${unit}` : plural(pointCount, 'point')}`;
   }
   return 'tableSize' in placement ? `${strategy}, a table of ${count(placement.tableSize as number)}` : strategy;
 }

@@ -8,6 +8,7 @@
  *       default-server weight 10
  *       server web1 10.0.0.1:80 id 7 check      its ID here is its number if it has one, or else its name
  */
+import type { RingDialect } from '@dsys/hashring';
 import { type HaproxyHash, type HaproxyOptions, haproxy } from '@dsys/hashring/compat';
 import type { Fail, ListedNode, Listing, WrittenLine } from '../listing.js';
 import { about, notHashed, notReproduced } from './errors.js';
@@ -49,7 +50,26 @@ export function readHaproxy(listing: Listing, lines: readonly WrittenLine[], fai
       (origin && (checkBalance(balance, hashType, origin, backend) ?? checkHashType(hashType, origin))) ??
       checkHashKeys(servers),
     caveats,
-    dialect: (nodes, options) => dialectOf(servers, hashType, nodes, options),
+    dialect(nodes, options) {
+      const { dialect, overridden } = dialectOf(servers, hashType, nodes, options);
+      return { dialect: balance?.words[1] === 'uri' ? forUris(dialect, balance.words) : dialect, overridden };
+    },
+  };
+}
+
+/** `balance uri` hashes the part before the question mark unless `whole` is set. `path-only` omits the authority. */
+function forUris(dialect: RingDialect, words: readonly string[]): RingDialect {
+  const hashedPart = (uri: string): string => {
+    const path = words.includes('path-only') ? uri.replace(/^[a-z][a-z\d+.-]*:\/\/[^/]*/i, '') : uri;
+    return words.includes('whole') ? path : path.split('?', 1)[0]!;
+  };
+  return {
+    ...dialect,
+    position(key) {
+      if (key instanceof Uint8Array)
+        return dialect.position(Buffer.from(hashedPart(Buffer.from(key).toString('latin1')), 'latin1'));
+      return dialect.position(typeof key === 'string' ? hashedPart(key) : key);
+    },
   };
 }
 
