@@ -8,6 +8,8 @@
  *     curl -X PUT -d 10% localhost:8101/new-checkout              sets it
  *     curl -X PUT -d 50% localhost:8101/new-checkout?was=10%25    sets it if it has that value; else 409, with the one it has
  *
+ * Status 503 means that a write was not applied, and 504 that its outcome is unknown.
+ *
  * Use `bootstrap` for the first start and `restart` afterwards, so that a node that lost its disk cannot vote again as
  * a new node.
  */
@@ -47,7 +49,7 @@ const server = createServer(async (request, response) => {
     } else if (request.method === 'GET' || request.method === 'HEAD') result = await flags.get(flag);
     else return response.writeHead(405, { allow: 'GET, HEAD, PUT' }).end();
     const value = 'value' in result ? result.value : null;
-    const code = { applied: value === null ? 404 : 200, refused: 409 }[result.outcome as string] ?? 503;
+    const code = { applied: value === null ? 404 : 200, refused: 409, unknown: 504 }[result.outcome as string] ?? 503;
     response.writeHead(code).end(value ?? undefined);
   } catch {
     response.writeHead(400).end(); // invalid flag name

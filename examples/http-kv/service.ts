@@ -55,8 +55,10 @@ export function clientsFace(
     const { method, url = '/' } = request;
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     if (url === '/ready') return { status: node.health().ready ? 200 : 503, body: node.health() };
-    const key = /^\/keys\/([^/?]+)$/.exec(url)?.[1];
-    if (key === undefined) return { status: 404 };
+    const segment = /^\/keys\/([^/?]+)$/.exec(url)?.[1];
+    if (segment === undefined) return { status: 404 };
+    const key = keyIn(segment);
+    if (key === null) return { status: 400, body: { problem: 'the key is not percent-encoded UTF-8' } };
     if (method === 'GET') return read(key, signal);
     const op = method === 'PUT' ? 'put' : method === 'POST' ? 'add' : null;
     if (op === null) return { status: 405 };
@@ -106,6 +108,15 @@ const refusal = (result: { readonly outcome: string; readonly hint?: string | nu
   body: result,
   leader: result.hint ?? null,
 });
+
+/** Decodes a path segment, so that it names the same key as in `client.ts`. Returns null if it is malformed. */
+function keyIn(segment: string): string | null {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return null;
+  }
+}
 
 async function valueIn(request: IncomingMessage): Promise<number | null> {
   const body = await bodyOf(request);

@@ -7,7 +7,7 @@ import { link, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises
 import { join } from 'node:path';
 
 /** Tombstone for a value deleted during a migration. It prevents a late copy from resurrecting the value. */
-export const DELETED = '';
+export const DELETED = '\0deleted';
 
 export class FolderNode {
   readonly #folder: string;

@@ -39,6 +39,7 @@ export class MigratingClient {
   }
 
   async set(key: string, value: string): Promise<void> {
+    if (value === DELETED) throw new RangeError('this value is reserved for tombstones');
     const { owner, old } = this.#owners(key);
     await owner.set(key, value);
     if (this.stage !== 'moved') await old?.set(key, value);

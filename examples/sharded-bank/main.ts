@@ -19,7 +19,7 @@ try {
   await both.transfer(500).catch((error: Error) => console.log(error.message));
   console.log(`balances: ${(await both.balances()).join(' and ')}`);
 
-  const accounts = Array.from({ length: 20 }, (_, i) => `account-${i}`);
+  const accounts = Array.from({ length: 20 }, (_, i) => `café-${i}`);
   await Promise.all(accounts.map((account) => db.at(account).deposit(1000)));
   console.log(`${accounts.length} more accounts hold ${await db.at(...accounts).total()}`);
 

@@ -37,8 +37,10 @@ export class LedgerClient {
     this.client = PbftClient.open({ cluster, key, transport, timeoutMs: tryMs });
   }
 
+  /** Throws if the outcome is unknown. The payment may then have been made, so check the balance before repeating it. */
   async ask(operation: Operation): Promise<Answer> {
     const proposed = await this.client.propose(Buffer.from(JSON.stringify(operation)));
+    if (proposed.outcome === 'unknown') throw new Error(`the outcome is unknown: ${proposed.reason}`);
     if (proposed.outcome !== 'applied') return { refused: `${proposed.outcome}: ${proposed.reason}` };
     return JSON.parse(String(Buffer.from(proposed.answer))) as Answer;
   }

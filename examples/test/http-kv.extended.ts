@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { Client } from '../http-kv/client.js';
 import { freePorts } from '../http-kv/free-ports.js';
 import type { Node } from '../http-kv/protocols.js';
 import { clientUrl } from '../http-kv/reached-at.js';
@@ -42,6 +43,32 @@ test('http-kv: malformed commands change nothing and do not stop the nodes', () 
     encode({ op: 'add', key: 'x', value: 2 }),
   ];
   expect(store.apply(asked.map((bytes) => ({ bytes }))).map((answer) => decode(answer))).toEqual([null, null, null, 2]);
+});
+
+test('http-kv: concurrent HTTP requests and the client use the same non-ASCII key, also after a crash', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'http-kv-keys-'));
+  const [port] = await freePorts(1);
+  const url = `http://127.0.0.1:${port! + 1000}`;
+  const client = new Client({ n1: url });
+  for (const [how, total] of [
+    ['bootstrap', 33],
+    ['restart', 66],
+  ] as const) {
+    const child = start('http-kv/node.ts', how, 'n1', folder, `n1=127.0.0.1:${port}`);
+    const ending = ended(child);
+    try {
+      await Promise.race([once(child.stdout, 'data'), ending]);
+      await client.add('café 東京', 1);
+      const init = { method: 'POST', body: '{"value":1}' };
+      await Promise.all(Array.from({ length: 32 }, () => fetch(`${url}/keys/café 東京`, init)));
+      expect(await client.get('café 東京')).toBe(total);
+      expect((await fetch(`${url}/keys/%ff`)).status).toBe(400);
+    } finally {
+      child.kill('SIGKILL');
+      await ending;
+    }
+  }
+  rmSync(folder, { recursive: true });
 });
 
 test('http-kv: shutdown completes while an idle client is connected', async () => {

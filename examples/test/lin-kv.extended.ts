@@ -24,13 +24,13 @@ test('lin-kv over TCP: writes survive a leader crash, and the leader recovers fr
     const chains = Array.from({ length: 20 }, async (_, chain) => {
       for (let step = 0; step < 30; step++) {
         const from = step === 0 ? null : bytes(`${step - 1}`);
-        expect(await client.cas(`chain ${chain}`, from, bytes(`${step}`))).toBe('done');
+        expect(await client.cas(`chaîne ${chain}`, from, bytes(`${step}`))).toBe('done');
         if (chain === 0 && step === 10) await trio.kill(leader);
       }
     });
     await Promise.all(chains);
     await trio.start(leader);
-    for (const key of ['chain 0', 'chain 19'])
+    for (const key of ['chaîne 0', 'chaîne 19'])
       expect(await client.get(key, { at: leader })).toMatchObject({ outcome: 'found', value: Buffer.from('29') });
   } finally {
     client.close();
