@@ -1,6 +1,6 @@
 import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, wrongType } from '@dsys/codec';
-import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { checkInteger } from '@dsys/codec/schema';
+import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { checkNodeId } from '@dsys/transport';
 import { MAX_CLUSTER_UID } from './cluster-uid.js';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';

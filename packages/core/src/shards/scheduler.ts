@@ -16,7 +16,7 @@ import { type Deadline, interrupted } from '../service/deadline.js';
 const WINDOW_CALLS = 1_024;
 const MIN_WINDOW_CALLS = 16;
 /**
- * What a waiting call counts towards the budget. It takes about half as much again, so the default budget fills
+ * The size that the budget counts per waiting call. It takes about half as much again, so the default budget fills
  * 60 % of the heap. Counting all of it would refuse bursts that fit, such as 200,000 calls in 512 MiB.
  */
 const BYTES_PER_CALL = 950;
