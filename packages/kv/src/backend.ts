@@ -28,8 +28,14 @@ export interface ReadOptions extends CallOptions {
   readonly stale?: boolean | undefined;
 }
 
+/** The options of a write that must not be refused for overload. */
+export interface PriorityOptions extends CallOptions {
+  /** A `release` waits only for earlier writes. An `urgent` write goes ahead of them. */
+  readonly priority?: 'release' | 'urgent' | undefined;
+}
+
 /** The options with which `Kv` calls `execute`. */
-export interface ExecuteOptions extends ReadOptions {
+export interface ExecuteOptions extends ReadOptions, PriorityOptions {
   /** Attaches the request's puts to a new implicit lease, atomically. It requires `hasAtomicTtl`. */
   readonly ttlSeconds?: number | undefined;
 }

@@ -2,9 +2,17 @@
 import type { Clock } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, KvBackend } from '../backend.js';
+import type {
+  CallOptions,
+  ChangeStream,
+  ExecuteOptions,
+  GrantOptions,
+  KvBackend,
+  PriorityOptions,
+} from '../backend.js';
 import { KvError } from '../errors.js';
 import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
+import type { PendingWrites } from '../pending-writes.js';
 import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
 import type { NameChecks } from '../recipes/name-checks.js';
 import type { UpdateQueue } from '../recipes/update.js';
@@ -13,10 +21,11 @@ import type { Telemetry } from './telemetry.js';
 export type Stream = Pick<ChangeStream, 'next' | 'close'>;
 
 /** The part of a backend that a namespace uses. */
-export interface Backend extends Pick<KvBackend, 'renewLease' | 'revokeLease'> {
+export interface Backend extends Pick<KvBackend, 'renewLease'> {
   hasAtomicTtl(): boolean;
   execute<R extends KvRequest>(request: R, options?: ExecuteOptions): Promise<ResponseTo<R>>;
   grantLease(ttlSeconds: number, id: bigint, options?: GrantOptions): ReturnType<KvBackend['grantLease']>;
+  revokeLease(id: bigint, options?: PriorityOptions): Promise<number>;
   watch(request: WatchRequest, options?: CallOptions): Promise<Stream>;
 }
 
@@ -32,6 +41,10 @@ export interface Context {
   readonly timeoutMs: number;
   /** The watches that must be open before a write is sent. */
   readonly opening: Set<Promise<unknown>>;
+  /** The application's unfinished writes, which the release of a lock must not overtake. */
+  readonly writes: PendingWrites;
+  /** The window for writes that take several steps. The backend queues single requests. */
+  readonly multiStep: shared.CallQueue;
   /** The keys that have unfinished updates. */
   readonly updates: Map<string, UpdateQueue>;
   readonly names: NameChecks;
@@ -52,10 +65,10 @@ const MAX_RETRY_MS = 1000;
 export const isClosed = (error: unknown): boolean =>
   (error instanceof NotApplied || error instanceof OutcomeUnknown) && error.code === 'closed';
 
-/** Whether the store was unreachable, as opposed to refusing the request. */
+/** Whether the store was unreachable or overloaded, as opposed to refusing the request. */
 export const isOutage = (error: unknown): boolean =>
   error instanceof OutcomeUnknown ||
-  (error instanceof NotApplied && (error.code === 'timeout' || error.code === 'unavailable'));
+  (error instanceof NotApplied && ['timeout', 'unavailable', 'overloaded'].includes(error.code));
 
 /** Whether the store reported that it is full. etcd may have applied the write anyway, so its outcome is unknown. */
 export const isFull = (error: unknown): boolean => error instanceof KvError && error.code === 'quota-exceeded';

@@ -2,6 +2,7 @@ import type { Clock } from '@dsys/core/driver';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, KvBackend } from '../backend.js';
+import { PendingWrites } from '../pending-writes.js';
 import { StartLimiter } from '../recipes/jobs/start-limiter.js';
 import { NameChecks } from '../recipes/name-checks.js';
 import { CALL_NAMES, callOptionsOf, integerOf } from './arguments.js';
@@ -14,6 +15,7 @@ import type { CloseOptions } from './types.js';
 /** The settings that a member or a client passes on. */
 interface Settings extends TelemetrySettings {
   readonly timeoutMs: number;
+  readonly admission?: shared.Admission;
 }
 
 const defaultSettings = (): Settings => ({
@@ -26,6 +28,7 @@ const defaultSettings = (): Settings => ({
 
 /** With the releases and a leadership transfer, it fits into the 10 s that are commonly allowed after SIGTERM. */
 const DRAIN_TIMEOUT_MS = 3000;
+const MULTI_STEP_WINDOW = { maxCalls: 1_000 };
 
 /**
  * A key-value store with etcd's data model, and the locks, elections, schedules and service discovery built on it.
@@ -61,7 +64,7 @@ export class Kv extends KvNamespace {
   constructor(backend: KvBackend, clock: Clock, settings: Settings = defaultSettings()) {
     const [stopping, closing] = [new Scope(), new Scope()];
     const telemetry = new Telemetry(settings, clock);
-    const root = measured(backend, telemetry.calls);
+    const root = measured(backend, telemetry.calls, clock);
     const context: Context = {
       backend: root,
       prefix: '',
@@ -70,6 +73,8 @@ export class Kv extends KvNamespace {
       telemetry,
       timeoutMs: settings.timeoutMs,
       opening: new Set(),
+      writes: new PendingWrites(),
+      multiStep: new shared.CallQueue(settings.admission ?? new shared.Admission(clock), MULTI_STEP_WINDOW),
       updates: new Map(),
       names: new NameChecks(telemetry.log),
       jobStarts: new StartLimiter(clock),
@@ -125,7 +130,7 @@ export class Kv extends KvNamespace {
   }
 
   async #close(): Promise<void> {
-    const { drains, leases } = this.#context;
+    const { drains, leases, multiStep } = this.#context;
     const timeout = this.#draining.signal;
     const reason = new NotApplied('closed', 'The store has been closed.');
     this.#stopping.abort(reason);
@@ -133,6 +138,7 @@ export class Kv extends KvNamespace {
     this.#closing.abort(reason);
     await Promise.all([...leases].map((lease) => lease.close(timeout)));
     this.#draining.abort();
+    multiStep.close();
     await this.backend.close();
   }
 }

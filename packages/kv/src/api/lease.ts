@@ -8,6 +8,9 @@
  *
  * Closing the store aborts the signal at once. If the lease protects a lock, it is still renewed, so that the holder can
  * stop its work before the next one starts.
+ *
+ * A revocation never overtakes the writes that this process has started before it. It waits until they have succeeded or
+ * failed, while the lease is still renewed, and then goes ahead of all later writes.
  */
 import { BrandedError, type OptionNames, outOfRange } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
@@ -56,7 +59,7 @@ export interface Lease {
   /** Aborts before the lease can expire, and when it is revoked. Its reason is a {@link LeaseEnded}. */
   readonly signal: AbortSignal;
   /**
-   * Ends the lease and deletes its keys. It never rejects.
+   * Ends the lease and deletes its keys, after the writes that this process has already started. It never rejects.
    *
    * @returns Whether the store confirmed it. If not, the revocation is retried in the background.
    */
@@ -171,13 +174,15 @@ export class HeldLease implements Lease {
   readonly #context: Context;
   readonly #maxClockDrift: number;
   readonly #controller = new AbortController();
-  /** Aborts with `signal`, except while the holder of a lock is stopping because the store is closing. */
+  /** Aborts with `signal`, except while the holder of a lock is stopping, or a revocation waits for earlier writes. */
   readonly #renewing = new Scope();
   /** Aborts when `revoke` is called. */
   readonly #released = new Scope();
   readonly #unsubscribe: () => void;
   readonly #isKeptAlive: boolean;
   #held: HeldLock | null = null;
+  /** Resolves once the writes from before the call of `revoke` have ended. It is null if there are none. */
+  #earlierWrites: Promise<void> | null = null;
   #deadlineMs = Number.NEGATIVE_INFINITY;
   #cancelDeadline: (() => void) | undefined;
   #revoked: Promise<boolean> | undefined;
@@ -213,7 +218,8 @@ export class HeldLease implements Lease {
   /** Fires the signal and stops renewing. It does not revoke, so that the holder has the remaining time to stop. */
   end(code: LeaseEndedCode): void {
     const isDraining = code === 'closed' && this.#held !== null && this.#context.closing.aborted;
-    if (!isDraining) this.#stopRenewing();
+    const isReleasing = code === 'released' && this.#earlierWrites !== null;
+    if (!isDraining && !isReleasing) this.#stopRenewing();
     if (this.signal.aborted) return;
     // A lost lease expires by itself, and its holder may never call `revoke`.
     if (code !== 'closed') this.#context.leases.delete(this);
@@ -225,8 +231,8 @@ export class HeldLease implements Lease {
 
   revoke(): Promise<boolean> {
     const { closing, leases } = this.#context;
+    this.#beginRelease();
     this.end('released');
-    this.#released.abort();
     if (this.#revoked !== undefined) return this.#revoked;
     if (closing.aborted) return this.#revokeLast();
     leases.add(this);
@@ -248,13 +254,31 @@ export class HeldLease implements Lease {
   async close(timeout: AbortSignal): Promise<void> {
     const released = this.#released.signal;
     if (this.#held !== null) await shared.whenAborted(new Scope(released, timeout).signal);
+    if (this.#earlierWrites !== null)
+      await Promise.race([this.#earlierWrites, shared.whenAborted(new Scope(timeout).signal)]);
     this.#stopRenewing();
     // A callback that still runs keeps the lock until the lease expires, as after a crash.
-    if (this.#held?.holder !== 'callback' || released.aborted) await this.#revokeLast();
+    if (this.#held?.holder === 'callback' && !released.aborted) return;
+    this.#beginRelease();
+    // If the earlier writes take longer, closing the backend ends them, and the lease expires.
+    const { clock } = this.#context;
+    await shared.withSignal(clock, shared.deadlineIn(clock, LAST_REVOCATION_MS), (over) =>
+      Promise.race([this.#revokeLast(), shared.whenAborted(over)]),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.revoke();
+  }
+
+  #beginRelease(): void {
+    if (this.#released.signal.aborted) return;
+    this.#released.abort();
+    this.#earlierWrites =
+      this.#context.writes.settled()?.then(() => {
+        this.#earlierWrites = null;
+        this.#stopRenewing();
+      }) ?? null;
   }
 
   #revokeLast(): Promise<boolean> {
@@ -266,8 +290,9 @@ export class HeldLease implements Lease {
   }
 
   async #revokeOnce(timeoutMs?: number): Promise<void> {
+    if (this.#earlierWrites !== null) await this.#earlierWrites;
     try {
-      await this.#context.backend.revokeLease(this.id, { timeoutMs });
+      await this.#context.backend.revokeLease(this.id, { timeoutMs, priority: 'urgent' });
     } catch (error) {
       if (!isLeaseNotFound(error)) throw error;
     }

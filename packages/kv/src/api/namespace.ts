@@ -17,6 +17,7 @@ import type { Context } from './context.js';
 import { Entry } from './entry.js';
 import { grantLease, type Lease, type LeaseOptions, TIMING_NAMES, timingOf } from './lease.js';
 import { prefixed } from './prefixed-backend.js';
+import { rejecting } from './rejecting.js';
 import {
   COUNT_NAMES,
   countRequest,
@@ -46,7 +47,7 @@ import type {
   WithTtl,
 } from './types.js';
 import { OpenWatcher, type Watcher, type WatchOptions } from './watch.js';
-import { ttlOf, write, writeWithTtl } from './write.js';
+import { ttlOf, write } from './write.js';
 
 const NAMES = {
   get: { ...READ_NAMES, revision: true },
@@ -58,6 +59,10 @@ const NAMES = {
   compareAndSet: { ...CALL_NAMES, lease: true, ttlSeconds: true },
   lease: { ...CALL_NAMES, ...TIMING_NAMES, keepAlive: true },
 } as const;
+
+const hasSucceeded = ({ succeeded }: { readonly succeeded: boolean }): boolean => succeeded;
+const textIn = (entry: Entry | null): string | undefined => entry?.text();
+const jsonIn = <T>(entry: Entry | null): T | undefined => entry?.json<T>();
 
 /**
  * The reads, writes and recipes of a store, on the keys with one prefix. A {@link Kv} is the namespace of all keys, so a
@@ -91,20 +96,25 @@ export class KvNamespace {
   }
 
   /** Returns a key's value and revisions, or `null` if it does not exist. */
-  async get(key: Bytes, options?: AtRevision & ReadOptions): Promise<Entry | null> {
-    const call = callOptionsOf('get', options, NAMES.get);
-    const stored = (await this.#context.backend.execute(getRequest(key, options), call)).entries[0];
-    return stored === undefined ? null : new Entry(stored, typeof key === 'string' ? key : undefined);
+  get(key: Bytes, options?: AtRevision & ReadOptions): Promise<Entry | null> {
+    return rejecting(() => {
+      const call = callOptionsOf('get', options, NAMES.get);
+      return this.#context.backend
+        .execute(getRequest(key, options), call)
+        .then(({ entries: [stored] }) =>
+          stored === undefined ? null : new Entry(stored, typeof key === 'string' ? key : undefined),
+        );
+    });
   }
 
   /** Returns a key's value as a string, or `undefined` if it does not exist. */
-  async getText(key: Bytes, options?: AtRevision & ReadOptions): Promise<string | undefined> {
-    return (await this.get(key, options))?.text();
+  getText(key: Bytes, options?: AtRevision & ReadOptions): Promise<string | undefined> {
+    return this.get(key, options).then(textIn);
   }
 
   /** Returns a key's value parsed as JSON, or `undefined` if it does not exist. The type `T` is not checked. */
-  async getJson<T = unknown>(key: Bytes, options?: AtRevision & ReadOptions): Promise<T | undefined> {
-    return (await this.get(key, options))?.json<T>();
+  getJson<T = unknown>(key: Bytes, options?: AtRevision & ReadOptions): Promise<T | undefined> {
+    return this.get(key, options).then(jsonIn<T>);
   }
 
   /**
@@ -152,25 +162,25 @@ export class KvNamespace {
   }
 
   /** Writes a key. With `ttlSeconds`, the key expires. */
-  async put(key: Bytes, value: Bytes, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
-    const call = callOptionsOf('put', options, NAMES.put);
-    const request = putRequest(key, value, options);
-    return putResultOf(await writeWithTtl(this.#context, request, ttlOf('put', options), call));
+  put(key: Bytes, value: Bytes, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
+    return rejecting(() => {
+      const call = callOptionsOf('put', options, NAMES.put);
+      const request = putRequest(key, value, options);
+      return write(this.#context, request, call, ttlOf('put', options)).then(putResultOf);
+    });
   }
 
   /** Writes a key whose value is `JSON.stringify(value)`. */
-  async putJson(
-    key: Bytes,
-    value: unknown,
-    options?: WithLease & WithTtl & WithPrevious & CallOptions,
-  ): Promise<PutResult> {
-    return this.put(key, jsonOf(value), options);
+  putJson(key: Bytes, value: unknown, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
+    return rejecting(() => this.put(key, jsonOf(value), options));
   }
 
   /** Deletes a key, or atomically all keys of a selector such as `{ prefix: 'sessions/' }`. */
-  async delete(keys: Bytes | KeySelector, options?: WithPrevious & CallOptions): Promise<DeleteResult> {
-    const call = callOptionsOf('delete', options, NAMES.delete);
-    return deleteResultOf(await write(this.#context, deleteRequest(keys, options), call));
+  delete(keys: Bytes | KeySelector, options?: WithPrevious & CallOptions): Promise<DeleteResult> {
+    return rejecting(() => {
+      const call = callOptionsOf('delete', options, NAMES.delete);
+      return write(this.#context, deleteRequest(keys, options), call).then(deleteResultOf);
+    });
   }
 
   /**
@@ -186,16 +196,18 @@ export class KvNamespace {
    * if (await kv.compareAndSet('orders/7', 'paid', 'shipped')) console.log('This call shipped the order.');
    * ```
    */
-  async compareAndSet(
+  compareAndSet(
     key: Bytes,
     expected: Entry | Bytes | null,
     value: Bytes | null,
     options?: WithLease & WithTtl & CallOptions,
   ): Promise<boolean> {
-    const call = callOptionsOf('compareAndSet', options, NAMES.compareAndSet);
-    const request = compareAndSetRequest(key, expected, value, options);
-    const ttlSeconds = ttlOf('compareAndSet', options);
-    return (await writeWithTtl(this.#context, request, value === null ? undefined : ttlSeconds, call)).succeeded;
+    return rejecting(() => {
+      const call = callOptionsOf('compareAndSet', options, NAMES.compareAndSet);
+      const request = compareAndSetRequest(key, expected, value, options);
+      const ttlSeconds = ttlOf('compareAndSet', options);
+      return write(this.#context, request, call, value === null ? undefined : ttlSeconds).then(hasSucceeded);
+    });
   }
 
   /**
@@ -211,12 +223,12 @@ export class KvNamespace {
    * await kv.update('greeting', (text = 'hello') => text.toUpperCase());
    * ```
    */
-  async update<T extends string | null>(
+  update<T extends string | null>(
     key: Bytes,
     change: (current: string | undefined) => T,
     options?: UpdateOptions,
   ): Promise<T> {
-    return update(this.#context, key, change, updateOptionsOf('update', options));
+    return rejecting(() => update(this.#context, key, change, updateOptionsOf('update', options)));
   }
 
   /**
@@ -228,8 +240,8 @@ export class KvNamespace {
    * await kv.updateJson<string[]>('admins', (names = []) => [...names, 'ada']);
    * ```
    */
-  async updateJson<T>(key: Bytes, change: (current: T | undefined) => T, options?: UpdateOptions): Promise<T> {
-    return updateJson(this.#context, key, change, updateOptionsOf('updateJson', options));
+  updateJson<T>(key: Bytes, change: (current: T | undefined) => T, options?: UpdateOptions): Promise<T> {
+    return rejecting(() => updateJson(this.#context, key, change, updateOptionsOf('updateJson', options)));
   }
 
   /**
@@ -244,8 +256,8 @@ export class KvNamespace {
    * const attempts = await kv.increment('logins/ada', 1, { ttlSeconds: 60, keepTtl: true }); // Resets after a minute.
    * ```
    */
-  async increment(key: Bytes, by = 1, options?: UpdateOptions): Promise<number> {
-    return increment(this.#context, key, by, updateOptionsOf('increment', options));
+  increment(key: Bytes, by = 1, options?: UpdateOptions): Promise<number> {
+    return rejecting(() => increment(this.#context, key, by, updateOptionsOf('increment', options)));
   }
 
   /**
@@ -263,10 +275,12 @@ export class KvNamespace {
    * if (!outcome.succeeded) console.log('The name belongs to user', outcome.results[0]?.text());
    * ```
    */
-  async txn<const T extends Transaction>(transaction: T, options?: ReadOptions): Promise<TransactionResult<T>> {
-    const call = callOptionsOf('txn', options, READ_NAMES);
-    const { request, resultOf } = transactionStep(transaction);
-    return resultOf(await write(this.#context, request, call)) as TransactionResult<T>;
+  txn<const T extends Transaction>(transaction: T, options?: ReadOptions): Promise<TransactionResult<T>> {
+    return rejecting(() => {
+      const call = callOptionsOf('txn', options, READ_NAMES);
+      const { request, resultOf } = transactionStep(transaction);
+      return write(this.#context, request, call).then(resultOf) as Promise<TransactionResult<T>>;
+    });
   }
 
   /**

@@ -52,9 +52,8 @@ export function prefixed(backend: Backend, prefix: Uint8Array): Backend {
 
   return {
     ...backend,
-    async execute(request, options) {
-      return innerResponse(await backend.execute(outerRequest(request), options)) as ResponseTo<typeof request>;
-    },
+    execute: (request, options) =>
+      backend.execute(outerRequest(request), options).then(innerResponse) as Promise<ResponseTo<typeof request>>,
     async watch(request, options) {
       const stream = await backend.watch(outerRange(request), options);
       return {

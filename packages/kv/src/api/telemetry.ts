@@ -79,10 +79,24 @@ export class Telemetry {
   }
 }
 
+/** Unlike `CallMetrics.measure`, it does not keep a waiting request in memory. */
+function recorded<T>(calls: shared.CallMetrics, method: string, sinceMs: number, call: Promise<T>): Promise<T> {
+  return call.then(
+    (response) => {
+      calls.record(method, sinceMs);
+      return response;
+    },
+    (error: unknown) => {
+      calls.record(method, sinceMs, shared.codeOfError(error));
+      throw error;
+    },
+  );
+}
+
 /** Returns a backend that records the latency and the errors of every request. */
-export const measured = (backend: KvBackend, calls: shared.CallMetrics): Backend => ({
+export const measured = (backend: KvBackend, calls: shared.CallMetrics, clock: Clock): Backend => ({
   hasAtomicTtl: () => backend.hasAtomicTtl === true,
-  execute: (request, options) => calls.measure(request.type, () => backend.execute(request, options)),
+  execute: (request, options) => recorded(calls, request.type, clock.now(), backend.execute(request, options)),
   watch: (...args) => calls.measure('watch', () => backend.watch(...args)),
   grantLease: (...args) => calls.measure('grantLease', () => backend.grantLease(...args)),
   renewLease: (...args) => calls.measure('renewLease', () => backend.renewLease(...args)),

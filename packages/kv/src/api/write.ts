@@ -1,19 +1,73 @@
-/** Sends the application's writes: after the watches that it has started, and with a lease if they have a TTL. */
+/**
+ * Sends the application's writes: after the watches that it has started, before the release of its locks, and with a
+ * lease if they have a TTL.
+ */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ExecuteOptions } from '../backend.js';
-import type { KvRequest, PutRequest, ResponseTo, TxnRequest, TxnResponse } from '../model.js';
+import type { CallOptions, ExecuteOptions, ReadOptions } from '../backend.js';
+import type { KvRequest, ResponseTo, TxnResponse } from '../model.js';
 import { withLease } from '../with-lease.js';
 import { positiveOf } from './arguments.js';
 import { type Context, isFull, remainingMs } from './context.js';
 import { isLeaseNotFound } from './lease.js';
 import type { WithLease, WithTtl } from './types.js';
 
+/** The heap that a write of several steps takes while it waits, apart from its arguments. */
+const STEPS_BYTES = 1_024;
+/** A waiting request and its buffers, apart from their contents. */
+const REQUEST_BYTES = 512;
+
+/**
+ * Admits and sends a request.
+ *
+ * @param ttlSeconds - Gives an implicit lease to a put, or to the put in a transaction's `success` branch.
+ */
 export function write<R extends KvRequest>(
   context: Context,
   request: R,
-  call?: ExecuteOptions,
+  call?: ReadOptions,
+  ttlSeconds?: number,
 ): Promise<ResponseTo<R>> {
+  if (ttlSeconds === undefined || context.backend.hasAtomicTtl())
+    return context.writes.add(sendWithTtl(context, request, call, ttlSeconds));
+  return inSteps(context, call, sizeOf(request), (timeoutMs) =>
+    sendWithTtl(context, request, { ...call, timeoutMs }, ttlSeconds),
+  );
+}
+
+/** Admits a write that takes several requests. `start` receives the time that is left when its turn comes. */
+export function inSteps<T>(
+  context: Context,
+  call: CallOptions | undefined,
+  argumentBytes: number,
+  start: (timeoutMs: number) => Promise<T>,
+): Promise<T> {
+  const { clock, multiStep, writes } = context;
+  const refusal = multiStep.refusal();
+  if (refusal !== null) return Promise.reject(refusal);
+  const deadline = shared.deadlineIn(clock, call?.timeoutMs ?? context.timeoutMs, call?.signal);
+  const begin = (): Promise<T> => start(remainingMs(context, deadline.atMs));
+  return writes.add(multiStep.run(begin, deadline, STEPS_BYTES + argumentBytes));
+}
+
+function sizeOf(request: KvRequest): number {
+  if (request.type === 'txn') return request.success.reduce((sum, each) => sum + sizeOf(each), REQUEST_BYTES);
+  return REQUEST_BYTES + request.key.length + (request.type === 'put' ? request.value.length : 0);
+}
+
+/** Like `write`, for a call that has been admitted. */
+export function sendWithTtl<R extends KvRequest>(
+  context: Context,
+  request: R,
+  call: ReadOptions | undefined,
+  ttlSeconds: number | undefined,
+): Promise<ResponseTo<R>> {
+  if (ttlSeconds === undefined) return send(context, request, call);
+  if (context.backend.hasAtomicTtl()) return send(context, request, { ...call, ttlSeconds });
+  return grantAndWrite(context, request, ttlSeconds, call);
+}
+
+function send<R extends KvRequest>(context: Context, request: R, call?: ExecuteOptions): Promise<ResponseTo<R>> {
   if (context.opening.size === 0) return context.backend.execute(request, call);
   return writeAfterWatches(context, request, call);
 }
@@ -40,19 +94,7 @@ export function ttlOf(caller: string, options: (WithLease & WithTtl) | undefined
   return ttlSeconds;
 }
 
-/** Sends a put, or a transaction with a put in its `success` branch. With a TTL, the key gets an implicit lease. */
-export function writeWithTtl<R extends PutRequest | TxnRequest>(
-  context: Context,
-  request: R,
-  ttlSeconds: number | undefined,
-  call: CallOptions | undefined,
-): Promise<ResponseTo<R>> {
-  if (ttlSeconds === undefined) return write(context, request, call);
-  if (context.backend.hasAtomicTtl()) return write(context, request, { ...call, ttlSeconds });
-  return grantAndWrite(context, request, ttlSeconds, call);
-}
-
-async function grantAndWrite<R extends PutRequest | TxnRequest>(
+async function grantAndWrite<R extends KvRequest>(
   context: Context,
   request: R,
   ttlSeconds: number,
@@ -65,12 +107,11 @@ async function grantAndWrite<R extends PutRequest | TxnRequest>(
     const code = error.code === 'session-expired' ? 'unavailable' : error.code;
     throw new NotApplied(code, `The write was not sent, because its lease was not confirmed (${code}).`);
   });
-  const revoke = (): void => void backend.revokeLease(id).catch(() => undefined);
+  const revoke = (): void => void backend.revokeLease(id, { priority: 'urgent' }).catch(() => undefined);
   try {
-    const response = await write(context, withLease(request, id), {
-      ...call,
-      timeoutMs: remainingMs(context, deadlineMs),
-    });
+    // The grant has already waited for its turn, and the TTL is running.
+    const options = { ...call, timeoutMs: remainingMs(context, deadlineMs), priority: 'urgent' } as const;
+    const response = await send(context, withLease(request, id), options);
     if (request.type === 'txn' && !(response as TxnResponse).succeeded) revoke();
     return response;
   } catch (error) {

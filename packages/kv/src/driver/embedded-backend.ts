@@ -1,21 +1,13 @@
 /** The store's byte-level API on a running member. Writes go through the log, and reads through a read barrier. */
 import { assert } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions } from '../backend.js';
+import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, PriorityOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
 import type { KvRequest, KvResponse, LeaseStatus, ResponseTo, WatchRequest } from '../model.js';
-import {
-  type Command,
-  decodeResults,
-  encodeCommand,
-  type NewLease,
-  type Result,
-  VERSION_3_FORMAT_LEVEL,
-  type Write,
-} from '../store/commands.js';
+import { type NewLease, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
 import { execute } from '../store/execution.js';
 import { hashOf } from '../store/snapshot.js';
 import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
@@ -23,15 +15,15 @@ import { withLease } from '../with-lease.js';
 import type { LeaseRequests } from './lease-requests.js';
 import type { LocalBackend, StoreHash, StoreStatus } from './local-backend.js';
 import type { LocalStore } from './local-store.js';
-import { ProposalCounts } from './metrics.js';
 import type { KvSettings } from './options.js';
+import type { Proposer } from './proposer.js';
 import { checkLeaseId, checkRange, checkRequest, refusalError } from './request-checks.js';
-import { MAX_BATCH_BYTES, WriteBatcher } from './write-batcher.js';
 
 export interface BackendParts {
   readonly settings: KvSettings;
   readonly local: LocalStore;
   readonly replica: shared.Replica;
+  readonly proposer: Proposer;
   readonly leases: LeaseRequests;
   /** Returns a random integer below 2^32. */
   random(): number;
@@ -40,24 +32,15 @@ export interface BackendParts {
 
 /** etcd's limit. */
 const MAX_TTL_SECONDS = 9_000_000_000;
-/** Number of times that a write which exceeds the quota compacts the history and is repeated. */
-const MAX_COMPACTIONS_PER_WRITE = 3;
 const LARGE_TXN_FORMAT_LEVEL = 3;
 const LEVEL_WAIT_MS = 3_000;
 const LEVEL_POLL_MS = 50;
 
 export class EmbeddedBackend implements LocalBackend {
-  readonly proposals: ProposalCounts = new ProposalCounts();
   private readonly parts: BackendParts;
-  private readonly batcher: WriteBatcher;
-  private compaction: Promise<unknown> | null = null;
 
   constructor(parts: BackendParts) {
-    const { replica, settings } = parts;
     this.parts = parts;
-    this.batcher = new WriteBatcher(replica.clock, settings.quotaBytes, (command, writes, timeoutMs) =>
-      this.proposals.count(replica.caller.call(shared.customPayload(command), this.deadline({ timeoutMs })), writes),
-    );
   }
 
   get revision(): number {
@@ -72,39 +55,23 @@ export class EmbeddedBackend implements LocalBackend {
     return this.parts.replica.machine.formatLevel >= VERSION_3_FORMAT_LEVEL;
   }
 
-  async execute<R extends KvRequest>(request: R, options: ExecuteOptions = {}): Promise<ResponseTo<R>> {
-    const { local, replica, settings } = this.parts;
-    const { quotaBytes, maxRequestBytes, maxTxnOperations } = settings;
-    const byteCount = checkRequest(request, maxRequestBytes, maxTxnOperations);
-    const deadline = this.deadline(options);
-    if (isReadOnly(request)) {
-      await replica.barrier(deadline, options.stale);
-      const { store } = local;
-      const outcome = execute(store, request, quotaBytes, true);
-      if (typeof outcome === 'string') throw refusalError(outcome, store.compactRevision);
-      return local.respond(store, outcome) as ResponseTo<R>;
+  execute<R extends KvRequest>(request: R, options: ExecuteOptions = {}): Promise<ResponseTo<R>> {
+    const { maxRequestBytes, maxTxnOperations } = this.parts.settings;
+    try {
+      const byteCount = checkRequest(request, maxRequestBytes, maxTxnOperations);
+      const deadline = this.deadline(options);
+      if (isReadOnly(request)) return this.read(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
+      return this.write(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
+    } catch (error) {
+      return Promise.reject(error);
     }
-    const lease = options.ttlSeconds === undefined ? null : this.newLease(options.ttlSeconds, 0n);
-    assert(lease === null || this.hasAtomicTtl, 'a command is written only at its format level');
-    const write = { tag: 0, lease, request: lease === null ? request : withLease(request, lease.id) };
-    if (request.type === 'txn' || (request as { readonly previous?: boolean }).previous)
-      return (await this.writeAndRead(write, byteCount, deadline)) as ResponseTo<R>;
-    // A signal cannot withdraw one write from a batch.
-    const isBatched = options.signal === undefined && byteCount < MAX_BATCH_BYTES;
-    let result = isBatched ? await this.batcher.add(write, options.timeoutMs) : null;
-    if (result === null || result.refusal === 'quota-exceeded')
-      result = await this.submit(commandOf(write, quotaBytes), deadline, byteCount);
-    const { refusal, revision, deleted } = result;
-    if (refusal !== null) throw errorOf('request', refusal, revision);
-    const response: KvResponse =
-      request.type === 'put'
-        ? { type: 'put', revision, previous: null }
-        : { type: 'delete', revision, deleted, previous: [] };
-    return response as ResponseTo<R>;
   }
 
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
-    await this.submit({ type: 'compact', revision: checkInteger('revision', revision, 0) }, this.deadline(options));
+    await this.parts.proposer.submit(
+      { type: 'compact', revision: checkInteger('revision', revision, 0) },
+      this.deadline(options),
+    );
   }
 
   async watch(request: WatchRequest, options: CallOptions = {}, isSharing = false): Promise<ChangeStream> {
@@ -127,7 +94,10 @@ export class EmbeddedBackend implements LocalBackend {
   async grantLease(ttlSeconds: number, id: bigint, options: GrantOptions = {}): Promise<NewLease> {
     const lease = this.newLease(ttlSeconds, id);
     const type = options.isImplicit && this.hasAtomicTtl ? 'implicit-grant' : 'grant';
-    await this.submit({ type, ...lease, quotaBytes: this.parts.settings.quotaBytes }, this.deadline(options));
+    await this.parts.proposer.submit(
+      { type, ...lease, quotaBytes: this.parts.settings.quotaBytes },
+      this.deadline(options),
+    );
     return lease;
   }
 
@@ -146,9 +116,10 @@ export class EmbeddedBackend implements LocalBackend {
     return answer.type === 'alive' ? answer.ttlSeconds : null;
   }
 
-  async revokeLease(id: bigint, options: CallOptions = {}): Promise<number> {
+  async revokeLease(id: bigint, options: PriorityOptions = {}): Promise<number> {
     checkLeaseId(id);
-    return (await this.submit({ type: 'revoke', id }, this.deadline(options))).revision;
+    const { priority = 'release' } = options;
+    return (await this.parts.proposer.submit({ type: 'revoke', id }, this.deadline(options), priority)).revision;
   }
 
   async leaseStatus(id: bigint, withKeys: boolean, options: CallOptions = {}): Promise<LeaseStatus | null> {
@@ -193,7 +164,11 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   async bumpRevision(by: number, options: CallOptions = {}): Promise<void> {
-    await this.submit({ type: 'bump', by: checkInteger('by', by, 1, 2 ** 48) }, this.deadline(options));
+    await this.parts.proposer.submit(
+      { type: 'bump', by: checkInteger('by', by, 1, 2 ** 48) },
+      this.deadline(options),
+      'urgent',
+    );
   }
 
   metadata(): ReadonlyMap<string, string> {
@@ -201,29 +176,44 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   async setMetadata(name: string, value: string | null, options: CallOptions = {}): Promise<void> {
-    await this.submit({ type: 'metadata', name, value }, this.deadline(options));
+    await this.parts.proposer.submit({ type: 'metadata', name, value }, this.deadline(options), 'urgent');
   }
 
   close(): Promise<void> {
-    this.batcher.flush();
+    this.parts.proposer.flush();
     return this.parts.close();
   }
 
-  /** Applies a command exactly once, and throws if the store refuses it. */
-  async submit(command: Command, deadline: shared.Deadline, byteCount = 0): Promise<Result> {
-    const payload = shared.customPayload(encodeCommand(command, byteCount));
-    this.batcher.flush();
-    for (let compactions = 0; ; compactions++) {
-      const result = decodeResults(await this.proposals.count(this.parts.replica.caller.call(payload, deadline)))[0]!;
-      const { refusal, revision } = result;
-      if (refusal === null) return result;
-      if (
-        refusal !== 'quota-exceeded' ||
-        compactions === MAX_COMPACTIONS_PER_WRITE ||
-        !(await this.freeHistory(byteCount, deadline))
-      )
-        throw errorOf(command.type, refusal, revision);
-    }
+  private read(
+    request: KvRequest,
+    byteCount: number,
+    deadline: shared.Deadline,
+    { stale }: ExecuteOptions,
+  ): Promise<unknown> {
+    return this.parts.replica.queries.run(() => this.readNow(request), deadline, stale, byteCount);
+  }
+
+  private readNow(request: KvRequest): KvResponse | Promise<KvResponse> {
+    const { local, settings } = this.parts;
+    const { store } = local;
+    const outcome = execute(store, request, settings.quotaBytes, true);
+    if (typeof outcome === 'string') throw refusalError(outcome, store.compactRevision);
+    return local.respond(store, outcome);
+  }
+
+  private write(
+    request: KvRequest,
+    byteCount: number,
+    deadline: shared.Deadline,
+    options: ExecuteOptions,
+  ): Promise<KvResponse> {
+    const { proposer, replica } = this.parts;
+    if (replica.machine.formatLevel < LARGE_TXN_FORMAT_LEVEL && isLargeTxn(request))
+      return this.waitForLargeTxns(deadline).then(() => this.write(request, byteCount, deadline, options));
+    const lease = options.ttlSeconds === undefined ? null : this.newLease(options.ttlSeconds, 0n);
+    assert(lease === null || this.hasAtomicTtl, 'a command is written only at its format level');
+    const write = { tag: 0, lease, request: lease === null ? request : withLease(request, lease.id) };
+    return proposer.write(write, byteCount, deadline, options);
   }
 
   private newLease(seconds: number, given: bigint): NewLease {
@@ -232,39 +222,6 @@ export class EmbeddedBackend implements LocalBackend {
     const ttlSeconds = Math.max(1, checkInteger('ttlSeconds', seconds, Number.MIN_SAFE_INTEGER));
     checkLeaseId(given);
     return { id: given || (BigInt(random() >>> 1) << 32n) + BigInt(random()) || 1n, ttlSeconds };
-  }
-
-  /** Compacts all history, so that only the current keys can fill the quota. Returns false if that cannot help. */
-  private async freeHistory(byteCount: number, deadline: shared.Deadline): Promise<boolean> {
-    const { local, settings } = this.parts;
-    const { usedBytes, historyBytes } = local.store;
-    if (settings.history === null || usedBytes - historyBytes + byteCount > settings.quotaBytes) return false;
-    if (historyBytes === 0 && local.machine.isFull) return false;
-    this.compaction ??= this.submit({ type: 'compact', revision: local.store.revision }, deadline)
-      .catch(() => undefined)
-      .finally(() => (this.compaction = null));
-    await this.compaction;
-    return true;
-  }
-
-  /** Runs a write whose response has more than a revision and a count. Only this member builds that response. */
-  private async writeAndRead(write: Write, byteCount: number, deadline: shared.Deadline): Promise<KvResponse> {
-    const { local, settings } = this.parts;
-    if (isLargeTxn(write.request)) await this.waitForLargeTxns(deadline);
-    const call = local.expect();
-    try {
-      await this.submit(commandOf({ ...write, tag: call.tag }, settings.quotaBytes), deadline, byteCount);
-    } finally {
-      local.forget(call);
-    }
-    if (call.response === null)
-      throw new OutcomeUnknown(
-        'unavailable',
-        'The response was lost, because this member received the write in a snapshot',
-      );
-    return call.response.catch((error: unknown) => {
-      throw error instanceof KvError ? new OutcomeUnknown('size-limit', error.message.replace(/\.$/, '')) : error;
-    });
   }
 
   /** A new cluster raises its format level just after it starts, so this waits a moment before it throws. */
@@ -291,17 +248,4 @@ export class EmbeddedBackend implements LocalBackend {
       signal,
     );
   }
-}
-
-function commandOf(write: Write, quotaBytes: number): Command {
-  const { tag, lease, request } = write;
-  if (lease !== null) return { type: 'writes', quotaBytes, writes: [write] };
-  return { type: isLargeTxn(request) ? 'large-txn' : 'request', tag, quotaBytes, request };
-}
-
-function errorOf(command: Command['type'], refusal: NonNullable<Result['refusal']>, revision: number): Error {
-  if (refusal === 'malformed')
-    return new NotApplied('rejected', `The ${command} command is outside the store's limits.`);
-  if (refusal === 'superseded') return new NotApplied('rejected', `The ${command} command was superseded.`);
-  return refusalError(refusal, revision);
 }

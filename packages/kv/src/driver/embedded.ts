@@ -15,6 +15,7 @@ import { LeaseTimers } from './lease-timers.js';
 import type { LocalBackend } from './local-backend.js';
 import { LocalStore } from './local-store.js';
 import type { KvSettings } from './options.js';
+import { Proposer } from './proposer.js';
 
 /** The parts of a running member. */
 export interface Embedded {
@@ -65,8 +66,9 @@ export function startEmbedded(
       const { role, term } = replica.node.status();
       return role === 'leader' ? term : 0;
     };
+    const proposer = new Proposer(settings, local, replica);
     const tryCommand = (command: Command): Promise<boolean> =>
-      backend.submit(command, shared.deadlineIn(clock, ATTEMPT_MS)).then(() => true, falseIfExpected);
+      proposer.submit(command, shared.deadlineIn(clock, ATTEMPT_MS), 'urgent').then(() => true, falseIfExpected);
     const timers = new LeaseTimers({
       clock,
       store: () => local.store,
@@ -89,6 +91,7 @@ export function startEmbedded(
       settings,
       local,
       replica,
+      proposer,
       leases,
       random,
       close() {
@@ -96,7 +99,7 @@ export function startEmbedded(
         return closing ?? member.close();
       },
     });
-    backend.proposals.observe(replica.metrics);
+    proposer.counts.observe(replica.metrics);
     const warningSources = new Set([() => quotaWarnings(backend.status(), settings.history === null)]);
     member.furtherWarnings = () => [...warningSources].flatMap((source) => source());
     const compaction = settings.history && new AutoCompaction(settings.history, settings.quotaBytes);

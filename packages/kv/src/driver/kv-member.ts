@@ -80,7 +80,12 @@ export class KvMember extends Kv {
   /** @internal */
   constructor(embedded: Embedded, setCredentials?: KvMember['setCredentials']) {
     const { backend, clock, service, replica, settings } = embedded;
-    super(backend, clock, { ...settings, instance: service.id, metrics: replica.metrics });
+    super(backend, clock, {
+      ...settings,
+      instance: service.id,
+      metrics: replica.metrics,
+      admission: replica.admission,
+    });
     this.#embedded = embedded;
     this.#setCredentials = setCredentials;
     this.id = service.id;

@@ -23,6 +23,7 @@ export interface SimulatedKvOptions extends StoreOptions, Omit<SimulatedOptions<
 export const IN_MEMORY_OPTION_NAMES: OptionNames<InMemoryOptions> = {
   ...STORE_OPTION_NAMES,
   timeoutMs: true,
+  maxQueuedBytes: true,
   log: true,
   metrics: true,
   signal: true,

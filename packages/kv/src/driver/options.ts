@@ -84,7 +84,7 @@ export type FixedOptions = 'maxCommandBytes' | 'allowReplayMismatch' | 'checkInt
 /** The options of a store that has one member and lives in memory. */
 export interface InMemoryOptions
   extends StoreOptions,
-    Pick<MemberOptions, 'timeoutMs' | 'log' | 'metrics' | 'signal'> {}
+    Pick<MemberOptions, 'timeoutMs' | 'maxQueuedBytes' | 'log' | 'metrics' | 'signal'> {}
 
 export const STORE_OPTION_NAMES: OptionNames<StoreOptions> = {
   maxFormatLevel: true,

@@ -2,29 +2,40 @@
  * Combines the simple writes of one turn of the event loop into one log entry. Each still has its own revision and
  * result, but they share the cost of the session, the forwarding and the entry, which stays in memory until a snapshot.
  * They also share a deadline, so a write with another timeout starts a new batch.
+ *
+ * A write that waits takes only its encoding and one promise.
  */
 import { ByteWriter } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import { decodeResults, encodeCommand, type Result, WRITE, type Write } from '../store/commands.js';
+import { encodeCommand, type Result, WRITE, type Write } from '../store/commands.js';
 import { REQUEST } from '../store/request-codec.js';
 
 const MAX_BATCH_WRITES = 256;
 /** A batch is sent once it has this size, and a larger write is sent alone. */
 export const MAX_BATCH_BYTES: number = 64 * 1024;
 
-/** Applies a command, and resolves with its result. It must copy the bytes before it returns. */
-type Send = (command: Uint8Array, writes: number, timeoutMs: number | undefined) => Promise<Uint8Array>;
+/** One result per write. It is a promise if that write is being repeated. */
+export type BatchResults = readonly (Result | Promise<Result>)[];
+
+/** Applies a batch. It must copy the bytes before it returns. */
+type Send = (command: Uint8Array, writes: number, timeoutMs: number | undefined) => Promise<BatchResults>;
+
+interface Batch {
+  /** Only `writes` can create leases, but it requires format level 5. */
+  readonly type: 'batch' | 'writes';
+  readonly timeoutMs: number | undefined;
+  readonly results: Promise<BatchResults>;
+  writes: number;
+  resolve(results: Promise<BatchResults>): void;
+  cancelFlush(): void;
+}
 
 export class WriteBatcher {
   private readonly clock: Clock;
   private readonly send: Send;
   private readonly writer = new ByteWriter();
-  private readonly heads: Readonly<Record<'batch' | 'writes', Uint8Array>>;
-  /** The command that is being built. Only `writes` can create leases, but it requires format level 5. */
-  private type: 'batch' | 'writes' = 'batch';
-  private waiting: { resolve(result: Result): void; reject(error: unknown): void }[] = [];
-  private timeoutMs: number | undefined;
-  private cancelFlush: (() => void) | null = null;
+  private readonly heads: Readonly<Record<Batch['type'], Uint8Array>>;
+  private batch: Batch | null = null;
 
   constructor(clock: Clock, quotaBytes: number, send: Send) {
     this.clock = clock;
@@ -35,38 +46,37 @@ export class WriteBatcher {
     };
   }
 
-  add(write: Write, timeoutMs?: number): Promise<Result> {
+  add<T>(write: Write, timeoutMs: number | undefined, responseOf: (result: Result) => T): Promise<T> {
     const { writer } = this;
-    if (timeoutMs !== this.timeoutMs || (write.lease !== null && this.type === 'batch')) this.flush();
-    this.timeoutMs = timeoutMs;
-    if (this.waiting.length === 0) {
-      this.type = write.lease === null ? 'batch' : 'writes';
-      const head = this.heads[this.type];
-      const at = writer.claim(head.length);
-      writer.buffer.set(head, at);
-      this.cancelFlush = this.clock.nextTurn(() => this.flush());
-    }
-    if (this.type === 'batch') REQUEST.write(writer, write.request);
+    if (timeoutMs !== this.batch?.timeoutMs || (write.lease !== null && this.batch?.type === 'batch')) this.flush();
+    const batch = this.batch ?? this.open(write.lease === null ? 'batch' : 'writes', timeoutMs);
+    if (batch.type === 'batch') REQUEST.write(writer, write.request);
     else WRITE.write(writer, write);
-    return new Promise((resolve, reject) => {
-      if (this.waiting.push({ resolve, reject }) === MAX_BATCH_WRITES || writer.length >= MAX_BATCH_BYTES) this.flush();
+    const position = batch.writes++;
+    if (batch.writes === MAX_BATCH_WRITES || writer.length >= MAX_BATCH_BYTES) this.flush();
+    return batch.results.then((results) => {
+      const result = results[position]!;
+      return 'then' in result ? result.then(responseOf) : responseOf(result);
     });
   }
 
   /** Sends the waiting writes now, so that a later command does not overtake them. */
   flush(): void {
-    const { waiting, writer } = this;
-    if (waiting.length === 0) return;
-    this.waiting = [];
-    this.cancelFlush!();
-    this.send(writer.view(), waiting.length, this.timeoutMs).then(
-      (results) => {
-        for (const [i, result] of decodeResults(results).entries()) waiting[i]!.resolve(result);
-      },
-      (error: unknown) => {
-        for (const { reject } of waiting) reject(error);
-      },
-    );
+    const { batch, writer } = this;
+    if (batch === null) return;
+    this.batch = null;
+    batch.cancelFlush();
+    batch.resolve(this.send(writer.view(), batch.writes, batch.timeoutMs));
     writer.reset();
+  }
+
+  private open(type: Batch['type'], timeoutMs: number | undefined): Batch {
+    const head = this.heads[type];
+    const at = this.writer.claim(head.length);
+    this.writer.buffer.set(head, at);
+    let resolve!: Batch['resolve'];
+    const results = new Promise<BatchResults>((own) => (resolve = own));
+    this.batch = { type, timeoutMs, results, writes: 0, resolve, cancelFlush: this.clock.nextTurn(() => this.flush()) };
+    return this.batch;
   }
 }

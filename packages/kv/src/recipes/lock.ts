@@ -46,8 +46,8 @@ export interface Ownership {
 /** A lock that this process holds. */
 export interface Lock extends Ownership {
   /**
-   * Aborts the signal and releases the lock. It never rejects: if the store is unreachable, it retries in the
-   * background.
+   * Aborts the signal and releases the lock, after the writes that this process has already started. It never rejects:
+   * if the store is unreachable, it retries in the background.
    */
   release(): Promise<void>;
   /** Calls `release()`, for `await using`. */

@@ -16,7 +16,7 @@ import { type Bytes, bytesOf, jsonOf, keyOf, textOf } from '../api/bytes.js';
 import { type Context, isFull, remainingMs } from '../api/context.js';
 import { wakeAt } from '../api/scope.js';
 import type { UpdateOptions } from '../api/types.js';
-import { ttlOf, writeWithTtl } from '../api/write.js';
+import { inSteps, sendWithTtl, ttlOf } from '../api/write.js';
 import type { CallOptions } from '../backend.js';
 import { compareBytes } from '../keys.js';
 import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
@@ -128,11 +128,11 @@ export class UpdateQueue {
     this.#sent = batch;
     const { writes, ttlSeconds, settlements } = evaluate(key, stored, batch);
     const isUnchanged = { key, field: 'modRevision', operator: '=', operand: stored?.modRevision ?? 0 } as const;
-    const { succeeded, responses } = await writeWithTtl(
+    const { succeeded, responses } = await sendWithTtl(
       this.#context,
       { type: 'txn', compare: [isUnchanged], success: writes, failure: [{ type: 'range', key }] },
-      ttlSeconds,
       options,
+      ttlSeconds,
     );
     if (!succeeded) return responses[0] as RangeResponse;
     for (const settle of settlements) settle();
@@ -152,7 +152,7 @@ export const updateOptionsOf = (caller: string, options: UpdateOptions | undefin
   keepTtl: flagOf('keepTtl', options?.keepTtl),
 });
 
-export async function update<T extends string | null>(
+export function update<T extends string | null>(
   context: Context,
   key: Bytes,
   change: (current: string | undefined) => T,
@@ -160,6 +160,22 @@ export async function update<T extends string | null>(
 ): Promise<T> {
   const keyBytes = keyOf('key', key);
   checkFunction('change', change);
+  const ownKey = typeof key === 'string' ? key : keyBytes;
+  const updated = inSteps(context, options, keyBytes.length, (timeoutMs) =>
+    enqueue(context, ownKey, change, { ...options, timeoutMs }),
+  );
+  return updated.then(textIn) as Promise<T>;
+}
+
+const textIn = (value: Value): string | null => value && textOf(value);
+
+async function enqueue(
+  context: Context,
+  key: Bytes,
+  change: (current: string | undefined) => string | null,
+  options: UpdateOptions,
+): Promise<Value> {
+  const keyBytes = keyOf('key', key);
   if (options.signal?.aborted) throw shared.interrupted('aborted');
   const changeBytes = (current: Value): Value => {
     const next = synchronous(change(current === null ? undefined : losslessTextOf(key, current)));
@@ -175,11 +191,10 @@ export async function update<T extends string | null>(
     updates.set(id, queue);
     void queue.drain(() => updates.delete(id));
   }
-  const value = await written;
-  return (value && textOf(value)) as T;
+  return written;
 }
 
-export async function updateJson<T>(
+export function updateJson<T>(
   context: Context,
   key: Bytes,
   change: (current: T | undefined) => T,
@@ -194,10 +209,10 @@ export async function updateJson<T>(
     }
   };
   const changeText = (text?: string): string => jsonOf(synchronous(change(text === undefined ? text : parse(text))));
-  return parse(await update(context, key, changeText, options));
+  return update(context, key, changeText, options).then(parse);
 }
 
-export async function increment(context: Context, key: Bytes, by: number, options: UpdateOptions): Promise<number> {
+export function increment(context: Context, key: Bytes, by: number, options: UpdateOptions): Promise<number> {
   if (typeof by !== 'number') throw wrongType('by', 'a number', by);
   if (!Number.isSafeInteger(by)) throw outOfRange('by', 'a safe integer', by);
   const add = (text = '0'): string => {
@@ -208,7 +223,7 @@ export async function increment(context: Context, key: Bytes, by: number, option
       throw outOfRange(`the counter ${nameOf(key)}`, 'a safe integer', current + by);
     return String(current + by);
   };
-  return Number(await update(context, key, add, options));
+  return update(context, key, add, options).then(Number);
 }
 
 /** Decoding replaces invalid bytes, so writing the text back would damage a binary value. */

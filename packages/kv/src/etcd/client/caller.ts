@@ -5,7 +5,7 @@
 import type { Clock } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions } from '../../backend.js';
+import type { CallOptions, PriorityOptions } from '../../backend.js';
 import { etcdErrorName, Status } from '../grpc/index.js';
 import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';
 import { Call, type CallSettings, encodeRequest } from './call.js';
@@ -29,6 +29,11 @@ export const READ: Policy = { isRepeatable: true, requiresLeader: true };
 export const STALE_READ: Policy = { isRepeatable: true, requiresLeader: false };
 export const WRITE: Policy = { isRepeatable: false, requiresLeader: true };
 
+interface RunOptions extends CallOptions {
+  /** The deadline of a call whose timeout is already running. */
+  readonly deadline?: shared.Deadline;
+}
+
 /** The parts that one attempt uses. */
 export interface Attempt {
   readonly connection: Connection;
@@ -40,6 +45,10 @@ export interface Attempt {
   readonly hasAlternative: boolean;
 }
 
+/** The limit on reads in flight, and separately on writes. A renewal shares the connection with them. */
+const WINDOW = { maxCalls: 512 };
+/** The heap that a waiting call takes apart from its bytes. */
+const WAITING_BYTES = 3 * shared.CALL_BYTES;
 const MAX_BACKOFF_MS = 500;
 /** A change of any user or role can invalidate a token that was just issued. */
 const MAX_TOKEN_REFRESHES = 3;
@@ -47,6 +56,8 @@ const MAX_TOKEN_REFRESHES = 3;
 export class Caller {
   readonly settings: ClientSettings;
   readonly clock: Clock;
+  readonly admission: shared.Admission;
+  private readonly queues: Readonly<Record<'writes' | 'reads' | 'staleReads', shared.CallQueue>>;
   private readonly pool: Pool;
   private readonly closing = new AbortController();
   /** `null` if the server has authentication disabled, and `undefined` if a new one is needed. */
@@ -56,6 +67,10 @@ export class Caller {
   constructor(settings: ClientSettings, clock: Clock) {
     this.settings = settings;
     this.clock = clock;
+    this.admission = new shared.Admission(clock, settings.maxQueuedBytes);
+    this.admission.observe(settings.metrics);
+    const queue = (): shared.CallQueue => new shared.CallQueue(this.admission, WINDOW);
+    this.queues = { writes: queue(), reads: queue(), staleReads: queue() };
     this.pool = new Pool(settings, clock);
     this.token = settings.user === null ? null : undefined;
   }
@@ -64,14 +79,43 @@ export class Caller {
     return this.closing.signal.aborted;
   }
 
-  /** Sends one request, and resolves with its response. */
+  /** Sends one request at once, and resolves with its response. */
   async unary<M extends MethodName>(
     method: M,
     request: RequestInitOf<M>,
     policy: Policy,
     options: CallOptions = {},
   ): Promise<ResponseOf<M>> {
+    return this.exchange(method, encodeRequest(method, request), policy, options);
+  }
+
+  /** Like `unary`, under admission control: the request waits for its turn, or is refused for overload. */
+  async queued<M extends MethodName>(
+    method: M,
+    request: RequestInitOf<M>,
+    policy: Policy,
+    options: PriorityOptions = {},
+  ): Promise<ResponseOf<M>> {
+    const { timeoutMs = this.settings.timeoutMs, signal, priority } = options;
+    if (priority === 'urgent' || this.isClosed) return this.unary(method, request, policy, options);
+    const queue = this.queues[!policy.isRepeatable ? 'writes' : policy.requiresLeader ? 'reads' : 'staleReads'];
+    const refusal = priority === undefined ? queue.refusal() : null;
+    if (refusal !== null) throw refusal;
     const bytes = encodeRequest(method, request);
+    const deadline = shared.deadlineIn(this.clock, timeoutMs, signal);
+    return queue.run(
+      () => this.exchange(method, bytes, policy, { timeoutMs, signal, deadline }),
+      deadline,
+      WAITING_BYTES + bytes.length,
+    );
+  }
+
+  private exchange<M extends MethodName>(
+    method: M,
+    bytes: Uint8Array,
+    policy: Policy,
+    options: RunOptions,
+  ): Promise<ResponseOf<M>> {
     return this.run(policy, options, async ({ connection, token, signal, remainingMs, hasAlternative }) => {
       const call = new Call(connection, method, { ...policy, token, signal, timeoutMs: remainingMs });
       if (!policy.isRepeatable || !hasAlternative) return call.exchange(bytes);
@@ -88,9 +132,9 @@ export class Caller {
    *
    * @throws KvError, NotApplied or OutcomeUnknown.
    */
-  run<T>(policy: Policy, options: CallOptions, attempt: (context: Attempt) => Promise<T>): Promise<T> {
+  run<T>(policy: Policy, options: RunOptions, attempt: (context: Attempt) => Promise<T>): Promise<T> {
     const { timeoutMs = this.settings.timeoutMs } = options;
-    const deadline = shared.deadlineIn(this.clock, timeoutMs, options.signal);
+    const deadline = options.deadline ?? shared.deadlineIn(this.clock, timeoutMs, options.signal);
     const retry = async (signal: AbortSignal): Promise<T> => {
       const count = policy.endpoint === undefined ? this.settings.endpoints.length : 1;
       const failures = new Map<Endpoint, Failure>();
@@ -139,6 +183,7 @@ export class Caller {
   /** Rejects all pending calls, and closes the connections. */
   close(): void {
     this.settings.metrics.close();
+    for (const queue of Object.values(this.queues)) queue.close();
     this.closing.abort();
     this.pool.close();
   }

@@ -84,7 +84,7 @@ export class EtcdClient extends Kv {
 
   /** @internal */
   constructor(caller: Caller) {
-    super(new RemoteBackend(caller), caller.clock, caller.settings);
+    super(new RemoteBackend(caller), caller.clock, { ...caller.settings, admission: caller.admission });
     this.#caller = caller;
   }
 

@@ -84,6 +84,13 @@ export interface ConnectOptions {
    */
   readonly timeoutMs?: number | undefined;
   /**
+   * Maximum memory of the calls that wait to be sent, in bytes. At the limit, new calls are rejected with `NotApplied`
+   * and the code `overloaded`.
+   *
+   * @defaultValue a third of the heap limit, shared by the members and clients of the process
+   */
+  readonly maxQueuedBytes?: number | undefined;
+  /**
    * Maximum size of a response, and of the events of one revision, in bytes.
    *
    * @defaultValue 256 MiB
@@ -115,6 +122,7 @@ export interface ClientSettings extends TelemetrySettings {
   readonly servername: string | undefined;
   readonly user: { readonly name: string; readonly password: string } | null;
   readonly timeoutMs: number;
+  readonly maxQueuedBytes: number | undefined;
   readonly maxResponseBytes: number;
   readonly signal: AbortSignal | undefined;
 }
@@ -130,6 +138,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
       password: true,
       insecure: true,
       timeoutMs: true,
+      maxQueuedBytes: true,
       maxResponseBytes: true,
       log: true,
       metrics: true,
@@ -148,6 +157,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
     servername: tls?.servername,
     user: userOf(options, endpoints),
     timeoutMs: shared.timeoutOf(options.timeoutMs ?? 10_000),
+    maxQueuedBytes: shared.maxQueuedBytesOf(options.maxQueuedBytes),
     maxResponseBytes,
     instance: `${hostname()}:${process.pid}`,
     log: shared.logOf(options.log),

@@ -1,6 +1,13 @@
 /** The store's interface on etcd's KV, Watch and Lease services. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import type { CallOptions, ChangeStream, GrantOptions, KvBackend, ReadOptions } from '../../backend.js';
+import type {
+  CallOptions,
+  ChangeStream,
+  GrantOptions,
+  KvBackend,
+  PriorityOptions,
+  ReadOptions,
+} from '../../backend.js';
 import { compareBytes } from '../../keys.js';
 import type {
   KvRequest,
@@ -63,7 +70,7 @@ export class RemoteBackend implements KvBackend {
     options?: GrantOptions,
   ): Promise<{ readonly id: bigint; readonly ttlSeconds: number }> {
     const policy = options?.isImplicit ? IMPLICIT_GRANT : WRITE;
-    const { ID, TTL } = await this.#caller.unary('LeaseGrant', { TTL: ttlSeconds, ID: id }, policy, options);
+    const { ID, TTL } = await this.#caller.queued('LeaseGrant', { TTL: ttlSeconds, ID: id }, policy, options);
     // A lease ID of 0 would make keys permanent.
     if (ID === 0n || TTL <= 0)
       throw new OutcomeUnknown('unavailable', 'The server granted a lease without an ID or a time to live');
@@ -75,12 +82,13 @@ export class RemoteBackend implements KvBackend {
     return TTL > 0 ? TTL : null;
   }
 
-  async revokeLease(id: bigint, options?: CallOptions): Promise<number> {
-    return (await this.#caller.unary('LeaseRevoke', { ID: id }, WRITE, options)).header?.revision ?? 0;
+  async revokeLease(id: bigint, options?: PriorityOptions): Promise<number> {
+    const release = { ...options, priority: options?.priority ?? 'release' };
+    return (await this.#caller.queued('LeaseRevoke', { ID: id }, WRITE, release)).header?.revision ?? 0;
   }
 
   async leaseStatus(id: bigint, withKeys: boolean, options?: CallOptions): Promise<LeaseStatus | null> {
-    const { TTL, grantedTTL, keys } = await this.#caller.unary(
+    const { TTL, grantedTTL, keys } = await this.#caller.queued(
       'LeaseTimeToLive',
       { ID: id, keys: withKeys },
       READ,
@@ -104,13 +112,13 @@ export class RemoteBackend implements KvBackend {
     const policy = !onlyReads(request) ? WRITE : options.stale ? STALE_READ : READ;
     switch (request.type) {
       case 'range':
-        return rangeResponseOf(
-          await caller.unary('Range', rangeRequestOf(request, policy === STALE_READ), policy, options),
-        );
+        return caller
+          .queued('Range', rangeRequestOf(request, policy === STALE_READ), policy, options)
+          .then(rangeResponseOf);
       case 'put':
-        return putResponseOf(await caller.unary('Put', putRequestOf(request), policy, options));
+        return caller.queued('Put', putRequestOf(request), policy, options).then(putResponseOf);
       case 'delete':
-        return deleteResponseOf(await caller.unary('DeleteRange', deleteRequestOf(request), policy, options));
+        return caller.queued('DeleteRange', deleteRequestOf(request), policy, options).then(deleteResponseOf);
       case 'txn':
         return this.transact(request, policy, options);
     }
@@ -123,7 +131,7 @@ export class RemoteBackend implements KvBackend {
     const [first] = request.compare;
     if (policy === READ && first !== undefined && request.success.length + request.failure.length === 0)
       message = { ...message, failure: [{ request_range: { key: first.key, count_only: true } }] };
-    const response = txnResponseOf(request, await this.#caller.unary('Txn', message, policy, options));
+    const response = txnResponseOf(request, await this.#caller.queued('Txn', message, policy, options));
     if (response !== null) return response;
     const problem = "The server's response does not match the operations of the transaction";
     throw policy === WRITE ? new OutcomeUnknown('unavailable', problem) : new NotApplied('rejected', `${problem}.`);

@@ -102,6 +102,7 @@ export function toGrpcError(error: unknown): GrpcError {
     if (error.code === 'closed') return etcdError('stopped');
     if (error.code === 'aborted') return etcdError('canceled');
     if (error.code === 'too-large') return etcdError('request-too-large');
+    if (error.code === 'overloaded') return etcdError('too-many-requests');
     // Clients treat this error as an unknown outcome.
     if (error.code === 'timeout' || error.code === 'unavailable' || error.code === 'session-expired')
       return etcdError('timeout');

@@ -5,7 +5,7 @@
 import type { Context } from '../../api/context.js';
 import { Scope } from '../../api/scope.js';
 import { openStream } from '../../api/watch.js';
-import type { CallOptions } from '../../backend.js';
+import type { CallOptions, PriorityOptions } from '../../backend.js';
 import { Compacted, WatchStalled } from '../../errors.js';
 import { compareBytes } from '../../keys.js';
 import type { KeyValue } from '../../model.js';
@@ -19,6 +19,8 @@ import { isCreatedAt, LockQueue } from './lock-queue.js';
 import type { Limits } from './options.js';
 import { keyValueMessage } from './translate.js';
 
+const releaseOptionsOf = (call: Call): PriorityOptions => ({ ...optionsOf(call), priority: 'release' });
+
 export function concurrencyHandlers({ member, header }: ServerContext, { maxCalls }: Limits): Handlers {
   const { backend, recipeContext: context } = member;
   // Waiters must leave room for the call that releases them.
@@ -30,7 +32,7 @@ export function concurrencyHandlers({ member, header }: ServerContext, { maxCall
       return { header: header(revision), key };
     },
     async Unlock({ key }, call) {
-      const { revision } = await backend.execute({ type: 'delete', key }, optionsOf(call));
+      const { revision } = await backend.execute({ type: 'delete', key }, releaseOptionsOf(call));
       return { header: header(revision) };
     },
     async Campaign(request, { signal }) {
@@ -57,7 +59,7 @@ export function concurrencyHandlers({ member, header }: ServerContext, { maxCall
       const { key, rev } = required(leader);
       const { revision } = await backend.execute(
         { type: 'txn', compare: [isCreatedAt(key, rev)], success: [{ type: 'delete', key }], failure: [] },
-        optionsOf(call),
+        releaseOptionsOf(call),
       );
       return { header: header(revision) };
     },

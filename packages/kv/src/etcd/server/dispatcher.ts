@@ -15,6 +15,8 @@ export interface Route {
   readonly handler: unknown;
   /** Whether its calls wait for changes, and so would stay on a stalled member without an error. */
   readonly isLongLived: boolean;
+  /** Whether its calls renew or release a lock, and so may use the reserve above the limits. */
+  readonly usesReserve: boolean;
   readonly metrics: MethodMetrics;
 }
 
@@ -34,6 +36,11 @@ const MAX_TICKS_WITHOUT_LEADER = 3;
 /** A client can safely repeat each of these on another member. */
 const LONG_LIVED: readonly MethodName[] = ['Watch', 'LeaseKeepAlive', 'Lock', 'Campaign', 'Observe'];
 
+const RENEWALS_AND_RELEASES: readonly MethodName[] = ['LeaseKeepAlive', 'LeaseRevoke', 'Unlock', 'Resign'];
+const RESERVE_SHARE = 1 / 4;
+/** A larger request gets no reserve of bytes. */
+const MAX_RELEASE_BYTES = 4096;
+
 const stalled = (): GrpcError => new GrpcError(Status.UNAVAILABLE, STALLED_MEMBER);
 
 export class Dispatcher {
@@ -49,6 +56,10 @@ export class Dispatcher {
   private readonly ticker: NodeJS.Timeout;
   private runningCalls = 0;
   private runningBytes = 0;
+  private maxCallsFor({ usesReserve }: Route): number {
+    return this.limits.maxCalls * (usesReserve ? 1 + RESERVE_SHARE : 1);
+  }
+
   private ticksWithoutLeader = 0;
   private isClosed = false;
 
@@ -60,7 +71,17 @@ export class Dispatcher {
       const [, request, response, kind, ...paths] = METHODS[method];
       const isLongLived = LONG_LIVED.includes(method);
       const metrics = this.metrics.forMethod(method, kind === 'unary' && !isLongLived);
-      const route: Route = { method, request, response, kind, handler: handlers[method], isLongLived, metrics };
+      const usesReserve = RENEWALS_AND_RELEASES.includes(method);
+      const route: Route = {
+        method,
+        request,
+        response,
+        kind,
+        handler: handlers[method],
+        isLongLived,
+        usesReserve,
+        metrics,
+      };
       this.grpcRoutes.set(grpcPathOf(method), route);
       for (const path of paths) this.gatewayRoutes.set(path, route);
     }
@@ -70,7 +91,7 @@ export class Dispatcher {
   /** Registers a call, or throws the reason for refusing it. */
   admit(call: OpenCall): void {
     if (this.isClosed) throw etcdError('stopped');
-    if (this.calls.length >= this.limits.maxCalls) throw etcdError('too-many-requests');
+    if (this.calls.length >= this.maxCallsFor(call.route)) throw etcdError('too-many-requests');
     if (call.requiresLeader && this.member.leader === null) throw etcdError('no-leader');
     if ((call.requiresLeader || call.route.isLongLived) && this.member.backend.isStalled) throw stalled();
     call.slot = this.calls.push(call) - 1;
@@ -84,9 +105,10 @@ export class Dispatcher {
   }
 
   /** Counts a request until its handler returns. Cancelling the call does not free it: it may already be in the log. */
-  beginRequest(bytes: number): void {
-    if (this.runningCalls >= this.limits.maxCalls || this.runningBytes > this.limits.maxBufferedBytes / 4)
-      throw etcdError('too-many-requests');
+  beginRequest(route: Route, bytes: number): void {
+    const hasMemory =
+      this.runningBytes <= this.limits.maxBufferedBytes / 4 || (route.usesReserve && bytes <= MAX_RELEASE_BYTES);
+    if (this.runningCalls >= this.maxCallsFor(route) || !hasMemory) throw etcdError('too-many-requests');
     this.runningCalls++;
     this.runningBytes += bytes;
   }

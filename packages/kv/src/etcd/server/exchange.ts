@@ -219,7 +219,7 @@ export abstract class Exchange implements Outbox<Fields> {
     this.reader = null;
     const bytes = message?.length ?? 0;
     try {
-      this.dispatcher.beginRequest(bytes);
+      this.dispatcher.beginRequest(this.route, bytes);
     } catch (error) {
       return this.end(error);
     }

@@ -17,6 +17,8 @@ import { etcdError, GrpcError, Status } from '../grpc/index.js';
 
 /** The TTL of the lease that etcd grants to a call without one. A waiter also rechecks its place at this interval. */
 const DEFAULT_TTL_SECONDS = 60;
+/** A cancelled waiter's key would block the lock, and nothing was written under it. */
+const URGENT = { priority: 'urgent' } as const;
 
 export interface LockRequest {
   readonly name: Uint8Array;
@@ -116,14 +118,14 @@ export class LockQueue {
       failure: [],
     };
     if (writtenAt === token) {
-      await backend.execute(remove);
+      await backend.execute(remove, URGENT);
       return;
     }
     for (;;) {
       const { found } = await findPredecessor(this.context, { name, signal: closing, waits: false }, place);
       if (found === undefined) return;
       const compare = [isCreatedAt(found.key, found.createRevision)];
-      if ((await backend.execute({ type: 'txn', compare, success: [remove], failure: [] })).succeeded) return;
+      if ((await backend.execute({ type: 'txn', compare, success: [remove], failure: [] }, URGENT)).succeeded) return;
     }
   }
 }

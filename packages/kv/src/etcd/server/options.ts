@@ -89,6 +89,7 @@ export interface EtcdServerOptions {
   readonly maxConnections?: number | undefined;
   /**
    * Maximum number of open calls and streams, over all connections. Further calls fail with "too many requests".
+   * Renewals and releases of locks may exceed it by a quarter.
    *
    * @defaultValue 8,192
    */
