@@ -1,7 +1,7 @@
 /** One member of a benchmark's cluster. It runs the jobs that `members.ts` sends. */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openKv } from '@dsys/kv';
+import { cron, openKv } from '@dsys/kv';
 
 const [id, dir, json] = process.argv.slice(2) as [string, string, string];
 const { members, options } = JSON.parse(json) as { members: Record<string, string>; options: object };
@@ -34,6 +34,8 @@ async function incrementInLoop(): Promise<void> {
     isDone = await kv.compareAndSet('counter', entry, String((entry?.json<number>() ?? 0) + 1));
   }
 }
+
+const tickRuns = { jobs: [] as number[], errors: 0, lastMs: 0 };
 
 const jobs = {
   /** The same closed-loop load as that of etcd's Go client in `tests/bench-kit`. */
@@ -72,7 +74,8 @@ const jobs = {
   },
 
   /** Writes distinct keys in a scattered order. */
-  fill: (count: number) => repeat(count, 256, (i) => kv.put(`user/${Math.imul(i, 0x9e3779b1) >>> 0}`, value)),
+  fill: (count: number, ttlSeconds?: number) =>
+    repeat(count, 256, (i) => kv.put(`user/${Math.imul(i, 0x9e3779b1) >>> 0}`, value, { ttlSeconds })),
   overwrite: (count: number) => repeat(count, 512, () => kv.put(randomKey(), value)),
   deleteAll: async () => void (await kv.delete({ prefix: 'user/' })),
   compact: () => kv.compact(kv.backend.revision),
@@ -95,6 +98,18 @@ const jobs = {
   async untilExpired() {
     while (kv.backend.status().leases > 0) await sleep(20);
   },
+
+  /** Starts empty jobs that share an expression. */
+  async schedule(count: number, expression: string) {
+    for (let i = 0; i < count; i++) {
+      const job = (): void => {
+        tickRuns.jobs.push(i);
+        tickRuns.lastMs = Date.now();
+      };
+      cron(kv, `job-${i}`, expression, job, { onError: () => tickRuns.errors++ });
+    }
+  },
+  tickRuns: async () => tickRuns,
 
   /** Starts to put one key every millisecond. */
   async startProbe() {

@@ -12,11 +12,13 @@ import type { KvMember } from '../src/driver/kv-member.js';
 import { KvError } from '../src/errors.js';
 import { openKvIn } from '../src/testing/index.js';
 import { DRIFT_PPM } from './drift.js';
+import { expiringKeys } from './expiring-keys.js';
 import { jobs } from './jobs.js';
 import { abandonedLeases, shortLeaderships } from './lease-bounds.js';
 import { renewals } from './leases.js';
 import { locks } from './locks.js';
 import { type Op, operations } from './operations.js';
+import { bursts } from './recipes/bursts.js';
 import { clients, recipeWorkloads } from './recipes/clients.js';
 import { hashes, watches } from './watches.js';
 
@@ -26,6 +28,7 @@ const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, O
       name,
       members,
       timeoutMs: 1_000,
+      maxQueuedBytes: 65_536,
       // The members' quotas differ, which must not make them diverge.
       quotaBytes: env.id === 'n1' ? 4_000 : 20_000,
       history: { maxAgeMs: 4_000, maxBytes: 3_000 },
@@ -39,7 +42,13 @@ const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, O
   },
   isRefusal: (error) => error instanceof KvError,
   operations,
-  workloads: [watches, hashes, locks(hasBoundedDrift), jobs, ...(hasBoundedDrift ? [renewals, abandonedLeases] : [])],
+  workloads: [
+    watches,
+    hashes,
+    locks(hasBoundedDrift),
+    jobs,
+    ...(hasBoundedDrift ? [renewals, abandonedLeases, expiringKeys, bursts] : []),
+  ],
   episodes: [...commonEpisodes<KvMember, never>(), ...(hasBoundedDrift ? [shortLeaderships] : [])],
 });
 

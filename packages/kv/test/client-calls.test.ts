@@ -167,12 +167,17 @@ describe('connecting', () => {
     let write: AnyCall;
     const server = await scriptedEtcd({ Put: (call) => (write = call), Range: () => undefined }, { maxStreams: 2_000 });
     const kv = await connectTo([server]);
-    const controller = new AbortController();
     const written = kv.put('k', 'v');
-    const reads = Promise.allSettled(Array.from({ length: 1_200 }, () => kv.get('k', { signal: controller.signal })));
-    await until(() => server.received.length === 1_201);
-    controller.abort();
-    await Promise.all([reads, kv.status()]);
+    // A client has at most 512 reads in flight.
+    for (let round = 1; round <= 3; round++) {
+      const controller = new AbortController();
+      const expected = Math.max(1, server.received.length) + 400;
+      const reads = Promise.allSettled(Array.from({ length: 400 }, () => kv.get('k', { signal: controller.signal })));
+      await until(() => server.received.length >= expected);
+      controller.abort();
+      await reads;
+    }
+    await kv.status();
     succeed(write!);
     expect(await written).toMatchObject({ revision: 7 });
   });

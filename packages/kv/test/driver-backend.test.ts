@@ -2,7 +2,7 @@
 
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
-import { EmbeddedBackend } from '../src/driver/embedded-backend.js';
+import { Proposer } from '../src/driver/proposer.js';
 import { checkRequest, refusalError } from '../src/driver/request-checks.js';
 import { decodeCommand, encodeResults } from '../src/store/commands.js';
 import { bytes, del, put, range, text, txn } from './store-harness.js';
@@ -166,16 +166,19 @@ test('a write that keeps exceeding the quota compacts at most three times', asyn
       types.push(type);
       return encodeResults([{ refusal: type === 'compact' ? null : 'quota-exceeded', revision: 1, deleted: 0 }]);
     }
-    const backend = new EmbeddedBackend({
-      settings: { quotaBytes: 1_000, timeoutMs: 1_000, history: {} },
-      local: { store: { ...store, revision: 1 }, machine: { isFull } },
-      replica: { clock: new ManualClock(), caller: { call } },
-    } as never);
-    await expect(backend.grantLease(1, 1n)).rejects.toMatchObject({ code: 'quota-exceeded' });
+    const proposer = new Proposer(
+      { quotaBytes: 1_000, history: {} } as never,
+      { store: { ...store, revision: 1 }, machine: { isFull } } as never,
+      { clock: new ManualClock(), caller: { call, refusal: () => null } } as never,
+    );
+    const grant = { type: 'grant', id: 1n, ttlSeconds: 1, quotaBytes: 1_000 } as const;
+    await expect(proposer.submit(grant, { atMs: 1_000, signal: undefined })).rejects.toMatchObject({
+      code: 'quota-exceeded',
+    });
     return types.join(' ');
   }
   const repeated = `${'grant compact '.repeat(3)}grant`;
-  expect(await commandsOf({ usedBytes: 1_100, historyBytes: 100 }, true)).toBe(repeated);
+  expect(await commandsOf({ usedBytes: 1_100, historyBytes: 200 }, true)).toBe(repeated);
   expect(await commandsOf({ usedBytes: 900, historyBytes: 0 }, false)).toBe(repeated);
   expect(await commandsOf({ usedBytes: 900, historyBytes: 0 }, true)).toBe('grant');
 });

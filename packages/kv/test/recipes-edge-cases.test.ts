@@ -339,7 +339,7 @@ test("without a log, a job's error goes to the console only if there is no onErr
 });
 
 test.each([
-  [undefined, undefined],
+  [undefined, 9_800],
   [500, 300],
 ])('after waiting 200 ms for a watch, a write with the timeout %s has %s left', async (timeoutMs, remainingMs) => {
   const { store, instance, finish, sleep } = await virtualInstances();

@@ -4,11 +4,13 @@
  */
 import { between, chance } from '@dsys/core';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import { Admission } from '@dsys/core/service/internal';
 import { reporter } from '@dsys/scenario-kit/life-cycle';
 import { NO_FAULTS, type ServiceEnv, type ServiceRun, type ServiceSystem, type SystemModule } from '@dsys/sim';
-import { Kv } from '../../src/api/kv.js';
+import { defaultSettings, Kv } from '../../src/api/kv.js';
 import { KvError } from '../../src/errors.js';
 import { openKvIn } from '../../src/testing/index.js';
+import { bursts } from './bursts.js';
 import { faultyLink } from './faulty-link.js';
 import { increments } from './increments.js';
 import { mirrors } from './mirrors.js';
@@ -17,6 +19,8 @@ import { semaphore } from './semaphore.js';
 import type { Instance, RecipeWorkload, Situation } from './workload.js';
 
 export const recipeWorkloads: readonly RecipeWorkload[] = [semaphore, increments, mirrors, retriedJobs];
+
+const workloads = [...recipeWorkloads, bursts];
 
 const FAULTY_MS = 2_500;
 const LIVENESS_MS = 15_000;
@@ -43,11 +47,14 @@ async function run(env: ServiceEnv): Promise<true> {
   const situation = { isProbing: false, mayLoseWrites: false, restores: 0, isExpected };
   const instance = instanceIn(env, situation);
   const covered = (name: string): void => env.note('covered', name);
-  const activities = recipeWorkloads
+  const activities = workloads
     .filter(({ share = 1 }) => chance(env.random, share))
     .map(({ create, invariant }) => create({ violated: (detail) => env.note(invariant, detail), covered }, situation));
   const isFaulty = (): boolean => !situation.isProbing;
-  const clients = Array.from({ length: 3 }, () => new Kv(faultyLink(env, backend, isFaulty), env.clock));
+  const clients = Array.from({ length: 3 }, () => {
+    const settings = { ...defaultSettings(), admission: new Admission(env.clock, 65_536) };
+    return new Kv(faultyLink(env, backend, isFaulty), env.clock, settings);
+  });
   for (const kv of clients) for (const { onMember } of activities) onMember(kv, instance);
   await env.clock.sleep(FAULTY_MS);
   situation.isProbing = true;
@@ -61,7 +68,7 @@ const system: ServiceSystem<true> = {
   nodes: ['n1'],
   prepare: (simulation) => simulation,
   start: run,
-  invariants: recipeWorkloads.map(reporter),
+  invariants: workloads.map(reporter),
   checkAfterRecovery: ({ nodes }) => (nodes.get('n1')?.service ? null : 'The liveness check has not finished.'),
 };
 

@@ -18,7 +18,7 @@ interface Settings extends TelemetrySettings {
   readonly admission?: shared.Admission;
 }
 
-const defaultSettings = (): Settings => ({
+export const defaultSettings = (): Settings => ({
   instance: '',
   log: () => undefined,
   hasOwnLog: false,

@@ -217,15 +217,16 @@ export class HeldLease implements Lease {
 
   /** Fires the signal and stops renewing. It does not revoke, so that the holder has the remaining time to stop. */
   end(code: LeaseEndedCode): void {
+    const isVoluntary = code === 'released' || code === 'closed';
     const isDraining = code === 'closed' && this.#held !== null && this.#context.closing.aborted;
-    const isReleasing = code === 'released' && this.#earlierWrites !== null;
+    const isReleasing = isVoluntary && this.#earlierWrites !== null;
     if (!isDraining && !isReleasing) this.#stopRenewing();
     if (this.signal.aborted) return;
     // A lost lease expires by itself, and its holder may never call `revoke`.
     if (code !== 'closed') this.#context.leases.delete(this);
     this.#unsubscribe();
     this.#controller.abort(new LeaseEnded(code));
-    const isLost = this.#isKeptAlive && code !== 'released' && code !== 'closed';
+    const isLost = this.#isKeptAlive && !isVoluntary;
     if (isLost) this.#context.telemetry.leaseLost(this.id, code, this.#held);
   }
 
@@ -249,6 +250,12 @@ export class HeldLease implements Lease {
       );
     });
     return this.#revoked;
+  }
+
+  /** Revokes the lease of a contender that never held its lock, and so has no writes to wait for. */
+  withdraw(): Promise<boolean> {
+    this.#released.abort();
+    return this.revoke();
   }
 
   async close(timeout: AbortSignal): Promise<void> {

@@ -28,14 +28,16 @@ export function write<R extends KvRequest>(
   call?: ReadOptions,
   ttlSeconds?: number,
 ): Promise<ResponseTo<R>> {
-  if (ttlSeconds === undefined || context.backend.hasAtomicTtl())
+  const isOneStep = context.opening.size === 0 && (ttlSeconds === undefined || context.backend.hasAtomicTtl());
+  // A write does not overtake those that wait for their first step.
+  if (isOneStep && context.multiStep.isEmpty)
     return context.writes.add(sendWithTtl(context, request, call, ttlSeconds));
   return inSteps(context, call, sizeOf(request), (timeoutMs) =>
     sendWithTtl(context, request, { ...call, timeoutMs }, ttlSeconds),
   );
 }
 
-/** Admits a write that takes several requests. `start` receives the time that is left when its turn comes. */
+/** Admits a write that takes several steps. `start` receives the time that is left when its turn comes. */
 export function inSteps<T>(
   context: Context,
   call: CallOptions | undefined,

@@ -8,7 +8,6 @@ import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
 import type { KvRequest, KvResponse, LeaseStatus, ResponseTo, WatchRequest } from '../model.js';
 import { type NewLease, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
-import { execute } from '../store/execution.js';
 import { hashOf } from '../store/snapshot.js';
 import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
 import { withLease } from '../with-lease.js';
@@ -17,6 +16,7 @@ import type { LocalBackend, StoreHash, StoreStatus } from './local-backend.js';
 import type { LocalStore } from './local-store.js';
 import type { KvSettings } from './options.js';
 import type { Proposer } from './proposer.js';
+import { Reader } from './reader.js';
 import { checkLeaseId, checkRange, checkRequest, refusalError } from './request-checks.js';
 
 export interface BackendParts {
@@ -38,9 +38,11 @@ const LEVEL_POLL_MS = 50;
 
 export class EmbeddedBackend implements LocalBackend {
   private readonly parts: BackendParts;
+  private readonly reader: Reader;
 
   constructor(parts: BackendParts) {
     this.parts = parts;
+    this.reader = new Reader(parts.local, parts.replica.queries);
   }
 
   get revision(): number {
@@ -60,7 +62,7 @@ export class EmbeddedBackend implements LocalBackend {
     try {
       const byteCount = checkRequest(request, maxRequestBytes, maxTxnOperations);
       const deadline = this.deadline(options);
-      if (isReadOnly(request)) return this.read(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
+      if (isReadOnly(request)) return this.reader.read(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
       return this.write(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
     } catch (error) {
       return Promise.reject(error);
@@ -182,23 +184,6 @@ export class EmbeddedBackend implements LocalBackend {
   close(): Promise<void> {
     this.parts.proposer.flush();
     return this.parts.close();
-  }
-
-  private read(
-    request: KvRequest,
-    byteCount: number,
-    deadline: shared.Deadline,
-    { stale }: ExecuteOptions,
-  ): Promise<unknown> {
-    return this.parts.replica.queries.run(() => this.readNow(request), deadline, stale, byteCount);
-  }
-
-  private readNow(request: KvRequest): KvResponse | Promise<KvResponse> {
-    const { local, settings } = this.parts;
-    const { store } = local;
-    const outcome = execute(store, request, settings.quotaBytes, true);
-    if (typeof outcome === 'string') throw refusalError(outcome, store.compactRevision);
-    return local.respond(store, outcome);
   }
 
   private write(

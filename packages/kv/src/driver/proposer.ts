@@ -33,7 +33,7 @@ const MAX_COMPACTIONS_PER_WRITE = 3;
 /** This many batched writes count as one call in the window, because their results are small. */
 const WRITES_PER_CALL = 8;
 /** The heap that a waiting command takes apart from its bytes. */
-const COMMAND_BYTES = 3 * shared.CALL_BYTES;
+const COMMAND_BYTES = 4 * shared.CALL_BYTES;
 
 export class Proposer {
   readonly counts: ProposalCounts = new ProposalCounts();

@@ -188,7 +188,7 @@ export async function contend(
   try {
     const ticket = await admit({ ...contender, signal: scope.signal }, lease);
     if (ticket === null) {
-      await lease.revoke();
+      await lease.withdraw();
       return null;
     }
     // The response may be old, if it was delayed or the process was paused.
@@ -198,7 +198,7 @@ export async function contend(
     return ticket;
   } catch (error) {
     // Revoking also prevents a write with an unknown outcome from creating the key later.
-    void lease.revoke();
+    void lease.withdraw();
     throw error;
   } finally {
     scope.abort();

@@ -19,7 +19,11 @@ import { isCreatedAt, LockQueue } from './lock-queue.js';
 import type { Limits } from './options.js';
 import { keyValueMessage } from './translate.js';
 
-const releaseOptionsOf = (call: Call): PriorityOptions => ({ ...optionsOf(call), priority: 'release' });
+const releaseOptionsOf = ({ timeoutMs, signal }: CallOptions): PriorityOptions => ({
+  timeoutMs,
+  signal,
+  priority: 'release',
+});
 
 export function concurrencyHandlers({ member, header }: ServerContext, { maxCalls }: Limits): Handlers {
   const { backend, recipeContext: context } = member;
