@@ -46,7 +46,7 @@ export function inSteps<T>(
 ): Promise<T> {
   const { clock, multiStep, writes } = context;
   const refusal = multiStep.refusal();
-  if (refusal !== null) return Promise.reject(refusal);
+  if (refusal !== null) return shared.refuse(refusal);
   const deadline = shared.deadlineIn(clock, call?.timeoutMs ?? context.timeoutMs, call?.signal);
   const begin = (): Promise<T> => start(remainingMs(context, deadline.atMs));
   return writes.add(multiStep.run(begin, deadline, STEPS_BYTES + argumentBytes));

@@ -63,14 +63,14 @@ export class Proposer {
     if (signal !== undefined || byteCount >= MAX_BATCH_BYTES || (priority !== undefined && !caller.isReady))
       return this.submit(this.commandOf(write), deadline, priority, byteCount).then(responseOf);
     const refusal = caller.refusal();
-    return refusal === null ? this.batcher.add(write, timeoutMs, responseOf) : Promise.reject(refusal);
+    return refusal === null ? this.batcher.add(write, timeoutMs, responseOf) : shared.refuse(refusal);
   }
 
   /** Applies a command exactly once, and rejects if the store refuses it. */
   submit(command: Command, deadline: shared.Deadline, priority?: Priority, byteCount = 0): Promise<Result> {
     const { caller, clock } = this.replica;
     const refusal = priority === undefined ? caller.refusal() : null;
-    if (refusal !== null) return Promise.reject(refusal);
+    if (refusal !== null) return shared.refuse(refusal);
     const { type } = command;
     const payload = shared.customPayload(encodeCommand(command, byteCount));
     this.flush();

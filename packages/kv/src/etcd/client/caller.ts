@@ -100,7 +100,7 @@ export class Caller {
     if (priority === 'urgent' || this.isClosed) return this.unary(method, request, policy, options);
     const queue = this.queues[!policy.isRepeatable ? 'writes' : policy.requiresLeader ? 'reads' : 'staleReads'];
     const refusal = priority === undefined ? queue.refusal() : null;
-    if (refusal !== null) throw refusal;
+    if (refusal !== null) return shared.refuse(refusal);
     const bytes = encodeRequest(method, request);
     const deadline = shared.deadlineIn(this.clock, timeoutMs, signal);
     return queue.run(

@@ -87,7 +87,7 @@ export interface ConnectOptions {
    * Maximum memory of the calls that wait to be sent, in bytes. At the limit, new calls are rejected with `NotApplied`
    * and the code `overloaded`.
    *
-   * @defaultValue a third of the heap limit, shared by the members and clients of the process
+   * @defaultValue 40 % of the heap limit, shared by the members and clients of the process
    */
   readonly maxQueuedBytes?: number | undefined;
   /**
