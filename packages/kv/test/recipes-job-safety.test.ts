@@ -161,7 +161,7 @@ describe('warnings', () => {
 test("the log and the run's record have the causes of an error", async () => {
   const { instance, finish, elapse } = await virtualInstances();
   const { kv, logged } = instance();
-  const cause = new AggregateError([new Error('IPv6 refused'), new Error('IPv4 refused')]);
+  const cause = new AggregateError([new Error('IPv6 refused'), new Error('IPv4 refused')], 'failed');
   kv.every('job', HOUR_MS, failBefore(new TypeError('fetch failed', { cause })));
   await elapse(200);
   const expected = { error: 'fetch failed: IPv6 refused: IPv4 refused' };

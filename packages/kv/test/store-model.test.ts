@@ -2,8 +2,8 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
 import type { RangeResponse } from '../src/model.js';
-import { hashOf, writeSnapshot } from '../src/store/snapshot.js';
 import { LEASE_BYTES } from '../src/store/leases.js';
+import { hashOf, writeSnapshot } from '../src/store/snapshot.js';
 import { VERSION_OVERHEAD_BYTES } from '../src/store/versions.js';
 import { del, finish, Machine, put, range, snapshotOf, text, txn } from './store-harness.js';
 

@@ -5,9 +5,9 @@
 import { Buffer } from 'node:buffer';
 import { WrongBackup } from '@dsys/raft';
 import type { KeyValue } from '../../model.js';
+import { Lease } from '../../store/leases.js';
 import { MAX_REQUEST_BYTES } from '../../store/request-codec.js';
 import type { Sliced } from '../../store/slices.js';
-import { Lease } from '../../store/leases.js';
 import { Store } from '../../store/store.js';
 import { NO_SLOT } from '../../store/versions.js';
 import { type Item, malformed } from './bbolt-format.js';
