@@ -58,7 +58,10 @@ class Attempt<N> {
   run<A>(callback: (argument: A, context: this) => unknown, argument: A): void {
     const onError = (error: unknown): void => this.end('threw', error);
     try {
-      Promise.resolve(callback(argument, this)).then((value) => this.end('returned', value), onError);
+      Promise.resolve(callback(argument, this)).then((value) => {
+        this.batch.owner.responses++;
+        this.end('returned', value);
+      }, onError);
     } catch (error) {
       queueMicrotask(() => onError(error));
     }
@@ -83,7 +86,7 @@ class Batch {
   readonly timeoutMs: number;
   /** Whether new attempts may join. */
   isOpen = true;
-  private readonly owner: Attempts;
+  readonly owner: Attempts;
   private last: Attempt<unknown> | undefined;
   private cancelTimer: () => void;
 
@@ -148,6 +151,8 @@ class Batch {
 /** A set of pending attempts. */
 export class Attempts {
   size = 0;
+  /** Number of callbacks that have returned a value, even after their timeout. */
+  responses = 0;
   readonly batches: Set<Batch> = new Set();
   private readonly clock: PoolClock;
   private shared: Batch | undefined;

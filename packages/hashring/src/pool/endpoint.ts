@@ -75,13 +75,19 @@ export class Endpoint<N extends RingNode, C> {
       return;
     }
     const { epoch } = this;
+    const { responses } = this.calls;
     this.isTrialDue = false;
     this.totals.calls++;
     const attempt = this.calls.startShared(this.name, this.node, options, (ending, result) => {
       if (this.calls.size === 0) this.onIdle?.();
+      // A server that answered other calls meanwhile is working off a burst. Its probes decide whether it is too slow.
+      const isBusy = ending === 'timeout' && this.settings.probe && this.calls.responses !== responses;
       if (ending === 'returned' || ending === 'aborted') {
         this.recordResponse(epoch, ending);
         done(ending === 'returned' ? 'resolve' : 'reject', result);
+      } else if (isBusy) {
+        this.totals.failures++;
+        done(options.idempotent ? 'retry' : 'reject', result);
       } else done(...this.classify(epoch, ending, result, options.idempotent));
     });
     attempt.run(call, this.opened!.client);

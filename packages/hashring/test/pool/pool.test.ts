@@ -116,6 +116,16 @@ describe('health', () => {
     expect(pool.status().nodes[0]!.lastError).toContain('the probe of node "a" exceeded');
   });
 
+  test.each([
+    [1_000, []],
+    [9_000, ['eject a']],
+  ])('if a burst times out and the server answers every %d ms, the events are %j', async (stepMs, events) => {
+    const { pool, clock, log } = await setUp();
+    const calls = KEYS.map((_, i) => pool.run(KEY, () => clock.sleep((i + 1) * stepMs)).catch(codeOf));
+    await clock.advance(2_100);
+    expect([await calls.at(-1), log]).toEqual(['timeout', events]);
+  });
+
   test('a node whose open failed is opened again, and serves after two probes', async () => {
     let opens = 0;
     const { clock, log, get } = await setUp({ nodes: ['a'], open: () => (opens++ === 0 ? fail() : 'a') });
