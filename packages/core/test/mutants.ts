@@ -342,8 +342,8 @@ export const mutants: readonly Mutant[] = [
     id: 'C34',
     sentence: 'The calls of a batch are sent again after their session has expired with an unknown outcome.',
     file: 'src/service/client/batcher.ts',
-    find: 'if (error instanceof NotApplied) this.sendEach',
-    replace: "if (error instanceof NotApplied || (error as OutcomeUnknown).code === 'session-expired') this.sendEach",
+    find: 'if (!isRefused) {',
+    replace: "if (!isRefused && (error as OutcomeUnknown).code !== 'session-expired') {",
     killedBy: ['test/service-batches.test.ts'],
   },
   {
