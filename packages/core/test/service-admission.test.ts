@@ -167,3 +167,15 @@ test.each([
   await eviction.tick();
   expect(sent).toEqual(expected.map((session) => ({ type: 'keepAlive', session, firstUnanswered: 8 })));
 });
+
+test('a read shares neither the barrier of a stale read, nor one that was requested before it', async () => {
+  const { clock, advance } = manualTime();
+  const barriers: unknown[] = [];
+  const barrier = (_: unknown, isStale?: boolean) => new Promise<void>(() => barriers.push(isStale));
+  const queries = new QueryScheduler(new Admission(clock), { barrier }, () => false);
+  for (const turn of [[true, false, false], [false]]) {
+    for (const isStale of turn) void queries.run(() => 0, { atMs: 100, signal: undefined }, isStale);
+    await advance();
+  }
+  expect(barriers).toEqual([true, false, false]);
+});

@@ -5,7 +5,7 @@ import { SERVICES, type Setup } from './services.js';
 const [service, json] = process.argv.slice(2) as [string, string];
 const running = await SERVICES[service]!(JSON.parse(json) as Setup);
 /** Arrivals are spread over turns of the event loop, as requests from sockets are. */
-const MAX_ARRIVALS_PER_TURN = 1_000;
+const MAX_ARRIVALS_PER_TURN = 4_000;
 let call: (i: number) => Promise<unknown>;
 let next = 0;
 

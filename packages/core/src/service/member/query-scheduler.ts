@@ -1,17 +1,32 @@
 /**
  * Runs a member's reads in time slices. One read barrier releases all the reads that waited for it, and running them in one
  * turn of the event loop would delay heartbeats until the other members hold an election.
+ *
+ * Concurrent reads wait in batches. A batch is complete before it requests its barrier, so every read is linearizable.
  */
 import type { Clock } from '../../driver/clock.js';
-import { type Admission, refuse } from '../client/admission.js';
+import { MAX_BATCH_BYTES } from '../../replicated/batch-format.js';
+import { type Admission, CALL_BYTES, refuse } from '../client/admission.js';
+import { mayJoin, ownCopy } from '../client/batcher.js';
 import { CallQueue } from '../client/call-queue.js';
 import type { Deadline } from '../deadline.js';
 import type { LogAccess } from './log-access.js';
 
 const SLICE_MS = 10;
 const MAX_READS_IN_FLIGHT = 4_096;
-/** Heap that a waiting read takes. It has a record of its own, whereas commands share one per batch. */
-const READ_BYTES = 1_024;
+
+interface Read {
+  readonly read: () => unknown;
+  readonly deadline: Deadline;
+  resolve(result: unknown): void;
+  reject(error: unknown): void;
+}
+
+interface Batch {
+  readonly reads: Read[];
+  readonly isStale: boolean;
+  bytes: number;
+}
 
 export class QueryScheduler {
   private readonly clock: Clock;
@@ -21,6 +36,7 @@ export class QueryScheduler {
   private readonly stale: CallQueue;
   /** The reads of both windows that wait only for a time slice. */
   private readonly runnable: CallQueue;
+  private batch: Batch | null = null;
   private spentMs = 0;
 
   /** @param mustWait - Whether the state is unavailable to queries for the moment. */
@@ -41,30 +57,57 @@ export class QueryScheduler {
    * @throws NotApplied if the member is overloaded, or if the read has not started by its deadline.
    */
   run<T>(read: () => T, deadline: Deadline, isStale = false, argumentBytes = 0): Promise<T> {
-    const queue = isStale ? this.stale : this.linearizable;
-    const refusal = queue.refusal();
+    const refusal = (isStale ? this.stale : this.linearizable).refusal();
     if (refusal !== null) return refuse(refusal);
-    const start = (): Promise<T> => this.log.barrier(deadline, isStale).then(() => this.runInSlice(read, deadline));
-    return queue.run(start, deadline, READ_BYTES + argumentBytes);
+    const batch = this.batchFor(deadline, isStale);
+    const result = new Promise<T>((resolve, reject) => batch.reads.push({ read, deadline, resolve, reject }));
+    batch.bytes += CALL_BYTES + argumentBytes;
+    if (batch.bytes >= MAX_BATCH_BYTES) this.flush();
+    return result;
   }
 
   close(): void {
     for (const queue of [this.linearizable, this.stale, this.runnable]) queue.close();
   }
 
-  private runInSlice<T>(read: () => T, deadline: Deadline): T | Promise<T> {
-    if (this.runnable.isReady) return this.timed(read);
-    return this.runnable.run(async () => this.timed(read), deadline, 0);
+  private batchFor(deadline: Deadline, isStale: boolean): Batch {
+    if (this.batch?.isStale === isStale && mayJoin(this.batch.reads, deadline)) return this.batch;
+    this.flush();
+    this.batch = { reads: [], isStale, bytes: CALL_BYTES };
+    void Promise.resolve().then(() => this.flush());
+    return this.batch;
   }
 
-  private timed<T>(read: () => T): T {
+  private flush(): void {
+    if (this.batch === null) return;
+    const { reads, isStale, bytes } = this.batch;
+    this.batch = null;
+    const { deadline } = reads.at(-1)!;
+    const start = (): Promise<unknown> => this.log.barrier(deadline, isStale).then(() => this.runInSlices(reads));
+    (isStale ? this.stale : this.linearizable).run(start, deadline, bytes, reads.length).catch((error: unknown) => {
+      for (const { reject } of reads) reject(ownCopy(error));
+    });
+  }
+
+  /** Returns a promise if the last read has to wait for a later slice. */
+  private runInSlices(reads: readonly Read[]): Promise<void> | undefined {
+    let last: Promise<void> | undefined;
+    for (const read of reads) {
+      if (this.runnable.isReady) this.execute(read);
+      else last = this.runnable.run(async () => this.execute(read), read.deadline, 0).catch(read.reject);
+    }
+    return last;
+  }
+
+  private execute({ read, resolve, reject }: Read): void {
     const since = this.clock.now();
     try {
-      return read();
-    } finally {
-      this.spentMs += this.clock.now() - since;
-      if (this.spentMs >= SLICE_MS) this.clock.nextTurn(() => this.startSlice());
+      resolve(read());
+    } catch (error) {
+      reject(error);
     }
+    this.spentMs += this.clock.now() - since;
+    if (this.spentMs >= SLICE_MS) this.clock.nextTurn(() => this.startSlice());
   }
 
   private startSlice(): void {
