@@ -39,6 +39,7 @@ class Attempt<N> {
   next: Attempt<unknown> | undefined;
   private onEnd: OnEnd | undefined;
   private controller: InstanceType<typeof AbortController> | undefined;
+  private abandoned: { readonly reason: unknown } | undefined;
   private readonly batch: Batch;
   private readonly unwatch: (() => void) | undefined;
 
@@ -52,6 +53,7 @@ class Attempt<N> {
   /** Created on demand, because a signal costs more than the rest of a call's bookkeeping. */
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
+    if (this.abandoned) this.controller.abort(this.abandoned.reason);
     return this.controller.signal;
   }
 
@@ -74,8 +76,8 @@ class Attempt<N> {
     this.batch.remove(this);
     this.unwatch?.();
     if (ending === 'timeout' || ending === 'aborted') {
-      this.controller ??= new AbortController();
-      this.controller.abort(result);
+      this.abandoned = { reason: result };
+      this.controller?.abort(result);
     }
     onEnd(ending, result);
   }

@@ -203,6 +203,16 @@ describe('calls', () => {
     expect(ratios.filter((ratio) => ratio >= 1 && ratio <= 1.05)).toHaveLength(5);
   });
 
+  test('a signal that is first read after the timeout is already aborted', async () => {
+    const { pool, clock } = await setUp();
+    const reasons: string[] = [];
+    void pool
+      .run(KEY, (_, context) => clock.sleep(3_000).then(() => reasons.push(context.signal.reason.code)))
+      .catch(codeOf);
+    await clock.advance(3_000);
+    expect(reasons).toEqual(['timeout']);
+  });
+
   test('calls that share a signal add one listener, and their abort ejects no node', async () => {
     const { pool, get } = await setUp({ isFailure: () => true });
     const caller = new AbortController();
