@@ -6,7 +6,7 @@ import type { StateMachine } from './state-machine.js';
 const CHUNK_BYTES = 65_536;
 
 /** A {@link StateMachine} whose snapshot is one buffer. Pass it to {@link withBufferedSnapshots}. */
-export interface BufferedStateMachine extends Pick<StateMachine, 'apply' | 'appliedIndex'> {
+export interface BufferedStateMachine extends Pick<StateMachine, 'apply'> {
   /**
    * Serializes the whole state. It must be synchronous. The bytes are copied, so later entries may change them.
    *
@@ -20,6 +20,8 @@ export interface BufferedStateMachine extends Pick<StateMachine, 'apply' | 'appl
    * @param point - The snapshot's position in the log, for a state machine with {@link StateMachine.appliedIndex}.
    */
   restore(bytes: Uint8Array, point?: { readonly index: number }): void | Promise<void>;
+  /** Returns the index of the last entry in durable state; see {@link StateMachine.appliedIndex}. */
+  appliedIndex?(): number;
 }
 
 /**
