@@ -121,10 +121,12 @@ export type OpenResult = OpenResultOf<ProposeRefusal>;
  *   transport: memoryNetwork().join('n1'),
  *   storage: openMemory(),
  *   stateMachine,
- * });
+ * }); // Later starts use RaftNode.restart(), and a new member uses RaftNode.join().
  * while (!node.health().ready) await new Promise((resolve) => setTimeout(resolve, 10));
  * const result = await node.propose(Uint8Array.of(7));
  * if (result.outcome === 'applied') console.log(result.index, result.answer);
+ * const { outcome } = await node.read(); // After 'readable', read your state machine.
+ * console.log(outcome, node.status().role);
  * await node.close();
  * ```
  */
