@@ -2,11 +2,12 @@
 import { defineConfig, type Plugin } from 'vitepress';
 import { GENERATED_FOLDERS } from '../build/generated-folders.js';
 import { accessLog } from '../demos/hashring/data/access-log.js';
-import { highlighting } from './highlighting.js';
+import { startHighlighter } from './highlighting.js';
 import { hashesForSearch, trimPageHashes } from './lazy-metadata.js';
 import { writeRedirects } from './redirects.js';
 import { repositoryLinks } from './repository-links.js';
 import { noServerIndex, search } from './search.js';
+import { sharedNavigation } from './shared-navigation.js';
 import { generatedSidebars, guideSidebar } from './sidebars.js';
 import { STATIC_PAGES, staticPages } from './static-pages.js';
 import { stackedTables } from './tables.js';
@@ -52,7 +53,7 @@ export default defineConfig({
   router: { prefetchLinks: false },
   head: [['link', { rel: 'icon', href: icon, type: 'image/svg+xml' }]],
   markdown: {
-    ...highlighting,
+    highlight: startHighlighter(),
     config(md) {
       repositoryLinks(md);
       stackedTables(md);
@@ -84,6 +85,7 @@ export default defineConfig({
       virtualModule('virtual:access-log', accessLog),
       virtualModule('virtual:generated-sidebars', () => (isFirst ? {} : generatedSidebars())),
       staticPages,
+      sharedNavigation,
       noServerIndex,
       hashesForSearch,
     ],

@@ -2,9 +2,12 @@
  * Configures syntax highlighting. Shiki tokenizes code once per theme, so the site has one theme whose colours are CSS
  * variables. `theme/style/tokens.css` defines them for light and dark mode.
  */
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import type { MarkdownOptions } from 'vitepress';
+import { DOCS } from '../build/paths.js';
 
-export const highlighting: MarkdownOptions = {
+const COLOURS: MarkdownOptions = {
   theme: 'github-light',
   colorReplacements: {
     'github-light': {
@@ -21,14 +24,25 @@ export const highlighting: MarkdownOptions = {
       '#22863a': 'var(--code-tag)',
     },
   },
-  // The reference repeats inherited and re-exported members, so each distinct block is highlighted only once.
-  shikiSetup(shiki) {
-    const { codeToHtml } = shiki;
-    const cache = new Map<string, string>();
-    shiki.codeToHtml = (code, options) => {
-      const key = `${options.lang} ${options.meta?.__raw}\n${code}`;
-      if (!cache.has(key)) cache.set(key, codeToHtml(code, options));
-      return cache.get(key)!;
-    };
-  },
 };
+
+/** Returns a highlighter that runs in a worker thread, because the rest of the build keeps the main thread busy. */
+export function startHighlighter(): (code: string, language: string, attributes: string) => Promise<string> {
+  const worker = new Worker(join(DOCS, 'build/highlight-worker.mjs'), { workerData: COLOURS, execArgv: [] });
+  const pending = new Map<number, (html: string) => void>();
+  let nextId = 0;
+  // There is no listener for errors, so an error in the worker ends the build.
+  worker.on('message', ({ id, html }: { id: number; html: string }) => {
+    pending.get(id)!(html);
+    pending.delete(id);
+    if (pending.size === 0) worker.unref();
+  });
+  worker.unref();
+  return (code, language, attributes) =>
+    new Promise((resolve) => {
+      const id = nextId++;
+      pending.set(id, resolve);
+      worker.ref();
+      worker.postMessage({ id, code, info: `${language} ${attributes}` });
+    });
+}

@@ -1,19 +1,31 @@
 /** Keeps old URLs working. */
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
 import type { SiteConfig } from 'vitepress';
 
 const redirectTo = (url: string): string => `<!doctype html>
 <html lang="en">
 <title>Moved · dsys</title>
-<script>location.replace('${url}' + location.hash)</script>
+<script>location.replace('${url}'${url.includes('#') ? '' : ' + location.hash'})</script>
 <a href="${url}">This page has moved.</a>
 </html>
 `;
 
-export function writeRedirects({ pages, outDir }: SiteConfig): void {
+export function writeRedirects({ pages, srcDir, outDir }: SiteConfig): void {
   writeFileSync(join(outDir, 'guide/misunderstandings.html'), redirectTo('./overview.html'));
   // A package's README used to be `manual.html`, and is now its front page.
   for (const page of pages.filter((path) => /^reference\/[^/]+\/index\.md$/.test(path)))
     writeFileSync(join(outDir, dirname(page), 'manual.html'), redirectTo('./'));
+  if (pages.includes('reference/index.md')) redirectSymbols(srcDir, outDir);
+}
+
+/** Data types and re-exports used to have their own pages. */
+function redirectSymbols(srcDir: string, outDir: string): void {
+  const json = readFileSync(join(srcDir, 'reference/redirects.json'), 'utf8');
+  const redirects: [from: string, to: string][] = JSON.parse(json.replaceAll('.md', '.html'));
+  for (const [from, to] of redirects) {
+    const file = join(outDir, 'reference', from);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, redirectTo(posix.relative(posix.dirname(`/${from}`), `/${to}`)));
+  }
 }

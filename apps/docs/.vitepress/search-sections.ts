@@ -3,55 +3,70 @@ import type { MarkdownRenderer } from 'vitepress';
 
 export interface Section {
   readonly anchor: string;
-  /** The section's heading, preceded by those that enclose it. They are HTML. */
+  /** The section's heading, preceded by those that enclose it, or by an export's import path. They are HTML. */
   readonly titles: string[];
   text: string;
 }
 
 /** Sections that only point to other pages or repeat them. They are not indexed, and neither are their subsections. */
 const SKIPPED = /^(Next steps|See also|Further reading|References|Sources)$/;
-const SKIPPED_IN_REFERENCE =
-  /^(Install|All exports|Main API|Entry points|Packages|Classes|Functions|Constants|Errors|Types|Options|Type Parameters|Extends|Extended by|Implements|Implementation of|Overrides|Inherited from)$/;
+const SKIPPED_IN_README = /^(Install|All exports)$/;
 
-/** Headings that every symbol has. Their text belongs to the enclosing section. */
-const MERGED_IN_SYMBOLS =
-  /^(Parameters|Returns|Throws|Examples?|Remarks|See|Default Value|((Call|Get|Set|Index) )?Signature|Overload \d+|Indexable|Type Declaration|Type Literal|Union Members|Factories|Constructors?|Static members|(Inherited )?([Pp]roperties|[Mm]ethods))$/;
+/** Headings that many symbols have. Their text belongs to the enclosing section. */
+const MERGED_IN_SYMBOLS = /^(Example|Signature|Parameters|Options|Returns|Throws|Overload \d+)$/;
+/** Headings that only group or summarize a symbol's members, which are indexed one by one. */
+const GROUPS_IN_SYMBOLS = /^(Error codes|Methods|Properties|Declaration|Types)$/;
+
+/** Matches a page of symbols, and captures its entry point. */
+const SYMBOL_PAGE = /^reference\/(.+)\/(?:(?:classes|functions|interfaces|variables)\/[^/]+|types)\.md$/;
 
 /** Returns the sections of a page. `path` is relative to the site's folder. */
 export function sectionsOf(markdown: string, path: string, md: MarkdownRenderer): Section[] {
   const [frontmatter = ''] = /^---\r?\n[\s\S]*?\n---/.exec(markdown) ?? [];
   if (/^search: false/m.test(frontmatter)) return [];
-  const isReference = path.startsWith('reference/');
+  const entryPoint = SYMBOL_PAGE.exec(path)?.[1];
   const isReadme = /^reference\/[^/]+\/index\.md$/.test(path);
-  const isSkipped = (title: string): boolean =>
-    SKIPPED.test(title) ||
-    (isReadme ? /^(Install|All exports)$/.test(title) : isReference && SKIPPED_IN_REFERENCE.test(title));
+  const isIndex = path.startsWith('reference/') && !isReadme && entryPoint === undefined;
+  const isSkipped = (title: string, level: number): boolean =>
+    entryPoint === undefined &&
+    (SKIPPED.test(title) || (isReadme && SKIPPED_IN_README.test(title)) || (isIndex && level > 1));
 
   const tokens = md.parse(markdown.slice(frontmatter.length), { relativePath: path });
   const sections: Section[] = [];
   let enclosing: { level: number; isSkipped: boolean; section: Section | undefined }[] = [];
   for (const [i, token] of tokens.entries()) {
     const opener = tokens[i - 1];
+    const current = enclosing.at(-1);
+    // The strings in a declaration, such as outcomes and health codes, may be documented nowhere else.
+    if (entryPoint !== undefined && token.type === 'html_block' && current?.section)
+      current.section.text += (token.content.match(/(?<=<span>)"[^"]*"/g) ?? []).join('');
     if (token.type !== 'inline' || opener?.type === 'th_open') continue;
     const text = (token.children ?? [])
       .map(({ type, content }) => (type === 'softbreak' ? ' ' : /^(text|code_inline)$/.test(type) ? content : ''))
       .join('')
       .trim();
     if (opener?.type !== 'heading_open') {
-      const current = enclosing.at(-1);
       if (current?.section && !current.isSkipped) current.section.text += `${text} `;
       continue;
     }
     const level = Number(opener.tag.slice(1));
     enclosing = enclosing.filter((heading) => heading.level < level);
     const parent = enclosing.at(-1);
-    const heading = { level, isSkipped: (parent?.isSkipped ?? false) || isSkipped(text), section: parent?.section };
-    if (!heading.isSkipped && !(isReference && !isReadme && MERGED_IN_SYMBOLS.test(text))) {
-      const titles = [...(parent?.section?.titles ?? []), md.utils.escapeHtml(text)];
-      heading.section = { anchor: opener.attrGet('id') ?? '', titles, text: '' };
+    const heading = {
+      level,
+      isSkipped: (parent?.isSkipped ?? false) || isSkipped(text, level),
+      section: parent?.section,
+    };
+    const anchor = opener.attrGet('id') ?? '';
+    const isExport = entryPoint !== undefined && (level === 1 || anchor.startsWith('type-'));
+    const isPart = entryPoint !== undefined && !isExport && level === 2;
+    const outer = isExport ? [`@dsys/${entryPoint}`] : (parent?.section?.titles ?? []);
+    if (isPart && GROUPS_IN_SYMBOLS.test(text)) heading.section = { anchor, titles: outer, text: '' };
+    else if (!heading.isSkipped && !(isPart && MERGED_IN_SYMBOLS.test(text))) {
+      heading.section = { anchor, titles: [...outer, md.utils.escapeHtml(text)], text: '' };
       sections.push(heading.section);
     }
     enclosing.push(heading);
   }
-  return sections.filter(({ text }) => text !== '');
+  return sections.filter(({ text }) => text !== '' || entryPoint !== undefined);
 }

@@ -8,6 +8,11 @@
 import type { DefaultTheme, Plugin } from 'vitepress';
 import { sectionsOf } from './search-sections.js';
 
+declare global {
+  /** The current query, without quotes or parentheses. */
+  var searchQuery: string;
+}
+
 export const search: DefaultTheme.LocalSearchOptions = {
   detailedView: true,
   // The default renders every page to HTML, with syntax highlighting, only to strip the tags again.
@@ -15,7 +20,11 @@ export const search: DefaultTheme.LocalSearchOptions = {
   miniSearch: {
     _splitIntoSections: (_, sections) => JSON.parse(sections),
     options: {
-      tokenize: (text) => text.split(/&\w+;|[^\p{L}\p{N}]+/u),
+      tokenize: (text, field) => {
+        // A query has no field. `boostDocument` is given only single words in lower case, and needs it as typed.
+        if (field === undefined) globalThis.searchQuery = text.trim().replace(/^['"`]|['"`]$|\(\)$/g, '');
+        return text.split(/&#?\w+;|[^\p{L}\p{N}]+/u);
+      },
       // Every word must match, so drop the filler in "what is a quorum", and let plurals match singulars.
       processTerm: (term) => {
         const word = term.toLowerCase();
@@ -37,10 +46,26 @@ export const search: DefaultTheme.LocalSearchOptions = {
         if (id.startsWith('/guide/')) return 4;
         if (/^\/(demos\/|examples\/|reference\/[^/]+\/#)/.test(id)) return 2;
         if (id.startsWith('/source/')) return 1;
-        // A symbol ranks last, unless the match is its own name and that name looks like code.
-        const title = String(stored?.['title']);
-        const name = title.replace(/\(\)|\?/, '').toLowerCase();
-        return /[a-z][A-Z]|\(\)/.test(title) && (name === term || name === `${term}s`) ? 1.5 : 0.25;
+        const { title, titles } = stored as { title: string; titles: string[] };
+        const [importPath = '', owner] = titles;
+        const name = title.replace('()', '');
+        const fullName = owner === undefined || id.includes('#code-') ? name : `${owner}.${name}`;
+        // Case matters only for a single word: "ring" is a topic, and "Ring" is a class.
+        const query = globalThis.searchQuery;
+        const isCompound = /[a-z][A-Z]|[._]/.test(fullName);
+        if (fullName === query || (isCompound && fullName.toLowerCase() === query.toLowerCase())) {
+          // Among symbols with one name, each preference outweighs all later ones.
+          const preferences = [
+            fullName === query,
+            !/#(type|code)-/.test(id),
+            importPath.split('/').length === 2,
+            /^@dsys\/(raft|paxos|pbft)/.test(importPath), // The stores repeat the names of the consensus protocols.
+            importPath.startsWith('@dsys/raft'),
+          ];
+          return 1000 * 10 ** preferences.reduce((rank, holds) => 2 * rank + Number(holds), 0);
+        }
+        // Other symbols rank last, unless the match is their own name and that name looks like code.
+        return /[a-z][A-Z]|\(\)/.test(title) && [term, `${term}s`].includes(name.toLowerCase()) ? 1.5 : 0.25;
       },
     },
   },

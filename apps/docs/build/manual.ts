@@ -12,15 +12,18 @@ export interface FrontPageParts {
   readonly exports: string;
   /** Markdown links to the main classes and functions. */
   readonly main: readonly string[];
+  /** A section to show before those of the README. */
+  readonly lead?: string | undefined;
 }
 
 /** Returns a package's front page: its README with links to the main API after the introduction, then its exports. */
-export function frontPage({ folder, readme, exports, main }: FrontPageParts): string {
+export function frontPage({ folder, readme, exports, main, lead }: FrontPageParts): string {
   const page = moved(readme, `packages/${folder}`, `reference/${folder}`);
   const introductionEnd = /^## /m.exec(page)?.index ?? page.length;
   return [
     page.slice(0, introductionEnd).trimEnd(),
     `<div class="main-api">\n\n**API:** ${[...main, '[all exports](#all-exports)'].join(' · ')}\n\n</div>`,
+    ...(lead ? [lead] : []),
     page.slice(introductionEnd).trimEnd(),
     `## All exports\n${demoted(exports.replace(/^# .*\n/, ''))}`,
   ].join('\n\n');

@@ -1,55 +1,54 @@
 /**
  * Decides what comes first in the API reference. TypeDoc groups by kind, in source order. Readers look for the main
- * classes and functions of a package, and for the way to create an instance of a class.
+ * classes and functions of a package, and for the everyday methods of a class.
  */
-import { DeclarationReflection, ReflectionGroup, ReflectionKind } from 'typedoc';
-import { holdsOptions } from './options.js';
+import { Comment, type DeclarationReflection, ReflectionGroup, ReflectionKind } from 'typedoc';
+import { commentOf, declarationOf, isDataType, isError } from './symbols.js';
 
 /** The heading of a package's subpaths. */
 export const ENTRY_POINTS = 'Entry points';
-/** The heading of a module's interfaces and type aliases. */
+/** The heading of a module's data types. */
 export const TYPES = 'Types';
 
+/** The heading of a module's most important exports. */
+export const MAIN_API = 'Main API';
+
 const MAX_MAIN = 6;
+const VALUES = ReflectionKind.Class | ReflectionKind.Function | ReflectionKind.Variable;
 
 type Section = readonly [title: string, contains: (child: DeclarationReflection) => boolean];
 
-/** Sections of a class or interface, in order. A member goes to the first section that contains it. */
-const MEMBER_SECTIONS: readonly Section[] = [
-  ['Factories', (member) => member.flags.isStatic && returnsOwnClass(member)],
-  ['Constructors', (member) => member.kindOf(ReflectionKind.Constructor)],
-  ['Static members', (member) => member.flags.isStatic],
-  ['Properties', (member) => !member.kindOf(ReflectionKind.Method) && !isInherited(member)],
-  ['Methods', (member) => !isInherited(member)],
-  ['Inherited properties', (member) => !member.kindOf(ReflectionKind.Method)],
-  ['Inherited methods', () => true],
-];
-
-/** Sections of a module that follow its main API. */
+/** Sections of a module that follow its main API. An export goes to the first section that contains it. */
 const EXPORT_SECTIONS: readonly Section[] = [
   [ENTRY_POINTS, (child) => child.kindOf(ReflectionKind.Module)],
-  ['Classes', (child) => child.kindOf(ReflectionKind.Class) && !isError(child)],
-  ['Functions', (child) => child.kindOf(ReflectionKind.Function)],
-  ['Constants', (child) => child.kindOf(ReflectionKind.Variable)],
-  ['Errors', isError],
+  ['Classes', (child) => isListed(child, ReflectionKind.Class)],
+  ['Functions', (child) => isListed(child, ReflectionKind.Function)],
+  ['Interfaces', (child) => isListed(child, ReflectionKind.Interface)],
+  ['Constants', (child) => isListed(child, ReflectionKind.Variable)],
+  ['Errors', (child) => isError(declarationOf(child))],
   [TYPES, () => true],
 ];
+
+/** Returns the anchor of a list of exports. A README on the same page may have a heading such as "Errors" too. */
+export function anchorOfGroup(title: string): string {
+  return `all-${title.toLowerCase().replace(' ', '-')}`;
+}
 
 /** Regroups a package, its entry points and their exports. */
 export function arrange(module: DeclarationReflection, readme: string): void {
   const children = module.children ?? [];
   const main = mainExports(children, readme);
   const others = children.filter((child) => !main.includes(child)).sort((a, b) => a.name.localeCompare(b.name, 'en'));
-  regroup(module, [...main, ...others], [['Main API', (child) => main.includes(child)], ...EXPORT_SECTIONS]);
+  regroup(module, [...main, ...others], [[MAIN_API, (child) => main.includes(child)], ...EXPORT_SECTIONS]);
   for (const child of children) {
     if (child.kindOf(ReflectionKind.SomeModule)) arrange(child, readme);
-    else if (child.kindOf(ReflectionKind.ClassOrInterface)) regroup(child, membersOf(child), MEMBER_SECTIONS);
+    else if (!isDataType(child)) sortMethods(child, readme);
   }
 }
 
 /**
  * Returns the main exports, most important first. By convention they have an `@example`, and the package's README uses
- * them: in its first program, or else most often.
+ * them: in its first program, or else most often. An interface that gives the package its name comes first.
  */
 export function mainExports(exports: readonly DeclarationReflection[], readme: string): DeclarationReflection[] {
   const programs: string[] = readme.match(/^```[tj]s[\s\S]*?^```/gm) ?? [];
@@ -57,13 +56,15 @@ export function mainExports(exports: readonly DeclarationReflection[], readme: s
   const inQuickStart = namesIn(programs[0] ?? '');
   const used = [...programs.flatMap(namesIn), ...(readme.match(/(?<=`)[\w$]+(?=[`.(])/g) ?? [])];
   return exports
-    .filter((child) => child.kindOf(ReflectionKind.Class | ReflectionKind.Function | ReflectionKind.Variable))
-    .filter((child) => !isError(child) && hasExample(child))
+    .filter((child) => isListed(child, VALUES) || isContract(child))
+    .filter((child) => hasExample(declarationOf(child)))
     .map((child) => ({ child, uses: used.filter((word) => word === child.name).length }))
     .filter(({ uses }) => uses > 0)
     .sort(
       (a, b) =>
-        Number(inQuickStart.includes(b.child.name)) - Number(inQuickStart.includes(a.child.name)) || b.uses - a.uses,
+        Number(isContract(b.child)) - Number(isContract(a.child)) ||
+        Number(inQuickStart.includes(b.child.name)) - Number(inQuickStart.includes(a.child.name)) ||
+        b.uses - a.uses,
     )
     .slice(0, MAX_MAIN)
     .map(({ child }) => child);
@@ -85,35 +86,43 @@ function hasExample(reflection: DeclarationReflection): boolean {
   return documented.some(({ comment }) => comment?.getTag('@example')) || (reflection.children ?? []).some(hasExample);
 }
 
-/**
- * Returns whether an inherited member is listed as its parent's own. That holds for all members of an interface, and
- * for those that a class such as `Ring` inherits from a lean version of itself.
- */
-export function countsAsOwn({ inheritedFrom, overwrites, parent }: DeclarationReflection): boolean {
-  const base = (inheritedFrom ?? overwrites)?.reflection?.parent;
-  return parent!.kindOf(ReflectionKind.Interface) || base?.name === parent!.name;
-}
-
-function isInherited(member: DeclarationReflection): boolean {
-  return member.inheritedFrom !== undefined && !countsAsOwn(member);
-}
-
-/** Returns the members in source order, except that required options come first. */
-function membersOf({ name, children = [] }: DeclarationReflection): DeclarationReflection[] {
-  if (!holdsOptions(name)) return children;
-  return children.toSorted((a, b) => Number(a.flags.isOptional) - Number(b.flags.isOptional));
-}
-
-function returnsOwnClass(method: DeclarationReflection): boolean {
-  const ownClass = new RegExp(`^(Promise<)?${method.parent!.name}\\b`);
-  return (method.signatures ?? []).some(({ type }) => ownClass.test(String(type)));
-}
-
-function isError(reflection: DeclarationReflection): boolean {
-  const extendsError = (reflection.extendedTypes ?? []).some(
-    (base) =>
-      base.type === 'reference' &&
-      (base.name.endsWith('Error') || (base.reflection instanceof DeclarationReflection && isError(base.reflection))),
+/** Returns whether an export is an interface for users to implement that gives its package its name: `Transport`. */
+export function isContract(symbol: DeclarationReflection): boolean {
+  return (
+    symbol.kindOf(ReflectionKind.Interface) &&
+    symbol.parent!.name === `@dsys/${symbol.name.toLowerCase()}` &&
+    /implements/.test(exampleOf(symbol))
   );
-  return reflection.kindOf(ReflectionKind.Class) && extendsError;
+}
+
+/** Returns the Markdown of a symbol's first example. */
+export function exampleOf(symbol: DeclarationReflection): string {
+  return Comment.combineDisplayParts(commentOf(symbol).getTag('@example')?.content);
+}
+
+/** Base classes such as `CoreBloomFilter` are exported only because others extend them, so they count as types. */
+function isListed(child: DeclarationReflection, kind: ReflectionKind): boolean {
+  const symbol = declarationOf(child);
+  const isBase = /^(Base|Core|Plain)[A-Z]/.test(child.name) && symbol.extendedBy !== undefined;
+  return symbol.kindOf(kind) && !isBase && !isError(symbol) && !isDataType(symbol);
+}
+
+/**
+ * Puts the everyday methods first, whether inherited or not: those in the class's example, and then those in the API
+ * section of the README, each in order of appearance. A constructor comes first if the class has no static method.
+ */
+function sortMethods(owner: DeclarationReflection, readme: string): void {
+  const { children = [], name } = owner;
+  const api = /^## API.*?(?=^## )/ms.exec(readme)?.[0] ?? '';
+  const example = exampleOf(owner).replaceAll(`new ${name}`, '.constructor');
+  const hasFactory = children.some(({ flags, signatures }) => flags.isStatic && signatures);
+  const calls = `${hasFactory ? '' : 'constructor()'} ${example} ${api}`.match(/(\w*\.)?\w+(?=[(<])/g) ?? [];
+  const rank = (member: DeclarationReflection): number => {
+    const isCall = (call: string): boolean =>
+      call === member.name || call.endsWith(`${member.flags.isStatic ? name : ''}.${member.name}`);
+    const position = member.signatures ? calls.findIndex(isCall) : -1;
+    // The language calls methods such as `[Symbol.iterator]`, so they come last.
+    return position >= 0 ? position : calls.length + Number(member.name.startsWith('['));
+  };
+  children.sort((a, b) => rank(a) - rank(b));
 }

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import {
   Application,
   normalizePath,
-  PageEvent,
   type ProjectReflection,
-  type Reflection,
+  RendererEvent,
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
 import { arrange } from './outline.js';
 import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.js';
 import { DOCS, ROOT } from './paths.js';
+import type { ReferenceRouter } from './typedoc-router.js';
 
 /**
  * Writes the reference of the named packages, or of all if none is named. Returns false if an export is undocumented or
@@ -58,19 +58,13 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
     docsRoot: DOCS,
     sidebar: { autoConfiguration: false },
     theme: 'reference',
-    router: 'member',
-    excludeScopesInPaths: true,
-    // Without these two a bare `Map<K, V>` in a comment is read as an HTML tag, and the site does not build.
+    router: 'reference',
+    // Without this, a bare `Map<K, V>` in a comment is read as an HTML tag, and the site does not build.
     sanitizeComments: true,
-    useCodeBlocks: true,
-    expandObjects: true,
-    expandParameters: true,
     hideBreadcrumbs: true,
     indexFormat: 'table',
-    parametersFormat: 'table',
-    enumMembersFormat: 'table',
-    tableColumnSettings: { hideSources: true, leftAlignHeaders: true },
-    pageTitleTemplates: { index: 'API reference', module: '{name}', member: '{name}' },
+    tableColumnSettings: { leftAlignHeaders: true },
+    pageTitleTemplates: { index: 'API reference' },
   };
   for (const [name, value] of Object.entries(pages)) app.options.setValue(name as never, value as never);
   return app;
@@ -79,18 +73,21 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
 async function writePages(app: Application, project: ProjectReflection): Promise<void> {
   const packages = project.children ?? [];
   for (const pkg of packages) arrange(pkg, readmeOf(pkg));
-  const files = new Map<Reflection, string>();
-  app.renderer.on(PageEvent.END, ({ model, url }) => files.set(model as Reflection, url));
+  let router!: ReferenceRouter;
+  app.renderer.on(RendererEvent.BEGIN, () => {
+    router = app.renderer.router as ReferenceRouter;
+  });
   rmSync(join(DOCS, 'reference'), { recursive: true, force: true });
   await app.generateOutputs(project);
-  for (const pkg of packages) writeFrontPage(pkg, files);
+  for (const pkg of packages) writeFrontPage(pkg, router);
   const items = packages.map((pkg) => ({
     text: pkg.name,
-    link: `/reference/${files.get(pkg)!.replace('index.md', '')}`,
+    link: `/reference/${router.getFullUrl(pkg).replace('index.md', '')}`,
   }));
   const sidebars = [
     ['/reference/', [{ text: 'Packages', items }]],
-    ...packages.flatMap((pkg) => sidebarsOf(pkg, files)),
+    ...packages.flatMap((pkg) => sidebarsOf(pkg, router)),
   ];
   writeFileSync(join(DOCS, 'reference/sidebars.json'), JSON.stringify(Object.fromEntries(sidebars)));
+  writeFileSync(join(DOCS, 'reference/redirects.json'), JSON.stringify([...router.redirects]));
 }

@@ -34,7 +34,7 @@ if (!flags.markdown) process.exitCode = buildPages(flags.first ? 'first' : 'dist
 function buildPages(folder: string): number {
   process.stdout.write('• Building the pages …\n');
   const vitepress = ['node_modules/vitepress/bin/vitepress.js', 'build', '--outDir', `.vitepress/${folder}`];
-  // Most of the build's objects are short-lived, so a larger young generation saves garbage collections.
-  const args = ['--max-semi-space-size=64', ...vitepress];
+  // A heap that starts large saves garbage collections.
+  const args = ['--min-semi-space-size=64', '--max-semi-space-size=64', '--initial-old-space-size=1024', ...vitepress];
   return spawnSync(process.execPath, args, { cwd: DOCS, stdio: 'inherit' }).status ?? 1;
 }

@@ -14,30 +14,32 @@ import {
   type ParameterReflection,
   type ProjectReflection,
   ReflectionKind,
+  ReflectionType,
   SignatureReflection,
   type SomeType,
 } from 'typedoc';
 import { MarkdownPageEvent } from 'typedoc-plugin-markdown';
 import { importNames, useExportsAsEntryPoints } from './entry-points.js';
+import { ReferenceRouter } from './typedoc-router.js';
 import { ReferenceTheme } from './typedoc-theme.js';
 
 /** Called by TypeDoc. */
 export function load(app: Application): void {
   useExportsAsEntryPoints(app);
+  app.renderer.defineRouter('reference', ReferenceRouter);
   app.renderer.defineTheme('reference', ReferenceTheme);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, welcomeComments);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideUnneeded);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideTypeChecks);
   app.on(Application.EVENT_PROJECT_REVIVE, nameModulesByImport, 1000);
+  app.on(Application.EVENT_PROJECT_REVIVE, methodsAsProperties);
+  app.on(Application.EVENT_PROJECT_REVIVE, nameParameters);
   app.renderer.on(MarkdownPageEvent.END, (page) => {
-    if (page.contents) page.contents = withImportPath(page.model, forVue(page.contents));
+    if (page.contents) page.contents = forVue(page.contents);
   });
 }
 
-/**
- * Removes deprecated aliases, members inherited from built-in classes (such as `Error.captureStackTrace`), and internal
- * base types of interfaces.
- */
+/** Removes deprecated aliases, the `instanceof` hook of every error, and internal base types of interfaces. */
 function hideUnneeded({ project }: Context): void {
   const isHidden = (type: SomeType): boolean =>
     type.type === 'reference' &&
@@ -47,8 +49,7 @@ function hideUnneeded({ project }: Context): void {
     if (child.extendedTypes?.every(isHidden)) delete child.extendedTypes;
   for (const reflection of Object.values(project.reflections)) {
     if (!(reflection instanceof DeclarationReflection || reflection instanceof SignatureReflection)) continue;
-    const isBuiltIn = reflection.inheritedFrom && reflection.sources?.[0]?.fullFileName.includes('/node_modules/');
-    if (isBuiltIn || reflection.isDeprecated()) project.removeReflection(reflection);
+    if (reflection.isDeprecated() || reflection.name === '[hasInstance]') project.removeReflection(reflection);
   }
 }
 
@@ -108,20 +109,28 @@ function nameModulesByImport(project: ProjectReflection): void {
   }
 }
 
+/** TypeDoc prints a method of an object literal as `name: any`, unless it is a property with a function type. */
+function methodsAsProperties(project: ProjectReflection): void {
+  for (const method of project.getReflectionsByKind(ReflectionKind.Method) as DeclarationReflection[]) {
+    if (!method.parent!.kindOf(ReflectionKind.TypeLiteral)) continue;
+    const callback = new DeclarationReflection('__type', ReflectionKind.TypeLiteral, method);
+    callback.signatures = method.signatures ?? [];
+    method.type = new ReflectionType(callback);
+  }
+}
+
 /**
- * Names the import path: as the heading of a subpath's page, and below the heading of an export's page. The export's
- * source file is named there once, instead of once per member. It is not a link, because the site cannot know where the
- * repository is hosted.
+ * A destructured parameter has no name, so it takes the last word of its type: `options` for `RingOptions`. A rest
+ * parameter gets its dots, which TypeDoc omits when it prints a function type.
  */
-function withImportPath(model: unknown, markdown: string): string {
-  if (!(model instanceof DeclarationReflection)) return markdown;
-  const page = markdown.replace(/^Defined in: .*\n\n?/gm, '');
-  if (model.kindOf(ReflectionKind.Module)) return page.replace(/^# .*$/m, `# ${model.getFullName('/')}`);
-  const file = model.sources?.[0]?.fileName;
-  const source = file === undefined ? '' : `, defined in <code>${file}</code>`;
-  const origin = `<p class="origin">Exported by <code>${model.parent!.getFullName('/')}</code>${source}</p>`;
-  const title = model.kindOf(ReflectionKind.Function) ? `${model.name}()` : model.name;
-  return page.replace(/^# .*$/m, () => `# ${title}\n\n${origin}`);
+function nameParameters(project: ProjectReflection): void {
+  for (const parameter of project.getReflectionsByKind(ReflectionKind.Parameter) as ParameterReflection[]) {
+    if (parameter.flags.isRest) parameter.name = `...${parameter.name}`;
+    if (parameter.name !== '__namedParameters') continue;
+    const [, word = 'options'] =
+      /^(?:(?:Pick|Omit|Partial|Readonly)<)*\w*([A-Z][a-z]+)/.exec(String(parameter.type)) ?? [];
+    parameter.name = word.toLowerCase();
+  }
 }
 
 /**

@@ -1,110 +1,167 @@
-/**
- * Lays out functions and methods in the order in which a caller needs them: summary, example, signature, options,
- * result and errors. Type parameters come last, because callers rarely write them.
- */
-import {
-  Comment,
-  type DeclarationReflection,
-  type Reflection,
-  ReflectionKind,
-  type SignatureReflection,
-} from 'typedoc';
+/** Lays out the pages of entry points and symbols. Each starts with the purpose and an example, and ends with its types. */
+import { type DeclarationReflection, type Reflection, ReflectionKind } from 'typedoc';
 import { type MarkdownPageEvent, MarkdownTheme, type MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { OptionTables } from './option-tables.js';
-import { countsAsOwn } from './outline.js';
-
-/** A longer signature gets one line per parameter. */
-const MAX_SIGNATURE_LENGTH = 90;
+import {
+  blocks,
+  descriptionOf,
+  fieldNotes,
+  firstSentence,
+  labelled,
+  list,
+  table,
+  tagText,
+  textOf,
+} from './comments.js';
+import { callOf, codeBlock, codeSpan, headOf, variableOf } from './declarations.js';
+import { FieldTables } from './field-tables.js';
+import { propertiesOf } from './fields.js';
+import { anchorOfGroup, TYPES } from './outline.js';
+import { section, signatures, typeParameters } from './signatures.js';
+import { commentOf, declarationOf, errorCodesOf, holdsOptions, membersOf, targetOf } from './symbols.js';
+import type { ReferenceRouter } from './typedoc-router.js';
 
 export class ReferenceTheme extends MarkdownTheme {
-  override render(page: MarkdownPageEvent): string {
-    // A long union starts with a bar, for a layout with one line per alternative. A table row has only one line.
-    return super.render(page).replace(/^\| .*/gm, (row) => row.replace(/(?<=[|,:] )\\\| |(?<=[<([]) \\\| /g, ''));
-  }
-
   override getRenderContext(page: MarkdownPageEvent<Reflection>): MarkdownThemeContext {
     const context = super.getRenderContext(page);
-    const { partials, helpers } = context;
-    const { signature, signatures, inheritance } = partials;
-    const { getHierarchyType } = helpers;
-    const tables = new OptionTables(context);
-
-    partials.signature = (model, options) =>
-      options.hideTitle || options.accessor
-        ? signature(model, options)
-        : signatureSections(context, tables, model, options.headingLevel);
-    partials.signatures = (model, options) =>
-      model === page.model ? functionPage(context, model) : signatures(model, options);
-    partials.inheritance = (model, options) =>
-      countsAsOwn(model.isSignature() ? model.parent : model) ? '' : inheritance(model, options);
-    // Two entry points may export a class and its base class under one name.
-    helpers.getHierarchyType = (type, options) => {
-      const relative = type.type === 'reference' ? type.reflection : undefined;
-      const origin = relative?.name === page.model.name ? ` from \`${relative.parent!.getFullName('/')}\`` : '';
-      return getHierarchyType(type, options) + origin;
-    };
+    const { model } = page;
+    if (model.isDeclaration()) context.templates.reflection = () => new Page(context).render(model);
     return context;
+  }
+
+  /** `package-pages.ts` writes the sidebars. */
+  override getNavigation(): [] {
+    return [];
   }
 }
 
-/** The first overload is the usual one, so it starts the page without a heading. */
-function functionPage({ partials }: MarkdownThemeContext, { signatures = [] }: DeclarationReflection): string {
-  return signatures
-    .map((signature, i) =>
-      i === 0
-        ? partials.signature(signature, { headingLevel: 2 })
-        : `## Overload ${i + 1}\n\n${partials.signature(signature, { headingLevel: 3 })}`,
-    )
-    .join('\n\n');
+class Page {
+  private readonly context: MarkdownThemeContext;
+  private readonly router: ReferenceRouter;
+  private readonly tables: FieldTables;
+
+  constructor(context: MarkdownThemeContext) {
+    this.context = context;
+    this.router = context.router as ReferenceRouter;
+    this.tables = new FieldTables(context);
+  }
+
+  render(model: DeclarationReflection): string {
+    if (model.kindOf(ReflectionKind.Module)) return this.entryPoint(model);
+    const types = (level: number): string =>
+      blocks(...this.router.typesOn(model).map((type) => this.dataType(type, level)));
+    if (model.kindOf(ReflectionKind.Namespace))
+      return blocks(`# Shared types of ${model.parent!.getFullName('/')}`, types(2));
+    const members = membersOf(model);
+    const body = members ? this.classBody(model, members) : this.member(model);
+    return blocks(`# ${titleOf(model)}`, this.origin(model), body, section(TYPES, types(3)));
+  }
+
+  private entryPoint(module: DeclarationReflection): string {
+    const groups = (module.groups ?? []).map(({ title, children }) => {
+      const symbols = children as DeclarationReflection[];
+      const heading = `${title} {#${anchorOfGroup(title)}}`;
+      if (title === TYPES) return section(heading, symbols.map((type) => this.link(type)).join(', '));
+      const rows = symbols.map((symbol) => [this.link(symbol), firstSentence(this.context, declarationOf(symbol))]);
+      return section(heading, table('summary-table', ['Name', 'Description'], rows));
+    });
+    return blocks(`# ${module.getFullName('/')}`, descriptionOf(this.context, commentOf(module)), ...groups);
+  }
+
+  /** The source file is not a link, because the site cannot know where the repository is hosted. */
+  private origin(symbol: DeclarationReflection): string {
+    const paths = this.router
+      .exportsOf(symbol)
+      .map(
+        ({ parent, name }) => `<code>${parent!.getFullName('/')}</code>${name === symbol.name ? '' : ` as ${name}`}`,
+      );
+    return `<p class="origin">Exported by ${paths.join(', ')}; defined in <code>${symbol.sources?.[0]?.fileName}</code></p>`;
+  }
+
+  private classBody(model: DeclarationReflection, children: readonly DeclarationReflection[]): string {
+    const { context } = this;
+    const { extendedBy = [], implementedBy = [] } = model;
+    const methods = children.filter((member) => member.signatures);
+    const properties = children.filter((member) => !member.signatures);
+    const overview = methods.map((method) => [
+      this.link(method, callOf(method.signatures![0]!)),
+      firstSentence(context, method) || (method.kindOf(ReflectionKind.Constructor) ? 'Creates an instance.' : ''),
+    ]);
+    const details = (members: DeclarationReflection[]): string =>
+      blocks(...members.flatMap((member) => [this.heading(member, 3), this.member(member)]));
+    const subtypes = [...extendedBy, ...implementedBy].flatMap((type) => targetOf(type) ?? []);
+    return blocks(
+      descriptionOf(context, commentOf(model), ['@example']),
+      section('Example', tagText(context, commentOf(model), '@example')),
+      section('Error codes', this.errorCodes(model)),
+      section(
+        'Methods',
+        blocks(methods.length > 1 ? table('summary-table', ['Method', 'Description'], overview) : '', details(methods)),
+      ),
+      section('Properties', details(properties)),
+      model.type ? '' : section('Declaration', codeBlock(context, model, headOf(model))),
+      typeParameters(context, model),
+      labelled('Subtypes', subtypes.map((type) => this.link(type)).join(', ')),
+    );
+  }
+
+  /** Each code has a heading, so that it has a URL and a search result. */
+  private errorCodes(error: DeclarationReflection): string {
+    const codes = [...errorCodesOf(error)].map(([code, description]) =>
+      blocks(
+        '<div class="term">',
+        `### \`${code}\` {#code-${code}}`,
+        textOf(this.context, description) || firstSentence(this.context, error),
+        '</div>',
+      ),
+    );
+    return blocks(...codes);
+  }
+
+  private member(symbol: DeclarationReflection): string {
+    const { context } = this;
+    if (symbol.signatures) return signatures(context, this.tables, symbol);
+    return blocks(
+      codeBlock(context, symbol, variableOf(symbol)),
+      descriptionOf(context, commentOf(symbol)),
+      list(fieldNotes(context, symbol.type)),
+    );
+  }
+
+  private dataType(symbol: DeclarationReflection, level: number): string {
+    const { context } = this;
+    const kind = holdsOptions(symbol.name) ? 'Option' : 'Field';
+    return blocks(
+      this.heading(symbol, level),
+      this.router.exportsOf(symbol).length > 1 ? this.origin(symbol) : '',
+      descriptionOf(context, commentOf(symbol)),
+      this.alternatives(symbol) ||
+        blocks(codeBlock(context, symbol, headOf(symbol)), list(fieldNotes(context, symbol.type))),
+      this.tables.render(kind, propertiesOf(symbol, new Map()), this.router.getAnchor(symbol)!),
+      typeParameters(context, symbol),
+    );
+  }
+
+  /** Returns a union as a table, if any of its alternatives has a description. */
+  private alternatives(symbol: DeclarationReflection): string {
+    const { context } = this;
+    const { type } = symbol;
+    if (type?.type !== 'union') return '';
+    const rows = type.types.map((part, i) => [
+      codeSpan(context, symbol, String(part)),
+      [textOf(context, type.elementSummaries?.[i]), ...fieldNotes(context, part)].filter(Boolean).join('<br>'),
+    ]);
+    return rows.some(([, description]) => description) ? table('union-table', ['One of', 'Description'], rows) : '';
+  }
+
+  private heading(symbol: DeclarationReflection, level: number): string {
+    return `${'#'.repeat(level)} ${titleOf(symbol)} {#${this.router.getAnchor(symbol)}}`;
+  }
+
+  private link(symbol: Reflection, text = symbol.name): string {
+    return `[\`${text}\`](${this.context.urlTo(symbol)})`;
+  }
 }
 
-function signatureSections(
-  context: MarkdownThemeContext,
-  tables: OptionTables,
-  model: SignatureReflection,
-  headingLevel: number,
-): string {
-  const { partials, page } = context;
-  const { parameters = [], typeParameters = [] } = model;
-  const comment = model.comment ?? model.parent.comment ?? new Comment();
-  const section = (title: string, body: string): string =>
-    body && `${'#'.repeat(Math.min(headingLevel, 6))} ${title}\n\n${body}`;
-  const summary = partials.comment(comment, { showTags: false });
-  const examples = partials.comment(new Comment([], comment.getTags('@example')), { headingLevel });
-  const otherTags = comment.blockTags.filter(({ tag }) => tag !== '@example' && tag !== '@throws');
-  const errors = comment.getTags('@throws').map(({ content }) => partials.comment(new Comment(content)));
-  const code = signatureCode(model);
-  const hasTypeParameters = typeParameters.length > 0 && !model.kindOf(ReflectionKind.ConstructorSignature);
-  return [
-    ...(model.parent === page.model ? [summary, examples, section('Signature', code)] : [code, summary, examples]),
-    parameters.length > 0 ? section('Parameters', partials.parametersTable(parameters)) : '',
-    section('Options', tables.render(parameters)),
-    partials.signatureReturns(model, { headingLevel }),
-    section('Throws', errors.join('\n\n')),
-    partials.comment(new Comment([], otherTags), { headingLevel }),
-    hasTypeParameters ? section('Type Parameters', partials.typeParametersTable(typeParameters)) : '',
-    partials.inheritance(model, { headingLevel }),
-  ].join('\n\n');
-}
-
-/** Returns a signature as a code block. It only names the type parameters, whose table has their constraints. */
-function signatureCode(model: SignatureReflection): string {
-  const { parent, parameters = [], typeParameters = [] } = model;
-  const head = [
-    parent.kindOf(ReflectionKind.Function) ? 'function ' : '',
-    parent.flags.isStatic ? 'static ' : '',
-    parent.flags.isAbstract ? 'abstract ' : '',
-    model.kindOf(ReflectionKind.ConstructorSignature) ? 'new ' : '',
-    model.name.startsWith('__') ? '' : model.name,
-    parent.flags.isOptional ? '?' : '',
-    typeParameters.length > 0 ? `<${typeParameters.map(({ name }) => name).join(', ')}>` : '',
-  ].join('');
-  const list = parameters.map(
-    ({ name, flags, defaultValue, type }) =>
-      `${flags.isRest ? '...' : ''}${name}${flags.isOptional || defaultValue ? '?' : ''}: ${type}`,
-  );
-  const oneLine = `${head}(${list.join(', ')}): ${model.type};`;
-  const fits = oneLine.length <= MAX_SIGNATURE_LENGTH || list.length === 0;
-  const code = fits ? oneLine : `${head}(\n  ${list.join(',\n  ')},\n): ${model.type};`;
-  return `\`\`\`ts\n${code}\n\`\`\``;
+function titleOf(symbol: DeclarationReflection): string {
+  return symbol.name.replace('[', '\\[') + (symbol.kindOf(ReflectionKind.FunctionOrMethod) ? '()' : '');
 }

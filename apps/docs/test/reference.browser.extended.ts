@@ -1,38 +1,79 @@
 /** Checks the pages of the built reference. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { join, posix } from 'node:path';
+import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DOCS } from '../build/paths.js';
+import { openPage, openSite, overflow, type Site, visit } from './browser.js';
 
 const SITE = join(DOCS, '.vitepress/dist');
 const htmlOf = (path) => readFileSync(join(SITE, path), 'utf8');
 const textOf = (path) => /<main.*<\/main>/s.exec(htmlOf(path))![0].replace(/<[^>]*>/g, '');
 const headingsOf = (path) => [...htmlOf(path).matchAll(/<h[23] id="([^"]+)"/g)].map(([, id]) => id);
 const optionsOf = (path) =>
-  [...htmlOf(path).matchAll(/<div class="option-table">.*?<\/div>/gs)].flatMap(([table]) =>
-    [...table.matchAll(/<tr>\s*<td><code>(\w+)/g)].map(([, name]) => name),
-  );
+  [
+    ...htmlOf(path)
+      .split('<h2 id="types"')[0]!
+      .matchAll(/<div class="field-table">.*?<\/div>/gs),
+  ].flatMap(([table]) => [...table.matchAll(/<tr>\s*<td><code>(\w+)/g)].map(([, name]) => name));
 const pagesIn = (folder) =>
   readdirSync(join(SITE, folder), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.html'))
-    .map((name) => join(folder, name));
+    .map((name) => join(folder, name).replaceAll('\\', '/'));
+const redirectOf = (path) => /location\.replace\('([^']+)'/.exec(htmlOf(path))?.[1];
 
 test("a package's front page is its README, with the main class before its other exports", () => {
   const page = 'reference/hashring/index.html';
-  expect(headingsOf(page).join(' ')).toMatch(/quick-start .*performance .*all-exports main-api entry-points/);
+  expect(headingsOf(page).join(' ')).toMatch(/quick-start .*performance .*all-exports all-main-api all-entry-points/);
   expect(textOf(page)).toContain('API: Ring · ');
   expect(htmlOf('reference/hashring/manual.html')).toContain('location.replace');
 });
 
-test('a class lists its factories first and its inherited methods last', () => {
-  expect(headingsOf('reference/hashring/classes/Jump.html').join(' ')).toMatch(/factories of .*inherited-methods /);
+test('the front page of the transports leads with their interface, and an example that implements it', () => {
+  expect(textOf('reference/transport/index.html')).toMatch(/API: Transport · .* implements Transport .*Quick start/s);
 });
 
-test('Ring lists the methods of its lean base class as its own', () => {
-  const headings = headingsOf('reference/hashring/classes/Ring.html').join(' ');
-  expect(headings).toMatch(/factories of from .*methods owner .*without /);
-  expect(headings).not.toContain('inherited');
-  expect(textOf('reference/hashring/classes/Ring.html')).toContain('Ring&lt;N&gt; from @dsys/hashring/lean');
+test('overloads with one comment are described once, and parameters only if they have a description', () => {
+  const text = textOf('reference/hashring/classes/Ring.html');
+  expect(text.match(/This computes one hash per virtual node/g)).toHaveLength(1);
+  expect(/owner\(key: Key\).*?with\(\)/s.exec(text)![0]).not.toContain('Parameters');
+  expect(text).toContain('out: Array to reuse');
+});
+
+test('a method shows the fields of its result, and an error the meaning of its codes', () => {
+  expect(optionsOf('reference/cms/classes/CountMinSketch.html')).toEqual(expect.arrayContaining(['lower', 'upper']));
+  expect(textOf('reference/hashring/classes/RingError.html')).toMatch(/duplicate-node.*\s+Two nodes/);
+});
+
+test.each([
+  ['hashring/interfaces/RingOptions', '../classes/Ring.html#type-ringoptions'],
+  ['transport/type-aliases/NodeId', '../types.html#type-nodeid'],
+  ['paxos/service/classes/NotApplied', '../../../raft/service/classes/NotApplied.html'],
+])('the former page %s redirects to its symbol', (symbol, target) => {
+  expect(redirectOf(`reference/${symbol}.html`)).toBe(target);
+});
+
+// VitePress checks neither fragments nor the links in signatures.
+test('every link and redirect to a symbol has its page and anchor', () => {
+  const pages = new Map(pagesIn('reference').map((path) => [path, htmlOf(path)]));
+  const links = [...pages].flatMap(([path, html]) =>
+    [...html.matchAll(/<a [^>]*?href="([^":#]*)(#[^"]*)?"/g)].map(
+      ([, file, hash = '']) => (file ? posix.join(posix.dirname(path), file) : path) + hash,
+    ),
+  );
+  const toSymbols = [...new Set(links)].filter((link) => /^reference\/.*((?<!index)\.html|#all-)/.test(link));
+  const dead = toSymbols.filter((link) => {
+    const [file, anchor = 'app'] = link.split('#');
+    return !pages.get(file!.replace(/\/$/, '/index.html'))?.includes(` id="${anchor}"`);
+  });
+  expect(toSymbols.length).toBeGreaterThan(3000);
+  expect(dead).toEqual([]);
+});
+
+test('the sidebars name no base class and no deprecated alias', () => {
+  const sidebars = readFileSync(join(DOCS, 'reference/sidebars.json'), 'utf8');
+  expect(sidebars).toContain('"BloomFilter"');
+  expect(sidebars).not.toMatch(/"(CoreBloomFilter|CoreHyperLogLog|PlainCountMin|Ledger)"/);
 });
 
 test.each([
@@ -42,7 +83,7 @@ test.each([
   ['kv/functions/openKv', ['name', 'id', 'members', 'dir']],
 ])('%s starts with its example, and lists its options once, required ones first', (symbol, required) => {
   const page = `reference/${symbol}.html`;
-  expect(headingsOf(page).join(' ')).toMatch(/^examples? signature parameters options returns/);
+  expect(headingsOf(page).join(' ')).toMatch(/^example signature (parameters )?options/);
   const options = optionsOf(page);
   expect(options.slice(0, required.length).sort()).toEqual(required.toSorted());
   expect(options.filter((name) => name === 'timeoutMs')).toHaveLength(1);
@@ -51,26 +92,20 @@ test.each([
 
 test('a signature has no type constraints, and an option has the type that the function gives it', () => {
   const text = textOf('reference/raft/service/functions/replicate.html');
-  expect(text).toContain('function replicate&#x3C;S, C, Q, P>(\n');
+  expect(text).toContain('function replicate&lt;S, C, Q, P>(\n');
   expect(textOf('reference/raft/service/functions/connect.html')).not.toContain('Extract');
-  expect(text).not.toMatch(/\bNodeOptions\b/);
+  expect(text.split('Type parameters')[0]).not.toMatch(/\bNodeOptions\b/);
 });
 
 test('a factory lists its options', () => {
   expect(optionsOf('reference/hashring/classes/Ring.html')).toContain('pointsPerNode');
 });
 
-test('an interface lists inherited options as its own, required ones first', () => {
-  const page = 'reference/raft/service/interfaces/ReplicateOptions.html';
-  expect(headingsOf(page).join(' ')).toContain(' properties dir name id members ');
-  expect(textOf(page)).not.toContain('Inherited');
-});
-
 test('no symbol has a collapsed inline type, or a protected or deprecated member', () => {
   // Other packages use `object` as a declared type, or `protected` in an example.
   const symbols = ['reference/hash', 'reference/hashring']
     .flatMap(pagesIn)
-    .filter((path) => !/(index|manual)\.html$/.test(path));
+    .filter((path) => !path.endsWith('index.html') && redirectOf(path) === undefined);
   expect(symbols.length).toBeGreaterThan(50);
   expect(symbols.filter((path) => /[:=&] object[;,)]|\bprotected \w|Deprecated/.test(textOf(path)))).toEqual([]);
 });
@@ -87,4 +122,32 @@ test('the metadata that every page loads does not grow with the reference', () =
   const [script] = /assets\/chunks\/metadata\.\w+\.js/.exec(htmlOf('index.html'))!;
   expect(readFileSync(join(SITE, script), 'utf8')).not.toContain('_interfaces_');
   expect(htmlOf('reference/hashring/classes/Ring.html')).toContain('All packages');
+});
+
+describeWith([CHROMIUM], 'a class page', () => {
+  let site: Site;
+  beforeAll(async () => {
+    site = await openSite();
+  });
+  afterAll(() => site?.close());
+
+  test.each([
+    ['hashring/classes/Ring', 'of owner owners with without'],
+    ['bloom/classes/BloomFilter', 'foritems add has merge'],
+    ['cms/classes/CountMinSketch', 'forerror add count merge'],
+    ['hll/classes/HyperLogLog', 'create add estimate merge'],
+    ['transport/interfaces/Transport', 'send receive writable close'],
+    ['raft/driver/classes/RaftNode', 'bootstrap restart propose read close'],
+  ])('%s shows an example and its main methods within two screens, and fits a phone', async (symbol, methods) => {
+    const { page, close } = await openPage(site);
+    await visit(page, `${site.url}reference/${symbol}.html`);
+    const rows = methods.split(' ').map((anchor) => `.summary-table tr:has(td:first-child a[href="#${anchor}"])`);
+    for (const selector of ['#example + .language-ts', ...rows]) {
+      const { y, height } = (await page.locator(selector).boundingBox())!;
+      expect(y + height, selector).toBeLessThan(2 * page.viewportSize()!.height);
+    }
+    await page.setViewportSize({ width: 360, height: 740 });
+    await expect.poll(() => overflow(page), { timeout: 30_000 }).toBe(0);
+    await close();
+  });
 });

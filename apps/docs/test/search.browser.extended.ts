@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { DOCS } from '../build/paths.js';
 import { openPage, openSite, type Site, visit, type Watched } from './browser.js';
 
 /** Terms that practitioners search for, each with a pattern that an explanation of it must match. */
@@ -90,6 +93,13 @@ async function search(page: Page, query: string): Promise<{ url: string; title: 
   );
 }
 
+/** Returns the classes and functions that a package's front page lists, with the paths of their pages. */
+function exportsOf(pkg: string): [name: string, path: string][] {
+  const [, all] = readFileSync(join(DOCS, `reference/${pkg}/index.md`), 'utf8').split('## All exports');
+  const links = all!.matchAll(/\[`(\w+)`\]\(([^)]*(?:classes|functions)\/\w+)\.md\)/g);
+  return [...links].map(([, name, file]) => [name!, posix.join('/reference', pkg, `${file}.html`)]);
+}
+
 describeWith([CHROMIUM], 'search', () => {
   let site: Site;
   let watched: Watched;
@@ -140,6 +150,46 @@ describeWith([CHROMIUM], 'search', () => {
     expect((await search(page, 'ring'))[0]!.url).toContain('/guide/');
     const titles = (await search(page, 'returns')).map(({ title }) => title);
     expect(titles.filter((title) => title.endsWith('Returns'))).toEqual([]);
+  });
+
+  test.each([
+    ['Ring', 'hashring/classes/Ring.html#ring'],
+    ['Transport', 'transport/interfaces/Transport.html#transport'],
+    ['replicate()', 'raft/service/functions/replicate.html#replicate'],
+    [' bloomfilter ', 'bloom/classes/BloomFilter.html#bloomfilter'],
+    ['Ring.of', 'hashring/classes/Ring.html#of'],
+    ['ring.owner()', 'hashring/classes/Ring.html#owner'],
+    ['BloomFilter.has', 'bloom/classes/BloomFilter.html#has'],
+    ['TopK.spaceSaving', 'cms/variables/TopK.html#spacesaving'],
+    ['RingOptions', 'hashring/classes/Ring.html#type-ringoptions'],
+    ["'empty-ring'", 'hashring/classes/RingError.html#code-empty-ring'],
+    ['bad-option', 'codec/interfaces/BadOption.html#code-bad-option'],
+    ['raft-wrong-disk', 'raft/classes/WrongDisk.html#code-raft-wrong-disk'],
+  ])('the first hit for "%s" is %s', async (query, url) => {
+    const [first] = await search(page, query);
+    expect(first!.url.split('/reference/')[1]).toBe(url);
+    expect(first!.excerpt).toMatch(/\w/);
+  });
+
+  test('every class and function of the main packages is among the first three hits for its name', async () => {
+    const symbols = ['transport', 'raft', 'paxos', 'pbft', 'hashring', 'bloom', 'cms', 'hll'].flatMap(exportsOf);
+    expect(symbols.length).toBeGreaterThan(120);
+    // Without excerpts, and with a clock that skips the debounce, a search takes a fraction of the time.
+    const { page: fast, close } = await openPage(site);
+    await fast.addInitScript(() => localStorage.setItem('vitepress:local-search-detailed-list', 'false'));
+    await fast.clock.install();
+    await visit(fast, site.url);
+    await fast.keyboard.press('Control+k');
+    const missed: string[] = [];
+    for (const [name, path] of symbols) {
+      await fast.fill('#localsearch-input', name);
+      await fast.clock.fastForward(1000);
+      await fast.waitForSelector('.VPLocalSearchBox .results[aria-busy="false"] :is(.result, .no-results)');
+      const urls = await fast.$$eval('a.result', (links) => links.map((link) => link.getAttribute('href')!));
+      if (!urls.slice(0, 3).some((url) => url.includes(path))) missed.push(path);
+    }
+    expect(missed).toEqual([]);
+    await close();
   });
 
   test('the name of a method leads to its reference, by keyboard', async () => {

@@ -1,10 +1,11 @@
-/** Finds the options that a parameter accepts, by following its type through aliases, intersections and unions. */
+/** Finds the fields of options and results, by following their types through aliases, intersections and unions. */
 import { DeclarationReflection, type ParameterReflection, type ReferenceType, type SomeType } from 'typedoc';
+import { commentOf, holdsOptions } from './symbols.js';
 
 /** Type arguments by the name of their type parameter. */
 export type TypeArguments = ReadonlyMap<string, SomeType>;
 
-export interface Option {
+export interface Field {
   readonly property: DeclarationReflection;
   readonly isRequired: boolean;
   /** The type arguments of the interface that declares the property. */
@@ -14,35 +15,30 @@ export interface Option {
 /** The options of a parameter, or of one alternative if the parameter's type is a union. */
 export interface OptionSet {
   readonly type: SomeType;
-  readonly options: readonly Option[];
+  readonly options: readonly Field[];
 }
 
-/** Returns whether a parameter or type with this name holds options, as opposed to data. */
-export function holdsOptions(name: string): boolean {
-  return /(options|config|settings|definition)$/i.test(name);
-}
-
-/** Returns a parameter's options, required ones first. An inline object type has none, because TypeDoc lists those. */
+/** Returns a parameter's options, if any of them has a description. */
 export function optionSets({ name, type }: ParameterReflection): OptionSet[] {
-  if (type === undefined || type.type === 'reflection') return [];
+  if (type === undefined) return [];
   if (!holdsOptions(name) && !(type.type === 'reference' && holdsOptions(type.name))) return [];
   return (type.type === 'union' ? type.types : [type])
     .map((alternative) => ({
       type: alternative,
-      options: optionsOf(alternative, new Map()).sort((a, b) => Number(b.isRequired) - Number(a.isRequired)),
+      options: fieldsOf(alternative, new Map()),
     }))
-    .filter(({ options }) => options.length > 0);
+    .filter(({ options }) => options.some(({ property }) => commentOf(property).hasVisibleComponent()));
 }
 
-function optionsOf(type: SomeType, typeArguments: TypeArguments): Option[] {
+export function fieldsOf(type: SomeType, typeArguments: TypeArguments): Field[] {
   switch (type.type) {
     case 'reflection':
       return propertiesOf(type.declaration, typeArguments);
     case 'reference':
-      return optionsOfReference(type, typeArguments);
+      return fieldsOfReference(type, typeArguments);
     case 'intersection':
     case 'union': {
-      const all = type.types.flatMap((part) => optionsOf(part, typeArguments));
+      const all = type.types.flatMap((part) => fieldsOf(part, typeArguments));
       const minRequiringParts = type.type === 'union' ? type.types.length : 1;
       return [...new Set(all.map(({ property }) => property.name))].map((name) => {
         const declarations = all.filter(({ property }) => property.name === name);
@@ -58,7 +54,7 @@ function optionsOf(type: SomeType, typeArguments: TypeArguments): Option[] {
   }
 }
 
-function optionsOfReference(type: ReferenceType, outer: TypeArguments): Option[] {
+function fieldsOfReference(type: ReferenceType, outer: TypeArguments): Field[] {
   const given = (type.typeArguments ?? []).map((argument) => outer.get(String(argument)) ?? argument);
   const target = type.reflection;
   if (target instanceof DeclarationReflection && !type.refersToTypeParameter) {
@@ -67,11 +63,11 @@ function optionsOfReference(type: ReferenceType, outer: TypeArguments): Option[]
       const argument = given[i] ?? parameter.default;
       if (argument) inner.set(parameter.name, argument);
     }
-    return target.type ? optionsOf(target.type, inner) : propertiesOf(target, inner);
+    return target.type ? fieldsOf(target.type, inner) : propertiesOf(target, inner);
   }
   const [object, keys] = given;
-  const options = object ? optionsOf(object, outer) : [];
-  const isNamed = ({ property }: Option): boolean => literalsOf(keys).includes(property.name);
+  const options = object ? fieldsOf(object, outer) : [];
+  const isNamed = ({ property }: Field): boolean => literalsOf(keys).includes(property.name);
   switch (type.name) {
     case 'Readonly':
       return options;
@@ -87,7 +83,7 @@ function optionsOfReference(type: ReferenceType, outer: TypeArguments): Option[]
   }
 }
 
-function propertiesOf({ children = [] }: DeclarationReflection, typeArguments: TypeArguments): Option[] {
+export function propertiesOf({ children = [] }: DeclarationReflection, typeArguments: TypeArguments): Field[] {
   return children.map((property) => ({ property, isRequired: !property.flags.isOptional, typeArguments }));
 }
 

@@ -1,0 +1,65 @@
+/** Renders the fields of options, results and other data types as tables, with one row per field. */
+import { ReflectionType, type SomeType, UnionType } from 'typedoc';
+import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
+import { blocks, descriptionOf, fieldNotes, table } from './comments.js';
+import { codeSpan } from './declarations.js';
+import type { Field } from './fields.js';
+import { commentOf } from './symbols.js';
+
+/** If a table would repeat more rows of the same page than this, it only names those fields. */
+const MAX_REPEATED_ROWS = 4;
+
+/** The field tables of one page. */
+export class FieldTables {
+  private readonly context: MarkdownThemeContext;
+  /** The anchor of the section that first shows a row. */
+  private readonly shown = new Map<string, string>();
+
+  constructor(context: MarkdownThemeContext) {
+    this.context = context;
+  }
+
+  /** Returns a table for the section with this anchor. Required options come first. */
+  render(kind: 'Option' | 'Field', fields: readonly Field[], anchor: string): string {
+    const sorted = kind === 'Option' ? fields.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired)) : fields;
+    const all = sorted.map((field) => ({ name: field.property.name, row: this.row(kind, field) }));
+    const sectionOf = ({ row }: { row: string[] }): string | undefined => this.shown.get(row.join());
+    const references: string[] = [];
+    let rest = all;
+    for (const section of new Set(all.flatMap((field) => sectionOf(field) ?? []))) {
+      const repeated = all.filter((field) => sectionOf(field) === section);
+      if (repeated.length <= MAX_REPEATED_ROWS) continue;
+      references.push(`As described [above](#${section}): ${repeated.map(({ name }) => `\`${name}\``).join(', ')}.`);
+      rest = rest.filter((field) => !repeated.includes(field));
+    }
+    for (const field of rest) this.shown.set(field.row.join(), sectionOf(field) ?? anchor);
+    const rows = rest.map(({ row }) => row);
+    return blocks(table('field-table', [kind, 'Type', 'Description'], rows), ...references);
+  }
+
+  private row(kind: 'Option' | 'Field', { property, isRequired, typeArguments }: Field): string[] {
+    const { context } = this;
+    const { name, type = property.getSignature?.type ?? new ReflectionType(property) } = property;
+    const code = String(isRequired ? type : withoutUndefined(type)).replace(/"[^"]*"|[\w$]+/g, (word) =>
+      String(typeArguments.get(word) ?? word),
+    );
+    const title =
+      kind === 'Option'
+        ? `\`${name}\`${isRequired ? ' <small>required</small>' : ''}`
+        : `\`${name}${isRequired ? '' : '?'}\``;
+    // A required option can inherit the comment of an optional one.
+    const hidden = kind === 'Option' && isRequired ? ['@defaultValue'] : [];
+    const description = [descriptionOf(context, commentOf(property), hidden), ...fieldNotes(context, type)];
+    return [
+      title,
+      codeSpan(context, property, code, [...typeArguments.values()]),
+      description.filter(Boolean).join('<br>'),
+    ];
+  }
+}
+
+function withoutUndefined(type: SomeType): SomeType {
+  if (type.type !== 'union') return type;
+  const others = type.types.filter((part) => String(part) !== 'undefined');
+  return others.length === 1 ? others[0]! : new UnionType(others);
+}

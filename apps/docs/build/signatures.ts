@@ -1,0 +1,137 @@
+/** Lays out a function or method in the order in which a caller needs it: purpose, example, options, result and errors. */
+import { Comment, type DeclarationReflection, type SignatureReflection, type SomeType } from 'typedoc';
+import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
+import { blocks, descriptionOf, fieldNotes, labelled, list, tagText, textOf } from './comments.js';
+import {
+  callOf,
+  codeBlock,
+  codeSpan,
+  headOf,
+  isInheritableFactory,
+  parametersOf,
+  signatureOf,
+} from './declarations.js';
+import type { FieldTables } from './field-tables.js';
+import { fieldsOf, optionSets } from './fields.js';
+import { isDataType, targetOf } from './symbols.js';
+
+/** A result with more fields or alternatives is only linked. */
+const MAX_RESULT_PARTS = 12;
+
+/** Returns all signatures of a symbol. Overloads that share a comment are described once. */
+export function signatures(context: MarkdownThemeContext, tables: FieldTables, symbol: DeclarationReflection): string {
+  const summaryOf = ({ comment }: SignatureReflection): string => Comment.combineDisplayParts(comment?.summary);
+  const groups: SignatureReflection[][] = [];
+  for (const signature of symbol.signatures ?? []) {
+    const last = groups.at(-1);
+    if (last && ['', summaryOf(last[0]!)].includes(summaryOf(signature))) last.push(signature);
+    else groups.push([signature]);
+  }
+  const anchor = context.router.getAnchor(symbol);
+  return blocks(
+    ...groups.map((group, i) => {
+      if (anchor !== undefined || i === 0) return overloads(context, tables, group, anchor);
+      return blocks(`## Overload ${i + 1}`, overloads(context, tables, group, `overload-${i + 1}`));
+    }),
+  );
+}
+
+/** Without an anchor, the overloads start their page, and their parts have headings. */
+function overloads(
+  context: MarkdownThemeContext,
+  tables: FieldTables,
+  group: readonly SignatureReflection[],
+  anchor: string | undefined,
+): string {
+  // TypeScript picks the first overload that matches, so the last one with the same parameters is the most general.
+  const shown = [...new Map(group.map((signature) => [callOf(signature), signature])).values()];
+  const main = group.at(-1)!;
+  const comment = group[0]!.comment ?? main.parent.comment ?? new Comment();
+  const part = anchor === undefined ? section : labelled;
+  const code = (signature: SignatureReflection): string => codeBlock(context, signature, signatureOf(signature));
+  const others = [...new Set(group.map(code))].filter((block) => !shown.map(code).includes(block));
+  const declaration = blocks(
+    ...shown.map(code),
+    others.length > 0 ? blocks('<details><summary>Other overloads</summary>', ...others, '</details>') : '',
+  );
+  const description = descriptionOf(context, comment, ['@example', '@returns', '@throws']);
+  const examples = tagText(context, comment, '@example');
+  const errors = comment.getTags('@throws').map(({ content }) => textOf(context, content));
+  return blocks(
+    ...(anchor === undefined
+      ? [description, section('Example', examples), section('Signature', declaration)]
+      : [declaration, description, examples]),
+    part('Parameters', list([...new Set(group.flatMap((signature) => parameterNotes(context, signature)))])),
+    part('Options', options(context, tables, shown, anchor ?? 'options')),
+    part('Returns', blocks(tagText(context, comment, '@returns'), result(context, tables, main, anchor ?? 'returns'))),
+    part('Throws', errors.length > 1 ? list(errors) : blocks(...errors)),
+    isInheritableFactory(main) ? '' : typeParameters(context, main),
+  );
+}
+
+/** Returns a section of a page, or nothing if it would be empty. */
+export function section(title: string, body: string): string {
+  return body && `## ${title}\n\n${body}`;
+}
+
+/** Lists the type parameters that have a constraint, a default or a description. */
+export function typeParameters(
+  context: MarkdownThemeContext,
+  owner: SignatureReflection | DeclarationReflection,
+): string {
+  const items = (owner.typeParameters ?? []).flatMap((parameter) => {
+    const { name, type, comment, default: fallback } = parameter;
+    if (!(type || comment || fallback)) return [];
+    const code = `${name}${type ? ` extends ${type}` : ''}${fallback ? ` = ${fallback}` : ''}`;
+    return codeSpan(context, parameter, code) + (comment ? `: ${textOf(context, comment.summary)}` : '');
+  });
+  const hasComments = owner.typeParameters?.some(({ comment }) => comment);
+  return labelled('Type parameters', hasComments ? list(items) : items.join(', '));
+}
+
+/** Describes only what the signature does not show. */
+function parameterNotes(context: MarkdownThemeContext, signature: SignatureReflection): string[] {
+  return parametersOf(signature).flatMap((parameter) => {
+    const { name, comment, type, defaultValue = '...' } = parameter;
+    const fallback = ['...', '{}'].includes(defaultValue) ? '' : `Defaults to \`${defaultValue}\`.`;
+    const description = `${textOf(context, comment?.summary)} ${fallback}`.trim();
+    const fields = optionSets(parameter).length > 0 ? [] : fieldNotes(context, type, `${name}.`);
+    return description ? [`\`${name}\`: ${description}`, ...fields] : fields;
+  });
+}
+
+function options(
+  context: MarkdownThemeContext,
+  tables: FieldTables,
+  shown: readonly SignatureReflection[],
+  anchor: string,
+): string {
+  const byType = new Map(shown.flatMap(parametersOf).map((parameter) => [String(parameter.type), parameter]));
+  const sets = [...byType.values()].flatMap((parameter) => optionSets(parameter).map((set) => ({ parameter, ...set })));
+  return blocks(
+    ...sets.flatMap(({ parameter, type, options }) => [
+      sets.length > 1 ? `\`${parameter.name}\` as ${codeSpan(context, parameter, String(type))}:` : '',
+      tables.render('Option', options, anchor),
+    ]),
+  );
+}
+
+/** Shows the fields or alternatives of a result. */
+function result(
+  context: MarkdownThemeContext,
+  tables: FieldTables,
+  signature: SignatureReflection,
+  anchor: string,
+): string {
+  const type = signature.type && awaited(signature.type);
+  const target = targetOf(type);
+  if (!type || !target || !isDataType(target)) return list(fieldNotes(context, type));
+  if (target.type?.type === 'union' && target.type.types.length > MAX_RESULT_PARTS) return '';
+  if (target.type) return target.type.type === 'intrinsic' ? '' : codeBlock(context, target, headOf(target));
+  const fields = fieldsOf(type, new Map());
+  return fields.length > MAX_RESULT_PARTS ? '' : tables.render('Field', fields, anchor);
+}
+
+function awaited(type: SomeType): SomeType {
+  return type.type === 'reference' && type.name === 'Promise' ? (type.typeArguments?.[0] ?? type) : type;
+}

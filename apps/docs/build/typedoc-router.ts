@@ -1,0 +1,151 @@
+/**
+ * Gives each symbol one address, however many entry points export it. Classes, functions, constants and interfaces with
+ * methods have a page. A data type is a section of the only page that uses it, or else of its entry point's `types.md`.
+ */
+import { posix } from 'node:path';
+import {
+  DeclarationReflection,
+  type PageDefinition,
+  PageKind,
+  type ProjectReflection,
+  type Reflection,
+  ReflectionKind,
+  type RouterTarget,
+} from 'typedoc';
+import { MemberRouter } from 'typedoc-plugin-markdown';
+import { declarationOf, isDataType, membersOf, typesUsedBy } from './symbols.js';
+
+export class ReferenceRouter extends MemberRouter {
+  /** The address of each export without a page, by the file that TypeDoc's own router would give it. */
+  readonly redirects = new Map<string, string>();
+  /** The exports of each declaration. The first is the one that is shown. */
+  private readonly exports = new Map<string, DeclarationReflection[]>();
+  private readonly sections = new Map<Reflection, DeclarationReflection[]>();
+  private readonly pages: PageDefinition[] = [];
+
+  override buildPages(project: ProjectReflection): PageDefinition[] {
+    const modules = (project.children ?? []).flatMap((pkg) => [pkg, ...pkg.getChildrenByKind(ReflectionKind.Module)]);
+    const all = modules.flatMap((module) => module.getChildrenByKind(~ReflectionKind.Module));
+    for (const symbol of all.toSorted((a, b) => rankOf(a) - rankOf(b)))
+      this.exports.set(keyOf(symbol), [...this.exportsOf(symbol), symbol]);
+    const shown = all.filter((symbol) => this.exportsOf(symbol)[0] === symbol);
+    const withPage = shown.filter((symbol) => !isDataType(symbol));
+
+    this.addPage(project, 'index.md');
+    for (const module of modules) this.addPage(module, `${folderOf(module)}/index.md`);
+    for (const symbol of withPage) this.addPage(symbol, this.fileOf(symbol));
+    this.placeTypes(shown.filter(isDataType), withPage);
+    for (const symbol of all) {
+      const url = this.getFullUrl(this.exportsOf(symbol)[0]!);
+      this.setUrls(symbol, url);
+      if (url !== this.fileOf(symbol)) this.redirects.set(this.fileOf(symbol), url);
+    }
+    return this.pages;
+  }
+
+  override relativeUrl(from: RouterTarget, to: RouterTarget): string {
+    const [page, target] = [this.getFullUrl(from), this.getFullUrl(to)];
+    if (target.startsWith(`${page}#`)) return target.slice(page.length);
+    return posix.relative(posix.dirname(`/${page}`), `/${target}`);
+  }
+
+  override getAnchor(target: RouterTarget): string | undefined {
+    return this.getFullUrl(target).split('#')[1];
+  }
+
+  /** Returns all exports of the same declaration. */
+  exportsOf(symbol: DeclarationReflection): DeclarationReflection[] {
+    return this.exports.get(keyOf(symbol)) ?? [];
+  }
+
+  /** Returns the data types that are sections of a page. */
+  typesOn(page: Reflection): DeclarationReflection[] {
+    return this.sections.get(page) ?? [];
+  }
+
+  private placeTypes(types: readonly DeclarationReflection[], pages: readonly DeclarationReflection[]): void {
+    const users = this.usersOfTypes(pages);
+    for (const type of types.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))) {
+      const [user, ...others] = users.get(type) ?? [];
+      const page = user && others.length === 0 ? user : this.sharedTypesPage(type.parent!);
+      this.sections.set(page, [...this.typesOn(page), type]);
+      this.fullUrls.set(type, `${this.getFullUrl(page)}#type-${slug(type.name)}`);
+    }
+  }
+
+  /** Returns the pages of its entry point that use each data type, directly or through other data types. */
+  private usersOfTypes(pages: readonly DeclarationReflection[]): Map<Reflection, DeclarationReflection[]> {
+    const users = new Map<Reflection, DeclarationReflection[]>();
+    for (const page of pages) {
+      const reached = new Set([page]);
+      // The loop also visits the types that it adds.
+      for (const symbol of reached) {
+        users.set(symbol, [...(users.get(symbol) ?? []), page]);
+        for (const type of typesUsedBy(symbol)) {
+          const [shown = type] = this.exportsOf(type);
+          if (shown.parent === page.parent && isDataType(shown)) reached.add(shown);
+        }
+      }
+    }
+    return users;
+  }
+
+  private sharedTypesPage(module: Reflection): Reflection {
+    const file = `${folderOf(module)}/types.md`;
+    const existing = this.pages.find(({ url }) => url === file);
+    if (existing) return existing.model as Reflection;
+    const page = new DeclarationReflection('Types', ReflectionKind.Namespace, module);
+    this.addPage(page, file);
+    return page;
+  }
+
+  private addPage(model: Reflection, url: string): void {
+    this.fullUrls.set(model, url);
+    this.pages.push({ kind: PageKind.Reflection, model, url });
+  }
+
+  /** The members of a page have anchors. Everything else shares the address of what contains it. */
+  private setUrls(symbol: Reflection, url: string): void {
+    this.fullUrls.set(symbol, url);
+    symbol.traverse((child) => this.setUrls(child, url));
+    if (url.includes('#') || !symbol.isDeclaration()) return;
+    const taken = new Set([slug(symbol.name), 'example', 'methods', 'properties', 'declaration', 'types']);
+    for (const member of membersOf(symbol) ?? []) {
+      let anchor = slug(member.name);
+      while (taken.has(anchor)) anchor += '-1';
+      taken.add(anchor);
+      this.setUrls(member, `${url}#${anchor}`);
+    }
+  }
+
+  private fileOf(symbol: DeclarationReflection): string {
+    return `${folderOf(symbol.parent!)}/${this.directories.get(declarationOf(symbol).kind)}/${symbol.name}.md`;
+  }
+}
+
+/** Identifies a declaration across packages, which TypeDoc converts separately. */
+function keyOf(symbol: DeclarationReflection): string {
+  const { sources, kind, name } = declarationOf(symbol);
+  return `${sources?.[0]?.fileName} ${kind} ${name}`;
+}
+
+/**
+ * Orders the exports of one declaration. It is shown in the package that declares it, except that users know core's
+ * service API from `@dsys/raft`.
+ */
+function rankOf(symbol: DeclarationReflection): number {
+  if (symbol.isReference()) return 3;
+  const [exporter] = folderOf(symbol.parent!).split('/');
+  const declarer = symbol.sources?.[0]?.fileName.split('/')[1];
+  if (exporter === 'raft' && declarer === 'core') return 0;
+  return exporter === declarer ? 1 : 2;
+}
+
+function folderOf(module: Reflection): string {
+  return module.getFullName('/').replace('@dsys/', '');
+}
+
+/** VitePress converts the fragment of every link to this form. */
+function slug(name: string): string {
+  return (name.toLowerCase().match(/[a-z\d]+/g) ?? []).join('-');
+}
