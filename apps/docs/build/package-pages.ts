@@ -6,6 +6,7 @@ import type { DefaultTheme } from 'vitepress';
 import { frontPage } from './manual.js';
 import { anchorOfGroup, ENTRY_POINTS, exampleOf, isContract, MAIN_API, mainExports } from './outline.js';
 import { DOCS, ROOT } from './paths.js';
+import { isDataType } from './symbols.js';
 
 type Item = DefaultTheme.SidebarItem;
 
@@ -58,6 +59,7 @@ export function sidebarsOf(pkg: DeclarationReflection, router: Router): [path: s
 /** The main exports of all entry points. If several export the same name, the first one counts. */
 function mainOfPackage(pkg: DeclarationReflection): DeclarationReflection[] {
   const all = [pkg, ...pkg.getChildrenByKind(ReflectionKind.Module)].flatMap((module) => module.children ?? []);
-  const distinct = all.filter((child) => all.find(({ name }) => name === child.name) === child);
+  const values = all.filter((child) => !isDataType(child));
+  const distinct = values.filter((child) => values.find(({ name }) => name === child.name) === child);
   return mainExports(distinct, readmeOf(pkg));
 }

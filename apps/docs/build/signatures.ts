@@ -43,9 +43,12 @@ function overloads(
   group: readonly SignatureReflection[],
   anchor: string | undefined,
 ): string {
-  // TypeScript picks the first overload that matches, so the last one with the same parameters is the most general.
-  const shown = [...new Map(group.map((signature) => [callOf(signature), signature])).values()];
-  const main = group.at(-1)!;
+  // Among overloads with the same parameters, the first is the usual one, unless a generic one covers it.
+  const byCall = new Map<string, SignatureReflection>();
+  for (const signature of group)
+    if (!byCall.has(callOf(signature)) || signature.typeParameters) byCall.set(callOf(signature), signature);
+  const shown = [...byCall.values()];
+  const main = shown.at(-1)!;
   const comment = group[0]!.comment ?? main.parent.comment ?? new Comment();
   const part = anchor === undefined ? section : labelled;
   const code = (signature: SignatureReflection): string => codeBlock(context, signature, signatureOf(signature));
