@@ -68,10 +68,10 @@ describe('search sections', () => {
 
   test('boilerplate headings of a symbol are not sections', () => {
     const symbol =
-      '# Ring\nA ring.\n## Extends\nBase\n## Methods\n### owner()\nFinds it.\n#### Returns\nA node.\n#### Inherited from\nBase';
+      '# Ring\nA ring.\n## Example\nUse it.\n## Methods\nA table.\n### owner()\nFinds it.\n## Declaration\nBase';
     expect(sections(symbol, 'reference/hashring/classes/Ring.md')).toEqual([
-      ['ring', 'Ring', 'A ring.'],
-      ['owner', 'Ring > owner()', 'Finds it. A node.'],
+      ['ring', '@dsys/hashring > Ring', 'A ring. Use it.'],
+      ['owner', '@dsys/hashring > Ring > owner()', 'Finds it.'],
     ]);
   });
 
