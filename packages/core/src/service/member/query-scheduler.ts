@@ -92,22 +92,25 @@ export class QueryScheduler {
   /** Returns a promise if the last read has to wait for a later slice. */
   private runInSlices(reads: readonly Read[]): Promise<void> | undefined {
     let last: Promise<void> | undefined;
+    let now = this.clock.now();
     for (const read of reads) {
-      if (this.runnable.isReady) this.execute(read);
-      else last = this.runnable.run(async () => this.execute(read), read.deadline, 0).catch(read.reject);
+      if (this.runnable.isReady) now = this.execute(read, now);
+      else last = this.runnable.run(async () => void this.execute(read), read.deadline, 0).catch(read.reject);
     }
     return last;
   }
 
-  private execute({ read, resolve, reject }: Read): void {
-    const since = this.clock.now();
+  /** Returns the time at which the read ended. Reading the clock costs as much as a small read. */
+  private execute({ read, resolve, reject }: Read, since = this.clock.now()): number {
     try {
       resolve(read());
     } catch (error) {
       reject(error);
     }
-    this.spentMs += this.clock.now() - since;
+    const now = this.clock.now();
+    this.spentMs += now - since;
     if (this.spentMs >= SLICE_MS) this.clock.nextTurn(() => this.startSlice());
+    return now;
   }
 
   private startSlice(): void {
