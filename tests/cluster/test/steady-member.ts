@@ -98,7 +98,8 @@ async function report(): Promise<void> {
   gc!();
   await setImmediate();
   gc!();
-  const { heapUsed: heapBytes, arrayBuffers: bufferBytes } = process.memoryUsage();
+  // Unlike `arrayBuffers`, `external` omits the shared buffers of the I/O threads, whose number depends on timing.
+  const { heapUsed: heapBytes, external: bufferBytes } = process.memoryUsage();
   process.send!({ heapBytes, bufferBytes, cpuMs: (user + system) / 1_000, entries: member.entries() } satisfies Usage);
 }
 
