@@ -163,7 +163,7 @@ export const rows: readonly Row[] = [
     id: 'K60',
     sentence: 'A member that missed a membership change never connects to the new member.',
     file: '../core/src/service/member/peer-discovery.ts',
-    find: 'this.replica.unlistedPeers.admit(members, this.replica.clock.now());',
+    find: 'this.context.unlistedPeers.admit(members, this.context.clock.now());',
     replace: 'void members;',
     killedBy: ['test/missed-change.test.ts'],
     regression: 'K60: a member that was down during a replacement forms a majority with the new member',
