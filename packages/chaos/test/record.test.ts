@@ -133,6 +133,38 @@ test('a lock that is granted after its timeout is released', async () => {
   expect(released).toContain('late');
 });
 
+test("an acquisition that overlaps the same client's late release does not count as a hold", async () => {
+  const grants: ((handle: string) => void)[] = [];
+  const released: string[] = [];
+  const workload = lockWorkload({
+    acquire: () => new Promise<string>((resolve) => grants.push(resolve)),
+    release: (handle) => released.push(handle),
+  });
+  const signals = [AbortSignal.abort()];
+  const client: Parameters<Workload['step']>[0] = {
+    below: () => 0,
+    sleep: hang,
+    perform: (_, call) =>
+      call({ client: 0, signal: signals.pop() ?? new AbortController().signal }).then(
+        () => true,
+        () => false,
+      ),
+  };
+  const steps = [workload.step(client), workload.step(client)];
+  grants[0]!('late');
+  grants[1]!('next');
+  expect(await Promise.all(steps)).toEqual([false, false]);
+  expect(released).toEqual(['late', 'next']);
+});
+
+test('the bodies of the responses to one idempotency key must be equal', async () => {
+  const payment = (bodyOf: (key: number) => number, paid = new Set<number>()) =>
+    idempotencyWorkload({ send: (key) => paid.add(key) && Response.json(bodyOf(key)), read: () => paid });
+  let calls = 0;
+  expect((await run(payment((key) => key))).verdict).toBe('ok');
+  expect((await run(payment(() => ++calls))).summary).toMatch(/^illegal: found inconsistent-response/);
+});
+
 test('data from an earlier run is an error, not an anomaly', async () => {
   for (const workload of [set(), register(false), lists(false)]) {
     await run(workload);

@@ -12,6 +12,7 @@ import type { Run } from './run.js';
 import { abortable, sleep } from './waiting.js';
 
 const RETRY_MS = 100;
+const MIN_RECOVERY_STEPS = 50;
 
 /** A barrier. A client that has recovered waits for the others, so that it cannot starve them of a lock. */
 interface Round {
@@ -131,7 +132,7 @@ export class Phases {
     while (workload.overwrites && !(await workload.observe(this.clients[id]!)) && performance.now() < deadline)
       await sleep(RETRY_MS, run.signal);
     let lastError: string | undefined;
-    do {
+    for (let steps = 1; ; steps++) {
       const from = history.length;
       await step();
       const events = history.slice(from).filter(({ process }) => process === id);
@@ -140,7 +141,10 @@ export class Phases {
       for (const event of succeeded) missing.delete(workload.kindOf?.(event) ?? event.f);
       if (succeeded.length > 0 && missing.size === 0) return;
       lastError = events.at(-1)!.error ?? lastError;
-    } while (performance.now() < deadline);
+      // On a slow machine, a client whose calls succeed may not have drawn each kind yet.
+      const canContinue = succeeded.length > 0 && steps < MIN_RECOVERY_STEPS;
+      if (performance.now() >= deadline && !canContinue) break;
+    }
     this.failed.add(id);
     run.problems.push(
       `Client ${id} did not recover: no ${[...missing].join(' or ') || 'operation'} succeeded within ` +

@@ -23,6 +23,8 @@ import { CLIENT, type OpenSocket, readSocketTable } from './socket-table.js';
 const BATCH_MS = 20;
 /** A read of the table can miss a row. A caller that stays missing has closed its socket, and is held until healing. */
 const MAX_LOOKUPS = 5;
+/** All clusters of a process share its event loop, and therefore the time for lookups. */
+let nextLookupAt = 0;
 
 interface Connection {
   /** The local and the remote port of the caller's socket. */
@@ -64,7 +66,6 @@ export class TcpProxy {
   /** Both ends of every link in `links`. */
   private readonly affected = new Set<string>();
   private lookupTimer: NodeJS.Timeout | undefined;
-  private nextLookupAt = 0;
 
   /** `trees` returns the PIDs of each running node. */
   constructor(trees: () => ReadonlyMap<string, Iterable<number>>) {
@@ -205,9 +206,13 @@ export class TcpProxy {
     if (!this.affected.has(callee)) return {};
     if (caller !== undefined)
       return this.links.get(direction === 'inbound' ? pair(caller, callee) : pair(callee, caller)) ?? {};
-    if (lookups < MAX_LOOKUPS)
-      this.lookupTimer ??= setTimeout(() => this.identifyCallers(), Math.max(0, this.nextLookupAt - performance.now()));
+    if (lookups < MAX_LOOKUPS && this.lookupTimer === undefined) this.scheduleLookup();
     return { cut: 'hold' };
+  }
+
+  private scheduleLookup(): void {
+    const lookUp = (): unknown => (performance.now() < nextLookupAt ? this.scheduleLookup() : this.identifyCallers());
+    this.lookupTimer = setTimeout(lookUp, Math.max(0, nextLookupAt - performance.now()));
   }
 
   /** Looks up the callers of all new connections, and returns the socket table. */
@@ -224,7 +229,7 @@ export class TcpProxy {
     this.lookupTimer = undefined;
     // Lookups block the clients too, so they get at most a third of the time.
     const now = performance.now();
-    this.nextLookupAt = now + Math.max(BATCH_MS, 2 * (now - startedAt));
+    nextLookupAt = now + Math.max(BATCH_MS, 2 * (now - startedAt));
     this.forwardAll();
     return sockets;
   }

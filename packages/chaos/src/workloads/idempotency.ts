@@ -2,7 +2,7 @@ import { type Operation, operationsOf } from '@dsys/check';
 import { resolveOptions } from '@dsys/codec';
 import { requireFunctions } from '../validation.js';
 import { checkExactlyOnce, observeWith } from './exactly-once.js';
-import { requireSuccess } from './results.js';
+import { isResponse, requireSuccess } from './results.js';
 import type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.js';
 
 /** Maximum time that a client waits for another, so that both send a new key at the same moment. */
@@ -15,8 +15,8 @@ const RENDEZVOUS_MS = 50;
  */
 export interface IdempotencyOptions {
   /**
-   * Sends a request with an idempotency key, and throws unless it is acknowledged. If it returns a string or a number,
-   * such as the ID of a payment, all results for one key must be equal.
+   * Sends a request with an idempotency key, and throws unless it is acknowledged. If it returns a `Response`, a string or
+   * a number, all bodies or values for one key must be equal. If a body may differ, return only the part that must not.
    */
   readonly send: (key: number, context: CallContext) => unknown;
   /** Returns the effects, as an array that has a key once for each time that its request took effect. */
@@ -73,8 +73,9 @@ export function idempotencyWorkload(options: IdempotencyOptions): Workload {
       const isRetry = failedKeys.length > 0 && client.below(2) === 0 && isServing;
       const value = isRetry ? failedKeys.shift()! : await nextKey(client);
       isServing = await client.perform({ f: 'send', value }, async (context) => {
-        const result = await send(value, context);
-        await requireSuccess(result);
+        const reply = await send(value, context);
+        const result = isResponse(reply) && !reply.bodyUsed ? await reply.text() : reply;
+        await requireSuccess(reply);
         return { type: 'ok', value: typeof result === 'string' || typeof result === 'number' ? `${result}` : null };
       });
       if (!isServing) failedKeys.push(value);

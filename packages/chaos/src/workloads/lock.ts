@@ -29,6 +29,16 @@ export interface LockOptions<Handle> {
 }
 
 /**
+ * A client's late releases, of locks that were granted after a timeout. If a server knows an owner by its client, a late
+ * release also ends that client's next hold. It therefore waits for a current hold, and voids an overlapping `acquire`.
+ */
+interface Owner {
+  lateStarted: number;
+  lateFinished: number;
+  holding?: Promise<void>;
+}
+
+/**
  * Makes clients compete for one lock, and checks mutual exclusion. A client holds the lock from the return of `acquire`
  * until it calls `release`.
  *
@@ -51,19 +61,35 @@ export function lockWorkload<Handle>(options: LockOptions<Handle>): Workload {
   if (hold !== undefined) requireFunctions({ hold });
   requireNumbers({ ttlMs }, 1, Number.POSITIVE_INFINITY);
 
+  const owners = new WeakMap<WorkloadClient, Owner>();
+
   async function withLock(client: WorkloadClient, work: () => unknown): Promise<boolean> {
+    const owner = owners.get(client) ?? { lateStarted: 0, lateFinished: 0 };
+    owners.set(client, owner);
+    const { lateFinished } = owner;
     let handle: Handle | undefined;
     const isAcquired = await client.perform({ f: 'acquire' }, async (context) => {
       const result = await acquire(context);
       if (!result) return { type: 'fail' };
       await requireSuccess(result);
       handle = result;
-      if (context.signal.aborted) await release(result, { ...context, signal: new AbortController().signal });
-      return { type: 'ok' };
+      if (!context.signal.aborted && owner.lateStarted === lateFinished) return { type: 'ok' };
+      owner.lateStarted++;
+      try {
+        await owner.holding;
+        await release(result, { ...context, signal: new AbortController().signal });
+      } finally {
+        owner.lateFinished++;
+      }
+      throw new Error('the lock was released again, because an earlier acquire had timed out');
     });
     if (!isAcquired) return false;
-    await work();
-    await performWrite(client, { f: 'release' }, (context) => release(handle!, context));
+    const holdAndRelease = async (): Promise<void> => {
+      await work();
+      await performWrite(client, { f: 'release' }, (context) => release(handle!, context));
+    };
+    owner.holding = holdAndRelease();
+    await owner.holding;
     return true;
   }
 

@@ -27,7 +27,7 @@ export function toIntegers(values: unknown): number[] {
   return Array.from(values as Iterable<unknown>, (value) => toInteger(value));
 }
 
-function isResponse(result: unknown): result is Response {
+export function isResponse(result: unknown): result is Response {
   const response = result as Response | undefined;
   return typeof response?.ok === 'boolean' && typeof response.arrayBuffer === 'function';
 }

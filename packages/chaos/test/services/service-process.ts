@@ -5,18 +5,21 @@ import { type Call, clientOf, type Methods, serve } from './rpc.js';
 
 const { ROLE, BUG, DIR, PORT, PEER_PORT } = process.env;
 const peer = clientOf(Number(PEER_PORT));
+/** Number of items by which background work lags. Unlike a time, it does not depend on the machine's speed. */
+const LAG = 20;
 
 /** A list that survives a restart. */
 function journal<T = number>(name: string): { items: T[]; add(item: T): number } {
   const file = openSync(`${DIR}/${name}`, 'a+');
   const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
   const items: T[] = lines.map((line) => JSON.parse(line));
+  const buffer: T[] = [];
   return {
     items,
     add(item) {
-      const save = () => writeSync(file, `${JSON.stringify(item)}\n`);
-      if (BUG === 'saves-late') setTimeout(save, 500);
-      else if (BUG !== 'saves-nothing') save();
+      if (BUG !== 'saves-nothing') buffer.push(item);
+      if (BUG !== 'saves-late' || buffer.length > LAG)
+        for (const oldest of buffer.splice(0, 1)) writeSync(file, `${JSON.stringify(oldest)}\n`);
       return items.push(item);
     },
   };
@@ -88,23 +91,26 @@ function locks(): Methods {
 
 function queue(): Methods {
   const [jobs, acknowledged, effects] = [journal('jobs'), journal('acknowledged'), journal('effects')];
-  let pending = 0;
-  async function work(job: number): Promise<void> {
-    pending++;
-    if (BUG === 'acknowledges-first') acknowledged.add(job);
-    await sleep(100);
-    if (BUG === 'repeats-effects' || !effects.items.includes(job)) effects.add(job);
-    await sleep(500);
-    acknowledged.add(job);
-    pending--;
+  const started = jobs.items.filter((job) => !acknowledged.items.includes(job));
+  const finished: number[] = [];
+  function work(lag: number): void {
+    for (const job of started.splice(0, started.length - lag)) {
+      if (BUG === 'repeats-effects' || !effects.items.includes(job)) effects.add(job);
+      finished.push(job);
+    }
+    for (const job of finished.splice(0, finished.length - lag)) acknowledged.add(job);
   }
-  for (const job of jobs.items) if (!acknowledged.items.includes(job)) void work(job);
   return {
     enqueue(job: number) {
       jobs.add(job);
-      void work(job);
+      if (BUG === 'acknowledges-first') acknowledged.add(job);
+      started.push(job);
+      work(LAG);
     },
-    pending: () => pending,
+    pending() {
+      setTimeout(work, 500, 0);
+      return started.length + finished.length;
+    },
     list: () => effects.items,
   };
 }

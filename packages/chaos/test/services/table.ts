@@ -69,7 +69,7 @@ export const SERVICES: readonly Service[] = [
     name: 'a cache',
     roles: { db: 'database', a: 'app' },
     workload: register,
-    bugs: { 'a falls-back-to-cache': /not-linearizable/, 'a never-reconnects': /Client 1 did not recover/ },
+    bugs: { 'a falls-back-to-cache': /not-linearizable/, 'a never-reconnects': /Client [13] did not recover/ },
   },
   {
     name: 'two replicas',
