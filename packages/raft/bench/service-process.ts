@@ -82,7 +82,7 @@ const [node, service, metered] = await Promise.all([
 
 // A cluster accepts batches once it has reached the latest format level.
 for (const db of [service, metered])
-  while (db.status().formatLevel.active < db.status().formatLevel.supported) await setTimeout(50);
+  while (db.status().formatLevel.active < db.status().formatLevel.max) await setTimeout(50);
 const client = await connect<typeof definition>({ name: 'bench', members: { n1: addresses['replicate()'].n1! } });
 
 const callOn =
