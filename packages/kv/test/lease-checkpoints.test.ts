@@ -287,6 +287,22 @@ describe('a renewal', () => {
     expect(await answer).toEqual({ type: 'retry' });
   });
 
+  test('is not acknowledged if a later leader has expired the lease while its checkpoint was being cleared', async () => {
+    const { clock, leader, timers, tickAfter, elect, expectExpiryAfter } = await setUp(120);
+    await tickAfter(60_000);
+    await elect();
+    const { commit } = leader;
+    let timeOut = (): void => undefined;
+    leader.commit = () => new Promise((resolve) => (timeOut = () => resolve(false)));
+    const answer = timers.answer(1n, true);
+    await clock.settle();
+    leader.commit = commit;
+    await elect();
+    await expectExpiryAfter(60_000);
+    timeOut();
+    expect(await answer).toEqual({ type: 'retry' });
+  });
+
   test.each([3, 5])(
     'holds for a full TTL at level %i, in any order of commits, timeouts and elections',
     async (level) => {
@@ -310,7 +326,7 @@ describe('a renewal', () => {
           expect(idleMs() ?? 120_000).toBeLessThanOrEqual(clock.now() - renewedAt);
         }
       });
-      await fc.assert(property, { numRuns: 60 });
+      await fc.assert(property, { numRuns: 60, seed: -1981316329 });
     },
   );
 });

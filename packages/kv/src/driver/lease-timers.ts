@@ -75,6 +75,8 @@ export class LeaseTimers {
     schedule.set(timer, timesOf(lease, 0, clock.now()));
     if (checkpoints.mayHaveCheckpoint(lease)) await checkpoints.clear(lease);
     if (checkpoints.mayHaveCheckpoint(lease) || timer.expiresAt === EXPIRING) return { type: 'retry' };
+    // A lease also loses its checkpoint when it ends, for example under a later leader.
+    if (store().leases.get(id) !== lease) return { type: 'retry' };
     return { type: 'alive', ttlSeconds, remainingSeconds: ttlSeconds };
   }
 
