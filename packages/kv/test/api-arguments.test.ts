@@ -22,6 +22,7 @@ test.each<[string, () => unknown]>([
   ['value must be a string without lone surrogates', () => kv.put('k', `${'a'.repeat(100)}\udc00`)],
   ['(use putJson or JSON.stringify for other types), got undefined', () => kv.put('k')],
   ['value must be a string or Uint8Array', () => kv.put('k', new Uint16Array(1))],
+  ['not a promise (await it first)', () => kv.putJson('k', Promise.resolve(1))],
   ['value must be a value that JSON can represent, got undefined', () => kv.putJson('k', undefined)],
   ['put: unknown option "ttl"', () => kv.put('k', '', { ttl: 5 })],
   ['lease must be the awaited result of kv.lease()', () => kv.put('k', '', { lease: Promise.resolve() })],
