@@ -79,9 +79,9 @@ export const serveOptions = (): Option[] => [
     ),
     integerOption(
       '--max-format-level <n>',
-      'highest format level to allow; 1 keeps a rollback to release 0.1 possible, 2 to 0.2, and 3 to 0.3 (default: 4)',
+      'highest format level to allow; 1 keeps a rollback to release 0.1 possible, 2 to 0.2, and 3 to 0.3; 5 is not final (default: 4)',
       1,
-      4,
+      5,
     ),
     new Option(
       '--admin <address>',
