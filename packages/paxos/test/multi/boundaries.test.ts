@@ -11,9 +11,9 @@ import { type ConfigurationEpoch, checkMembers, type LogMembers } from '../../sr
 import { updateTransportPeers } from '../../src/multi/membership.js';
 import { cancelChange, settleMembers } from '../../src/multi/membership-change.js';
 import { campaign, maybeLead, onElectionTimeout, onPromise } from '../../src/multi/phase1.js';
-import { choose, keptIndex, onAccepted, sendHeartbeats } from '../../src/multi/replication.js';
+import { choose, onAccepted, sendHeartbeats } from '../../src/multi/replication.js';
 import { SlotLog } from '../../src/multi/slot-log.js';
-import { takeSnapshot } from '../../src/multi/snapshotting.js';
+import { onSnapshotted, takeSnapshot } from '../../src/multi/snapshotting.js';
 import { type Change, cloneState, type LogState, type Outputs, type Peer } from '../../src/multi/state.js';
 import { Harness } from './harness.js';
 import { accepted, ballotOf, commit, led, prepare, promise, receive, sent, THREE, voteOf } from './scripted.js';
@@ -228,12 +228,15 @@ describe('snapshots', () => {
   test('slots are retained for a follower until it has been silent for 20 election timeouts', () => {
     const harness = led({ keepBytes: 0 });
     commit(harness, ['b']);
-    const s = copyOf(harness, 'n1');
-    harness.takeSnapshot('n1');
-    harness.settle();
-    s.snapshot = { ...harness.state('n1').snapshot!, bytes: 1_000 };
-    editPeer(s, 'n3', { matchIndex: 1, nextIndex: 2, heardAt: 0 });
-    expect([5_999, 6_000].map((now) => keptIndex(s, now))).toEqual([1, 2]);
+    const baseAfterSnapshot = (now: number) => {
+      const s = copyOf(harness, 'n1');
+      editPeer(s, 'n3', { matchIndex: 1, nextIndex: 2, heardAt: 0 });
+      takeSnapshot(s, []);
+      const { name } = s.taking!;
+      onSnapshotted(s, name, { name, bytes: 1_000, checksum: '0'.repeat(16) }, now, []);
+      return s.log.baseIndex;
+    };
+    expect([5_999, 6_000].map(baseAfterSnapshot)).toEqual([1, 2]);
   });
 
   test('no snapshot is taken of a state machine that is ahead of the chosen index', () => {
