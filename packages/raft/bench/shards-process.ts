@@ -18,8 +18,7 @@ const services = await Promise.all([
   ),
 ]);
 // A cluster accepts batches once it has reached the latest format level.
-for (const db of services)
-  while (db.status().formatLevel.active < db.status().formatLevel.max) await setTimeout(50);
+for (const db of services) while (db.status().formatLevel.active < db.status().formatLevel.max) await setTimeout(50);
 
 process.on('message', () => process.send!(services.reduce((sum, { node }) => sum + node.status().lastIndex, 0)));
 process.on('disconnect', () => process.exit(0));
