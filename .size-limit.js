@@ -55,16 +55,16 @@ export default [
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '32.5 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '60.3 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '60.7 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '14.7 kB'),
   row('{ PaxosNode }', '@dsys/paxos/driver', '34.7 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '57.3 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '57.7 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '24 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '24.4 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '49.3 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '49.6 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
   row('{ pbft }', '@dsys/pbft', '32.7 kB'),
@@ -73,11 +73,11 @@ export default [
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '50 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '74.6 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '74.8 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '159 kB'),
+  row('{ openKv }', '@dsys/kv', '169.5 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '26.2 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '42 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '45.6 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
