@@ -44,7 +44,7 @@ test('a key with a time to live of seven days expires on time despite daily depl
   expect(status()).toMatchObject({ leases: 0, keys: 1 });
 }, 600_000);
 
-test('100,000 leases cost 25 entries per minute, and expire on time after a deployment', async () => {
+test('100,000 idle leases cost one entry per minute, and expire on time after a deployment', async () => {
   const { leader, clock, finish, elapse, skip, deploy, status } = await slowCluster(MINUTE_MS);
   const firstEndMs = clock.now() + 10 * MINUTE_MS;
   for (let i = 0; i < 100; i++)
@@ -55,7 +55,7 @@ test('100,000 leases cost 25 entries per minute, and expire on time after a depl
   const before = leader.status().appliedIndex;
   await skip(MINUTE_MS);
   // A hash check adds four entries.
-  expect(leader.status().appliedIndex - before).toBeOneOf([25, 26, 27, 28, 29]);
+  expect(leader.status().appliedIndex - before).toBeOneOf([1, 2, 3, 4, 5]);
   await skip(20_000);
   await deploy();
   await skip(firstEndMs - clock.now());

@@ -172,3 +172,20 @@ test('an error that is its own cause is described once', () => {
   const error = new Error('loop');
   expect(describeError(Object.assign(error, { cause: error }))).toBe('loop');
 });
+
+test.each([[[0, 5]], [[5, 0]]])(
+  'instances that start together with clocks ahead by %j ticks leave no gap between the ticks that run',
+  async (skews) => {
+    const { instance, store, finish, elapse } = await virtualInstances();
+    const ticks: number[] = [];
+    const lock = await finish(store.lock('report'));
+    for (const skew of skews) {
+      const { kv } = instance(`ahead-${skew}`, {}, skew * 10_000);
+      kv.every('report', 10_000, ({ tick }) => ticks.push(tick), { missedTicks: 'all' });
+    }
+    await elapse(200);
+    await finish(lock.release());
+    await elapse(1_000);
+    expect(ticks).toEqual([0, 1, 2, 3, 4, 5]);
+  },
+);

@@ -43,7 +43,7 @@ export async function virtualInstances() {
   let wallOffsetMs = -clock.now();
   const wallNow = () => clock.now() + wallOffsetMs;
 
-  function instance(name = 'a', changes: Partial<KvBackend> = {}) {
+  function instance(name = 'a', changes: Partial<KvBackend> = {}, skewMs = 0) {
     const logs: Record<string, unknown>[] = [];
     const requests: KvRequest[] = [];
     const faults: { selects(request: KvRequest): boolean; fault: Fault }[] = [];
@@ -65,7 +65,7 @@ export async function virtualInstances() {
     });
     const kv = new Kv(
       backend,
-      { ...skewedClock(clock, 1), wallNow },
+      { ...skewedClock(clock, 1), wallNow: () => wallNow() + skewMs },
       {
         instance: name,
         log: (level, message, fields) => void logs.push({ level, message, ...fields }),

@@ -32,6 +32,8 @@ export interface JobState {
   /** The writes that restore a deleted claim, or copy the claim of an earlier release. */
   readonly repairs: readonly PutRequest[];
   readonly hasSchedule: boolean;
+  /** Null if the schedule's key is missing or unreadable. */
+  readonly schedule: ScheduleRecord | null;
 }
 
 const txn = (compare: readonly Comparison[], success: readonly KvRequest[], failure: KvRequest[] = []): TxnRequest => ({
@@ -68,8 +70,11 @@ export class JobKeys {
     names.checkOverlap('', this.#name, sampled.entries);
     const stored = scheduleIn(schedule.entries[0]);
     if (stored?.schedule === own.schedule && stored.sinceMs <= own.sinceMs) return stored.sinceMs;
-    await root.execute(put, call);
-    return own.sinceMs;
+    // An instance that starts at the same moment may store an earlier time, which must not be overwritten.
+    const operand = schedule.entries[0]?.modRevision ?? 0;
+    const isUnchanged: Comparison = { key: put.key, field: 'modRevision', operator: '=', operand };
+    const { succeeded } = await root.execute(txn([isUnchanged], [put]), call);
+    return succeeded ? own.sinceMs : this.register(own, call);
   }
 
   /** Notes that the instances now compete for a tick. If all keys then vanish, the winner's run may have deleted them. */
@@ -108,7 +113,7 @@ export class JobKeys {
       .map(
         (key, i): Comparison => ({ key, field: 'modRevision', operator: '=', operand: stored[i]?.modRevision ?? 0 }),
       );
-    return { claimedMs, run: runIn(lastRun), isUnchanged, repairs, hasSchedule };
+    return { claimedMs, run: runIn(lastRun), isUnchanged, repairs, hasSchedule, schedule: scheduleIn(schedule) };
   }
 
   /** Writes the keys that a state lacks, unless it has changed. */

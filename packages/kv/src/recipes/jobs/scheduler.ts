@@ -66,7 +66,7 @@ export class Scheduler {
   async #step(release: () => void): Promise<void> {
     const { fullName, timetable, report } = this.#settings;
     const call = { signal: this.#stopping };
-    const state = await this.#keys.read(call);
+    const state = await this.#read(call.signal);
     await this.#keys.repair(state, { schedule: timetable.description, sinceMs: this.#sinceMs }, call);
     const nowMs = wallNow(this.#context);
     // The clock may have been ahead when this instance started.
@@ -84,6 +84,14 @@ export class Scheduler {
     if (state.run?.outcome === 'running' || due !== null) return this.#takeTurn(release);
     release();
     await this.#sleep(nowMs, timetable.next(nowMs));
+  }
+
+  /** An instance with a slower clock may have begun at an earlier tick. Ignoring that would skip the ticks in between. */
+  async #read(signal: AbortSignal): Promise<JobState> {
+    const state = await this.#keys.read({ signal });
+    if (state.schedule?.schedule === this.#settings.timetable.description)
+      this.#sinceMs = Math.min(this.#sinceMs, state.schedule.sinceMs);
+    return state;
   }
 
   /** Returns the run that should start now. */
@@ -149,7 +157,7 @@ export class Scheduler {
   /** Records the start of a run and returns it, or returns `null` if none is due. It is idempotent. */
   async #start(ticket: Ticket, signal: AbortSignal, release: () => void): Promise<RunRecord | null> {
     for (;;) {
-      const state = await this.#keys.read({ signal });
+      const state = await this.#read(signal);
       const { run: last } = state;
       if (last?.token === ticket.token) return last;
       if (last?.outcome === 'running') {
