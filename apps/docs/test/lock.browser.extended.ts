@@ -59,7 +59,8 @@ describeWith([CHROMIUM], 'the lock in a browser', () => {
     await page.goto(`${site.url}demos/index.html`);
     await page.addScriptTag({ content: outputFiles[0]!.text });
     const result = await page.evaluate(async () => {
-      const kv = await globalThis.dsysKv.openKv();
+      // On a busy machine, the default logger would report the slow start.
+      const kv = await globalThis.dsysKv.openKv({ log() {} });
       await kv.put('colour', 'red');
       const second = await kv.withLock('job', () => kv.tryLock('job'));
       const colour = await kv.getText('colour');

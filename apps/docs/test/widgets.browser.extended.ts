@@ -25,6 +25,7 @@ const MANUALS = [
   'dialects',
   'from-core-to-package',
   'glossary',
+  'pool',
   'testing',
   'tests-by-package',
 ];
