@@ -12,8 +12,11 @@ import { type Admission, refuse, withoutStack } from '../service/client/admissio
 import { CallQueue } from '../service/client/call-queue.js';
 import { type Deadline, interrupted } from '../service/deadline.js';
 
-/** The calls in flight on one shard. Transactions divide as many among the other shards. */
-const WINDOW_CALLS = 1_024;
+/**
+ * The calls in flight on one shard. Transactions divide as many among the other shards. Calls that start together take each
+ * later step together, so a larger window can block a member in this process for longer than its election timeout.
+ */
+const WINDOW_CALLS = 256;
 const MIN_WINDOW_CALLS = 16;
 /**
  * The size that the budget counts per waiting call. It takes about half as much again, so the default budget fills
