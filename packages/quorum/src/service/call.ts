@@ -1,5 +1,5 @@
 /** Runs the node's requests under a deadline, and turns their failures into typed errors. */
-import { requireOptions, resolveOptions } from '@dsys/codec';
+import { type OptionNames, requireOptions, resolveOptions } from '@dsys/codec';
 import { NodeClosed, NodeFailed } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown, type StoreFailureCode } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
@@ -58,11 +58,8 @@ export class Call {
     options: StoreCallOptions,
     names: readonly string[] = [],
   ) {
-    const allowed = {
-      ...Object.fromEntries(names.map((name) => [name, true])),
-      timeoutMs: true,
-      signal: true,
-    } as const;
+    const allowed: Record<string, true> & OptionNames<StoreCallOptions> = { timeoutMs: true, signal: true };
+    for (const name of names) allowed[name] = true;
     const { timeoutMs = member.settings.timeoutMs, signal } = resolveOptions(method, requireOptions(options), allowed, {
       strict: true,
     });
@@ -107,7 +104,7 @@ export class Call {
     for (let obstacle = ''; ; ) {
       const interruption = this.interruption();
       if (interruption !== null) throw this.notApplied(interruption, obstacle);
-      const result = await shared.withSignal(clock, this.deadline, request, stopping).catch((error: unknown) => {
+      const result = await shared.withRequestSignal(clock, this.deadline, request, stopping).catch((error: unknown) => {
         throw this.translate(error);
       });
       const reason = result.reason as StoreFailureCode | undefined;
