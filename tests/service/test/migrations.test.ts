@@ -1,9 +1,13 @@
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
-import { deployment, MANUAL, refusal, unsupported } from './deployment.js';
+import { deployment as deploymentWith, MANUAL, refusal, unsupported } from './deployment.js';
 import { currencies, currenciesOnly, first, fragile } from './ledger.js';
 import { gate, PROTOCOL_NAMES } from './scenario.js';
 import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+
+/** These are the rules below format level 5. `migration-attempts.test.ts` has the later ones. */
+const deployment: typeof deploymentWith = (protocol, options) =>
+  deploymentWith(protocol, { maxFormatLevel: 4, ...options });
 
 type Deployment = Awaited<ReturnType<typeof deployment>>;
 

@@ -235,8 +235,10 @@ describe('releases', () => {
     expect(await run(db.at('ada').deposit(1))).toBe('closed');
   });
 
-  test('a migration waits for all shards and for locks, and can be rolled back until then', async () => {
-    const { cluster, db, run, advance, balances, status, warnings, stallTransfer } = await shardedBank();
+  test('at level 4, a migration waits for all shards and for locks, and can be rolled back until then', async () => {
+    const { cluster, db, run, advance, balances, status, warnings, stallTransfer } = await shardedBank({
+      maxFormatLevel: 4,
+    });
     const deploy = (shard: number, definition: object) => run(cluster.shard(shard).restart('n1', { definition }));
     const versions = async () => (await status()).map(({ stateVersion }) => stateVersion);
     await deploy(0, bankInCents);

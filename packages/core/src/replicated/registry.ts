@@ -10,11 +10,21 @@
  *                             └──────activate──► active    and otherwise leaves it a learner
  *     active ──move─────► moving ────activate──► active    the member gets a new address
  */
+
 import { assert } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
 import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL, unsupportedLevel } from './format-level.js';
 import { applyReleaseCommand, releasesAt, settleReleases } from './releases/activation.js';
+import {
+  ATTEMPT_COMMANDS,
+  type AttemptCommand,
+  isAttemptCommand,
+  MIGRATIONS,
+  type Migrations,
+  NO_MIGRATIONS,
+} from './releases/attempt-format.js';
+import { applyAttemptCommand, settleAttempt } from './releases/attempts.js';
 import { isReleaseCommand, RELEASE_COMMANDS, RELEASES, type ReleaseCommand, type Releases } from './releases/format.js';
 import { ADDRESS, memberList, NAME, PAYLOAD, RANDOM_ID } from './wire-format.js';
 
@@ -68,6 +78,8 @@ export interface Registry {
   readonly clockEpoch: number;
   /** Null below format level 3. See `releases/activation.ts`. */
   readonly releases: Releases | null;
+  /** See `releases/attempts.ts`. */
+  readonly migrations: Migrations;
 }
 
 export type SystemCommand =
@@ -115,6 +127,7 @@ export type SystemCommand =
   | { readonly type: 'raiseIndex'; readonly to: number }
   /** Sets `this.now` to the entry's time. It requires format level 2. */
   | { readonly type: 'resetClock' }
+  | AttemptCommand
   | ReleaseCommand;
 
 /** The increment of `this.index` at a restore if the clock is behind the backup's index. */
@@ -135,6 +148,7 @@ export const EMPTY_REGISTRY: Registry = {
   indexOffset: 0,
   clockEpoch: 0,
   releases: null,
+  migrations: NO_MIGRATIONS,
 };
 
 export const memberIn = ({ members }: Registry, id: NodeId): RegisteredMember | undefined =>
@@ -150,7 +164,7 @@ export function applySystemCommand(registry: Registry, command: SystemCommand, i
   assert(changed.formatLevel >= registry.formatLevel, 'the format level never falls, even in a restore');
   assert(changed.indexOffset >= registry.indexOffset, 'this.index never falls, even in a restore');
   assert(changed.clockEpoch >= registry.clockEpoch, 'the clock epoch never falls, even in a restore');
-  return changed === registry ? registry : settleReleases(changed);
+  return changed === registry ? registry : settleAttempt(settleReleases(changed));
 }
 
 function registryAfter(registry: Registry, command: SystemCommand, index: number): Registry {
@@ -169,6 +183,7 @@ function registryAfter(registry: Registry, command: SystemCommand, index: number
     return { ...registry, indexOffset: registry.indexOffset + (gap > 0 ? gap : FALLBACK_INCREMENT) };
   }
   if ('epoch' in command && command.epoch !== registry.epoch) return registry;
+  if (isAttemptCommand(command)) return applyAttemptCommand(registry, command);
   if (isReleaseCommand(command)) return applyReleaseCommand(registry, command);
   if (command.type === 'raiseLevel') {
     if (command.level > FORMAT_LEVEL) throw unsupportedLevel(command.level);
@@ -240,7 +255,7 @@ function registryAfter(registry: Registry, command: SystemCommand, index: number
 }
 
 export const MAX_COMMANDS = 1_000;
-const VERSION = 4;
+const VERSION = 5;
 const CHECKSUM = f.string(64);
 const COMMANDS = f.list(f.struct<CommandSupport>({ name: NAME, versions: f.positive }), {
   maxCount: MAX_COMMANDS,
@@ -278,6 +293,7 @@ export const SYSTEM_COMMANDS: f.Kinds<SystemCommand> = f.kinds<SystemCommand>('s
   raiseIndex: { kind: 17, fields: { to: f.varint } },
   resetClock: { kind: 18, fields: {} },
   ...RELEASE_COMMANDS,
+  ...ATTEMPT_COMMANDS,
 });
 
 const MEMBER = f.struct<RegisteredMember>({
@@ -310,6 +326,7 @@ const SNAPSHOTS = f.kinds<RegistrySnapshot>('snapshot', {
       indexOffset: f.since(3, f.varint, EMPTY_REGISTRY.indexOffset),
       clockEpoch: f.since(3, f.varint, EMPTY_REGISTRY.clockEpoch),
       releases: f.since(4, RELEASES, null),
+      migrations: f.since(5, MIGRATIONS, NO_MIGRATIONS),
     },
   },
 });
@@ -318,6 +335,7 @@ const needsVersion2 = ({ state, isLearner, invitedAs }: RegisteredMember): boole
   isLearner || invitedAs !== '' || state === 'promoting' || state === 'moving';
 
 function snapshotVersionOf({ releases, formatLevel, members }: Registry): number {
+  if (formatLevel >= 5) return 5;
   if (releases !== null) return 4;
   if (formatLevel > FIRST_FORMAT_LEVEL) return 3;
   return members.some(needsVersion2) ? 2 : 1;

@@ -3,13 +3,15 @@
  *
  * Each member publishes its code with `deploy`. Versions that all members have are *pending*. They are activated by the
  * entry that removes the last obstacle: the last `deploy`, the removal of a member, or an operator's request. If the state
- * version changes, the leader's `migrate` entry activates them instead; see `rollout.ts`.
+ * version changes, an attempt activates them instead (`attempts.ts`), or below format level 5 the leader's `migrate` entry.
  *
  * Active versions never fall, because `newestCommon` starts from them. Every deployment implements them: a member checks
  * that before it publishes, and an activation in between starts a new epoch, which cancels the publication.
  */
+
 import type { NodeId } from '@dsys/transport';
 import type { Registry } from '../registry.js';
+import { ATTEMPTS_LEVEL, NO_MIGRATIONS } from './attempt-format.js';
 import { type Deployment, RELEASES_LEVEL, type ReleaseCommand, type Releases, type Versions } from './format.js';
 import { addedBy, newestCommon } from './versions.js';
 
@@ -48,13 +50,13 @@ export function pendingVersions(registry: Registry): Versions | null {
   return next.stateVersion > active.stateVersion || addedBy(next, active).length > 0 ? next : null;
 }
 
-const isPermitted = ({ isRequested, deployments }: Releases): boolean =>
+export const isPermitted = ({ isRequested, deployments }: Releases): boolean =>
   isRequested || deployments.every(({ isManual }) => !isManual);
 
 /** Returns the pending versions if they wait only for the leader's `migrate` entry, or null. */
 export function dueMigration(registry: Registry): Versions | null {
   const { releases } = registry;
-  if (releases === null || !isPermitted(releases)) return null;
+  if (releases === null || registry.formatLevel >= ATTEMPTS_LEVEL || !isPermitted(releases)) return null;
   // Permitted versions that need no migration are never pending, because `settleReleases` activates them.
   return releases.deployments.every(({ dryRun }) => dryRun === 'passed') ? pendingVersions(registry) : null;
 }
@@ -64,8 +66,10 @@ export function applyReleaseCommand(registry: Registry, command: ReleaseCommand)
   if (command.type === 'createRelease')
     return { ...registry, formatLevel: RELEASES_LEVEL, releases: releasesAt(command.active) };
   const { deployments, isRequested } = registry.releases!;
-  const change = (changes: Partial<Releases>): Registry => ({
+  const { attempt, reports } = registry.migrations;
+  const change = (changes: Partial<Releases>, migrations = registry.migrations): Registry => ({
     ...withReleases(registry, changes),
+    migrations,
     epoch: registry.epoch + 1,
   });
   switch (command.type) {
@@ -75,15 +79,18 @@ export function applyReleaseCommand(registry: Registry, command: ReleaseCommand)
       if (registry.members.find((member) => member.id === id)?.diskId !== diskId) return registry;
       // A request covers only the code that the operator saw, and only one attempt.
       const isSameCode = JSON.stringify(deploymentOf(registry, id)?.manifests) === JSON.stringify(manifests);
-      return change({
-        deployments: [...deployments.filter((other) => other.id !== id), deployment],
-        isRequested: isRequested && isSameCode && dryRun === 'passed',
-      });
+      return change(
+        {
+          deployments: [...deployments.filter((other) => other.id !== id), deployment],
+          isRequested: isRequested && isSameCode && dryRun === 'passed',
+        },
+        { ...registry.migrations, reports: reports.filter((report) => report.id !== id) },
+      );
     }
     case 'requestActivation': {
       const retried = (each: Deployment): Deployment =>
         each.dryRun === 'failed' ? { ...each, dryRun: 'requested', error: '' } : each;
-      return change({ deployments: deployments.map(retried), isRequested: true });
+      return change({ deployments: deployments.map(retried), isRequested: true }, { ...NO_MIGRATIONS, attempt });
     }
     case 'migrate':
       return change({ active: dueMigration(registry)! });
@@ -107,7 +114,7 @@ export function settleReleases(changed: Registry): Registry {
   return withReleases(registry, { active: pending, isRequested: false });
 }
 
-const withReleases = (registry: Registry, changes: Partial<Releases>): Registry => ({
+export const withReleases = (registry: Registry, changes: Partial<Releases>): Registry => ({
   ...registry,
   releases: { ...registry.releases!, ...changes },
 });

@@ -1,8 +1,10 @@
 /** Selects the version that runs a call. It depends only on the registry, so all members give the same answer. */
+
 import type { NodeId } from '@dsys/transport';
 import type { Call } from '../log-format.js';
 import type { Registry } from '../registry.js';
-import { activeVersions, dueMigration } from './activation.js';
+import { activeVersions, dueMigration, isPermitted } from './activation.js';
+import { readyMigration } from './attempts.js';
 import type { Implementation, Versions } from './format.js';
 import type { Release } from './types.js';
 import { isAmong, manifestFor, releaseOf } from './versions.js';
@@ -12,7 +14,9 @@ type Callee = Pick<Call, 'name' | 'signature'>;
 
 export class Dispatch {
   readonly release: Release;
+  /** Whether the leader should migrate. This field applies below format level 5, and the next one from that level. */
   readonly isMigrationDue: boolean;
+  readonly isAttemptDue: boolean;
   private readonly registry: Registry;
   private readonly active: Versions;
   /** Versions by name and signature. It holds only calls that all members implement, so clients cannot make it grow. */
@@ -26,6 +30,7 @@ export class Dispatch {
     this.active = activeVersions(registry);
     this.release = releaseOf(this.active);
     this.isMigrationDue = dueMigration(registry) !== null;
+    this.isAttemptDue = readyMigration(registry) !== null && isPermitted(registry.releases!);
   }
 
   /** Returns the version that runs the call, or null if the call is rejected. */

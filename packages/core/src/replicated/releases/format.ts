@@ -50,15 +50,15 @@ export type ReleaseCommand =
   | { readonly type: 'createRelease'; readonly state: Uint8Array; readonly active: Versions }
   | { readonly type: 'deploy'; readonly deployment: Deployment; readonly epoch: number }
   | { readonly type: 'requestActivation'; readonly epoch: number }
-  /** Migrates the state, and activates the pending versions. */
+  /** Migrates the state, and activates the pending versions. From format level 5, attempts replace it and the next. */
   | { readonly type: 'migrate'; readonly epoch: number }
   | { readonly type: 'failMigration'; readonly error: string; readonly epoch: number };
 
 export const MAX_ERROR_LENGTH = 200;
-const ERROR = f.string(3 * MAX_ERROR_LENGTH);
+export const ERROR: f.Plain<string> = f.string(3 * MAX_ERROR_LENGTH);
 const listOf = <T>(item: f.Plain<T>): f.Plain<readonly T[]> => f.list(item, { maxCount: 2 ** 20, minItemBytes: 3 });
 const IMPLEMENTATIONS = listOf(f.struct<Implementation>({ name: NAME, version: f.positive, signature: f.positive }));
-const VERSIONS = f.struct<Versions>({ stateVersion: f.positive, commands: IMPLEMENTATIONS });
+export const VERSIONS: f.Plain<Versions> = f.struct<Versions>({ stateVersion: f.positive, commands: IMPLEMENTATIONS });
 const MANIFEST = f.struct<Manifest>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, queries: IMPLEMENTATIONS });
 const DEPLOYMENT = f.struct<Deployment>({
   id: NAME,

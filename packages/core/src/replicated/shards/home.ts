@@ -27,6 +27,7 @@ import { refusalWhileClosed } from './restore-check.js';
 import {
   type EntryContext,
   hasPassed,
+  holdsWrites,
   type KeyValue,
   type ShardState,
   type ShardTime,
@@ -83,6 +84,7 @@ export function commit(
 ): Uint8Array | Committed | Blocked | Refused {
   const current = read(state, context, keys, earlierPlace, held);
   if (current.type !== 'values') return current;
+  if (holdsWrites(state, context)) return refused('migrating');
   assert(state.isOpen, 'a closed shard commits nothing');
   if (held.length === 0) {
     const { result, writes } = execute(current.values);

@@ -1,4 +1,5 @@
 /** Describes a shard without its values, for recovery and for operators. */
+import type { MigrationStatus } from '../releases/attempts.js';
 import type { ShardState, Transaction } from './state.js';
 import type { ShardStatus } from './types.js';
 
@@ -7,6 +8,8 @@ const MAX_LISTED_KEYS = 100;
 export interface Summary extends Pick<ShardState, 'committed' | 'finished' | 'inconsistentWith' | 'migration'> {
   readonly status: ShardStatus;
   readonly isOpen: boolean;
+  /** It is absent below format level 5. */
+  readonly attempts?: MigrationStatus;
   readonly locks: readonly { readonly ticket: number; readonly transaction: Transaction }[];
   /** The locks for which decisions still keep writes. */
   readonly owed: readonly { readonly shard: number; readonly ticket: number }[];

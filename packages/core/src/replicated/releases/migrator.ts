@@ -1,0 +1,99 @@
+/**
+ * Runs the migration of an attempt on a copy of the state. The activation installs the result of the member's dry run. A
+ * member that has none, such as one that replays its log, repeats the run and compares the checksums.
+ */
+import { seededRandom, split, unit } from '@dsys/codec/random';
+import type { CommandRunner } from '../command-runner.js';
+import { migrated, type ShardHooks } from '../definition.js';
+import { messageOf } from '../errors.js';
+import type { Registry } from '../registry.js';
+import type { CommandContext } from '../types.js';
+import type { Attempt } from './attempt-format.js';
+
+export type MigrationContext = Pick<CommandContext, 'now' | 'random'>;
+
+export function migrationContext(now: number, seed: number, clusterId: string): MigrationContext {
+  // The label separates the numbers from those of the command whose index equals the seed.
+  const generator = split(seededRandom(seed), `migration ${clusterId}`);
+  return Object.freeze({ now, random: () => unit(generator) });
+}
+
+interface Result {
+  /** The new state, or a shard's new values. */
+  readonly value: unknown;
+  readonly checksum: string;
+}
+
+export class Migrator {
+  private readonly runner: CommandRunner;
+  private kept: Result | null = null;
+
+  constructor(runner: CommandRunner) {
+    this.runner = runner;
+  }
+
+  /** Migrates a copy of the state, or of a shard's values. Only a shard's migration runs in time slices. */
+  async migrateCopy(from: number, to: number, context?: MigrationContext): Promise<unknown> {
+    const { handlers, serializer, state } = this.runner;
+    const migrate = (copy: unknown): unknown => migrated(handlers, copy, from, to, context);
+    if (handlers.shard === undefined) return migrate(await serializer.copy(state));
+    return serializer.run(migrateParts(handlers.shard, state, migrate));
+  }
+
+  /** Runs the registry's attempt, keeps the result, and returns its checksum. */
+  async dryRun(registry: Registry): Promise<string> {
+    this.discard();
+    this.kept = await this.run(registry);
+    return this.kept.checksum;
+  }
+
+  /** Frees the result of the latest dry run. */
+  discard(): void {
+    this.kept = null;
+  }
+
+  /**
+   * Returns the state after an activation, and the reason why it is wrong if it is.
+   *
+   * @param registry - The registry before the activation.
+   * @param checksum - The result that the members agreed on.
+   * @throws StartupFailed if this member lacks the migration.
+   */
+  async activate(
+    registry: Registry,
+    checksum: string,
+    logIndex: number,
+  ): Promise<{ readonly state: unknown; readonly divergence: string | null }> {
+    const { runner, kept } = this;
+    const { target } = registry.migrations.attempt!;
+    for (const { stateVersion } of [registry.releases!.active, target]) runner.handlersAt(stateVersion, logIndex);
+    const describe = (problem: string): string =>
+      `On this member, the migration to state version ${target.stateVersion} ${problem}. It was edited, or is not deterministic.`;
+    this.discard();
+    try {
+      const result = kept?.checksum === checksum ? kept : await this.run(registry);
+      return {
+        state: runner.handlers.shard?.withValues(runner.state, result.value) ?? result.value,
+        divergence: result.checksum === checksum ? null : describe('gave another result than the one in the log'),
+      };
+    } catch (error) {
+      return { state: runner.state, divergence: describe(`failed: ${messageOf(error)}`) };
+    }
+  }
+
+  private async run({ clusterId, releases, migrations }: Registry): Promise<Result> {
+    const { number, now, target } = migrations.attempt as Attempt;
+    const context = migrationContext(now, number, clusterId);
+    const value = await this.migrateCopy(releases!.active.stateVersion, target.stateVersion, context);
+    return { value, checksum: await this.runner.serializer.checksumOf(value) };
+  }
+}
+
+function* migrateParts(shard: ShardHooks, state: unknown, migrate: (part: unknown) => unknown): Generator<undefined> {
+  const parts: unknown[] = [];
+  for (const part of shard.split(state)) {
+    parts.push(migrate(part));
+    yield;
+  }
+  return shard.valuesOf(parts);
+}

@@ -1,0 +1,19 @@
+/**
+ * Lets a migration convert a shard's values, one bucket at a time. It leaves the rest of the state alone, which recovery
+ * keeps changing during an attempt.
+ */
+import type { ShardHooks } from '../definition.js';
+import { emptyShard, NO_MIGRATION, type ShardState } from './state.js';
+
+export const MIGRATION_HOOKS: ShardHooks<ShardState, Pick<ShardState, 'initial' | 'buckets'>> = {
+  statusQuery: '$summary',
+  isDrained: ({ locks }) => locks.size === 0,
+  split({ shard, shardCount, initial, buckets }) {
+    const empty = emptyShard(shard, shardCount, initial);
+    // Encoded values are never changed in place, so the copies share them.
+    const parts = Array.from(buckets, ([number, keys]) => ({ ...empty, buckets: new Map([[number, new Map(keys)]]) }));
+    return [empty, ...parts];
+  },
+  valuesOf: (parts) => ({ initial: parts[0]!.initial, buckets: new Map(parts.flatMap(({ buckets }) => [...buckets])) }),
+  withValues: (state, values) => ({ ...state, ...values, migration: { ...NO_MIGRATION } }),
+};
