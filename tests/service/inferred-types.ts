@@ -1,6 +1,9 @@
 /** The type check fails if commands, queries or results lose their inferred types. This file is never run. */
 import { connect, defineService, replicate } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
+import { HyperLogLog } from '@dsys/hll';
+import { Ring } from '@dsys/hashring';
+import { pageViews } from './page-views.js';
 
 const shop = defineService({
   state: new Map<string, number>(),
@@ -71,3 +74,35 @@ defineService({ ...shop, state: { count: 0 }, commands: {}, queries: {} });
 
 const withoutQueries = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
 (await (await replicate({ ...where, ...withoutQueries })).call.add()) satisfies number;
+
+const views = await replicate({ ...where, ...pageViews });
+(await views.read(({ seen }) => seen.has('ann'))) satisfies boolean;
+(await views.call.merge('/', HyperLogLog.create())) satisfies HyperLogLog | undefined;
+const viewer = await connect({ ...where, definition: pageViews });
+(await viewer.query.visitors('/'))?.estimate() satisfies number | undefined;
+// @ts-expect-error A Bloom filter is not a HyperLogLog.
+await viewer.call.merge('/', (await viewer.query.all()).seen);
+// @ts-expect-error The client needs the definition to decode the types.
+await connect<typeof pageViews>({ name: 'shop', members: where.members });
+// @ts-expect-error A Ring has no fromBytes.
+defineService({ types: { ring: Ring }, state: {}, commands: {} });
+
+const levels = defineService({
+  types: {
+    int8: {
+      is: (value) => value instanceof Int8Array,
+      toBytes: (value: Int8Array) => new Uint8Array(value),
+      fromBytes: (bytes) => new Int8Array(bytes),
+    },
+  },
+  state: { levels: new Int8Array(4) },
+  commands: { fill: (state, level: number) => state.levels.fill(level) },
+});
+(await (await testCluster(levels)).member('n1').call.fill(1)) satisfies Int8Array;
+const inlineTypes = await replicate({
+  ...where,
+  types: { hll: HyperLogLog },
+  state: { users: HyperLogLog.create() },
+  commands: { copy: ({ users }) => users },
+});
+(await inlineTypes.call.copy()).estimate() satisfies number;

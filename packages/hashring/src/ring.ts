@@ -167,6 +167,11 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     return ringJson(this);
   }
 
+  /** @internal The bytes omit the caller's node objects, so `replicate()` refuses this class as a type. */
+  get hasLossyBytes(): boolean {
+    return true;
+  }
+
   /** Serializes the ring for {@link Ring.from}. The format is stable and canonical: equal rings have equal bytes. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return ringBytes(this);

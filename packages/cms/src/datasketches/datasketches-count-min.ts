@@ -252,6 +252,11 @@ export class DataSketchesCountMin {
     return this;
   }
 
+  /** @internal The bytes omit the hashing options, so `replicate()` refuses this class as a type. */
+  get hasLossyBytes(): boolean {
+    return true;
+  }
+
   /** Serializes the sketch in the DataSketches format. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return this.#encode(this.#total === 0);

@@ -1,11 +1,12 @@
 import { requireOptions } from '@dsys/codec';
 import { handlersOf } from './definition.js';
-import type { Commands, Migration, ServiceDefinition } from './types.js';
+import type { Commands, Migration, ServiceDefinition, ValueTypes } from './types.js';
 
 /**
  * Returns a service's definition with inferred types. Use it to share one definition between members, clients and tests.
  *
- * @throws TypeError if `state` is not an object, or a command or query is not a synchronous function.
+ * @throws TypeError if `state` is not a serializable object, a command or query is not a synchronous function, or an
+ * entry of `types` is invalid.
  * @example
  * ```ts
  * import { defineService } from '@dsys/core/service';
@@ -17,14 +18,14 @@ import type { Commands, Migration, ServiceDefinition } from './types.js';
  * });
  * ```
  */
-export function defineService<S extends object, C extends Commands<S>, Q = unknown, P = never>(
-  definition: ServiceDefinition<S, C, Q, P>,
+export function defineService<S extends object, C extends Commands<S>, Q = unknown, P = never, T extends ValueTypes = never>(
+  definition: ServiceDefinition<S, C, Q, P> & { readonly types?: T },
 ): {
   readonly state: S;
   readonly commands: C;
   readonly queries: unknown extends Q ? Record<never, never> : Q;
-} & ([P] extends [never] ? unknown : Migration<S, P>) {
+} & ([P] extends [never] ? unknown : Migration<S, P>) & ([T] extends [never] ? unknown : Readonly<Record<'types', T>>) {
   const queries = requireOptions(definition).queries ?? ({} as Q);
   handlersOf({ ...definition, queries });
-  return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P>>;
+  return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T>>;
 }

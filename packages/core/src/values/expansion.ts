@@ -14,20 +14,22 @@ const VALUE_BYTES = 16;
 /**
  * Traverses a decoded value as a tree, and stops only at cycles.
  *
+ * @param typedSizes - The sizes of the values of registered types, which are not traversed.
  * @throws Error if the tree is too deep or too large.
  */
-export function checkExpansion(root: unknown): void {
+export function checkExpansion(root: unknown, typedSizes?: ReadonlyMap<unknown, number>): void {
   const seen = new Set<object>();
   const ancestors = new Set<object>();
   let repeatedBytes = 0;
   const visit = (value: unknown, isInRepeated: boolean): void => {
     const isObject = typeof value === 'object' && value !== null;
     const isRepeated = isInRepeated || (isObject && seen.has(value));
-    if (isRepeated) repeatedBytes += sizeOf(value);
+    if (isRepeated) repeatedBytes += sizeOf(value) + (typedSizes?.get(value) ?? 0);
     if (repeatedBytes > MAX_REPEATED_BYTES) throw excessive(`more than ${MAX_REPEATED_BYTES} bytes`);
     if (!isObject || ancestors.has(value)) return;
     if (ancestors.size === MAX_DEPTH) throw excessive(`more than ${MAX_DEPTH} levels`);
     seen.add(value);
+    if (typedSizes?.has(value)) return;
     ancestors.add(value);
     for (const child of childrenOf(value)) visit(child, isRepeated);
     ancestors.delete(value);

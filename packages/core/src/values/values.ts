@@ -11,6 +11,7 @@ import { isObject } from './cbor/format.js';
 import { Scanner } from './cbor/scanner.js';
 import type { Source, Walker } from './cbor/walker.js';
 import { CborWriter } from './cbor/writer.js';
+import { type ValueFormat } from './value-format.js';
 
 const MAX_SPARE_BYTES = 2 ** 16;
 /** An empty writer for the next call, because allocating one takes longer than encoding a small value. */
@@ -23,13 +24,13 @@ let spareWriter: CborWriter | null = null;
  * @param isState - Whether to reject a `Buffer`. It is decoded as a `Uint8Array`, which has different methods.
  * @throws TypeError with the path of the first part that cannot be serialized.
  */
-export function encodeValue(value: unknown, name: string, isState = false): Uint8Array {
-  return written({ value, name, isState }).take();
+export function encodeValue(value: unknown, name: string, isState = false, format?: ValueFormat): Uint8Array {
+  return written({ value, name, isState, format }).take();
 }
 
 /** Like {@link encodeValue}, but it saves a copy. The bytes are valid only until the next value is serialized. */
-export const encodeValueView = (value: unknown, name: string): Uint8Array =>
-  written({ value, name, isState: false }).takeView();
+export const encodeValueView = (value: unknown, name: string, format?: ValueFormat): Uint8Array =>
+  written({ value, name, isState: false, format }).takeView();
 
 /** Returns a writer with the value's bytes, which the caller must take at once. */
 function written(source: Source): CborWriter {
@@ -48,17 +49,27 @@ function completed<W extends Walker>(walker: W): W {
 }
 
 /** Returns a deep copy with the same rules as {@link encodeValue}. */
-export const copyValue = <T>(value: T, name: string): T =>
-  isObject(value) || typeof value === 'function' ? (decodeValue(encodeValue(value, name)) as T) : value;
+export const copyValue = <T>(value: T, name: string, format?: ValueFormat): T =>
+  isObject(value) || typeof value === 'function' ? (decodeValue(encodeValue(value, name, false, format), format) as T) : value;
 
 /**
  * Deserializes the output of {@link encodeValue}. The result shares no memory with `bytes`.
  *
  * @throws Error if the bytes are malformed.
  */
-export function decodeValue(bytes: Uint8Array): unknown {
-  return decodeValueAt(bytes, 0);
+export function decodeValue(bytes: Uint8Array, format?: ValueFormat): unknown {
+  return decodeValueAt(bytes, 0, format);
 }
 
 /** Like {@link decodeValue}, for the bytes from an offset on. Creating a view would cost as much as decoding a small value. */
-export const decodeValueAt = (bytes: Uint8Array, start: number): unknown => Decoder.decodeWhole(bytes, start);
+export const decodeValueAt = (bytes: Uint8Array, start: number, format?: ValueFormat): unknown => Decoder.decodeWhole(bytes, start, format);
+
+/** Whether every release can decode these bytes. */
+export function isInBasicFormat(bytes: Uint8Array): boolean {
+  try {
+    decodeValue(bytes);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -287,6 +287,11 @@ export class DataSketchesHyperLogLog {
     this.#registers = null;
   }
 
+  /** @internal A restored sketch can have other bytes and options, so `replicate()` refuses this class as a type. */
+  get hasLossyBytes(): boolean {
+    return true;
+  }
+
   /** Serializes the sketch in the compact format for `HllSketch.heapify`. `type` selects the register width. */
   toBytes(
     options: {

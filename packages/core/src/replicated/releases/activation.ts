@@ -13,7 +13,8 @@ import type { NodeId } from '@dsys/transport';
 import type { Registry } from '../registry.js';
 import { ATTEMPTS_LEVEL, NO_MIGRATIONS } from './attempt-format.js';
 import { type Deployment, RELEASES_LEVEL, type ReleaseCommand, type Releases, type Versions } from './format.js';
-import { addedBy, newestCommon } from './versions.js';
+import { isNewer, newestCommon } from './versions.js';
+import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
 
 export const releasesAt = (active: Versions): Releases => ({ active, deployments: [], isRequested: false });
 
@@ -47,7 +48,7 @@ export function pendingVersions(registry: Registry): Versions | null {
   const { active, deployments } = releases;
   const manifests = deployments.map((deployment) => deployment.manifests);
   const next = newestCommon(manifests, active);
-  return next.stateVersion > active.stateVersion || addedBy(next, active).length > 0 ? next : null;
+  return isNewer(next, active) ? next : null;
 }
 
 export const isPermitted = ({ isRequested, deployments }: Releases): boolean =>
@@ -65,6 +66,8 @@ export function dueMigration(registry: Registry): Versions | null {
 export function applyReleaseCommand(registry: Registry, command: ReleaseCommand): Registry {
   if (command.type === 'createRelease')
     return { ...registry, formatLevel: RELEASES_LEVEL, releases: releasesAt(command.active) };
+  if (command.type === 'createWithTypes')
+    return { ...registry, formatLevel: FULL_VALUES_LEVEL, releases: releasesAt(command.active) };
   const { deployments, isRequested } = registry.releases!;
   const { attempt, reports } = registry.migrations;
   const change = (changes: Partial<Releases>, migrations = registry.migrations): Registry => ({
@@ -73,7 +76,8 @@ export function applyReleaseCommand(registry: Registry, command: ReleaseCommand)
     epoch: registry.epoch + 1,
   });
   switch (command.type) {
-    case 'deploy': {
+    case 'deploy':
+    case 'deployWithTypes': {
       const { deployment } = command;
       const { id, diskId, manifests, dryRun } = deployment;
       if (registry.members.find((member) => member.id === id)?.diskId !== diskId) return registry;

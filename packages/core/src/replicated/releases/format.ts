@@ -1,7 +1,8 @@
-/** The log entries and the snapshot field of releases. All of them belong to format level 3. */
+/** The log entries and the snapshot field of releases. They belong to format level 3, unless noted otherwise. */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
 import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.js';
+import { MAX_TYPES } from '../../values/value-format.js';
 
 /** The format level from which releases are activated through the log. */
 export const RELEASES_LEVEL = 3;
@@ -17,6 +18,8 @@ export interface Implementation {
 export interface Versions {
   readonly stateVersion: number;
   readonly commands: readonly Implementation[];
+  /** The names of registered types, from format level 5. It is absent if there are none. */
+  readonly types?: readonly string[] | undefined;
 }
 
 /** The functions that a member has for one version of the state. */
@@ -49,6 +52,10 @@ export type ReleaseCommand =
   /** Replaces `initialize` for a definition that the entries of level 1 cannot describe. It raises the format level. */
   | { readonly type: 'createRelease'; readonly state: Uint8Array; readonly active: Versions }
   | { readonly type: 'deploy'; readonly deployment: Deployment; readonly epoch: number }
+  /** Like `createRelease`, for registered types or a deep initial state. It raises the format level to 5. */
+  | { readonly type: 'createWithTypes'; readonly state: Uint8Array; readonly active: Versions }
+  /** Like `deploy`, for a definition with registered types. It requires format level 5. */
+  | { readonly type: 'deployWithTypes'; readonly deployment: Deployment; readonly epoch: number }
   | { readonly type: 'requestActivation'; readonly epoch: number }
   /** Migrates the state, and activates the pending versions. From format level 5, attempts replace it and the next. */
   | { readonly type: 'migrate'; readonly epoch: number }
@@ -58,8 +65,31 @@ export const MAX_ERROR_LENGTH = 200;
 export const ERROR: f.Plain<string> = f.string(3 * MAX_ERROR_LENGTH);
 const listOf = <T>(item: f.Plain<T>): f.Plain<readonly T[]> => f.list(item, { maxCount: 2 ** 20, minItemBytes: 3 });
 const IMPLEMENTATIONS = listOf(f.struct<Implementation>({ name: NAME, version: f.positive, signature: f.positive }));
-export const VERSIONS: f.Plain<Versions> = f.struct<Versions>({ stateVersion: f.positive, commands: IMPLEMENTATIONS });
-const MANIFEST = f.struct<Manifest>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, queries: IMPLEMENTATIONS });
+const TYPE_NAMES = f.list(NAME, { maxCount: MAX_TYPES, minItemBytes: 2 });
+/** The version of the registry's snapshot that added the names of types. */
+const TYPES_VERSION = 5;
+const TYPES = f.since<Versions['types'], unknown>(TYPES_VERSION, {
+  write: (writer, names) => TYPE_NAMES.write(writer, names ?? []),
+  read(reader, field) {
+    const names = TYPE_NAMES.read(reader, field);
+    return names.length > 0 ? names : undefined;
+  },
+});
+
+/** Log entries have no version byte, so an entry's kind selects the version of its remaining fields. */
+const includingTypes = <T>({ write, read }: f.Plain<T>): f.Plain<T> => ({
+  write(writer, value) {
+    writer.formatVersion = TYPES_VERSION;
+    write(writer, value);
+  },
+  read(reader, field) {
+    reader.formatVersion = TYPES_VERSION;
+    return read(reader, field);
+  },
+});
+
+export const VERSIONS: f.Plain<Versions> = f.struct<Versions>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, types: TYPES });
+const MANIFEST = f.struct<Manifest>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, queries: IMPLEMENTATIONS, types: TYPES });
 const DEPLOYMENT = f.struct<Deployment>({
   id: NAME,
   diskId: RANDOM_ID,
@@ -78,6 +108,8 @@ export const RELEASES: f.Plain<Releases> = f.struct<Releases>({
 export const RELEASE_COMMANDS: { readonly [C in ReleaseCommand as C['type']]: f.Kind<C, unknown> } = {
   createRelease: { kind: 30, fields: { state: PAYLOAD, active: VERSIONS } },
   deploy: { kind: 31, fields: { deployment: DEPLOYMENT, epoch: f.varint } },
+  createWithTypes: { kind: 60, fields: { state: PAYLOAD, active: includingTypes(VERSIONS) } },
+  deployWithTypes: { kind: 61, fields: { deployment: includingTypes(DEPLOYMENT), epoch: f.varint } },
   requestActivation: { kind: 32, fields: { epoch: f.varint } },
   migrate: { kind: 33, fields: { epoch: f.varint } },
   failMigration: { kind: 34, fields: { error: ERROR, epoch: f.varint } },
@@ -85,3 +117,6 @@ export const RELEASE_COMMANDS: { readonly [C in ReleaseCommand as C['type']]: f.
 
 export const isReleaseCommand = (command: { readonly type: string }): command is ReleaseCommand =>
   command.type in RELEASE_COMMANDS;
+
+export const isReleaseCreation = (command: { readonly type: string }): command is Extract<ReleaseCommand, { readonly state: Uint8Array }> =>
+  command.type === 'createRelease' || command.type === 'createWithTypes';

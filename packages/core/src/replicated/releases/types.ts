@@ -24,6 +24,8 @@ export interface Release {
   readonly stateVersion: number;
   /** The version of each command within that definition, counted from 1. A deleted command keeps its last version. */
   readonly commands: Readonly<Record<string, number>>;
+  /** The names of the registered types, if there are any. */
+  readonly types?: readonly string[];
 }
 
 /** The progress of a deployment. */

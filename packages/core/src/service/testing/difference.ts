@@ -1,27 +1,55 @@
 /** Compares two values of a service. Their bytes would not do, because those also depend on which objects are shared. */
+import { areEqualBytes, isObject } from '../../values/cbor/format.js';
+import { NO_TYPES, type RegisteredTypes, typeOf } from '../../values/value-format.js';
 
-/** Returns the path of the first difference, or null. The order of keys counts, because commands can observe it. */
-export function firstDifference(left: unknown, right: unknown, name: string): string | null {
+/** A path through linked records can have thousands of steps, so a longer one keeps only its two ends. */
+const MAX_PATH_LENGTH = 200;
+
+/** Two values that must be equal, and their path. */
+type Pair = readonly [left: unknown, right: unknown, path: string];
+
+/**
+ * Returns the path of the first difference, or null. The order of keys counts, because commands can observe it. Values of
+ * registered types are compared by their bytes. It does not recurse, because a state may have any depth.
+ */
+export function firstDifference(
+  left: unknown,
+  right: unknown,
+  name: string,
+  types: RegisteredTypes = NO_TYPES,
+): string | null {
   const compared = new Map<object, Set<object>>();
-  const compare = (a: unknown, b: unknown, path: string): string | null => {
-    if (Object.is(a, b)) return null;
-    if (!isObject(a) || !isObject(b) || tagOf(a) !== tagOf(b)) return path;
+  const stack: Pair[] = [[left, right, name]];
+  while (stack.length > 0) {
+    const [a, b, path] = stack.pop()!;
+    if (Object.is(a, b)) continue;
+    if (!isObject(a) || !isObject(b)) return shortened(path);
     const partners = compared.get(a) ?? new Set();
-    if (partners.has(b)) return null;
+    if (partners.has(b)) continue;
     compared.set(a, partners.add(b));
-    const [ours, theirs] = [partsOf(a), partsOf(b)];
-    if (ours.length !== theirs.length) return path;
-    for (const [i, [step, value]] of ours.entries()) {
-      const [otherStep, otherValue] = theirs[i]!;
-      const difference = step === otherStep ? compare(value, otherValue, path + step) : path;
-      if (difference !== null) return difference;
-    }
-    return null;
-  };
-  return compare(left, right, name);
+    const children = childPairs(a, b, path, types);
+    if (children === null) return shortened(path);
+    for (const pair of children.reverse()) stack.push(pair);
+  }
+  return null;
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+/** Returns the children that remain to be compared, or null if the objects themselves differ. */
+function childPairs(a: object, b: object, path: string, types: RegisteredTypes): Pair[] | null {
+  const [type, otherType] = [typeOf(types, a), typeOf(types, b)];
+  if (type?.name !== otherType?.name) return null;
+  if (type !== undefined) return areEqualBytes(new Uint8Array(type.toBytes(a)), otherType!.toBytes(b)) ? [] : null;
+  if (tagOf(a) !== tagOf(b)) return null;
+  const [ours, theirs] = [partsOf(a), partsOf(b)];
+  if (ours.length !== theirs.length) return null;
+  return ours.map(([step, value], i) => {
+    const [otherStep, otherValue] = theirs[i]!;
+    return step === otherStep ? [value, otherValue, path + step] : [step, otherStep, path];
+  });
+}
+
+const shortened = (path: string): string =>
+  path.length <= MAX_PATH_LENGTH ? path : `${path.slice(0, MAX_PATH_LENGTH / 2)}…${path.slice(-MAX_PATH_LENGTH / 2)}`;
 
 /** Unlike `instanceof`, it also works for objects from another realm, such as Jest's. */
 const tagOf = (value: object): string => Object.prototype.toString.call(value).slice(8, -1);

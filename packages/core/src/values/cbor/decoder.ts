@@ -6,8 +6,9 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { MAJOR, MAX_DEPTH, TAG } from './format.js';
+import { MAJOR, TAG, TYPE_PREFIX } from './format.js';
 import { CborReader, EndOfInput, malformed } from './reader.js';
+import { BASIC_FORMAT, type ValueFormat } from '../value-format.js';
 
 /** A container that is being filled. An object or `Map` has two children per entry. */
 interface Frame {
@@ -24,6 +25,7 @@ interface Frame {
 const SHORT_ARRAY: readonly unknown[] = /* @__PURE__ */ Array.from({ length: 16 }, () => 0);
 
 export class Decoder {
+  private readonly format: ValueFormat;
   private value: unknown;
   private isComplete = false;
   private frame: Frame | null = null;
@@ -34,9 +36,13 @@ export class Decoder {
   /** That item is retried when its input has doubled, which keeps the cost of a long string linear. */
   private retryAtBytes = 0;
 
+  constructor(format: ValueFormat = BASIC_FORMAT) {
+    this.format = format;
+  }
+
   /** Decodes a value that extends from the offset `start` to the end of the bytes. */
-  static decodeWhole(bytes: Uint8Array, start: number): unknown {
-    const decoder = new Decoder();
+  static decodeWhole(bytes: Uint8Array, start: number, format?: ValueFormat): unknown {
+    const decoder = new Decoder(format);
     decoder.decode(bytes, start);
     return decoder.end();
   }
@@ -133,10 +139,12 @@ export class Decoder {
   }
 
   private readNamed(reader: CborReader, isShared: boolean): unknown {
-    const name = reader.expect('array') === 2 ? reader.expect('string') : '';
+    const name = reader.expect('array') === 2 ? reader.expect<string>('string') : '';
     if (name === 'dictionary')
       return this.open('Object', Object.create(null) as object, 2 * reader.expect<number>('map'), isShared);
     if (name === 'Date') return this.register(new Date(Number(reader.next())), isShared);
+    if (name.startsWith(TYPE_PREFIX))
+      return this.register(this.readRegistered(reader, name.slice(TYPE_PREFIX.length)), isShared);
     if (name !== 'utf16') throw malformed('it has an unknown type');
     let text = '';
     for (let left = reader.expect<number>('array'); left > 0; left--)
@@ -144,9 +152,17 @@ export class Decoder {
     return text;
   }
 
+  private readRegistered(reader: CborReader, name: string): object {
+    const type = this.format.types.find((each) => each.name === name);
+    if (type === undefined) throw new TypeError(
+      `The type "${name.slice(0, 100)}" is not registered. List it in the definition's types on all members, and pass the definition to connect().`,
+    );
+    return type.fromBytes(reader.expect('bytes'));
+  }
+
   private open(kind: Frame['kind'], container: object, childCount: number, isShared: boolean): object {
     const depth = (this.frame?.depth ?? 0) + 1;
-    if (depth > MAX_DEPTH && childCount > 0) throw malformed('it is nested too deeply');
+    if (depth > this.format.maxDepth && childCount > 0) throw malformed('it is nested too deeply');
     this.frame = { parent: this.frame, depth, kind, container, childCount, filled: 0, key: undefined };
     return this.register(container, isShared);
   }

@@ -1,6 +1,6 @@
 /** The second pass of encoding. It writes a value that the scanner has accepted. */
 import { hexToBytes } from '@noble/hashes/utils.js';
-import { BYTES_PER_STEP, isObject, MAJOR, SIMPLE, TAG } from './format.js';
+import { BYTES_PER_STEP, isObject, MAJOR, SIMPLE, TAG, TYPE_PREFIX } from './format.js';
 import { type Source, Walker } from './walker.js';
 import type { CborWriter } from './writer.js';
 
@@ -52,9 +52,11 @@ export class Encoder extends Walker {
   private object(value: object): void {
     const { writer } = this;
     const kind = this.kindOf(value);
-    if (kind === 'Uint8Array') {
-      this.stepsLeft -= Math.floor((value as Uint8Array).length / BYTES_PER_STEP);
-      writer.bytes(value as Uint8Array);
+    if (kind === 'Uint8Array') this.bytes(value as Uint8Array);
+    else if (kind === 'registered') {
+      const { name, toBytes } = this.registeredTypeOf(value)!;
+      this.named(TYPE_PREFIX + name);
+      this.bytes(toBytes(value));
     } else if (kind === 'Date') {
       this.named('Date');
       writer.number((value as Date).getTime());
@@ -65,6 +67,11 @@ export class Encoder extends Walker {
       const size = this.enter(value, kind);
       writer.head(kind === 'Array' || kind === 'Set' ? MAJOR.array : MAJOR.map, size);
     }
+  }
+
+  private bytes(bytes: Uint8Array): void {
+    this.stepsLeft -= Math.floor(bytes.length / BYTES_PER_STEP);
+    this.writer.bytes(bytes);
   }
 
   private string(text: string): void {

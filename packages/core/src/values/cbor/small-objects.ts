@@ -7,26 +7,26 @@
  * The rule is part of format level 3: changing it changes checksums.
  */
 import { isObject } from './format.js';
-import { Walker } from './walker.js';
+import { type Source, Walker } from './walker.js';
 
 /** Maximum number of values, characters and bytes. It bounds the repeated work, and excludes cycles. */
 const MAX_SIZE = 256;
 
 /** Removes the small objects from a set of shared ones. It can pause after each. */
-export function* removeSmallObjects(shared: Set<object>): Generator<undefined, void> {
+export function* removeSmallObjects(shared: Set<object>, { format }: Source): Generator<undefined, void> {
   const wide = new Set<object>();
   for (const value of shared) {
-    if (new Sizer(value, wide).isSmall()) shared.delete(value);
+    if (new Sizer({ value, name: 'state', isState: true, format }, wide).isSmall()) shared.delete(value);
     yield;
   }
 }
 
 class Sizer extends Walker {
-  /** Objects with too many children. Many records may refer to one, and listing its keys for each would be quadratic. */
+  /** Objects with too many children or bytes. Many records may refer to one, and measuring it for each would be quadratic. */
   private readonly wide: Set<object>;
 
-  constructor(value: object, wide: Set<object>) {
-    super({ value, name: 'state', isState: true });
+  constructor(source: Source, wide: Set<object>) {
+    super(source);
     this.wide = wide;
   }
 
@@ -40,7 +40,11 @@ class Sizer extends Walker {
     const kind = this.kindOf(value);
     if (kind === 'Uint8Array') this.stepsLeft -= (value as Uint8Array).length;
     else if (this.wide.has(value)) this.stepsLeft = -1;
-    else if (this.enter(value, kind) > MAX_SIZE) this.wide.add(value);
+    else if (kind === 'registered') {
+      const { length } = this.registeredTypeOf(value)!.toBytes(value);
+      this.stepsLeft -= length;
+      if (length > MAX_SIZE) this.wide.add(value);
+    } else if (this.enter(value, kind) > MAX_SIZE) this.wide.add(value);
   }
 
   protected override visitKey(key: string): void {

@@ -1,9 +1,10 @@
 /** A depth-first traversal of a value that can pause at any point, because it keeps its own stack. */
 import { type BuiltInClass, builtInClassOf, isUint8Array } from '@dsys/codec';
 import { isObject, MAX_DEPTH } from './format.js';
+import { BASIC_FORMAT, FULL_VALUES_LEVEL, type RegisteredType, typeOf, type ValueFormat } from '../value-format.js';
 
 /** A `dictionary` is an object without a prototype. */
-export type Kind = BuiltInClass | 'dictionary';
+export type Kind = BuiltInClass | 'dictionary' | 'registered';
 
 /** A value to serialize. */
 export interface Source {
@@ -12,6 +13,8 @@ export interface Source {
   readonly name: string;
   /** Whether to reject a `Buffer`. It is decoded as a `Uint8Array`, which has different methods. */
   readonly isState: boolean;
+  /** The default is {@link BASIC_FORMAT}. */
+  readonly format?: ValueFormat | undefined;
 }
 
 /** A container whose children are being visited. A `Map` has two children per entry. */
@@ -27,16 +30,25 @@ interface Frame {
   entry: readonly [unknown, unknown] | null;
 }
 
+/** Sessions store the errors of results, so their messages in the basic format must never change. */
+const USE_BUILT_INS = 'Use JSON values, Map, Set, Date, bigint or Uint8Array.';
+const REGISTER_CLASS = "A class must be in the definition's types, on all members.";
+const RAISE_LEVEL = `Linked records count as nested. Format level ${FULL_VALUES_LEVEL} has no such limit: upgrade all members, and set maxFormatLevel to ${FULL_VALUES_LEVEL}.`;
+/** A path through linked records is cut to this many steps at each end. */
+const PATH_END_STEPS = 5;
+
 export abstract class Walker {
   /** Number of containers around the current value. */
   protected depth = 0;
   protected stepsLeft = 0;
   protected readonly source: Source;
+  private readonly format: ValueFormat;
   private frame: Frame | null = null;
   private hasStarted = false;
 
   constructor(source: Source) {
     this.source = source;
+    this.format = source.format ?? BASIC_FORMAT;
   }
 
   /**
@@ -92,21 +104,34 @@ export abstract class Walker {
 
   /** Validates the current object, and returns its kind. */
   protected kindOf(value: object): Kind {
-    if (this.depth >= MAX_DEPTH) throw this.unsupported(`nested deeper than ${MAX_DEPTH} levels`, 3);
+    if (this.depth >= this.format.maxDepth) throw this.tooDeep();
     const kind = builtInClassOf(value);
     if (kind !== null) return kind;
     if (Object.getPrototypeOf(value) === null && !Array.isArray(value)) return 'dictionary';
+    if (this.registeredTypeOf(value) !== undefined) return 'registered';
     if (!this.source.isState && isUint8Array(value)) return 'Uint8Array';
-    throw this.unsupported(`an instance of ${value.constructor?.name ?? 'a class'}`);
+    const remedy = this.format === BASIC_FORMAT ? USE_BUILT_INS : `${USE_BUILT_INS} ${REGISTER_CLASS}`;
+    throw this.unsupported(`an instance of ${value.constructor?.name ?? 'a class'}`, remedy);
+  }
+
+  protected registeredTypeOf(value: object): RegisteredType | undefined {
+    return typeOf(this.format.types, value);
   }
 
   /** Returns the error for the current value. */
-  protected unsupported(what: string, maxPathLength: number = this.depth): TypeError {
+  protected unsupported(what: string, remedy: string = USE_BUILT_INS, maxPathLength: number = this.depth): TypeError {
     const path: string[] = [];
-    for (let frame = this.frame; frame !== null; frame = frame.parent) path.unshift(accessorOf(currentKey(frame)));
+    for (let frame = this.frame; frame !== null; frame = frame.parent) path.push(accessorOf(currentKey(frame)));
+    path.reverse();
+    if (path.length > MAX_DEPTH) path.splice(PATH_END_STEPS, path.length - 2 * PATH_END_STEPS, '…');
     return new TypeError(
-      `${this.source.name}${path.slice(0, maxPathLength).join('')} cannot be serialized, because it is ${what}. Use JSON values, Map, Set, Date, bigint or Uint8Array.`,
+      `${this.source.name}${path.slice(0, maxPathLength).join('')} cannot be serialized, because it is ${what}. ${remedy}`,
     );
+  }
+
+  private tooDeep(): TypeError {
+    const remedy = this.source.isState ? RAISE_LEVEL : USE_BUILT_INS;
+    return this.unsupported(`nested deeper than ${this.format.maxDepth} levels`, remedy, 3);
   }
 
   private nextChild(frame: Frame): unknown {

@@ -1,0 +1,55 @@
+/** The public types of a definition's `types`. */
+
+/** A class whose instances serialize themselves, such as `HyperLogLog`. Instances of its subclasses do not match. */
+export interface SerializableClass {
+  /** The methods of an instance. */
+  readonly prototype: {
+    /** Returns the same bytes for equal values, in every process. */
+    toBytes(): Uint8Array;
+  };
+  /** Returns an instance that behaves exactly like the serialized one. It must throw if the bytes are invalid. */
+  fromBytes(bytes: Uint8Array): object;
+}
+
+/** The options of a registered type. */
+export interface ValueTypeOptions {
+  /**
+   * Maximum total size of this type's values in the arguments of one call, in bytes. A value counts as its serialized
+   * size or, if that is larger, its `memoryBytes` property. Set it only if `fromBytes` validates untrusted input.
+   *
+   * @defaultValue 0, so the type is not allowed in arguments
+   */
+  readonly maxArgumentBytes?: number;
+}
+
+/** A class with options. */
+export interface ClassType extends ValueTypeOptions {
+  /** The class. */
+  readonly class: SerializableClass;
+}
+
+/**
+ * The encoding of a class that has no `toBytes` and `fromBytes` methods. All three functions must be deterministic.
+ *
+ * @example
+ * ```ts
+ * import type { CustomType } from '@dsys/core/service';
+ *
+ * export const int8: CustomType = {
+ *   is: (value) => value instanceof Int8Array,
+ *   toBytes: (value: Int8Array) => new Uint8Array(value),
+ *   fromBytes: (bytes) => new Int8Array(bytes),
+ * };
+ * ```
+ */
+export interface CustomType extends ValueTypeOptions {
+  /** Returns whether an object has this type. Plain objects and the classes that need no registration never match. */
+  is(value: object): boolean;
+  /** Returns the same bytes for equal values, in every process. */
+  toBytes(value: object): Uint8Array;
+  /** Returns a value that behaves exactly like the serialized one. It must throw if the bytes are invalid. */
+  fromBytes(bytes: Uint8Array): object;
+}
+
+/** Registered types by name. A name has up to 64 letters, digits, `_`, `.` or `-`, and is stored with each value. */
+export type ValueTypes = Readonly<Record<string, SerializableClass | ClassType | CustomType>>;

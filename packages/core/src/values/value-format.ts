@@ -1,0 +1,47 @@
+/** What a serialized value may contain besides the built-in types, and how deep it may be. */
+import { builtInClassOf } from '@dsys/codec';
+import { MAX_DEPTH } from './cbor/format.js';
+
+/** The format level from which states and results may have registered types and any depth. */
+export const FULL_VALUES_LEVEL = 5;
+
+/** A validated entry of a definition's `types`. The codec treats its values as opaque bytes. */
+export interface RegisteredType {
+  readonly name: string;
+  /** It is 0 if the type may not be an argument. */
+  readonly maxArgumentBytes: number;
+  readonly is: (value: object) => boolean;
+  readonly toBytes: (value: object) => Uint8Array;
+  readonly fromBytes: (bytes: Uint8Array) => object;
+}
+
+/** Sorted by name, so that all members choose the same type for a value that matches several. */
+export type RegisteredTypes = readonly RegisteredType[];
+
+export interface ValueFormat {
+  readonly types: RegisteredTypes;
+  /** Maximum length of the path of a depth-first traversal. In linked records, that path can pass through all of them. */
+  readonly maxDepth: number;
+}
+
+export const MAX_TYPES = 100;
+export const NO_TYPES: RegisteredTypes = [];
+
+/** The format that every release can read. */
+export const BASIC_FORMAT: ValueFormat = { types: NO_TYPES, maxDepth: MAX_DEPTH };
+
+/** No heap holds a deeper value. Unlike infinity, V8 compares it as a small integer. */
+const ANY_DEPTH = 2 ** 30 - 1;
+
+/** The format of states and results from {@link FULL_VALUES_LEVEL} on. */
+export const fullFormat = (types: RegisteredTypes): ValueFormat => ({ types, maxDepth: ANY_DEPTH });
+
+/** Arguments keep the depth limit at every level, because a command may recurse into them. */
+export const argumentFormat = (types: RegisteredTypes): ValueFormat =>
+  types.length === 0 ? BASIC_FORMAT : { types, maxDepth: MAX_DEPTH };
+
+/** Returns an object's registered type. Plain objects and the built-in classes never have one. */
+export function typeOf(types: RegisteredTypes, value: object): RegisteredType | undefined {
+  if (types.length === 0 || builtInClassOf(value) !== null || Object.getPrototypeOf(value) === null) return undefined;
+  return types.find((type) => type.is(value));
+}
