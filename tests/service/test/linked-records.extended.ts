@@ -1,0 +1,1 @@
+import './linked-records.test.js';
