@@ -1396,9 +1396,21 @@ importers:
 
   tests/service:
     devDependencies:
+      '@dsys/bloom':
+        specifier: workspace:^
+        version: link:../../packages/bloom
+      '@dsys/cms':
+        specifier: workspace:^
+        version: link:../../packages/cms
       '@dsys/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@dsys/hashring':
+        specifier: workspace:^
+        version: link:../../packages/hashring
+      '@dsys/hll':
+        specifier: workspace:^
+        version: link:../../packages/hll
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../machine-kit

@@ -1,8 +1,9 @@
 /** The type check fails if commands, queries or results lose their inferred types. This file is never run. */
+
+import { Ring } from '@dsys/hashring';
+import { HyperLogLog } from '@dsys/hll';
 import { connect, defineService, replicate } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
-import { HyperLogLog } from '@dsys/hll';
-import { Ring } from '@dsys/hashring';
 import { pageViews } from './page-views.js';
 
 const shop = defineService({

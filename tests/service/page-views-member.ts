@@ -2,7 +2,11 @@
 import { replicate } from '@dsys/raft/service';
 import { bytesOf, pageViews } from './page-views.js';
 
-const { id, dir, members } = JSON.parse(process.argv[2]!) as { id: string; dir: string; members: Record<string, string> };
+const { id, dir, members } = JSON.parse(process.argv[2]!) as {
+  id: string;
+  dir: string;
+  members: Record<string, string>;
+};
 process.on('disconnect', () => process.exit());
 const settings = { name: 'views', maxFormatLevel: 5, checkIntervalMs: 100, timeoutMs: 300_000, log: () => undefined };
 const db = await replicate({ ...pageViews, ...settings, id, dir, members });

@@ -113,3 +113,10 @@ test('a short input that claims a huge size allocates nothing', () => {
     }
   }
 });
+
+test('a top-k list returns the same strings before and after a round trip', () => {
+  for (const list of [TopK.spaceSaving({ capacity: 4 }), TopK.countMin({ k: 4, width: 64, depth: 2 })]) {
+    list.addMany(['a\ud800', '\udc00b', '😀', '\ufeffc']);
+    expect(TopK.fromBytes(list.toBytes()).top()).toEqual(list.top());
+  }
+});

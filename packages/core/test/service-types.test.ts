@@ -122,7 +122,7 @@ test.each<[unknown, string]>([
   [{ b: { ...custom, fromBytes: () => null } }, 'types.b.fromBytes must be a value of that type'],
   [{ b: { ...custom, fromBytes: () => box(9) } }, 'other bytes after a round trip'],
   [{ b: Crate }, 'types.b.fromBytes must be a value of that type'],
-  [manyTypes(100), "an instance of Crate. Use JSON values, Map, Set, Date, bigint or Uint8Array. A class must be in"],
+  [manyTypes(100), 'an instance of Crate. Use JSON values, Map, Set, Date, bigint or Uint8Array. A class must be in'],
 ])('an invalid definition is refused with its cause (%#)', (given, text) => {
   expect(() => typesOf(given, [new Crate(Uint8Array.of(1))])).toThrow(text);
 });

@@ -1,6 +1,6 @@
 import { defineService } from '@dsys/core/service';
-import { testCluster } from '@dsys/raft/service-testing';
 import { extended, test } from '@dsys/machine-kit';
+import { testCluster } from '@dsys/raft/service-testing';
 import { expect } from 'vitest';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS, virtualCluster } from './virtual-cluster.js';

@@ -32,7 +32,9 @@ async function processes() {
     async start(id: string, node: Node, folder = id) {
       await kill(id);
       const options = JSON.stringify({ id, members, dir: join(root, folder) });
-      const child = spawn(node.path, [...bundles.argv(PROGRAM), options], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+      const child = spawn(node.path, [...bundles.argv(PROGRAM), options], {
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      });
       children.set(id, { child, exited: once(child, 'exit') });
       await reply(id);
     },
@@ -66,7 +68,8 @@ test.skipIf(NODE_24 === undefined && process.env['DSYS_DEMAND'] !== '1')(
       model.visitors.get('/30')!.merge(visitorsOf(`merged ${round}`));
       await client.call.merge('/30', visitorsOf(`merged ${round}`));
       expect(await client.query.estimate('/22')).toBeCloseTo(model.visitors.get('/22')!.estimate());
-      for (const id of IDS) expect(await request(id, 'state'), id).toEqual({ bytes: bytesOf(model), hasDiverged: false });
+      for (const id of IDS)
+        expect(await request(id, 'state'), id).toEqual({ bytes: bytesOf(model), hasDiverged: false });
     }
 
     await writeAndCompare(1);

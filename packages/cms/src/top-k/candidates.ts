@@ -10,6 +10,7 @@
  */
 import { type Key, xxh64Lanes } from '@dsys/hash';
 import { outOfRange } from '../errors.js';
+import { wellFormed } from './stored-key.js';
 
 /** Maximum number of keys that are tracked. */
 export const MAX_CAPACITY: number = 2 ** 22;
@@ -113,7 +114,7 @@ export class Candidates {
     const slots = Array.from({ length: this.size }, (_, slot) => slot);
     return slots
       .sort((a, b) => (this.#isBelow(a, b) ? 1 : -1))
-      .map((slot) => ({ key: this.keys[slot]!, count: this.counts[slot]!, extra: this.extras[slot]! }));
+      .map((slot) => ({ key: wellFormed(this.keys[slot]!), count: this.counts[slot]!, extra: this.extras[slot]! }));
   }
 
   /**

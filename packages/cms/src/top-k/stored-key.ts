@@ -21,8 +21,6 @@ import { outOfRange, wrongType } from '../errors.js';
 /** Maximum length of a stored key, in bytes. */
 export const MAX_KEY_BYTES: number = 64 * 1024;
 
-const UNPAIRED_SURROGATES = /\p{Surrogate}/gu;
-
 const STRING = 0;
 const BYTES = 1;
 const INTEGER = 2;
@@ -36,14 +34,16 @@ export function storedKey(key: Key): Key {
   if (typeof key === 'string') {
     // A UTF-16 code unit takes at most three bytes in UTF-8, so only long strings need to be encoded for this check.
     if (3 * key.length > MAX_KEY_BYTES && keyBytes(key).length > MAX_KEY_BYTES) throw tooLong(key);
-    // The key's bytes have U+FFFD for an unpaired surrogate, so a restored list would otherwise return another key.
-    return key.replace(UNPAIRED_SURROGATES, '\ufffd');
+    return key;
   }
   if (typeof key !== 'object') return key;
   if (!ArrayBuffer.isView(key)) throw wrongType('key', 'an unhashed key, because the list returns its keys', key);
   if (key.length > MAX_KEY_BYTES) throw tooLong(key);
   return Uint8Array.from(key);
 }
+
+/** A key's bytes have U+FFFD for an unpaired surrogate. A list returns that form both before and after it is restored. */
+export const wellFormed = (key: Key): Key => (typeof key === 'string' ? key.replace(/\p{Surrogate}/gu, '\ufffd') : key);
 
 const tooLong = (key: string | Uint8Array): RangeError =>
   outOfRange('key', `at most ${MAX_KEY_BYTES} bytes long`, `one of ${key.length}`);

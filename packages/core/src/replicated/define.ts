@@ -18,13 +18,20 @@ import type { Commands, Migration, ServiceDefinition, ValueTypes } from './types
  * });
  * ```
  */
-export function defineService<S extends object, C extends Commands<S>, Q = unknown, P = never, T extends ValueTypes = never>(
+export function defineService<
+  S extends object,
+  C extends Commands<S>,
+  Q = unknown,
+  P = never,
+  T extends ValueTypes = never,
+>(
   definition: ServiceDefinition<S, C, Q, P> & { readonly types?: T },
 ): {
   readonly state: S;
   readonly commands: C;
   readonly queries: unknown extends Q ? Record<never, never> : Q;
-} & ([P] extends [never] ? unknown : Migration<S, P>) & ([T] extends [never] ? unknown : Readonly<Record<'types', T>>) {
+} & ([P] extends [never] ? unknown : Migration<S, P>) &
+  ([T] extends [never] ? unknown : Readonly<Record<'types', T>>) {
   const queries = requireOptions(definition).queries ?? ({} as Q);
   handlersOf({ ...definition, queries });
   return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T>>;

@@ -11,7 +11,7 @@ import { isObject } from './cbor/format.js';
 import { Scanner } from './cbor/scanner.js';
 import type { Source, Walker } from './cbor/walker.js';
 import { CborWriter } from './cbor/writer.js';
-import { type ValueFormat } from './value-format.js';
+import type { ValueFormat } from './value-format.js';
 
 const MAX_SPARE_BYTES = 2 ** 16;
 /** An empty writer for the next call, because allocating one takes longer than encoding a small value. */
@@ -50,7 +50,9 @@ function completed<W extends Walker>(walker: W): W {
 
 /** Returns a deep copy with the same rules as {@link encodeValue}. */
 export const copyValue = <T>(value: T, name: string, format?: ValueFormat): T =>
-  isObject(value) || typeof value === 'function' ? (decodeValue(encodeValue(value, name, false, format), format) as T) : value;
+  isObject(value) || typeof value === 'function'
+    ? (decodeValue(encodeValue(value, name, false, format), format) as T)
+    : value;
 
 /**
  * Deserializes the output of {@link encodeValue}. The result shares no memory with `bytes`.
@@ -62,7 +64,8 @@ export function decodeValue(bytes: Uint8Array, format?: ValueFormat): unknown {
 }
 
 /** Like {@link decodeValue}, for the bytes from an offset on. Creating a view would cost as much as decoding a small value. */
-export const decodeValueAt = (bytes: Uint8Array, start: number, format?: ValueFormat): unknown => Decoder.decodeWhole(bytes, start, format);
+export const decodeValueAt = (bytes: Uint8Array, start: number, format?: ValueFormat): unknown =>
+  Decoder.decodeWhole(bytes, start, format);
 
 /** Whether every release can decode these bytes. */
 export function isInBasicFormat(bytes: Uint8Array): boolean {

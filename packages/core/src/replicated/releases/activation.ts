@@ -10,11 +10,11 @@
  */
 
 import type { NodeId } from '@dsys/transport';
+import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
 import type { Registry } from '../registry.js';
 import { ATTEMPTS_LEVEL, NO_MIGRATIONS } from './attempt-format.js';
 import { type Deployment, RELEASES_LEVEL, type ReleaseCommand, type Releases, type Versions } from './format.js';
 import { isNewer, newestCommon } from './versions.js';
-import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
 
 export const releasesAt = (active: Versions): Releases => ({ active, deployments: [], isRequested: false });
 

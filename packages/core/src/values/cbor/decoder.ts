@@ -6,9 +6,9 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import { BASIC_FORMAT, type ValueFormat } from '../value-format.js';
 import { MAJOR, TAG, TYPE_PREFIX } from './format.js';
 import { CborReader, EndOfInput, malformed } from './reader.js';
-import { BASIC_FORMAT, type ValueFormat } from '../value-format.js';
 
 /** A container that is being filled. An object or `Map` has two children per entry. */
 interface Frame {
@@ -154,9 +154,10 @@ export class Decoder {
 
   private readRegistered(reader: CborReader, name: string): object {
     const type = this.format.types.find((each) => each.name === name);
-    if (type === undefined) throw new TypeError(
-      `The type "${name.slice(0, 100)}" is not registered. List it in the definition's types on all members, and pass the definition to connect().`,
-    );
+    if (type === undefined)
+      throw new TypeError(
+        `The type "${name.slice(0, 100)}" is not registered. List it in the definition's types on all members, and pass the definition to connect().`,
+      );
     return type.fromBytes(reader.expect('bytes'));
   }
 

@@ -1,7 +1,7 @@
 /** A depth-first traversal of a value that can pause at any point, because it keeps its own stack. */
 import { type BuiltInClass, builtInClassOf, isUint8Array } from '@dsys/codec';
-import { isObject, MAX_DEPTH } from './format.js';
 import { BASIC_FORMAT, FULL_VALUES_LEVEL, type RegisteredType, typeOf, type ValueFormat } from '../value-format.js';
+import { isObject, MAX_DEPTH } from './format.js';
 
 /** A `dictionary` is an object without a prototype. */
 export type Kind = BuiltInClass | 'dictionary' | 'registered';
