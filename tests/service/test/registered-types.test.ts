@@ -114,9 +114,9 @@ describe('deploying a type', () => {
     await s.run(s.start('n3', { types }));
     for (const { call } of callers) expect((await s.run(call.keep(visitorsOf())))[0]).toBeInstanceOf(HyperLogLog);
     expect(s.member('n1').status().release!.active.types).toEqual(['hll']);
-    await expect(s.run(s.start('n3'))).rejects.toMatchObject(refusal('uses the type "hll"'));
+    await expect(s.run(s.start('n3'))).rejects.toMatchObject({ cause: refusal('uses the type "hll"') });
     await s.run((await s.run(s.start('n3', { types }))).snapshot());
-    await expect(s.run(s.start('n3'))).rejects.toMatchObject(refusal('uses the type "hll"'));
+    await expect(s.run(s.start('n3'))).rejects.toMatchObject({ cause: refusal('uses the type "hll"') });
   });
 
   test.each([2, 4])('from format level %i holds the new code back until level 5', async (maxFormatLevel) => {

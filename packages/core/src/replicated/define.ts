@@ -1,6 +1,6 @@
 import { requireOptions } from '@dsys/codec';
 import { handlersOf } from './definition.js';
-import type { Commands, Migration, ServiceDefinition, ValueTypes } from './types.js';
+import type { Commands, Migration, ServiceDefinition } from './types.js';
 
 /**
  * Returns a service's definition with inferred types. Use it to share one definition between members, clients and tests.
@@ -18,20 +18,14 @@ import type { Commands, Migration, ServiceDefinition, ValueTypes } from './types
  * });
  * ```
  */
-export function defineService<
-  S extends object,
-  C extends Commands<S>,
-  Q = unknown,
-  P = never,
-  T extends ValueTypes = never,
->(
+export function defineService<S extends object, C extends Commands<S>, Q = unknown, P = never, T = unknown>(
   definition: ServiceDefinition<S, C, Q, P> & { readonly types?: T },
 ): {
   readonly state: S;
   readonly commands: C;
   readonly queries: unknown extends Q ? Record<never, never> : Q;
 } & ([P] extends [never] ? unknown : Migration<S, P>) &
-  ([T] extends [never] ? unknown : Readonly<Record<'types', T>>) {
+  (unknown extends T ? unknown : Readonly<Record<'types', T>>) {
   const queries = requireOptions(definition).queries ?? ({} as Q);
   handlersOf({ ...definition, queries });
   return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T>>;
