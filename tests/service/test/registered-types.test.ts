@@ -125,6 +125,7 @@ describe('deploying a type', () => {
     await s.run(s.member('n1').members.add('n4', 'n4'));
     for (const id of IDS) await s.run(s.start(id, { ...approximate, ...LEVEL_5 }));
     await s.advance(1_000);
+    await expect(s.run(s.member('n1').activate())).rejects.toMatchObject(rejected('but the cluster is at level'));
     const active = () => s.member('n1').status().release!.active;
     expect(active()).toEqual({ stateVersion: 1, commands: { visit: 1 } });
     await s.run(s.member('n1').members.remove('n4'));

@@ -1,8 +1,8 @@
 /** The log entries and the snapshot field of releases. They belong to format level 3, unless noted otherwise. */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
-import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.js';
 import { MAX_TYPES } from '../../values/value-format.js';
+import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.js';
 
 /** The format level from which releases are activated through the log. */
 export const RELEASES_LEVEL = 3;
@@ -88,8 +88,17 @@ const includingTypes = <T>({ write, read }: f.Plain<T>): f.Plain<T> => ({
   },
 });
 
-export const VERSIONS: f.Plain<Versions> = f.struct<Versions>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, types: TYPES });
-const MANIFEST = f.struct<Manifest>({ stateVersion: f.positive, commands: IMPLEMENTATIONS, queries: IMPLEMENTATIONS, types: TYPES });
+export const VERSIONS: f.Plain<Versions> = f.struct<Versions>({
+  stateVersion: f.positive,
+  commands: IMPLEMENTATIONS,
+  types: TYPES,
+});
+const MANIFEST = f.struct<Manifest>({
+  stateVersion: f.positive,
+  commands: IMPLEMENTATIONS,
+  queries: IMPLEMENTATIONS,
+  types: TYPES,
+});
 const DEPLOYMENT = f.struct<Deployment>({
   id: NAME,
   diskId: RANDOM_ID,
@@ -118,5 +127,7 @@ export const RELEASE_COMMANDS: { readonly [C in ReleaseCommand as C['type']]: f.
 export const isReleaseCommand = (command: { readonly type: string }): command is ReleaseCommand =>
   command.type in RELEASE_COMMANDS;
 
-export const isReleaseCreation = (command: { readonly type: string }): command is Extract<ReleaseCommand, { readonly state: Uint8Array }> =>
+export const isReleaseCreation = (command: {
+  readonly type: string;
+}): command is Extract<ReleaseCommand, { readonly state: Uint8Array }> =>
   command.type === 'createRelease' || command.type === 'createWithTypes';
