@@ -32,6 +32,7 @@ export type NotAppliedCode =
   | 'bad-value'
   | 'unsupported-command'
   | 'migration-pending'
+  | 'diverged'
   | 'rejected'
   | StoreFailureCode;
 
@@ -59,7 +60,7 @@ export class NotApplied extends BrandedError {
 }
 
 /** The reason why a caller stopped waiting for a command that was already sent. */
-export type OutcomeUnknownCode = 'timeout' | 'aborted' | 'closed' | 'session-expired' | StoreFailureCode;
+export type OutcomeUnknownCode = 'timeout' | 'aborted' | 'closed' | 'session-expired' | 'diverged' | StoreFailureCode;
 
 /**
  * The command may have been applied, or may still be. It is applied at most once, but a new call is a new command.

@@ -1,0 +1,127 @@
+/**
+ * Lets a repair read or replace a state machine between two batches of entries, unseen by the protocol. The protocol's own
+ * snapshot transfer cannot repair a member, because it ignores a snapshot of entries that the member has committed.
+ *
+ * A donor's state is older than the member's by the time that it arrives. So the member records the entries that it applies
+ * during the transfer, and applies them again to the new state. Its applied index, log and vote never change.
+ */
+import { SnapshotRefused } from '../../failure-marks.js';
+import type { Entry } from '../../output.js';
+import type { StateMachine } from '../../state-machine.js';
+import type { Quarantine } from './quarantine.js';
+
+/** The state, registry and sessions after the entry at `index`. */
+export interface StateCopy {
+  readonly index: number;
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+type Guard = Pick<Quarantine, 'keepState' | 'onReplaced' | 'stage'>;
+
+export class ReplaceableMachine implements StateMachine {
+  /** Index of the latest entry or snapshot that the protocol has passed in. */
+  index = 0;
+  /** Whether the protocol is installing a snapshot. */
+  isRestoring = false;
+  /** Whether the state may be older than the node's applied index. */
+  isReplacing = false;
+  /** Ends the initial wait. Call it once the member listens for the node's failure, which the first entry can cause. */
+  open: () => void = () => undefined;
+  private readonly machine: StateMachine;
+  private readonly quarantine: Guard;
+  /** Pending while the machine is in use. It never rejects. */
+  private busy: Promise<void> | null = null;
+  /** All batches after the index `from`. */
+  private recording: { readonly from: number; readonly batches: (readonly Entry[])[] } | null = null;
+
+  constructor(machine: StateMachine, quarantine: Guard) {
+    this.machine = machine;
+    this.quarantine = quarantine;
+    void this.occupy(new Promise<void>((resolve) => (this.open = resolve)));
+  }
+
+  apply(entries: readonly Entry[]): ReturnType<StateMachine['apply']> {
+    if (this.busy !== null) return this.busy.then(() => this.apply(entries));
+    this.index = entries.at(-1)!.index;
+    this.recording?.batches.push(entries);
+    const results = this.machine.apply(entries);
+    return 'then' in results ? this.occupy(results) : results;
+  }
+
+  /** An excluded member keeps its log, because it may have to lead, and could not send a snapshot instead. */
+  async *snapshot(): AsyncGenerator<Uint8Array> {
+    const { stage } = this.quarantine;
+    if (this.isReplacing || (stage !== 'serving' && stage !== 'confirmed'))
+      throw new SnapshotRefused('this member takes no snapshot until its diverged state has been repaired');
+    yield* this.machine.snapshot();
+  }
+
+  restore(chunks: AsyncIterable<Uint8Array>, point: { readonly index: number }): Promise<void> {
+    return this.exclusively(async () => {
+      // The protocol has already adopted the snapshot, so a full disk cannot postpone it.
+      if (this.index > 0) await this.keepState().catch(() => undefined);
+      this.recording = null;
+      this.index = point.index;
+      this.isRestoring = true;
+      await this.machine.restore(chunks, point);
+      this.isRestoring = false;
+    });
+  }
+
+  /** Returns a copy for another member. Read it to its end, or call `return`. */
+  capture(): Promise<{ index: number; first: Uint8Array; rest: AsyncIterator<Uint8Array> }> {
+    return this.exclusively(async () => {
+      const rest = this.machine.snapshot()[Symbol.asyncIterator]();
+      return { index: this.index, first: (await rest.next()).value, rest };
+    });
+  }
+
+  /** Call it before a copy is requested. */
+  startRecording(): void {
+    this.recording = { from: this.index, batches: [] };
+  }
+
+  /** Writes the present state to disk. Call it before `replace`. */
+  keep(): Promise<void> {
+    return this.exclusively(() => this.keepState());
+  }
+
+  /**
+   * Replaces the state. Resolves with false if the recording does not connect the copy to the applied index.
+   *
+   * @param pause - Called between batches, so that the protocol keeps running.
+   * @throws Error if the copy cannot be restored, or an entry cannot be applied. The member must then stop.
+   */
+  replace({ index, chunks }: StateCopy, pause: () => Promise<void> | undefined): Promise<boolean> {
+    return this.exclusively(async () => {
+      const { recording } = this;
+      if (recording === null || index < recording.from || index > this.index) return false;
+      this.recording = null;
+      this.isReplacing = true;
+      await this.machine.restore(chunks);
+      this.quarantine.onReplaced();
+      for (const batch of recording.batches) {
+        await this.machine.apply(batch.filter((entry) => entry.index > index));
+        await pause();
+      }
+      this.isReplacing = false;
+      return true;
+    });
+  }
+
+  private keepState(): Promise<void> {
+    return this.quarantine.keepState(this.index, () => this.machine.snapshot());
+  }
+
+  private exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return this.busy === null ? this.occupy(work()) : this.busy.then(() => this.exclusively(work));
+  }
+
+  private occupy<T>(work: Promise<T>): Promise<T> {
+    const release = (): void => {
+      this.busy = null;
+    };
+    this.busy = work.then(release, release);
+    return work;
+  }
+}
