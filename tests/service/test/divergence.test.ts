@@ -295,6 +295,44 @@ test("a learner's report does not count, but a learner can be outvoted", async (
   await s.until(() => s.isExcluded('n3') && s.isExcluded('n4'));
 });
 
+describe('a replay with an edited migration', () => {
+  const times = (factor: number) => ({
+    stateVersion: 2,
+    previous: counter,
+    migrate: (state: typeof counter.state) => ({ ...state, count: factor * state.count }),
+  });
+  async function migrated(ids: string[]) {
+    const s = await scenario('Raft', { maxFormatLevel: 5, ids });
+    const startAll = (factor: number) => s.run(Promise.all(ids.map((id) => s.start(id, times(factor)))));
+    await s.run(s.member('n1').call.add(1));
+    await startAll(100);
+    await s.run(s.member('n1').activate());
+    return { ...s, startAll, count: () => s.run(s.member('n1').query.count()) };
+  }
+
+  test('is repaired before the member serves', async () => {
+    const s = await migrated(IDS);
+    await s.run(s.start('n1', times(10)));
+    expect(await s.count()).toBe(100);
+  });
+
+  test('is never served even if all members agree on it, and the previous code recovers', async () => {
+    const s = await migrated(IDS);
+    const starts = IDS.map((id) => s.startInBackground(id, times(10)));
+    await s.until(() => s.logs.some((line) => line.includes('no other voter is serving')));
+    expect(starts.map(({ isReady }) => isReady)).toEqual([false, false, false]);
+    await s.startAll(100);
+    expect(await s.count()).toBe(100);
+  });
+
+  test('stops a single member, and the previous code recovers', async () => {
+    const s = await migrated(['n1']);
+    await expect(s.startAll(10)).rejects.toMatchObject({ code: 'replay-mismatch' });
+    await s.startAll(100);
+    expect(await s.count()).toBe(100);
+  });
+});
+
 test("a shard's outvoted member passes no values to other shards, and is repaired by its rollback", async () => {
   const { cluster, db, run, advance, balances } = await shardedBank({ members: IDS });
   const deposit: typeof bank.commands.deposit = ([account], amount) => (account.balance += 100 * amount);
