@@ -1150,6 +1150,9 @@ importers:
       tsx:
         specifier: 'catalog:'
         version: 4.20.6
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   tests/fixed-leader:
     devDependencies:

@@ -77,10 +77,10 @@ test('the sidebars name no base class and no deprecated alias', () => {
 });
 
 test.each([
-  ['raft/service/functions/replicate', ['name', 'id', 'members', 'dir', 'state', 'commands']],
-  ['paxos/service/functions/replicate', ['name', 'id', 'members', 'dir', 'state', 'commands']],
+  ['raft/service/functions/replicate', ['name', 'id', 'members', 'state', 'commands']],
+  ['paxos/service/functions/replicate', ['name', 'id', 'members', 'state', 'commands']],
   ['raft/service/functions/connect', ['name', 'members']],
-  ['kv/functions/openKv', ['name', 'id', 'members', 'dir']],
+  ['kv/functions/openKv', ['name', 'id', 'members']],
 ])('%s starts with its example, and lists its options once, required ones first', (symbol, required) => {
   const page = `reference/${symbol}.html`;
   expect(headingsOf(page).join(' ')).toMatch(/^example signature (parameters )?options/);

@@ -18,6 +18,7 @@ import {
   type ReplicateOptions,
   replayFiles,
   startOverTcp,
+  type WithIo,
 } from '@dsys/core/service-tcp';
 import { MultiPaxosNode } from './driver/multi-paxos-node.js';
 import { openLogBackup } from './multi/backup.js';
@@ -44,7 +45,7 @@ export {
   StartupFailed,
   type Subscription,
 } from '@dsys/core/service';
-export { type ConnectOptions, connect, type ReplicateOptions } from '@dsys/core/service-tcp';
+export { type ConnectOptions, connect, type ReplicateOptions, type WithIo } from '@dsys/core/service-tcp';
 
 /**
  * Starts a member of a replicated service. The same call serves the first start, a restart, a new node and an emptied
@@ -70,13 +71,15 @@ export { type ConnectOptions, connect, type ReplicateOptions } from '@dsys/core/
  * ```
  */
 export function replicate<S extends object, C extends Commands<S>, Q = unknown, P = never>(
-  options: ReplicateOptions<MultiPaxosOptions> & ServiceDefinition<S, C, Q, P>,
+  options: WithIo<ReplicateOptions<MultiPaxosOptions>> & ServiceDefinition<S, C, Q, P>,
 ): Promise<Service<S, C, Q, MultiPaxosNode, P>>;
 /** Starts a member with a state machine of your own, whose commands and results are bytes. */
 export function replicate(
-  options: ReplicateOptions<MultiPaxosOptions> & CustomDefinition,
+  options: WithIo<ReplicateOptions<MultiPaxosOptions>> & CustomDefinition,
 ): Promise<CustomService<MultiPaxosNode>>;
-export function replicate(options: ReplicateOptions<MultiPaxosOptions>): Promise<ServiceMember<MultiPaxosNode>> {
+export function replicate(
+  options: WithIo<ReplicateOptions<MultiPaxosOptions>>,
+): Promise<ServiceMember<MultiPaxosNode>> {
   return startOverTcp<MultiPaxosNode>(MultiPaxosNode, operatorListener, options);
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { requireOptions, resolveOptions } from '@dsys/codec';
-import type { ReplicateOptions } from '@dsys/core/service-tcp';
+import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import { operatorListener } from './operator/routes.js';
 import { Member } from './service/member.js';
@@ -53,8 +53,17 @@ export interface OpenQuorumOptions<V = unknown>
  * console.log((await db.get('user/7'))?.name);
  * ```
  */
-export async function openQuorum<V = unknown>(options: OpenQuorumOptions<V>): Promise<QuorumStore<V>> {
-  const names = { ...STORE_OPTION_NAMES, ...sharedTcp.HOST_OPTION_NAMES, id: true } as const;
+export function openQuorum<V = unknown>(options: WithIo<OpenQuorumOptions<V>>): Promise<QuorumStore<V>> {
+  return sharedTcp.startWithIo(options, startMember<V>);
+}
+
+async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStore<V>> {
+  const names = {
+    ...STORE_OPTION_NAMES,
+    ...sharedTcp.HOST_OPTION_NAMES,
+    ...sharedTcp.IO_OPTION_NAMES,
+    id: true,
+  } as const;
   const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
   resolveOptions('openQuorum', requireOptions(options), names, { strict: true, suggestions });
   const settings = settingsOf(options);

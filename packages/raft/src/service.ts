@@ -18,6 +18,7 @@ import {
   type ReplicateOptions,
   replayFiles,
   startOverTcp,
+  type WithIo,
 } from '@dsys/core/service-tcp';
 import { openBackup } from './backup.js';
 import { RaftNode } from './driver/raft-node.js';
@@ -44,7 +45,7 @@ export {
   StartupFailed,
   type Subscription,
 } from '@dsys/core/service';
-export { type ConnectOptions, connect, type ReplicateOptions } from '@dsys/core/service-tcp';
+export { type ConnectOptions, connect, type ReplicateOptions, type WithIo } from '@dsys/core/service-tcp';
 
 /**
  * Starts a member of a replicated service. The same call serves the first start, a restart, a new node and an emptied
@@ -70,13 +71,13 @@ export { type ConnectOptions, connect, type ReplicateOptions } from '@dsys/core/
  * ```
  */
 export function replicate<S extends object, C extends Commands<S>, Q = unknown, P = never>(
-  options: ReplicateOptions<TuningOptions> & ServiceDefinition<S, C, Q, P>,
+  options: WithIo<ReplicateOptions<TuningOptions>> & ServiceDefinition<S, C, Q, P>,
 ): Promise<Service<S, C, Q, RaftNode, P>>;
 /** Starts a member with a state machine of your own, whose commands and results are bytes. */
 export function replicate(
-  options: ReplicateOptions<TuningOptions> & CustomDefinition,
+  options: WithIo<ReplicateOptions<TuningOptions>> & CustomDefinition,
 ): Promise<CustomService<RaftNode>>;
-export function replicate(options: ReplicateOptions<TuningOptions>): Promise<ServiceMember<RaftNode>> {
+export function replicate(options: WithIo<ReplicateOptions<TuningOptions>>): Promise<ServiceMember<RaftNode>> {
   return startOverTcp<RaftNode>(RaftNode, operatorListener, options);
 }
 

@@ -5,5 +5,6 @@
  * @internal
  * @module
  */
+export { IO_OPTION_NAMES, startWithIo } from './custom-io.js';
 export { checkAddress } from './tcp-options.js';
 export { HOST_OPTION_NAMES, openHost, SUGGESTIONS } from './tcp-start.js';

@@ -4,6 +4,7 @@
  *
  * @module
  */
+export type { ClientIoOptions, IoOptions, WithIo } from './custom-io.js';
 export type { AdminServerOptions, ConnectOptions, ReplicateOptions, SecurityOptions } from './tcp-options.js';
 /**
  * @deprecated Import from `@dsys/core/service-tcp/internal`.

@@ -1,7 +1,7 @@
 /** Starts a member on Node.js, with TCP, TLS and a log on disk. */
 import { requireOptions, resolveOptions } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import type { ReplicateOptions } from '@dsys/core/service-tcp';
+import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import type { TuningOptions } from '@dsys/raft';
 import type { RaftNode } from '@dsys/raft/driver';
@@ -48,10 +48,15 @@ export interface KvOptions extends StoreOptions, Omit<ReplicateOptions<TuningOpt
  * await kv.close();
  * ```
  */
-export async function openKv(options: KvOptions | InMemoryOptions = {}): Promise<KvMember> {
+export function openKv(options: WithIo<KvOptions> | InMemoryOptions = {}): Promise<KvMember> {
+  return sharedTcp.startWithIo(options as WithIo<KvOptions>, startMember);
+}
+
+async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMember> {
   const names = {
     ...shared.COMMON_OPTION_NAMES,
     ...sharedTcp.HOST_OPTION_NAMES,
+    ...sharedTcp.IO_OPTION_NAMES,
     ...STORE_OPTION_NAMES,
     id: true,
   } as const;

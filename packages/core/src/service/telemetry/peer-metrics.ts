@@ -1,7 +1,8 @@
 import type { Transport, WatchedTransport } from '@dsys/transport';
 import type { MetricSet } from './metric-set.js';
 
-const isWatched = (transport: Transport): transport is WatchedTransport => 'counters' in transport && 'on' in transport;
+export const isWatched = (transport: Transport): transport is WatchedTransport =>
+  'counters' in transport && 'on' in transport;
 
 /** Defines the metrics of the traffic between members. A cluster in memory has none. */
 export function observePeers(metrics: MetricSet, transport: Transport): void {
