@@ -12,6 +12,8 @@ import { replicate } from './service.js';
 export { CommandFailed, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
 export {
   defineSharded,
+  type ImportOptions,
+  type ImportResult,
   type KeyValues,
   type ShardedClient,
   type ShardedContext,

@@ -1,6 +1,10 @@
 /** The commands that every shard has in addition to the application's. */
+import { indexFloorAt } from '../index-floor.js';
+import { integer } from '../integer.js';
 import { dropFinishedDecisions, forget, read, resolve } from './home.js';
+import { abortImport, beginImport, endImport, importValues } from './import.js';
 import { dropIdleWaiters } from './lock-queue.js';
+import { forgetOrigin, recordOrigins } from './origins.js';
 import { finish, lock } from './participant.js';
 import { open, recount } from './restore-check.js';
 import { type EntryContext, hasPassed, type ShardState, type ShardTime, timeOf } from './state.js';
@@ -55,4 +59,44 @@ export const SHARD_COMMANDS: ShardCommands = {
   $open: open,
   $recount: recount,
   $announceMigration: announceMigration,
+};
+
+/** A frozen shard commits nothing. It still grants locks, for queries, and finishes the transactions that have committed. */
+function freeze(state: ShardState, { index }: EntryContext): void {
+  state.frozenAt ??= index;
+}
+
+function unfreeze(state: ShardState, _: EntryContext): void {
+  delete state.frozenAt;
+}
+
+/** Makes `this.index` continue above `lastIndex`, and above the indexes of every earlier cluster. */
+function raiseIndex(_: ShardState, context: EntryContext, lastIndex: number): void {
+  const floor = Math.max(integer('lastIndex', lastIndex, 0, 2 ** 52), indexFloorAt(context.now));
+  context.skippedIndexes = Math.max(0, floor - context.index);
+}
+
+/** The commands of format level 5; see `BUILT_INS`. */
+export interface BuiltInCommands {
+  readonly $recordOrigins: typeof recordOrigins;
+  readonly $forgetOrigin: typeof forgetOrigin;
+  readonly $freeze: typeof freeze;
+  readonly $unfreeze: typeof unfreeze;
+  readonly $beginImport: typeof beginImport;
+  readonly $importValues: typeof importValues;
+  readonly $endImport: typeof endImport;
+  readonly $abortImport: typeof abortImport;
+  readonly $raiseIndex: typeof raiseIndex;
+}
+
+export const BUILT_IN_COMMANDS: BuiltInCommands = {
+  $recordOrigins: recordOrigins,
+  $forgetOrigin: forgetOrigin,
+  $freeze: freeze,
+  $unfreeze: unfreeze,
+  $beginImport: beginImport,
+  $importValues: importValues,
+  $endImport: endImport,
+  $abortImport: abortImport,
+  $raiseIndex: raiseIndex,
 };

@@ -28,6 +28,7 @@ import {
   type EntryContext,
   hasPassed,
   holdsWrites,
+  isServing,
   type KeyValue,
   type ShardState,
   type ShardTime,
@@ -65,7 +66,7 @@ export function read(
   const ownKeys = keys.filter((key, i) => keys.indexOf(key) === i && !values.some(([locked]) => locked === key));
   checkOwned(state, ownKeys);
   state.waiters.delete(place);
-  if (!state.isOpen) return refusalWhileClosed(state);
+  if (!isServing(state)) return refusalWhileClosed(state);
   if (held.some((lock) => isOver(state, context, lock.transaction))) return refused('expired');
   if (held.some((lock) => lock.stateVersion !== stateVersion)) return refused('migrating');
   if (isLocked(state, ownKeys)) return enqueue(state, ownKeys, place);
@@ -85,6 +86,7 @@ export function commit(
   const current = read(state, context, keys, earlierPlace, held);
   if (current.type !== 'values') return current;
   if (holdsWrites(state, context)) return refused('migrating');
+  if (state.frozenAt !== undefined) return refused('frozen');
   assert(state.isOpen, 'a closed shard commits nothing');
   if (held.length === 0) {
     const { result, writes } = execute(current.values);

@@ -22,7 +22,7 @@ export interface Blocked {
 /** The request had no effect. The caller releases its locks, and may start again. */
 export interface Refused {
   readonly type: 'refused';
-  readonly reason: 'opening' | 'inconsistent' | 'paused' | 'migrating' | 'expired';
+  readonly reason: 'opening' | 'inconsistent' | 'paused' | 'migrating' | 'expired' | 'frozen' | 'importing';
 }
 
 export interface Committed {

@@ -7,6 +7,7 @@
  * closed shard commits and finishes nothing, so the comparison is exact although the two sides are read at different times.
  */
 import { type Refused, refused } from './messages.js';
+import { lostOrigin } from './origins.js';
 import type { EntryContext, ShardState } from './state.js';
 import type { Summary } from './summary.js';
 
@@ -19,8 +20,11 @@ export function closeIfRestored(state: ShardState, { clusterId }: EntryContext):
   state.pauses.clear();
 }
 
-export const refusalWhileClosed = ({ inconsistentWith }: ShardState): Refused =>
-  refused(inconsistentWith.length > 0 ? 'inconsistent' : 'opening');
+/** The reply of a shard for which `isServing` is false. */
+export function refusalWhileClosed({ isOpen, inconsistentWith }: ShardState): Refused {
+  if (isOpen) return refused('importing');
+  return refused(inconsistentWith.length > 0 ? 'inconsistent' : 'opening');
+}
 
 /** Records the result of a comparison. */
 export function open(state: ShardState, _: EntryContext, inconsistentWith: readonly number[]): void {
@@ -44,9 +48,10 @@ export function accountedFor(home: Summary, participant: Summary): number {
 }
 
 const agrees = (home: Summary, participant: Summary): boolean =>
-  home.committed[participant.status.shard] === accountedFor(home, participant);
+  home.committed[participant.status.shard] === accountedFor(home, participant) &&
+  lostOrigin(home, participant) === undefined;
 
 export const areConsistent = (a: Summary, b: Summary): boolean => agrees(a, b) && agrees(b, a);
 
 export const RESTORE_REMEDY =
-  'Restore all shards from backups that were taken in one pauseTransactions(), or call acceptDataLoss() to continue with partly applied transactions';
+  'Restore all shards from backups that were taken in one pauseTransactions(), or call acceptDataLoss() to continue without the lost data, and with partly applied transactions';

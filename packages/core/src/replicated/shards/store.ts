@@ -36,6 +36,9 @@ export function writeValues({ buckets }: ShardState, writes: readonly KeyValue[]
   }
 }
 
+export const countKeys = ({ buckets }: ShardState): number =>
+  [...buckets.values()].reduce((sum, { size }) => sum + size, 0);
+
 export const sizeOf = (values: readonly KeyValue[]): number =>
   values.reduce((sum, [, value]) => sum + (value?.length ?? 0), 0);
 

@@ -1,15 +1,18 @@
 /** Describes a shard without its values, for recovery and for operators. */
 import type { MigrationStatus } from '../releases/attempts.js';
-import type { ShardState, Transaction } from './state.js';
+import { isImporting, type ShardState, type Transaction } from './state.js';
+import { countKeys } from './store.js';
 import type { ShardStatus } from './types.js';
 
 const MAX_LISTED_KEYS = 100;
 
-export interface Summary extends Pick<ShardState, 'committed' | 'finished' | 'inconsistentWith' | 'migration'> {
+export interface Summary extends Pick<ShardState, 'committed' | 'finished' | 'inconsistentWith' | 'migration' | 'origins' | 'frozenAt' | 'imported'> {
   readonly status: ShardStatus;
   readonly isOpen: boolean;
   /** It is absent below format level 5. */
   readonly attempts?: MigrationStatus;
+  /** Whether the code of the member that answers has another initial value than the shard. */
+  readonly isInitialEdited?: true;
   readonly locks: readonly { readonly ticket: number; readonly transaction: Transaction }[];
   /** The locks for which decisions still keep writes. */
   readonly owed: readonly { readonly shard: number; readonly ticket: number }[];
@@ -30,6 +33,9 @@ export function summaryOf(state: ShardState, stateVersion: number): Summary {
     migration,
     locks,
     owed,
+    ...(state.origins && { origins: state.origins }),
+    ...(state.frozenAt !== undefined && { frozenAt: state.frozenAt }),
+    ...(state.imported && { imported: state.imported }),
   };
 }
 
@@ -43,7 +49,7 @@ function statusOf(state: ShardState, stateVersion: number): ShardStatus {
     shardCount: state.shardCount,
     state: conditionOf(state),
     stateVersion,
-    keys: [...state.buckets.values()].reduce((sum, { size }) => sum + size, 0),
+    keys: countKeys(state),
     lockedKeys: state.lockedKeys.size,
     locks: locks.slice(0, MAX_LISTED_KEYS),
     waitingCalls: state.waiters.size,
@@ -51,7 +57,9 @@ function statusOf(state: ShardState, stateVersion: number): ShardStatus {
   };
 }
 
-function conditionOf({ isOpen, inconsistentWith, pauses }: ShardState): ShardStatus['state'] {
-  if (isOpen) return pauses.size > 0 ? 'paused' : 'open';
-  return inconsistentWith.length > 0 ? 'inconsistent' : 'opening';
+function conditionOf(state: ShardState): ShardStatus['state'] {
+  if (!state.isOpen) return state.inconsistentWith.length > 0 ? 'inconsistent' : 'opening';
+  if (state.pauses.size > 0) return 'paused';
+  if (isImporting(state)) return 'importing';
+  return state.frozenAt === undefined ? 'open' : 'frozen';
 }

@@ -1,0 +1,42 @@
+/** Opens a new or restored shard if its data matches that of the others. `restore-check.ts` and `origins.ts` have the rules. */
+import { originOf } from '../replicated/shards/origins.js';
+import { areConsistent } from '../replicated/shards/restore-check.js';
+import type { Summary } from '../replicated/shards/summary.js';
+import type { Deadline } from '../service/deadline.js';
+import { callShard, ignoreLowerLevel, type Links, readSummaries, readSummary, shardNumbers } from './links.js';
+
+const differingFrom = (shard: number, all: readonly Summary[]): number[] =>
+  all.filter((other) => !areConsistent(all[shard]!, other)).map(({ status }) => status.shard);
+
+/** Makes one attempt. */
+export async function openIfConsistent(links: Links, shard: number, deadline: Deadline): Promise<void> {
+  const all = await readSummaries(links, deadline);
+  const differing = differingFrom(shard, all);
+  if (differing.length === 0) {
+    await announceOrigin(links, shard, deadline).catch(ignoreLowerLevel);
+  } else {
+    if (String(differing) === String(all[shard]!.inconsistentWith)) return;
+    // One round may read a shard before it has an origin, and another after it has recorded that origin.
+    if (String(differing) !== String(differingFrom(shard, await readSummaries(links, deadline)))) return;
+  }
+  await callShard(links, shard, deadline, '$open', differing);
+}
+
+/** It precedes the opening, so that the loss of even the first write is detected. */
+async function announceOrigin(links: Links, shard: number, deadline: Deadline): Promise<void> {
+  const origin = await callShard(links, shard, deadline, '$recordOrigins', []);
+  const announceTo = (other: number): Promise<unknown> =>
+    callShard(links, other, deadline, '$recordOrigins', [[shard, origin]]).catch(ignoreLowerLevel);
+  const others = shardNumbers(links.shardCount).filter((other) => other !== shard);
+  await Promise.all(others.map(announceTo));
+}
+
+/** Records an origin that was not announced, because a shard was already open when it reached format level 5. */
+export async function learnOrigin(links: Links, shard: number, other: number, deadline: Deadline): Promise<void> {
+  if (other === shard) {
+    await callShard(links, shard, deadline, '$recordOrigins', []);
+    return;
+  }
+  const origin = originOf(await readSummary(links, other, deadline));
+  if (origin !== undefined) await callShard(links, shard, deadline, '$recordOrigins', [[other, origin]]);
+}
