@@ -20,6 +20,7 @@ import {
   startOverTcp,
   type WithIo,
 } from '@dsys/core/service-tcp';
+import type { DefinedSharded } from '@dsys/core/shards';
 import { MultiPaxosNode } from './driver/multi-paxos-node.js';
 import { openLogBackup } from './multi/backup.js';
 import type { MultiPaxosOptions } from './multi/options.js';
@@ -84,11 +85,28 @@ export function replicate(
 }
 
 /**
+ * Tries a new sharded definition on the backup or data directory of one shard, and returns that shard's keys and values.
+ *
+ * @throws Error if `initial` was edited, and in the same cases as for other definitions.
+ * @example
+ * ```ts
+ * import { defineSharded, replayData } from '@dsys/paxos/shards';
+ *
+ * const definition = defineSharded({ initial: () => ({ count: 0 }), commands: { add: ([counter]) => ++counter.count } });
+ * const { state } = await replayData({ path: 'shard-0.backup', definition });
+ * console.log(state.get('visits')?.count);
+ * ```
+ */
+export function replayData<D extends DefinedSharded>(
+  options: ReplayOptions<D>,
+): Promise<Replay<Map<string, ReturnType<D['initial']>>>>;
+/**
  * Tries new code on production data: it loads a backup or the data directory of a stopped member, replays the log, and
  * runs the pending migrations. It changes no file and opens no connection.
  *
  * @throws StartupFailed if the code lacks a version that the data needs.
- * @throws Error if the replay differs from a recorded checksum or from `deployed`, or if a migration throws.
+ * @throws Error if the replay differs from a recorded checksum or from `deployed`, or if a migration throws or gives
+ * another result the second time.
  * @example
  * ```ts
  * import { defineService, replayData } from '@dsys/paxos/service';
@@ -98,6 +116,7 @@ export function replicate(
  * console.log(state.count);
  * ```
  */
-export function replayData<D extends DefinedService>(options: ReplayOptions<D>): Promise<Replay<D['state']>> {
+export function replayData<D extends DefinedService>(options: ReplayOptions<D>): Promise<Replay<D['state']>>;
+export function replayData(options: ReplayOptions<DefinedService | DefinedSharded>): Promise<Replay<unknown>> {
   return replayFiles({ openBackup: openLogBackup, readRecords: storedSlots }, options);
 }

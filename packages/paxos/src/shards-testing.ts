@@ -13,6 +13,7 @@ import { MultiPaxosNode } from './driver/multi-paxos-node.js';
 import type { MultiPaxosOptions } from './multi/options.js';
 
 export { defineSharded, type ShardedTestCluster, type TransactionStep } from '@dsys/core/shards';
+export { rehearseUpgrade } from './service-testing.js';
 
 /**
  * Starts a sharded service in this process, with two shards of three members by default. It resolves when all shards

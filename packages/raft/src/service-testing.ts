@@ -9,7 +9,6 @@ import {
   type DefinedService,
   type Rehearsal,
   type RehearsalOptions,
-  runRehearsal,
   type Service,
   type ServiceDefinition,
   type SimulatedEnvironment,
@@ -19,6 +18,7 @@ import {
   type TestCluster,
   type TestClusterOptions,
 } from '@dsys/core/service';
+import { type DefinedSharded, runAnyRehearsal, type ShardedRehearsalOptions } from '@dsys/core/shards';
 import { RaftNode } from './driver/raft-node.js';
 import type { TuningOptions } from './options.js';
 
@@ -64,6 +64,22 @@ export function replicateIn<S extends object, C extends Commands<S>, Q = unknown
 }
 
 /**
+ * Rehearses the deployment of a sharded service in a strict test cluster with two shards. Your calls run after every step.
+ *
+ * @throws Error if `initial` was edited, if a member is refused, or if a call, a migration or a strict check fails.
+ * @example
+ * ```ts
+ * import { defineSharded, rehearseUpgrade } from '@dsys/raft/shards-testing';
+ *
+ * const from = defineSharded({ initial: () => ({ count: 0 }), commands: { add: ([counter]) => ++counter.count } });
+ * const to = defineSharded({ ...from, stateVersion: 2, previous: from, migrate: ({ count }) => ({ count: 2 * count }) });
+ * await rehearseUpgrade({ from, to, oldCalls: (db) => db.at('visits').add() });
+ * ```
+ */
+export function rehearseUpgrade<From extends DefinedSharded, To extends DefinedSharded>(
+  options: ShardedRehearsalOptions<From, To>,
+): Promise<Rehearsal<Map<string, ReturnType<To['initial']>>>>;
+/**
  * Rehearses a deployment in a strict test cluster: it upgrades three members one at a time, rolls one back, upgrades it
  * again, activates the release, and crashes a member. Your calls run after every step.
  *
@@ -80,6 +96,7 @@ export function replicateIn<S extends object, C extends Commands<S>, Q = unknown
  */
 export function rehearseUpgrade<From extends DefinedService, To extends DefinedService>(
   options: RehearsalOptions<From, To>,
-): Promise<Rehearsal<To['state']>> {
-  return runRehearsal(RaftNode, options);
+): Promise<Rehearsal<To['state']>>;
+export function rehearseUpgrade(options: { readonly from: unknown }): Promise<Rehearsal<unknown>> {
+  return runAnyRehearsal(RaftNode, options);
 }

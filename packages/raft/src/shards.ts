@@ -21,6 +21,7 @@ export {
   type ShardStatus,
 } from '@dsys/core/shards';
 export { type ConnectShardedOptions, connectSharded, type ReplicateShardOptions } from '@dsys/core/shards-tcp';
+export { replayData } from './service.js';
 
 /**
  * Starts a member of one shard. Like `replicate`, it serves every kind of start, and resolves when the member has caught

@@ -16,8 +16,10 @@ function timed() {
 async function strictCluster<C extends Commands<State>, Q extends Queries<State>>(commands: C, queries: Q) {
   const { clock, run } = timed();
   const state: State = { items: [2, 1] };
-  const cluster = await run(raft.testCluster({ strict: true, members: ['n1'], clock, state, commands, queries }));
-  return { run, db: cluster.member('n1'), close: () => run(cluster.close()) };
+  const warnings: string[] = [];
+  const log = (level: string, message: string) => level === 'warn' && warnings.push(message);
+  const cluster = await run(raft.testCluster({ strict: true, members: ['n1'], clock, log, state, commands, queries }));
+  return { run, warnings, db: cluster.member('n1'), close: () => run(cluster.close()) };
 }
 
 describe('a strict test cluster', () => {
@@ -46,6 +48,20 @@ describe('a strict test cluster', () => {
     await expect(run(db.query.sorted())).rejects.toThrow('the query "sorted" changed state.items[0]');
     await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');
     await expect(close()).rejects.toThrow('"sorted"');
+  });
+
+  test('warns once about a command that changes the state and then throws, and keeps the change', async () => {
+    const take = ({ items }: State, count: number) => {
+      items.splice(0, count);
+      throw new RangeError('sold out');
+    };
+    const { run, db, warnings, close } = await strictCluster({ take }, {});
+    await expect(run(db.call.take(0))).rejects.toThrow('take failed: sold out');
+    expect(warnings).toEqual([]);
+    for (let i = 0; i < 2; i++) await expect(run(db.call.take(1))).rejects.toThrow('take failed: sold out');
+    expect(warnings).toEqual([expect.stringContaining('"take" changed state.items and then threw')]);
+    expect(await run(db.read(({ items }) => items))).toEqual([]);
+    await close();
   });
 
   test('accepts the context, shared constants, cycles and errors, and restores the globals', async () => {
@@ -87,7 +103,12 @@ describe('rehearseUpgrade', () => {
 
   const { signature, run } = currencies.commands.deposit;
   const stamped = defineService({ ...currencies, migrate: () => ({ ...currencies.state, migrations: Date.now() }) });
+  const withUuid = { ...currencies, migrate: () => ({ ...currencies.state, id: crypto.randomUUID() }) };
+  const outside = structuredClone(currencies.state);
+  const reusing = { ...currencies, migrate: () => Object.assign(outside, { migrations: outside.migrations + 1 }) };
   test.each([
+    ['a migration with a random ID', withUuid, /not deterministic.*result\.id/],
+    ['a migration that fills an outside object', reusing, /not deterministic.*result\.migrations/],
     ['an edited command', { ...first, commands: { deposit: depositV2 } }, /the command "deposit" was edited/],
     ['a missing migration', currenciesOnly, /"upgrade n1".*state version 1/],
     ['a migration that throws', fragile, /"activate".*overdrawn/],

@@ -1,0 +1,30 @@
+/** Runs a new sharded definition on the stored data of one shard. */
+import { type Handlers, handlersOf } from '../../replicated/definition.js';
+import { shardedHandlersOf, shardService } from '../../replicated/shards/definition.js';
+import { initialIgnored, isInitialEdited } from '../../replicated/shards/initial-value.js';
+import type { ShardState } from '../../replicated/shards/state.js';
+import type { DefinedSharded } from '../../replicated/shards/types.js';
+import { decodeValue } from '../../values/values.js';
+import { type Replay, replayStored, type StoredData } from './replay.js';
+
+/** The stored state has the real number and count of the shard. */
+const asShard = (handlers: Handlers): Handlers => handlersOf(shardService(handlers, 0, 1));
+
+/** Validates the definitions, and returns the function that replays data with them. */
+export function shardReplayOf(
+  definition: DefinedSharded,
+  deployed: DefinedSharded | undefined,
+): (data: StoredData) => Promise<Replay<Map<string, unknown>>> {
+  const handlers = shardedHandlersOf(definition);
+  const reference = deployed === undefined ? null : asShard(shardedHandlersOf(deployed, 'deployed'));
+  return async (data) => {
+    const replay = await replayStored(data, asShard(handlers), reference);
+    if (!('$lock' in replay.release.commands))
+      throw new TypeError('The data does not belong to a shard. Pass the result of defineService as the definition.');
+    const { initial, buckets } = replay.state as ShardState;
+    if (isInitialEdited(handlers, handlers.stateVersion, initial)) throw initialIgnored(handlers.stateVersion);
+    const state = new Map<string, unknown>();
+    for (const bucket of buckets.values()) for (const [key, value] of bucket) state.set(key, decodeValue(value));
+    return { ...replay, state };
+  };
+}

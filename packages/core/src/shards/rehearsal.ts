@@ -1,0 +1,76 @@
+/** Rehearses the upgrade of a sharded service, on two shards of three members. */
+import { isSharded, shardedHandlersOf } from '../replicated/shards/definition.js';
+import { initialIgnored, isInitialEdited } from '../replicated/shards/initial-value.js';
+import type { ServiceNode, ServiceProtocol } from '../service/protocol.js';
+import {
+  type Rehearsal,
+  type RehearsalOptions,
+  rehearsalSettingsOf,
+  runRehearsal,
+  runSteps,
+} from '../service/testing/rehearsal.js';
+import type { DefinedService } from '../service/types.js';
+import { startShardedTestCluster } from './test-cluster.js';
+import type { DefinedSharded, ShardedCalls } from './types.js';
+
+/** Options of `rehearseUpgrade` for a sharded service. */
+export interface ShardedRehearsalOptions<From extends DefinedSharded, To extends DefinedSharded>
+  extends Pick<RehearsalOptions<DefinedService, DefinedService>, 'clock'> {
+  /** The definition that runs in production. */
+  readonly from: From;
+  /** The definition to deploy. */
+  readonly to: To;
+  /** Makes typical calls as the old code does, and throws if a result is wrong. It runs after every step. */
+  readonly oldCalls: (db: ShardedCalls<From>, round: number) => unknown;
+  /**
+   * Makes calls as the new code does. It runs after every step from the activation on.
+   *
+   * @defaultValue none
+   */
+  readonly newCalls?: (db: ShardedCalls<To>, round: number) => unknown;
+}
+
+/**
+ * Rehearses an upgrade of either kind of service. Protocol packages wrap it as `rehearseUpgrade`.
+ *
+ * @internal
+ */
+export function runAnyRehearsal(
+  protocol: ServiceProtocol<ServiceNode>,
+  options: { readonly from: unknown },
+): Promise<Rehearsal<unknown>> {
+  if (isSharded(options?.from)) return runShardedRehearsal(protocol, options as never);
+  return runRehearsal(protocol, options as never);
+}
+
+async function runShardedRehearsal(
+  protocol: ServiceProtocol<ServiceNode>,
+  options: ShardedRehearsalOptions<DefinedSharded, DefinedSharded>,
+): Promise<Rehearsal<Map<string, object>>> {
+  const settings = rehearsalSettingsOf(options);
+  const { from, to, oldCalls, newCalls } = options;
+  const { stateVersion, initialState } = shardedHandlersOf(from, 'from');
+  if (isInitialEdited(shardedHandlersOf(to, 'to'), stateVersion, initialState)) throw initialIgnored(stateVersion);
+  const cluster = await startShardedTestCluster(protocol, from, { ...settings, shards: 2 });
+  const shards = [cluster.shard(0), cluster.shard(1)];
+  try {
+    const db = await cluster.connect();
+    const rounds = await runSteps({
+      async deploy(id, release) {
+        for (const shard of shards) {
+          await shard.member(id).close();
+          await shard.restart(id, { definition: options[release] });
+        }
+      },
+      activate: (id) => Promise.all(shards.map((shard) => shard.member(id).activate())),
+      crash: (id) => Promise.all(shards.map((shard) => shard.restart(id))),
+      oldCalls: (_, round) => oldCalls(db, round),
+      newCalls: (_, round) => newCalls?.(db.as(to), round),
+    });
+    const state = new Map<string, object>();
+    for await (const page of db.as(to).export()) for (const [key, value] of page) state.set(key, value);
+    return { state, release: cluster.shard(0).member('n3').status().release!.active, rounds };
+  } finally {
+    await cluster.close();
+  }
+}

@@ -1,0 +1,67 @@
+import { ManualClock } from '@dsys/core/driver';
+import type { DefinedSharded } from '@dsys/core/shards';
+import * as paxos from '@dsys/paxos/shards-testing';
+import * as raft from '@dsys/raft/shards-testing';
+import { expect, test } from 'vitest';
+import { shardReplayOf } from '../../../packages/core/src/service/testing/replay-shard.js';
+import { bank, bankInCents } from '../sharded-bank.js';
+import { shardedBank } from './sharded-cluster.js';
+import { virtualTime } from './virtual-cluster.js';
+
+const withPoints = { ...bank, initial: () => ({ balance: 0, points: 0 }) };
+const withUuids = { ...bankInCents, migrate: () => ({ cents: 0, id: crypto.randomUUID() }) };
+
+function rehearse({ rehearseUpgrade }: Pick<typeof raft, 'rehearseUpgrade'>, to: DefinedSharded) {
+  const clock = new ManualClock(1_000_000);
+  const rehearsal = rehearseUpgrade({
+    clock,
+    from: bank,
+    to,
+    oldCalls: (db, round) => (round === 0 ? db.at('ada').deposit(100) : db.at('ada', 'bob').transfer(1)),
+    newCalls: (db) => db.at('ada', 'cy').transfer(10),
+  });
+  return virtualTime(clock, []).run(rehearsal);
+}
+
+test('a rehearsal migrates both shards, and returns all keys', async () => {
+  expect(await rehearse(paxos, bankInCents)).toMatchObject({
+    state: new Map(Object.entries({ ada: { cents: 7_300 }, bob: { cents: 700 }, cy: { cents: 2_000 } })),
+    release: { stateVersion: 2 },
+    rounds: 8,
+  });
+});
+
+test.each([
+  ['an edited initial value', withPoints, /initial\(\) differs.*stateVersion 2/],
+  ['an edited initial value in previous', { ...bankInCents, previous: withPoints }, /initial\(\) differs/],
+  ['a migration with random IDs', withUuids, /migration to state version 2 is not deterministic/],
+])('a rehearsal rejects %s', async (_, to, message) => {
+  await expect(rehearse(raft, to)).rejects.toThrow(message);
+});
+
+test('a member with an edited initial value warns at start-up, until a migration stores that value', async () => {
+  const logs: string[] = [];
+  const log = (level: string, message: string) => logs.push(`${level} ${message}`);
+  const { cluster, run, advance, warnings } = await shardedBank({ shards: 1, log });
+  await run(cluster.shard(0).restart('n1', { definition: withPoints }));
+  expect(logs.filter((line) => /^warn .*initial\(\).*stateVersion 2/.test(line))).toHaveLength(1);
+  expect(warnings(0)).toMatchObject([{ code: 'initial-changed' }]);
+  const definition = { ...withPoints, stateVersion: 2, previous: bank, migrate: (old) => ({ ...old, points: 0 }) };
+  await run(cluster.shard(0).restart('n1', { definition }));
+  await advance(3_000);
+  expect(warnings(0)).toEqual([]);
+});
+
+test("a replay returns a shard's migrated values, and rejects faulty releases", async () => {
+  const { cluster, db, run } = await shardedBank();
+  await run(db.at('ada', 'bob').transfer(30));
+  const { log } = cluster.shard(1).member('n1').node.logView();
+  const entries = Array.from({ length: log.lastIndex }, (_, i) => log.at(i + 1));
+  const data = { openSnapshot: null, entries: entries.filter(({ kind }) => kind === 'command') };
+  const replay = (definition) => shardReplayOf(definition, bank)(data);
+  expect((await replay(bankInCents)).state).toEqual(new Map([['bob', { cents: 3_000 }]]));
+  await expect(replay(withPoints)).rejects.toMatchObject({ code: 'initial-changed' });
+  await expect(replay(withUuids)).rejects.toThrow(/not deterministic.*bob/);
+  const edited = { ...bank, commands: { ...bank.commands, transfer: bank.commands.deposit } };
+  await expect(replay(edited)).rejects.toMatchObject({ code: 'replay-mismatch' });
+});
