@@ -73,7 +73,7 @@ export interface QuorumCluster {
   readonly n?: number;
   /**
    * Conflict policy, and optionally the replication factor, per key prefix. Only the longest matching prefix applies.
-   * Do not list a prefix that was added later with `QuorumNode.addPrefix`.
+   * It may also list prefixes that `addPrefix` has added, except in `QuorumNode.bootstrap` and `QuorumNode.join`.
    *
    * @defaultValue `siblings` for all keys
    */

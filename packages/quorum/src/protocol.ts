@@ -1,6 +1,7 @@
 import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { checkCluster, type QuorumCluster, resolveCluster } from './cluster.js';
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
+import type { QuorumCore } from './core.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { recovering } from './recover.js';
 import type { QuorumTypes } from './types.js';
@@ -28,13 +29,20 @@ export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumTypes> => qu
 /** Returns the protocol with the codec of a given release. */
 export function quorumOf(of: QuorumCluster, codec: VersionedCodec, refills = false): Protocol<QuorumTypes> {
   const placement = checkCluster(of);
+  // Only the log shows which of the configured prefixes are initial ones, whose hash every frame carries.
+  let founding = placement;
   return {
     name: 'quorum',
-    recover: incrementalRecovery((options, recovery, records) =>
-      recovering(placement, options, recovery, records, codec, refills),
-    ),
-    encodeMessage: (message) => codec.encodeMessage(placement, message),
-    decodeMessage: (bytes) => codec.decodeMessage(placement, bytes),
+    recover: incrementalRecovery(function* (options, recovery, records) {
+      const start = yield* recovering(placement, options, recovery, records, codec, refills);
+      return (now) => {
+        const recovered = start(now);
+        founding = (recovered.core as QuorumCore).state.founding;
+        return recovered;
+      };
+    }),
+    encodeMessage: (message) => codec.encodeMessage(founding, message),
+    decodeMessage: (bytes) => codec.decodeMessage(founding, bytes),
     encodeRecords: (records) => codec.encodeRecords(records),
     fingerprintMessage,
     fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),

@@ -11,7 +11,7 @@ import {
 } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { identityOf, type Placement, placementOf, type RingPlan, withAddresses } from './cluster.js';
+import { identityOf, type Placement, placementOf, type RingPlan, rulesOf, withAddresses } from './cluster.js';
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { finishStep, QuorumCore } from './core.js';
 import type { ReplicaHistory } from './disk-record.js';
@@ -31,6 +31,7 @@ import { startRefill } from './topology/legacy-refill.js';
 import { hasLostDisk, isFilled } from './topology/own-disk.js';
 import { reach } from './topology/peers.js';
 import { initialControl, type StoredTopology } from './topology/state.js';
+import { isSameRange } from './topology/transition.js';
 import type { QuorumTypes } from './types.js';
 
 /**
@@ -44,7 +45,7 @@ export class ClusterConfigMismatch extends BrandedError {
 
   constructor({ cluster, id }: Identity) {
     super(
-      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. Restart with the original values. Use changeMembers to change the nodes, and addPrefix to add a prefix; n cannot be changed. Restored storage needs all prefixes of the old cluster, including added ones.`,
+      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. Restart with the original values. Use changeMembers to change the nodes, and addPrefix before you list a new prefix; n cannot be changed. Restored storage needs all prefixes of the old cluster, including added ones.`,
     );
   }
 }
@@ -60,7 +61,7 @@ export function* recovering(
 ): Recovering<QuorumTypes> {
   const settings = withDefaults(options);
   const past = yield* replaying(records, codec);
-  const founding = foundingFor(id, given, past);
+  const founding = foundingFor(id, withoutAddedPrefixes(given, past), past);
   if (past.identity !== null) {
     const identity = identityOf(founding, id, settings.incarnation);
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
@@ -206,6 +207,14 @@ function foundingFor(id: NodeId, given: Placement, { rings }: Past): Placement {
   const members = given.members.filter((member) => member.id !== id);
   // If only this node is listed, use the stored members. Otherwise it would form a cluster by itself.
   return placementOf(given, { ...given, members: members.length > 0 ? members : rings.now.members });
+}
+
+/** The options may list added prefixes, as a restore requires. The hash in frames and on disk covers only the initial ones. */
+function withoutAddedPrefixes(given: Placement, { stored }: Past): Placement {
+  const added = stored?.topology?.prefixes ?? [];
+  const ranges = given.ranges.filter((range) => !added.some((each) => isSameRange(each, range)));
+  if (ranges.length === given.ranges.length) return given;
+  return placementOf({ ...given, ranges, rules: rulesOf({ ...given, ranges }) }, given);
 }
 
 /**

@@ -59,7 +59,7 @@ describe('an empty disk', () => {
   ])('%s', async (_, replies, options, expected) => {
     const { sender, clock, log, advance } = scripted((address) => replies[address] ?? null);
     const outcome = discover(settingsWith(options), sender, new shared.WaitLog(clock, log, 'n1')).then(
-      (nodes) => nodes.map(({ id }) => id).join(),
+      ({ nodes }) => nodes.map(({ id }) => id).join(),
       ({ code }) => code,
     );
     expect(await Promise.race([outcome, advance(200).then(() => 'waiting')])).toBe(expected);

@@ -1,7 +1,7 @@
 /**
  * Requests and replies: `version │ kind │ fields`. Version 2 adds `level`, `describe`, `introduce` and `view`, and a
- * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, and version 4 adds `limits`. A request has the
- * lowest version that can express it, and its reply has the same. A release refuses a later version with
+ * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, version 4 `limits`, and version 5 `prefixes`.
+ * A request has the lowest version that can express it, and its reply has the same. A release refuses a later version with
  * `bad-request`.
  */
 import * as f from '@dsys/codec/schema';
@@ -13,7 +13,7 @@ import type { InitialMember, StartupStatus } from './startup-rules.js';
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */
 export const MAX_PAYLOAD_BYTES: number = 16 * 2 ** 20;
-const VERSION = 4;
+const VERSION = 5;
 
 export const NAME: f.Plain<string> = f.string(MAX_ID_BYTES);
 export const ADDRESS: f.Plain<string> = f.string(1024);
@@ -79,6 +79,7 @@ export type RequestBody =
   | { readonly type: 'status' }
   | MembershipRequest
   | { readonly type: 'level' }
+  | { readonly type: 'prefixes' }
   | Introduction
   | { readonly type: 'ping' }
   | { readonly type: 'describe' }
@@ -119,6 +120,13 @@ export interface RingReply {
   readonly known: readonly NodeId[];
 }
 
+/** A prefix that was added to a quorum store after bootstrap. */
+export interface AddedPrefix {
+  readonly prefix: string;
+  readonly rule: string;
+  readonly n: number;
+}
+
 /** A node's announcement of its format level. */
 export interface LevelReply {
   readonly type: 'level';
@@ -138,6 +146,7 @@ export interface ViewReply extends ClusterView {
 
 export type ServiceReply =
   | RingReply
+  | { readonly type: 'prefixes'; readonly added: readonly AddedPrefix[] }
   | LevelReply
   | ViewReply
   | ({ readonly type: 'status'; readonly peers: readonly Peer[] } & StartupStatus)
@@ -169,6 +178,7 @@ const VIEW = { clusterId: RANDOM_ID, lastIndex: f.varint, members: PEERS };
 const DIGEST = f.string(32);
 /** A batch can have one result of the maximum size after `MAX_BATCH_RESULT_BYTES` of others. */
 const RESULT = f.bytes(MAX_PAYLOAD_BYTES + 2 ** 20);
+const ADDED_PREFIX = f.struct<AddedPrefix>({ prefix: f.string(1024), rule: NAME, n: f.positive });
 const TICKET = f.bytes(TICKET_BYTES);
 
 const REQUESTS = f.kinds<ServiceRequest>('request', {
@@ -197,6 +207,7 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
     fields: { ...TARGET, query: PAYLOAD, seenDigest: DIGEST, waitMs: f.upTo(60_000), ...CALL },
   },
   limits: { kind: 40, since: 4, fields: TARGET },
+  prefixes: { kind: 70, since: 5, fields: TARGET },
 });
 
 const REPLIES = f.kinds<ServiceReply>('reply', {
@@ -232,11 +243,13 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
   view: { kind: 7, since: 2, fields: { ...VIEW, isReady: f.bool } },
   polled: { kind: 30, since: 3, fields: { result: PAYLOAD, digest: DIGEST } },
   limits: { kind: 40, since: 4, fields: { maxBatchBytes: f.varint } },
+  prefixes: { kind: 70, since: 5, fields: { added: f.list(ADDED_PREFIX, { maxCount: 64, minItemBytes: 3 }) } },
 });
 
 const inVersion = <T>(message: T, version: number): T => ({ ...message, version });
 
 function lowestVersionOf(request: ServiceRequest): number {
+  if (request.type === 'prefixes') return 5;
   if (request.type === 'limits') return 4;
   if (request.type === 'poll') return 3;
   if (request.type === 'describe' || request.type === 'level') return 2;

@@ -269,7 +269,7 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
 
   /**
    * Adds a rule for a prefix under which no key exists. It needs all nodes, and refuses writes to the prefix while they
-   * verify that. The store remembers the prefix: leave the `prefixes` option of all nodes as it is.
+   * verify that. The store remembers the prefix. `restart` accepts it in the `prefixes` option, and a restore requires it.
    *
    * @param config - The conflict policy, or `{ rule, n }`. `n` must not exceed the highest replication factor in use.
    * @throws RangeError if the prefix already has another rule, or if an argument is invalid.

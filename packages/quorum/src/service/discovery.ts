@@ -14,14 +14,20 @@ import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
 import { checkNodesSuffice } from '../prefix-config.js';
 import { idsOf } from '../topology/topology.js';
+import { type InitialSettings, initialSettingsFrom } from './added-prefixes.js';
 import type { Settings } from './options.js';
 
 const ROUND_INTERVAL_MS = 100;
 
 type Answers = ReadonlyMap<NodeId, shared.Answer>;
 
-/** Returns the `nodes` option of the `QuorumNode`. The node bootstraps if the list includes it, and joins otherwise. */
-export async function discover(settings: Settings, sender: shared.Sender, waits: shared.WaitLog): Promise<Peer[]> {
+interface Discovered {
+  /** The `nodes` option of the `QuorumNode`. The node bootstraps if the list includes it, and joins otherwise. */
+  readonly nodes: Peer[];
+  readonly initial: InitialSettings;
+}
+
+export async function discover(settings: Settings, sender: shared.Sender, waits: shared.WaitLog): Promise<Discovered> {
   const { id, name, members, create, replication } = settings;
   if (members.length === 1 && create !== 'if-all-empty') throw shared.createRequired(id);
   for (;;) {
@@ -29,11 +35,15 @@ export async function discover(settings: Settings, sender: shared.Sender, waits:
     sender.signal.throwIfAborted();
     shared.checkAccepted(name, answers);
     const ring = latestRingIn(answers);
-    if (ring !== undefined) return nodesFrom(ring, settings, sender);
-    const obstacle = obstacleToCreating(settings, answers);
+    if (ring !== undefined) {
+      const latest = members.filter((member) => answers.get(member.id) === ring);
+      const initial = ring.rules === settings.rules ? settings : await initialSettingsFrom(latest, settings, sender);
+      if (initial !== null) return { nodes: await nodesFrom(ring, { ...settings, ...initial }, sender), initial };
+    }
+    const obstacle = ring === undefined ? obstacleToCreating(settings, answers) : 'a member to list the added prefixes';
     if (obstacle === null) {
       checkNodesSuffice({ cluster: name, nodes: members, ...replication });
-      return [...members];
+      return { nodes: [...members], initial: settings };
     }
     waits.waitingFor(obstacle, shared.problemsIn(answers));
     await shared.pause(sender.clock, ROUND_INTERVAL_MS, sender.signal);
@@ -51,7 +61,7 @@ async function nodesFrom(ring: shared.RingReply, settings: Settings, sender: sha
   if (ring.rules !== rules)
     throw new StartupFailed(
       'wrong-cluster',
-      `The cluster "${name}" was created with a different n or prefixes. Use the same values as the other members.`,
+      `The cluster "${name}" was created with a different n or prefixes. Use the same values as the other members, and list a new prefix only after addPrefix.`,
     );
   const self = ring.nodes.find((node) => node.id === id);
   if (self !== undefined && self.address !== address) {

@@ -6,6 +6,7 @@ import * as shared from '@dsys/core/service/internal';
 import type { Transport } from '@dsys/transport';
 import { QuorumNode } from '../driver/quorum-node.js';
 import { idsOf } from '../topology/topology.js';
+import { type InitialSettings, initialSettingsFrom, prefixesReply } from './added-prefixes.js';
 import { discover } from './discovery.js';
 import { openRecord, recordOf, STORE, splitRecordOf } from './identity.js';
 import type { Settings } from './options.js';
@@ -37,6 +38,7 @@ export class Member {
   private readonly splits: shared.SplitDetector;
   private record: shared.DiskRecord | null = null;
   private running: { readonly node: QuorumNode; readonly transport: Transport } | null = null;
+  private initial: InitialSettings | null = null;
   private isDiscovering = false;
   private lossAtStart: StoreEvents['dataLoss'] | null = null;
   private announced = '';
@@ -71,6 +73,7 @@ export class Member {
     network.serve(
       shared.listenerFor(settings, (request, credential) => {
         if (request.type === 'introduce') return this.onIntroduction(request, credential);
+        if (request.type === 'prefixes') return this.addedPrefixes();
         return request.type === 'status' ? this.status() : shared.refusal('wrong-cluster', 'it is a quorum store');
       }),
     );
@@ -142,16 +145,18 @@ export class Member {
 
   private async startNode(): Promise<void> {
     const { storage, network, clock, random } = this.environment;
-    const { id, name, members, replication, nodeOptions, log } = this.settings;
+    const { id, name, members, nodeOptions, log } = this.settings;
     const isEmpty = !shared.hasLog(storage);
     this.record = isEmpty ? await this.createRecord() : await openRecord(this.settings, storage.snapshots, this.sender);
     const nodes = this.record?.peers.length ? this.withAddresses(this.record.peers) : members;
+    this.initial ??= await initialSettingsFrom(shared.mergePeers(id, members), this.settings, this.sender);
+    this.signal.throwIfAborted();
     // An emptied disk cannot know its earlier counts. If they are constant, the transport prefers the newest process.
     const peers = shared.mergePeers(id, members, nodes);
     const transport = await network.openPeers({ clusterId: STORE, incarnation: 1, boot: 0, peers });
     const options = {
       ...nodeOptions,
-      ...replication,
+      ...(this.initial ?? this.settings).replication,
       cluster: name,
       id,
       nodes,
@@ -186,9 +191,10 @@ export class Member {
 
   private async createRecord(): Promise<shared.DiskRecord> {
     this.isDiscovering = true;
-    const peers = await discover(this.settings, this.sender, this.waits);
+    const { nodes, initial } = await discover(this.settings, this.sender, this.waits);
+    this.initial = initial;
     this.isDiscovering = false;
-    const record = recordOf(this.settings, peers);
+    const record = recordOf(this.settings, nodes);
     await shared.writeRecord(this.environment.storage.snapshots, record);
     return record;
   }
@@ -255,8 +261,14 @@ export class Member {
     return { type: 'view', ...view, isReady: lifeCycle.isReady };
   }
 
+  private addedPrefixes(): shared.ServiceReply {
+    if (this.running === null) return shared.refusal('unavailable', 'it is starting');
+    return prefixesReply(this.node['core'].state);
+  }
+
   private status(): shared.ServiceReply {
-    const { members, create, rules } = this.settings;
+    const { members, create } = this.settings;
+    const rules = this.running?.node['core'].state.founding.rules.toString(16) ?? this.settings.rules;
     const common = { type: 'ring', mayCreate: create !== 'never', rules } as const;
     if (this.isDiscovering) return { ...common, isEmpty: true, ringVersion: 0, epoch: 0, nodes: members, known: [] };
     const ring = this.running?.node.status().ring;

@@ -26,7 +26,7 @@ export type QuorumTuningOptions = Pick<
 /** Merges two or more siblings, which are concurrently written values of a key. Their order is arbitrary. */
 export type Resolver<V> = (siblings: V[], key: string) => V;
 
-/** How a store replicates keys and resolves conflicts. `n` and `prefixes` must be the same on all nodes, at every start. */
+/** How a store replicates keys and resolves conflicts. `n` and the initial `prefixes` must be the same on all nodes, at every start. */
 export interface StoreDefinition<V> extends Pick<QuorumCluster, 'n' | 'prefixes'> {
   /**
    * The function with which `get` and `update` merge siblings.
@@ -232,7 +232,7 @@ export interface QuorumStore<V = unknown> {
   list(options?: StoreListOptions): AsyncIterableIterator<string>;
   /**
    * Adds a rule for a prefix under which no key exists. It needs all members, and does nothing if the prefix already has
-   * this rule. The store remembers the prefix, so leave the `prefixes` option as it is.
+   * this rule. The store remembers the prefix. Add it to the `prefixes` option afterwards, because a restore requires it.
    */
   addPrefix(prefix: string, config: ConflictPolicy | PrefixConfig, options?: StoreCallOptions): Promise<void>;
   /** Subscribes to an event, and returns a function that unsubscribes. */

@@ -17,7 +17,7 @@ export const addPrefixCommand: CommandSpec<PrefixOptions> = {
   summary: 'add a rule for a key prefix under which no key exists yet',
   description:
     'All nodes must be up. They refuse writes to the prefix while they verify that it is unused. The rule cannot be changed or removed ' +
-    'later. The store remembers it, so leave the prefixes option of the nodes as it is. Keep a record of it with your backups: ' +
+    'later. The store remembers it. Afterwards, add it to the prefixes option of openQuorum, because ' +
     'a restored store must be started with all prefixes.',
   operands: [
     ['<prefix>', 'the key prefix'],
