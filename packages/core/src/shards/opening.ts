@@ -13,7 +13,7 @@ export async function openIfConsistent(links: Links, shard: number, deadline: De
   const all = await readSummaries(links, deadline);
   const differing = differingFrom(shard, all);
   if (differing.length === 0) {
-    await announceOrigin(links, shard, deadline).catch(ignoreLowerLevel);
+    await exchangeOrigins(links, shard, deadline).catch(ignoreLowerLevel);
   } else {
     if (String(differing) === String(all[shard]!.inconsistentWith)) return;
     // One round may read a shard before it has an origin, and another after it has recorded that origin.
@@ -23,15 +23,17 @@ export async function openIfConsistent(links: Links, shard: number, deadline: De
 }
 
 /** It precedes the opening, so that the loss of even the first write is detected. */
-async function announceOrigin(links: Links, shard: number, deadline: Deadline): Promise<void> {
+async function exchangeOrigins(links: Links, shard: number, deadline: Deadline): Promise<void> {
   const origin = await callShard(links, shard, deadline, '$recordOrigins', []);
-  const announceTo = (other: number): Promise<unknown> =>
-    callShard(links, other, deadline, '$recordOrigins', [[shard, origin]]).catch(ignoreLowerLevel);
+  const exchangeWith = async (other: number): Promise<void> => {
+    const theirs = await callShard(links, other, deadline, '$recordOrigins', [[shard, origin]]);
+    await callShard(links, shard, deadline, '$recordOrigins', [[other, theirs]]);
+  };
   const others = shardNumbers(links.shardCount).filter((other) => other !== shard);
-  await Promise.all(others.map(announceTo));
+  await Promise.all(others.map((other) => exchangeWith(other).catch(ignoreLowerLevel)));
 }
 
-/** Records an origin that was not announced, because a shard was already open when it reached format level 5. */
+/** Records an origin that was not exchanged, because a shard was already open when it reached format level 5. */
 export async function learnOrigin(links: Links, shard: number, other: number, deadline: Deadline): Promise<void> {
   if (other === shard) {
     await callShard(links, shard, deadline, '$recordOrigins', []);
