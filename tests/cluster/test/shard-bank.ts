@@ -15,6 +15,11 @@ export const bank = defineSharded({
         accounts[0].balance += step.element;
         return null;
       }),
+    /** Appends a new ID to each account, and returns it. */
+    stamp(accounts) {
+      for (const { list } of accounts) list.push(this.index);
+      return this.index;
+    },
   },
   queries: { lists: (accounts) => accounts.map(({ list }) => list) },
 });

@@ -7,11 +7,11 @@ import { bank } from './shard-bank.js';
 import type { MemberRequest } from './shard-member.js';
 
 /** Starts the bank. `layout` has the member IDs of each shard; add a spare to it before you start that spare. */
-export async function startBank(spares: readonly string[] = []) {
-  const layout = ['a', 'b', 'c'].map((shard) => [1, 2, 3].map((n) => `${shard}${n}`));
+export async function startBank(spares: readonly string[] = [], name = 'bank', shards = ['a', 'b', 'c']) {
+  const layout = shards.map((shard) => [1, 2, 3].map((n) => `${shard}${n}`));
   const programs = new Bundles(import.meta.dirname, ['shard-member.ts']);
   const serviceOf = (nodes: Parameters<NodeOptions<string, 'peer'>['command']>[1]) => ({
-    name: 'bank',
+    name,
     shards: layout.map((ids) => Object.fromEntries(ids.map((id) => [id, nodes[id]!.ports.peer.address]))),
   });
   const member = (id: string): NodeOptions<string, 'peer'> => ({
@@ -39,6 +39,8 @@ export async function startBank(spares: readonly string[] = []) {
   return {
     system,
     layout,
+    db,
+    service: serviceOf(system.nodes),
     send,
     /** Returns transactions of up to four keys, which the processes in `callers` coordinate. */
     workloadOn: (callers: readonly string[]): Workload =>

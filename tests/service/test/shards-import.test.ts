@@ -102,7 +102,7 @@ describe('import', () => {
     const progress: number[] = [];
     const result = await run(target.import(pages, { onProgress: ({ keys }) => progress.push(keys) }));
     expect([result, progress]).toEqual([{ keys: 3, skippedKeys: 2 }, [2, 3]]);
-    expect(await run(target.at('ada', 'bob', 'cy').balances())).toEqual([1, 1, 1]);
+    for (const key of ['ada', 'bob', 'cy']) expect(await run(target.at(key).balances())).toEqual([1]);
   });
 
   test('if it has ended on only one shard, a repetition ends it on the other, and keeps later writes', async () => {
@@ -110,7 +110,9 @@ describe('import', () => {
     const stop = new AbortController();
     const first = targets.shard(0).member('n1');
     first.on('applied', ({ name }) => name === '$endImport' && stop.abort());
-    await expect(run(target.with({ signal: stop.signal }).import(db.export()))).rejects.toMatchObject({ code: 'aborted' });
+    await expect(run(target.with({ signal: stop.signal }).import(db.export()))).rejects.toMatchObject({
+      code: 'aborted',
+    });
     expect(await run(target.status())).toMatchObject([{ state: 'open' }, { state: 'importing' }]);
     await run(target.at('ada', 'cy').transfer(5));
     await refuses(target.abortImport(), 'has ended on shard 0');
@@ -163,7 +165,11 @@ describe('import', () => {
 describe('a shard that has lost all disks, and has never been in a transaction', () => {
   test('it refuses calls until the loss is accepted, repeats no index, and detects each further loss', async () => {
     const { cluster, db, run } = await shardedBank({}, 'Raft', withIds);
-    for (const [lost, kept] of [['ada', 'bob'], ['ada', 'bob'], ['bob', 'ada']] as const) {
+    for (const [lost, kept] of [
+      ['ada', 'bob'],
+      ['ada', 'bob'],
+      ['bob', 'ada'],
+    ] as const) {
       const shard = cluster.shard(db.shardOf(lost));
       const before = await run(db.at(lost).nextId());
       await run(shard.wipe('n1'));

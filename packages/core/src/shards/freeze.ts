@@ -1,6 +1,14 @@
 /** Makes a service read-only, so that an export is an exact copy. */
 import type { Deadline } from '../service/deadline.js';
-import { callShard, ignoreLowerLevel, type Links, readSummaries, requireBuiltIns, shardNumbers, totalKeys } from './links.js';
+import {
+  callShard,
+  ignoreLowerLevel,
+  type Links,
+  readSummaries,
+  requireBuiltIns,
+  shardNumbers,
+  totalKeys,
+} from './links.js';
 import { untilAll } from './maintenance.js';
 import type { KeyCount } from './types.js';
 
@@ -14,6 +22,8 @@ export async function freeze(links: Links, deadline: Deadline): Promise<KeyCount
 
 export async function unfreeze(links: Links, deadline: Deadline): Promise<void> {
   await Promise.all(
-    shardNumbers(links.shardCount).map((shard) => callShard(links, shard, deadline, '$unfreeze').catch(ignoreLowerLevel)),
+    shardNumbers(links.shardCount).map((shard) =>
+      callShard(links, shard, deadline, '$unfreeze').catch(ignoreLowerLevel),
+    ),
   );
 }

@@ -37,7 +37,11 @@ export function exportFrom(source: Source): Pages<unknown> {
   return pages;
 }
 
-export async function importPages(target: Endpoint, pages: Pages<unknown>, options: ImportOptions): Promise<ImportResult> {
+export async function importPages(
+  target: Endpoint,
+  pages: Pages<unknown>,
+  options: ImportOptions,
+): Promise<ImportResult> {
   checkArguments(pages, options);
   const source = sources.get(pages);
   if (source !== undefined && source.stateVersion !== target.stateVersion)
@@ -63,7 +67,8 @@ export async function abortImport(links: Links, deadline: Deadline): Promise<voi
       `The import has ended on shard ${complete}, which may have accepted writes since. Repeat import() with the same pages to end it on all shards, or import into a new service.`,
     );
   for (const [shard, { imported }] of all.entries())
-    if (imported !== undefined) accepted(shard, await callShard(links, shard, deadline, '$abortImport', imported.attempt));
+    if (imported !== undefined)
+      accepted(shard, await callShard(links, shard, deadline, '$abortImport', imported.attempt));
 }
 
 function checkArguments(pages: Pages<unknown>, options: ImportOptions): void {
@@ -72,7 +77,8 @@ function checkArguments(pages: Pages<unknown>, options: ImportOptions): void {
   resolveOptions('import', requireOptions(options), { expectedKeys: true, onProgress: true }, { strict: true });
   const { expectedKeys, onProgress } = options;
   if (expectedKeys !== undefined) integer('expectedKeys', expectedKeys, 0, Number.MAX_SAFE_INTEGER);
-  if (onProgress !== undefined && typeof onProgress !== 'function') throw wrongType('onProgress', 'a function', onProgress);
+  if (onProgress !== undefined && typeof onProgress !== 'function')
+    throw wrongType('onProgress', 'a function', onProgress);
 }
 
 const summariesOf = ({ links, newDeadline }: Endpoint): Promise<Summary[]> => readSummaries(links, newDeadline());
@@ -143,7 +149,9 @@ async function verifyCounts(
     const { status, imported } = all[shard]!;
     if (imported?.attempt !== stored.attempt) accepted(shard, 'superseded');
     if (!stored.isComplete && status.keys !== entries)
-      throw mismatch(`shard ${shard} stores ${status.keys} keys from ${entries} entries, so the pages repeat a key. ${START_OVER}`);
+      throw mismatch(
+        `shard ${shard} stores ${status.keys} keys from ${entries} entries, so the pages repeat a key. ${START_OVER}`,
+      );
   }
 }
 
@@ -162,7 +170,11 @@ async function verifySource(source: Source, before: readonly Summary[], copied: 
 }
 
 /** It has the same order of shards as `abortImport`, so if the two race, the first shard decides for all. */
-async function end({ links, newDeadline }: Endpoint, streams: readonly ImportStream[], lastIndex: number): Promise<void> {
+async function end(
+  { links, newDeadline }: Endpoint,
+  streams: readonly ImportStream[],
+  lastIndex: number,
+): Promise<void> {
   for (const { shard, stored } of streams) {
     if (stored.isComplete) continue;
     await callShard(links, shard, newDeadline(), '$raiseIndex', lastIndex);

@@ -6,7 +6,11 @@ import type { ShardStatus } from './types.js';
 
 const MAX_LISTED_KEYS = 100;
 
-export interface Summary extends Pick<ShardState, 'committed' | 'finished' | 'inconsistentWith' | 'migration' | 'origins' | 'frozenAt' | 'imported'> {
+export interface Summary
+  extends Pick<
+    ShardState,
+    'committed' | 'finished' | 'inconsistentWith' | 'migration' | 'origins' | 'frozenAt' | 'imported'
+  > {
   readonly status: ShardStatus;
   readonly isOpen: boolean;
   /** It is absent below format level 5. */
