@@ -30,6 +30,9 @@ test('only the current attempt of an unfinished import changes a shard, and only
     for (const name of ['$endImport', '$abortImport']) expect(shard.call(name, token)).toBe('superseded');
   };
   expectSuperseded(old);
+  Object.assign(shard.context, { isMigrating: true });
+  expect([shard.call('$importValues', batch), shard.call('$abortImport', attempt)]).toEqual(['migrating', 'migrating']);
+  Object.assign(shard.context, { isMigrating: false });
   expect(shard.call('$importValues', { ...batch, stateVersion: 2 })).toBe('other-state-version');
   for (const entry of [
     ['bob', EMPTY_LIST],

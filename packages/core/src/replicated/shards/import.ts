@@ -7,7 +7,14 @@
  */
 import { isUint8Array, wrongType } from '@dsys/codec';
 import { checkSize, MAX_VALUE_BYTES } from './limits.js';
-import { type EntryContext, holdsWrites, type ImportProgress, isImporting, type KeyValue, type ShardState } from './state.js';
+import {
+  type EntryContext,
+  holdsWrites,
+  type ImportProgress,
+  isImporting,
+  type KeyValue,
+  type ShardState,
+} from './state.js';
 import { checkOwned, countKeys, writeValues } from './store.js';
 
 /** The reason why a command of an import had no effect. */
