@@ -2,13 +2,14 @@
  * A shard stores the result of `initial` when it is created or migrated, because all members must agree on it, also during
  * a replay. So an edit of that function has no effect in production, although it has one in a new test cluster.
  */
+
+import { areEqualBytes } from '../../values/cbor/format.js';
 import { type Handlers, handlersFor } from '../definition.js';
-import { areEqual } from './execution.js';
 
 /** Whether a sharded definition has another initial value for a state version than the stored one. */
 export function isInitialEdited(handlers: Handlers, stateVersion: number, stored: Uint8Array): boolean {
   const own = handlersFor(handlers, stateVersion);
-  return own !== null && !areEqual(own.initialState, stored);
+  return own !== null && !areEqualBytes(own.initialState, stored);
 }
 
 export const initialIgnored = (stateVersion: number): Error & { readonly code: string } =>
