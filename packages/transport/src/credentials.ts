@@ -3,7 +3,7 @@
  * error. If `ca` is missing, Node.js trusts every public CA, from which anyone can get a certificate.
  *
  * An error never shows the offending text, which may be a key. This file needs no Node.js module, because clients that
- * also run in browsers import it. `tcp/secure-context.ts` checks the key against the certificate.
+ * also run in browsers import it. `driver/certificates/` checks the contents.
  */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 
@@ -44,11 +44,18 @@ export function checkCredentials(tls: unknown, required: readonly ('cert' | 'ca'
     checked.cert = pemOf('tls.cert', cert);
     checked.key = pemOf('tls.key', key);
   }
-  if (crl !== undefined) checked.crl = pemsOf('tls.crl', crl);
+  if (crl !== undefined) checked.crl = pemsOf('tls.crl', crl).flatMap(listsIn);
   if (typeof passphrase === 'string') checked.passphrase = passphrase;
   else if (passphrase !== undefined) throw wrongType('tls.passphrase', 'a string', redacted(passphrase));
   return checked;
 }
+
+/**
+ * Splits a file of revocation lists, because Node.js reads only the first (https://github.com/nodejs/node/issues/65576).
+ * A truncated list is kept, so that loading it fails.
+ */
+const listsIn = (pem: string): string[] =>
+  pem.match(/-----BEGIN X509 CRL-----[^-]*(?:-----END X509 CRL-----)?/g) ?? [pem];
 
 /** Blank items are skipped, because splitting a bundle of certificates leaves one at the end. */
 function pemsOf(option: string, given: unknown): string[] {

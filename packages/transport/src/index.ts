@@ -8,6 +8,7 @@
 
 export { checkCredentials, type PemCredentials } from './credentials.js';
 export { type IdClaimedTwice, Ledger, type Trouble, type WhichFrames } from './deprecated.js';
+export { CredentialReport } from './driver/certificates/report.js';
 export type { DropReason, TransportCounters, TransportEvents, WatchedTransport } from './events.js';
 export { FrameQueue } from './frame-queue.js';
 export { checkedLimits, LARGEST_FRAME_BYTES, type Limits, type TransportLimits } from './limits.js';

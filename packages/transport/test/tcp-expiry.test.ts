@@ -1,7 +1,7 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import type { TransportWarning } from '../src/index.js';
-import { chainOf, expiresSoon } from '../src/tcp/expiry.js';
+import { expiresSoon } from '../src/driver/certificates/validity.js';
+import { CredentialReport, type TransportWarning } from '../src/index.js';
 import { isUp, ManualClock, Network, until } from './tcp-network.js';
 
 const network = new Network();
@@ -69,7 +69,7 @@ describeWith([OPENSSL], 'a certificate that expires soon', () => {
   test('can be the CA’s certificate', () => {
     const { cert, ca } = authority.issue({ names: ['DNS:n1'], days: 90 });
     const other = new Authority();
-    const [own, theirs] = chainOf(cert, [other.ca, `junk\n${ca}`]);
+    const [own, theirs] = new CredentialReport({ cert, ca: [other.ca, `junk\n${ca}`] }, 'member').validities;
     other.dispose();
     expect(own!.to - own!.from).toBe(90 * DAY);
     expect(theirs!.to - theirs!.from).toBe(2 * DAY);

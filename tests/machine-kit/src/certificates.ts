@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 /** A node's certificate, key and trusted CA, in PEM format. */
 export interface Credentials {
@@ -19,25 +19,40 @@ export interface CertificateOptions {
   readonly days?: number;
   /** Validity in seconds from now, in place of `days`. It requires `commonName`. */
   readonly seconds?: number;
+  /** The extended key usage, such as `serverAuth`. */
+  readonly usage?: string;
+}
+
+export interface AuthorityOptions {
+  readonly name?: string;
+  /** The argument of `openssl req -newkey`. */
+  readonly key?: string;
+  /** The issuer of an intermediate CA. */
+  readonly parent?: Authority;
+  /** Whether revocation lists have an authority key identifier. */
+  readonly identifiesKeyInLists?: boolean;
 }
 
 /** The certificate authority of one cluster. */
 export class Authority {
   readonly folder: string;
   private count = 0;
+  private readonly listFlags: string;
 
-  constructor() {
+  constructor(options: AuthorityOptions = {}) {
+    const { name = 'authority', key = 'ec -pkeyopt ec_paramgen_curve:P-256', parent } = options;
+    this.listFlags = options.identifiesKeyInLists ? ' -crlexts lists' : '';
     this.folder = mkdtempSync(join(tmpdir(), 'certificates-'));
-    this.run(
-      'req -x509 -new -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout ca.key -out ca.crt -days 2 -subj /CN=authority',
-    );
+    const issuer = parent && `../${basename(parent.folder)}/ca`;
+    const signer = issuer ? ` -CA ${issuer}.crt -CAkey ${issuer}.key` : '';
+    this.run(`req -x509 -new -nodes -newkey ${key} -keyout ca.key -out ca.crt -days 2 -subj /CN=${name}${signer}`);
   }
 
   get ca(): string {
     return this.read('ca.crt');
   }
 
-  issue({ names = [], commonName = '', days = 2, seconds }: CertificateOptions): Credentials {
+  issue({ names = [], commonName = '', days = 2, seconds, usage }: CertificateOptions): Credentials {
     const name = `c${this.count++}`;
     const subject = commonName === '' ? '/' : `/CN=${commonName}`;
     this.run(
@@ -45,7 +60,8 @@ export class Authority {
     );
     writeFileSync(
       join(this.folder, `${name}.ext`),
-      names.length === 0 ? 'basicConstraints=CA:FALSE\n' : `subjectAltName=${names.join(',')}\n`,
+      (usage === undefined ? '' : `extendedKeyUsage=${usage}\n`) +
+        (names.length === 0 ? 'basicConstraints=CA:FALSE\n' : `subjectAltName=${names.join(',')}\n`),
     );
     if (seconds === undefined)
       this.run(
@@ -66,7 +82,7 @@ export class Authority {
       writeFileSync(join(this.folder, 'revoked.crt'), cert);
       this.runCa('-revoke revoked.crt');
     }
-    this.runCa('-gencrl -crlhours 1 -out ca.crl');
+    this.runCa(`-gencrl -crlhours 1 -out ca.crl${this.listFlags}`);
     return this.read('ca.crl');
   }
 
@@ -82,7 +98,7 @@ export class Authority {
     writeFileSync(join(this.folder, 'index'), '', { flag: 'a' });
     writeFileSync(
       join(this.folder, 'ca.cnf'),
-      '[own]\ndatabase=index\nserial=serial\nunique_subject=no\npolicy=names\n[names]\ncommonName=optional\n',
+      '[own]\ndatabase=index\nserial=serial\nunique_subject=no\npolicy=names\n[names]\ncommonName=optional\n[lists]\nauthorityKeyIdentifier=keyid\n',
     );
     this.run(`ca -config ca.cnf -name own -md sha256 -cert ca.crt -keyfile ca.key ${flags}`);
   }

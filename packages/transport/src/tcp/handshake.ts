@@ -7,13 +7,13 @@
  *     listener ── hello ───┘                                   └── bulk ───── queue, connection
  */
 import type { Socket } from 'node:net';
+import type { Validity } from '../driver/certificates/validity.js';
 import type { DuplicateIdDetector } from '../duplicate-id.js';
 import type { Machine } from '../piped/machine.js';
 import type { Lane, NodeId } from '../transport.js';
 import { formatAddress } from './address.js';
 import { Connection } from './connection.js';
 import { type DialFailure, Dialler, type Welcome } from './dialler.js';
-import type { Validity } from './expiry.js';
 import { goodbye } from './frames.js';
 import { encodeGreeting, type Hello } from './hello.js';
 import type { Link } from './link.js';

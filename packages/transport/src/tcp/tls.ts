@@ -13,9 +13,10 @@ import { constants, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions as NodeTls, SecureContext, TLSSocket } from 'node:tls';
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import { checkCredentials, type PemCredentials } from '../credentials.js';
+import { CredentialReport } from '../driver/certificates/report.js';
+import { secureContextOf } from '../driver/certificates/secure-context.js';
+import { type Validity, validityOf } from '../driver/certificates/validity.js';
 import type { NodeId } from '../transport.js';
-import { type Validity, validitiesOf, validityOf } from './expiry.js';
-import { secureContextOf } from './secure-context.js';
 
 /**
  * A node's certificate and key, and the certificate authorities (CAs) that it trusts. All are PEM, as text or bytes.
@@ -28,7 +29,7 @@ export interface Credentials {
   /** The CAs that sign this cluster's certificates. No others are trusted, including the system's root CAs. */
   readonly ca: string | Uint8Array | readonly (string | Uint8Array)[];
   /**
-   * Certificate revocation lists.
+   * Certificate revocation lists, one from each CA. A file may contain several.
    *
    * @defaultValue none
    */
@@ -78,24 +79,29 @@ export class TlsSide implements TlsPolicy {
   readonly isMutual: boolean;
   /** Null for a client, whose certificate may have any name. */
   private readonly self: NodeId | null;
+  private report: CredentialReport;
   #loaded: Loaded;
 
   constructor(self: NodeId | null, options: TlsOptions) {
     this.self = self;
     this.#loaded = load(self, options);
     this.isMutual = options.mutual ?? true;
+    const role = self === null ? 'client' : this.isMutual ? 'member' : 'server';
+    this.report = new CredentialReport(this.#loaded.credentials, role);
   }
 
   /** Validity periods of this node's current certificates, the CA that signed them, and its revocation lists. */
   get chain(): readonly Validity[] {
-    return this.#loaded.chain;
+    return this.report.validities;
   }
 
   /**
    * Replaces the credentials for future connections. If they are invalid, it throws and changes nothing.
    */
   replace(credentials: Credentials): void {
-    this.#loaded = load(this.self, credentials);
+    const loaded = load(this.self, credentials);
+    this.report = this.report.checkRenewal(loaded.credentials, Date.now());
+    this.#loaded = loaded;
   }
 
   serverOptions(): NodeTls {
@@ -126,7 +132,6 @@ export class TlsSide implements TlsPolicy {
 interface Loaded {
   readonly credentials: PemCredentials;
   readonly context: SecureContext;
-  readonly chain: readonly Validity[];
 }
 
 function load(self: NodeId | null, given: Credentials): Loaded {
@@ -139,7 +144,7 @@ function load(self: NodeId | null, given: Credentials): Loaded {
   const names = namesIn(subjectAltName ?? '', commonNames(subject));
   if (self !== null && !names.includes(self))
     throw outOfRange('tls.cert', `a certificate that names ${self}`, names.join(', '));
-  return { credentials, context, chain: validitiesOf(credentials) };
+  return { credentials, context };
 }
 
 /** The parts of a certificate that are needed after its signature was verified. */

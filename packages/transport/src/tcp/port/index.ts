@@ -5,10 +5,10 @@
  * @internal
  * @module
  */
+
+export { secureContextOf } from '../../driver/certificates/secure-context.js';
 export { parseAddress } from '../address.js';
-export { expiresSoon, expiryText, type Validity, validitiesOf } from '../expiry.js';
-export { checkRenewal } from '../renewal.js';
-export { secureContextOf } from '../secure-context.js';
+export { checkRenewal, expiresSoon, expiryText, type Validity, validitiesOf } from './deprecated.js';
 export { type Credential, Port, type PortOptions } from './port.js';
 export type { Probe } from './probes.js';
 export { type PortError, PortRequester } from './requester.js';

@@ -7,14 +7,12 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
-import { checkCredentials } from '../../credentials.js';
 import { thisMachine } from '../../driver/this-machine.js';
 import type { NodeId } from '../../transport.js';
 import { parseAddress } from '../address.js';
 import { AdmissionControl } from '../admission.js';
 import { TcpTransportImpl } from '../context.js';
 import { keyOf } from '../listener.js';
-import { checkRenewal } from '../renewal.js';
 import { SecretTls } from '../secret-tls.js';
 import { settingsOf, type TcpOptions } from '../settings.js';
 import type { TcpTransport } from '../tcp-transport.js';
@@ -106,7 +104,6 @@ export class Port {
   setCredentials(credentials: Credentials): void {
     if (!this.peerTls?.usesCertificates)
       throw new TypeError('cannot set credentials: the member was opened without the tls option');
-    checkRenewal(checkCredentials(credentials, ['cert', 'ca']));
     if (this.transport === null) this.peerTls.replace(credentials);
     else this.transport.setCredentials(credentials);
     this.secure!.setSecureContext(this.peerTls.serverOptions());

@@ -1,13 +1,14 @@
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { outOfRange } from '@dsys/codec';
-import type { PemCredentials } from '../credentials.js';
+import type { PemCredentials } from '../../credentials.js';
+import { builtin } from './node-modules.js';
 
 /**
  * Loads the result of `checkCredentials`.
  *
  * @throws RangeError if a PEM block is corrupted, the key belongs to another certificate, or the passphrase is wrong.
  */
-export function secureContextOf(credentials: PemCredentials & Pick<SecureContextOptions, 'minVersion'>): SecureContext {
+export function secureContextOf(credentials: PemCredentials & { minVersion?: 'TLSv1.3' }): { context: unknown } {
+  const { createSecureContext } = builtin('node:tls');
   try {
     return createSecureContext(credentials);
   } catch (cause) {
