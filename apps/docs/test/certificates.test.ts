@@ -52,7 +52,7 @@ describeWith([OPENSSL], 'the commands of the page on certificates', () => {
   }
 
   test('exist, and print the output that the page describes', () => {
-    expect(commands).toHaveLength(8);
+    expect(commands).toHaveLength(9);
     expect(said).toContain('n3.crt: OK');
     expect(said).toContain('DNS:n1');
   });

@@ -105,7 +105,6 @@ describeWith([OPENSSL], 'setCredentials', () => {
     const crl = other.revoke();
     moveClock(50 * MINUTE);
     n1.setCredentials({ ...renewed, crl });
-    vi.restoreAllMocks();
     expect(n1.health().warnings).toContainEqual(
       expect.objectContaining({ code: 'certificate', detail: expect.stringContaining('revocation list of n1') }),
     );

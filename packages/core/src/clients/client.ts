@@ -17,7 +17,11 @@ import {
 } from '@dsys/codec';
 import { checkSignal } from '../driver/admission.js';
 import { type Clock, systemClock } from '../driver/clock.js';
+import type { Log } from '../driver/observe.js';
 import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
+import { CredentialMonitor } from '../service/credential-monitor.js';
+import type { Renewable } from '../service/operable.js';
+import { type Logger, logOf } from '../service/telemetry/logger.js';
 import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';
 import { decodeResult, type SessionResult } from '../sessions/results.js';
@@ -41,6 +45,12 @@ export interface ClientOptions {
    * @defaultValue none
    */
   readonly tls?: ClientCredentials;
+  /**
+   * Destination of the warnings about certificates: a pino or winston logger, or a callback.
+   *
+   * @defaultValue `console.error`
+   */
+  readonly log?: Log | Logger;
   /**
    * HTTP headers to send with every request, such as `{ authorization: 'Bearer TOKEN' }` for the listener's `authorize`
    * function. They are also sent to a leader that the client discovers through a redirect (see `allowRedirect`).
@@ -159,6 +169,7 @@ const FIRST_SEQUENCES = 2 ** 48;
 const OPTION_NAMES: OptionNames<ClientOptions> = {
   nodes: true,
   tls: true,
+  log: true,
   headers: true,
   fetch: true,
   transport: true,
@@ -191,7 +202,8 @@ export function openClient(options: ClientOptions): Client {
 }
 
 /** A cluster client. Create one with {@link openClient}. */
-export class Client {
+export class Client implements Renewable {
+  private readonly credentials: CredentialMonitor;
   private readonly nodes: Nodes;
   private readonly transport: ClientTransport;
   private readonly deadlines: Deadlines;
@@ -229,6 +241,20 @@ export class Client {
     if (resolved.transport === undefined)
       checkUrls(nodes, tls === undefined ? /^https?:\/\/[^/]/i : /^https:\/\/[^/]/i);
     this.deadlines = new Deadlines(clock, timeoutMs, attemptTimeoutMs);
+    this.credentials = new CredentialMonitor({
+      owner: 'this client',
+      role: 'client',
+      tls: custom === undefined && tls?.cert && tls.key ? tls : undefined,
+      required: tls?.ca === undefined ? ['cert'] : ['cert', 'ca'],
+      log: logOf(resolved.log),
+      apply: (_, next) => this.transport.setCredentials!(next),
+    });
+    this.credentials.start();
+  }
+
+  /** Replaces the `tls` option for later requests. If the credentials are invalid, it throws and keeps the old ones. */
+  setCredentials(credentials: ClientCredentials): void {
+    this.credentials.replace(credentials);
   }
 
   /**
@@ -273,6 +299,7 @@ export class Client {
 
   /** Closes the client. Requests in flight resolve immediately with `unknown` or `failed`. */
   close(): void {
+    this.credentials.close();
     this.deadlines.close();
     this.transport.close?.();
   }

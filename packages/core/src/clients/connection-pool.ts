@@ -12,6 +12,7 @@
  * A Node.js server sends `100 Continue` by default (https://nodejs.org/api/http.html#event-checkcontinue).
  */
 import { joinBytes } from '@dsys/codec';
+import { checkCredentials } from '@dsys/transport';
 import { systemClock } from '../driver/clock.js';
 import type { ClientCredentials } from './credentials.js';
 import type { HeaderMap } from './headers.js';
@@ -52,6 +53,8 @@ export interface Exchange {
 /** The connections of one client. Idle connections do not keep the process alive. */
 export interface ConnectionPool {
   post(post: Post): Exchange;
+  /** Uses new connections with these credentials. The old ones finish their requests, and close when they are idle. */
+  setCredentials(tls: ClientCredentials): void;
   close(): void;
 }
 
@@ -65,8 +68,8 @@ const CERTIFICATE_HINT = ' (check that the client certificate is valid and that 
 
 /** Creates a pool whose requests have these validated headers. With `tls`, it only accepts HTTPS URLs. */
 export function connectionPool(tls: ClientCredentials | undefined, extraHeaders: HeaderMap): ConnectionPool {
-  const secure = schemeOf('node:https', tls && { cert: tls.cert, key: tls.key, ca: tls.ca, minVersion: 'TLSv1.3' });
-  const plain = tls === undefined ? schemeOf('node:http') : secure;
+  let secure = secureSchemeOf(tls);
+  const plain = tls === undefined ? schemeOf('node:http') : null;
   const lastReplyMs = new WeakMap<Socket, number>();
   /** Connections that have sent `100 Continue`. If one stays silent later, its server is down, so the body is withheld. */
   const supportsContinue = new WeakSet<Socket>();
@@ -88,7 +91,7 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
 
   function start(post: Post, mayExpect: boolean): Exchange {
     const { id, url, contentType, body } = post;
-    const scheme = /^https:/i.test(url) ? secure : plain;
+    const scheme = plain === null || /^https:/i.test(url) ? secure : plain;
     const headers = { ...extraHeaders, 'content-type': contentType, 'content-length': `${body.length}` };
     let outgoing: Outgoing | undefined;
     let state: 'waiting' | 'sent' | 'withheld' = 'waiting';
@@ -143,7 +146,7 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
         else if (!supportsContinue.has(socket)) cancelTimer = clock.wakeAfter(CONTINUE_TIMEOUT_MS, send);
       };
       if (reusedSocket) onConnected();
-      else socket.once(scheme === secure ? 'secureConnect' : 'connect', onConnected);
+      else socket.once(scheme === plain ? 'connect' : 'secureConnect', onConnected);
     };
 
     const onResponse = (response: Incoming): void => {
@@ -205,11 +208,20 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
 
   return {
     post: (post) => start(post, canExpect),
+    setCredentials(next) {
+      secure = secureSchemeOf(next);
+    },
     close() {
       secure.agent.destroy();
-      plain.agent.destroy();
+      plain?.agent.destroy();
     },
   };
+}
+
+function secureSchemeOf(tls: ClientCredentials | undefined): ReturnType<typeof schemeOf> {
+  if (tls === undefined) return schemeOf('node:https');
+  const { cert, key, ca, crl, passphrase } = tls;
+  return schemeOf('node:https', { cert, key, ca, ...checkCredentials({ crl, passphrase }, []), minVersion: 'TLSv1.3' });
 }
 
 function schemeOf(module: string, options: object = {}): Pick<Http, 'request'> & { readonly agent: Agent } {

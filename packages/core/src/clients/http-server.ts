@@ -9,6 +9,10 @@
 import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials } from '@dsys/transport';
 import { systemClock } from '../driver/clock.js';
+import type { Log } from '../driver/observe.js';
+import { CredentialMonitor } from '../service/credential-monitor.js';
+import type { Renewable } from '../service/operable.js';
+import { type Logger, logOf } from '../service/telemetry/logger.js';
 import {
   BATCH_CONTENT_TYPE,
   BATCH_VERSION,
@@ -66,10 +70,16 @@ export interface ListenOptions extends ClientHandlerOptions {
    * @defaultValue 1,024
    */
   readonly maxOpen?: number;
+  /**
+   * Destination of the warnings about certificates: a pino or winston logger, or a callback.
+   *
+   * @defaultValue `console.error`
+   */
+  readonly log?: Log | Logger;
 }
 
 /** A running HTTP listener for clients. */
-export interface ClientListener {
+export interface ClientListener extends Renewable {
   /** The bound address, as `host:port`. */
   readonly address: string;
   /** The URL for the `nodes` option of {@link openClient}. */
@@ -109,6 +119,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     tls: true,
     authorize: true,
     maxOpen: true,
+    log: true,
   } as const;
   const given = resolveOptions('listenForClients', options, names, { suggestions: { port: 'listen', host: 'listen' } });
   const { node, listen = '127.0.0.1:0', tls, authorize, maxOpen = 1024, maxRequestBytes = 1 << 20 } = given;
@@ -117,7 +128,9 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   if (isOpenToOthers && !isLoopback(host))
     throw outOfRange('listen', 'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set', listen);
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
-  if (tls !== undefined) checkCredentials(tls, ['cert', 'ca']);
+  const apply = (_: unknown, next: ClientCredentials): void => server.setSecureContext(serverTlsOf(next));
+  const log = logOf(given.log);
+  const credentials = new CredentialMonitor({ owner: 'the client listener', role: 'server', tls, log, apply });
   if (!Number.isSafeInteger(maxOpen) || maxOpen < 1) throw outOfRange('maxOpen', 'an integer from 1', maxOpen);
   const handler = handlerOf(node, given, options);
   /** All TCP connections, including those that have not finished the TLS handshake. */
@@ -210,10 +223,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const server =
     tls === undefined
       ? nodeModule<Http>('node:http').createServer(onRequest)
-      : nodeModule<Http>('node:https').createServer(
-          { ...tls, requestCert: true, rejectUnauthorized: true, minVersion: 'TLSv1.3' },
-          onRequest,
-        );
+      : nodeModule<Http>('node:https').createServer(serverTlsOf(tls), onRequest);
   const onConnection = (socket: Socket): void => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
@@ -224,10 +234,13 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     server.listen({ host, port }, resolve);
   });
   const address = `${host.includes(':') ? `[${host}]` : host}:${server.address().port}`;
+  credentials.start();
   return {
     address,
     url: `${tls === undefined ? 'http' : 'https'}://${address}/`,
+    setCredentials: (next) => credentials.replace(next),
     close() {
+      credentials.close();
       isClosing = true;
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       maybeEndAll();
@@ -235,6 +248,14 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     },
   };
 }
+
+const serverTlsOf = (tls: ClientCredentials): object => ({
+  ...tls,
+  ...checkCredentials(tls, ['cert', 'ca']),
+  requestCert: true,
+  rejectUnauthorized: true,
+  minVersion: 'TLSv1.3',
+});
 
 /** Parses `host:port`. An IPv6 host is in brackets. */
 function parse(listen: string): { readonly host: string; readonly port: number } {
@@ -278,6 +299,7 @@ interface Outgoing {
 interface Server {
   on(event: string, listener: never): unknown;
   listen(where: { readonly host: string; readonly port: number }, listening: () => void): unknown;
+  setSecureContext(options: object): void;
   address(): { readonly port: number };
   close(closed: () => void): unknown;
 }

@@ -57,5 +57,9 @@ export function transportFor(tls: ClientCredentials | undefined, options: HttpTr
   if (tls === undefined && !isNodeJs())
     return fetchTransport((globalThis as unknown as { readonly fetch: ClientFetch }).fetch, headers);
   const pool = connectionPool(tls, headers);
-  return { ...batchingTransport(pool, isNodeJs()), isAuthenticated: tls !== undefined };
+  return {
+    ...batchingTransport(pool, isNodeJs()),
+    isAuthenticated: tls !== undefined,
+    ...(tls && { setCredentials: pool.setCredentials }),
+  };
 }

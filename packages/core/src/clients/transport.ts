@@ -1,4 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
+import type { ClientCredentials } from './credentials.js';
 
 /** The result of sending one request to one node. */
 export type AttemptResult =
@@ -14,6 +15,8 @@ export interface ClientTransport {
   request(id: string, url: string, request: Uint8Array, signal: AbortSignal): Promise<AttemptResult>;
   /** Whether the transport authenticates nodes. If so, the client follows redirects to unknown HTTPS URLs. */
   readonly isAuthenticated: boolean;
+  /** Uses these credentials from now on. The client's own `setCredentials` checks them, and then calls it. */
+  setCredentials?(credentials: ClientCredentials): void;
   /** Closes any open connections. */
   close?(): void;
 }

@@ -4,7 +4,7 @@ import { checkCredentials } from '@dsys/transport';
 import { parseAddress, type Security } from '@dsys/transport/port';
 import type { Credentials } from '@dsys/transport/tcp';
 import type { AdminOptions } from '../operator/index.js';
-import type { MemberOptions } from './types.js';
+import type { ClientTelemetryOptions, MemberOptions } from './types.js';
 
 /** How connections are authenticated and encrypted. One option is required unless all addresses are loopback. */
 export interface SecurityOptions {
@@ -57,6 +57,7 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
    * With `tls`, a pattern that the certificate names of all members match and those of clients do not, such as
    * `'shop-*'`. `*` matches any text, so `'*'` states that the CA signs only members. A member that was down during a
    * membership change then accepts the new members even if none of those that it knows is left to confirm them.
+   * `members.invite` requires it.
    *
    * @defaultValue none: a certificate does not prove that its holder is a member
    */
@@ -70,7 +71,7 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
 }
 
 /** Options of `connect`. */
-export interface ConnectOptions extends SecurityOptions {
+export interface ConnectOptions extends SecurityOptions, ClientTelemetryOptions {
   /** The cluster name. */
   readonly name: string;
   /** Addresses by node ID. The client prefers these members, and learns the others and later changes from them. */

@@ -35,10 +35,10 @@ export interface KvStatus extends StoreStatus {
 }
 
 /** Creates the public object of a member that has caught up. On failure, it closes the member. */
-export async function kvMemberOf(embedded: Embedded, setCredentials?: KvMember['setCredentials']): Promise<KvMember> {
+export async function kvMemberOf(embedded: Embedded): Promise<KvMember> {
   try {
     await adoptRevisions(embedded.backend, embedded.replica, embedded.settings);
-    return new KvMember(embedded, setCredentials);
+    return new KvMember(embedded);
   } catch (error) {
     await embedded.backend.close().catch(() => undefined);
     throw error;
@@ -75,10 +75,9 @@ export class KvMember extends Kv {
   /** Maximum number of conditions, and of operations per branch, in a transaction. */
   readonly maxTxnOperations: number;
   readonly #embedded: Embedded;
-  readonly #setCredentials: KvMember['setCredentials'] | undefined;
 
   /** @internal */
-  constructor(embedded: Embedded, setCredentials?: KvMember['setCredentials']) {
+  constructor(embedded: Embedded) {
     const { backend, clock, service, replica, settings } = embedded;
     super(backend, clock, {
       ...settings,
@@ -87,7 +86,6 @@ export class KvMember extends Kv {
       admission: replica.admission,
     });
     this.#embedded = embedded;
-    this.#setCredentials = setCredentials;
     this.id = service.id;
     this.memberId = this.memberIdOf(replica.registry().members.find(({ id }) => id === service.id) ?? service);
     this.clusterId = numericClusterId(embedded);
@@ -167,9 +165,7 @@ export class KvMember extends Kv {
    * @throws RangeError or TypeError if the credentials are invalid, or the member has no `tls` option. Nothing changes.
    */
   setCredentials(credentials: Credentials): void {
-    if (this.#setCredentials === undefined)
-      throw new TypeError('cannot set credentials: the member was opened without the tls option');
-    this.#setCredentials(credentials);
+    this.#embedded.service.setCredentials(credentials);
   }
 
   /** Returns the number by which etcd's API refers to an item of `members.list()`. */
@@ -180,6 +176,11 @@ export class KvMember extends Kv {
   /** Returns the store's metrics in Prometheus's text format. */
   metricsText(): string {
     return this.#embedded.service.metricsText();
+  }
+
+  /** @internal */
+  get log(): shared.CommonSettings['log'] {
+    return this.#embedded.settings.log;
   }
 
   /** @internal */

@@ -70,7 +70,7 @@ async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMemb
   host.reportHealth(() => member.health());
   try {
     const embedded = await started;
-    const kv = await kvMemberOf(embedded, host.setCredentials);
+    const kv = await kvMemberOf(embedded);
     host.serveAdmin(withHandover(shared.adminViewOf(embedded.service), embedded));
     return kv;
   } catch (error) {

@@ -28,6 +28,8 @@ import {
   type Reply,
 } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
+import type { ClientTelemetryOptions, MonitoredClient } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { checkText } from '../check-text.js';
 import { MAX_COPIES, MAX_KEY_BYTES, MAX_PAGE_KEYS, VERSION } from '../codec/limits.js';
 import {
@@ -66,7 +68,7 @@ import {
 } from './wire-format.js';
 
 /** Options of {@link openStore}. */
-export interface StoreClientOptions {
+export interface StoreClientOptions extends ClientTelemetryOptions {
   /**
    * Seed nodes, as a map from node ID to client URL. The URLs are not validated if a custom transport is used. Over
    * TLS, the client also discovers nodes that join later, if `changeMembers` was given their `url`.
@@ -139,7 +141,7 @@ export class RequestRefused extends BrandedError {
  * with {@link RequestRefused}. The outcomes `unavailable` and `unknown` have a `cause`; see {@link ClientResult}.
  * Results have the node's `reason`, unless the node runs a release that does not report one.
  */
-export interface QuorumClient {
+export interface QuorumClient extends MonitoredClient {
   /** Reads a key. Concurrent writes are returned as several values (siblings). */
   get(key: string, options?: GetOptions): Promise<ClientResult<GetResult>>;
   /** Writes a value. Under `last-write-wins`, the coordinating node assigns the timestamp. */
@@ -180,6 +182,8 @@ export interface QuorumClient {
   mapAt(key: string): ClientHandle<QuorumMap>;
   /** Aborts all requests and closes the transport. Writes in flight may resolve to `unknown`. */
   close(): void;
+  /** Calls `close()`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** Interval between refreshes of the member list. */
@@ -224,6 +228,8 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
   attemptTimeoutMs: true,
   patienceMs: 'attemptTimeoutMs',
   clock: true,
+  log: true,
+  metrics: true,
 };
 
 /** Like `openStore`, with the wire format of a given release. The option names must already be resolved. */
@@ -251,6 +257,9 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
   const versions = new Map<string, number>();
   let favourite = 0;
   let learnAt = transport.isAuthenticated ? 0 : Number.POSITIVE_INFINITY;
+  const monitor = startMonitor(options, transport, () =>
+    Promise.all(places.map((place) => askOne(place, MEMBERS_REQUEST, closing.signal))),
+  );
 
   /**
    * Refreshes the member list from the node that just responded, because all seed nodes may eventually be replaced.
@@ -280,7 +289,9 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     const question = encodeRequest({ type: 'propose', bytes });
     try {
       const heard = await deadlines.attempt(transport, id, url, question, over);
-      return heard.type === 'reply' ? decodeReply(heard.bytes) : heard;
+      const attempt = heard.type === 'reply' ? decodeReply(heard.bytes) : heard;
+      if (attempt.type === 'answered') monitor.reached();
+      return attempt;
     } catch (error) {
       if (isDecodeError(error)) return { type: 'lost', reason: `invalid reply: ${error.message}` };
       throw error;
@@ -351,9 +362,10 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
         if (tries % places.length < places.length - 1) continue;
         // Every node has been tried. Give up, or pause before the next round.
         if (isUnavailable) break;
+        if (!signal?.aborted) monitor.failed(causesOf(failures).join('; '));
         await deadlines.pause(50, over);
       }
-      const causes = Array.from(failures, ([id, failure]) => `${id}: ${failure}`);
+      const causes = causesOf(failures);
       if (over.aborted) causes.unshift(describeAbort(signal));
       return { outcome: 'unavailable', ...(reason !== undefined && { reason }), cause: causes.join('; ') };
     });
@@ -398,7 +410,14 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
   const getCounter = (key: string) => counterOf(partsOf(key, 'counter'));
   const getSet = (key: string) => setOf(partsOf(key, 'set'));
   const getMap = (key: string) => mapOf(partsOf(key, 'map'));
+  const close = (): void => {
+    monitor.close();
+    closing.abort();
+    deadlines.close();
+    transport.close?.();
+  };
   return {
+    ...monitor.methods,
     get: async (key, given) => (await read(key, null, given)) as GetResult,
     async put(key, value, given) {
       if (!isUint8Array(value)) throw wrongType('value', 'a Uint8Array', value);
@@ -412,13 +431,31 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     counterAt: getCounter,
     setAt: getSet,
     mapAt: getMap,
-    close() {
-      closing.abort();
-      deadlines.close();
-      transport.close?.();
-    },
+    close,
+    [Symbol.asyncDispose]: async () => close(),
   };
 }
+
+function startMonitor(
+  options: StoreClientOptions,
+  transport: ClientTransport,
+  probe: () => Promise<unknown>,
+): shared.ClientMonitor {
+  const log = shared.logOf(options.log);
+  const credentials = new shared.CredentialMonitor({
+    owner: 'this client',
+    role: 'client',
+    tls: transport.setCredentials && options.tls,
+    log,
+    apply: (_, next) => transport.setCredentials!(next),
+  });
+  const monitor = new shared.ClientMonitor({ log, metrics: new shared.MetricSet(options.metrics), credentials, probe });
+  monitor.start();
+  return monitor;
+}
+
+const causesOf = (failures: ReadonlyMap<string, string>): string[] =>
+  Array.from(failures, ([id, failure]) => `${id}: ${failure}`);
 
 /** Whether the node cannot decode the request's format version. A refusal has only the decoder's message, and no code. */
 const isVersionRefused = (attempt: Attempt): boolean =>

@@ -70,6 +70,7 @@ export class Member {
       }),
       hasAlwaysBeenAlone: () => this.node.status().ring.version === 1 && this.list().length === 1,
     });
+    environment.credentials?.start(this.metrics);
     network.serve(
       shared.listenerFor(settings, (request, credential) => {
         if (request.type === 'introduce') return this.onIntroduction(request, credential);
@@ -106,7 +107,17 @@ export class Member {
     return unsubscribe;
   }
 
+  setCredentials(given: unknown): void {
+    if (this.environment.credentials === undefined) throw shared.withoutTls();
+    this.environment.credentials.replace(given);
+  }
+
   health(): ServiceHealth {
+    const health = this.nodeHealth();
+    return this.environment.credentials?.addTo(health) ?? health;
+  }
+
+  private nodeHealth(): ServiceHealth {
     const own = this.running?.node.health() ?? { live: true, ready: false, reasons: [], warnings: [] };
     if (this.lifeCycle.isClosing) return { ...own, ready: false };
     if (this.lifeCycle.isReady) {

@@ -96,6 +96,7 @@ export function storeOf<V>(
       const call = new Call(member, 'addPrefix', prefix, options);
       await call.run('write', (signal) => node.addPrefix(prefix, config, { signal }));
     },
+    setCredentials: (credentials) => member.setCredentials(credentials),
     on: (name, listener) => member.on(name, listener),
     health: () => member.health(),
     close: () => member.close(),

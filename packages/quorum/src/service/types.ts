@@ -1,5 +1,5 @@
 /** The public types of `openQuorum`. */
-import type { ServiceCallOptions, ServiceEvents, ServiceHealth } from '@dsys/core/service';
+import type { Renewable, ServiceCallOptions, ServiceEvents, ServiceHealth } from '@dsys/core/service';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumCluster } from '../cluster.js';
 import type { QuorumNode } from '../driver/quorum-node.js';
@@ -198,7 +198,7 @@ export interface StoreEvents extends Pick<ServiceEvents, 'closed'> {
  * }
  * ```
  */
-export interface QuorumStore<V = unknown> {
+export interface QuorumStore<V = unknown> extends Renewable {
   /** This node's ID. */
   readonly id: NodeId;
   /** The membership. */

@@ -4,7 +4,6 @@
  */
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { KvMember } from '@dsys/kv';
 import type { Io } from '../../shared/io.js';
 import { commandErrorOf, type Flags } from './errors.js';
 import type { Log } from './running.js';
@@ -59,16 +58,6 @@ export class CertificateReloader {
           this.log('warn', `kept the old certificates of the ${port} port: ${message}`, {});
         reported = message;
       }
-    });
-  }
-
-  /** Logs each warning about an expiring certificate or revocation list once. */
-  logExpiry(member: KvMember): void {
-    let logged: string[] = [];
-    this.checks.push(() => {
-      const details = member.health().warnings.flatMap(({ code, detail }) => (code === 'certificate' ? [detail] : []));
-      for (const detail of details) if (!logged.includes(detail)) this.log('warn', detail, {});
-      logged = details;
     });
   }
 

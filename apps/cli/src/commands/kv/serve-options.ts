@@ -236,11 +236,8 @@ export function endpointTlsOf(options: ServeOptions): EtcdServerTls | undefined 
 function withCrl(files: ReturnType<typeof readPemFiles>, path: string | undefined, prefix: string): object | undefined {
   if (path === undefined) return files;
   if (files?.ca === undefined) throw usageError(`${prefix}crl requires ${prefix}ca`);
-  // The library takes one list per item.
-  const crl = readOrThrow(path)
-    .toString()
-    .match(/-----BEGIN X509 CRL-----[^-]*(?:-----END X509 CRL-----)?/g);
-  if (crl === null)
+  const crl = readOrThrow(path).toString();
+  if (!crl.includes('-----BEGIN X509 CRL-----'))
     throw usageError(
       `${prefix}crl must be a revocation list in PEM format`,
       'Convert DER with openssl crl -inform DER.',

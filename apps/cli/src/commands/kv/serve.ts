@@ -55,7 +55,6 @@ export const serveCommand: CommandSpec<ServeOptions> = {
       checkEtcdServerOptions(endpoint, 0);
       flags = MEMBER_FLAGS;
       kv = await openKv({ ...member, signal, log });
-      reloader?.logExpiry(kv);
       reloader?.watch({
         port: 'peer',
         paths: [options.peerCert, options.peerKey, options.peerCa, options.peerCrl],

@@ -8,6 +8,10 @@ interface CredentialOptions {
   readonly tls?: unknown;
 }
 
+/** Why an invitation by address is refused. It admits any ID, and the address is only what the node claims. */
+export const MEMBER_NAMES_REQUIRED =
+  "With certificates, an invitation by address requires memberNames (--member-names) on all members, because a client could take it. Set that option, or use members.add with the node's ID instead.";
+
 /** Validates the `memberNames` option, and returns a function that applies it to the credentials of a connection. */
 export function credentialRule(
   self: NodeId,

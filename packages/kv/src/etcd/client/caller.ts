@@ -57,6 +57,7 @@ export class Caller {
   readonly settings: ClientSettings;
   readonly clock: Clock;
   readonly admission: shared.Admission;
+  readonly monitor: shared.ClientMonitor;
   private readonly queues: Readonly<Record<'writes' | 'reads' | 'staleReads', shared.CallQueue>>;
   private readonly pool: Pool;
   private readonly closing = new AbortController();
@@ -69,6 +70,11 @@ export class Caller {
     this.clock = clock;
     this.admission = new shared.Admission(clock, settings.maxQueuedBytes);
     this.admission.observe(settings.metrics);
+    this.monitor = new shared.ClientMonitor({
+      ...settings,
+      warnings: () => this.admission.warnings(),
+      probe: () => this.unary('Status', {}, READ),
+    });
     const queue = (): shared.CallQueue => new shared.CallQueue(this.admission, WINDOW);
     this.queues = { writes: queue(), reads: queue(), staleReads: queue() };
     this.pool = new Pool(settings, clock);
@@ -151,7 +157,9 @@ export class Caller {
           for (connection = this.pool.available(endpoint); !connection; connection = this.pool.available(endpoint))
             await this.pool.connect(endpoint, signal, count > 1);
           const remainingMs = deadline.atMs - this.clock.now();
-          return await attempt({ connection, token, signal, remainingMs, hasAlternative: tries < count });
+          const result = await attempt({ connection, token, signal, remainingMs, hasAlternative: tries < count });
+          this.monitor.reached();
+          return result;
         } catch (failure) {
           if (!(failure instanceof Failure)) throw failure;
           mayBeApplied = failure.mayBeApplied && !policy.isRepeatable;
@@ -165,6 +173,8 @@ export class Caller {
             connection === undefined || failure.kind === 'unavailable' || failure.kind === 'interrupted';
           if (isEndpointFailure && !options.signal?.aborted) this.pool.demote(endpoint);
           if (signal.aborted) break;
+          if (isEndpointFailure && failures.size === this.settings.endpoints.length) this.monitor.failed(causes());
+          else if (!isEndpointFailure) this.monitor.reached();
           if (mayBeApplied || !isEndpointFailure || policy.endpoint !== undefined)
             throw errorOf(failure, endpoint, mayBeApplied);
           if (failures.size === count && [...failures.values()].every(({ kind }) => kind === 'rejected'))
@@ -182,7 +192,7 @@ export class Caller {
 
   /** Rejects all pending calls, and closes the connections. */
   close(): void {
-    this.settings.metrics.close();
+    this.monitor.close();
     for (const queue of Object.values(this.queues)) queue.close();
     this.closing.abort();
     this.pool.close();

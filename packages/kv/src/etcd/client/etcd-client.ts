@@ -1,6 +1,6 @@
 /** The public client: the store's interface, and the calls that describe the cluster. */
 import { systemClock } from '@dsys/core/driver';
-import { NotApplied } from '@dsys/core/service';
+import { NotApplied, type ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { Kv } from '../../api/kv.js';
 import type { CallOptions } from '../../backend.js';
@@ -8,7 +8,7 @@ import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';
 import { Call, encodeRequest } from './call.js';
 import { Caller, errorOf, READ, STALE_READ, WRITE } from './caller.js';
 import { Failure } from './failure.js';
-import { type ConnectOptions, clientSettingsOf } from './options.js';
+import { type ClientTlsOptions, type ConnectOptions, clientSettingsOf } from './options.js';
 import { RemoteBackend } from './remote-backend.js';
 
 /** A member of the cluster. */
@@ -86,6 +86,22 @@ export class EtcdClient extends Kv {
   constructor(caller: Caller) {
     super(new RemoteBackend(caller), caller.clock, { ...caller.settings, admission: caller.admission });
     this.#caller = caller;
+    caller.monitor.start();
+  }
+
+  /**
+   * Replaces the `tls` option for new connections. Open connections, locks and watches continue. `servername` stays as it
+   * is if it is omitted.
+   *
+   * @throws RangeError or TypeError if the credentials are invalid, or the client has no `tls` option. Nothing changes.
+   */
+  setCredentials(credentials: ClientTlsOptions): void {
+    this.#caller.monitor.methods.setCredentials(credentials);
+  }
+
+  /** Returns readiness and warnings. The client is not ready once its certificate has expired, or while no endpoint serves it. */
+  health(): ServiceHealth {
+    return this.#caller.monitor.methods.health();
   }
 
   /** Returns the metrics of this client's calls, locks and jobs in Prometheus's text format. */

@@ -32,6 +32,12 @@ export interface ClientTlsOptions {
    */
   readonly key?: string | Uint8Array | undefined;
   /**
+   * Revocation lists for the servers' certificates, one from each CA. A file may contain several.
+   *
+   * @defaultValue none
+   */
+  readonly crl?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
+  /**
    * Passphrase of an encrypted `key`.
    *
    * @defaultValue none
@@ -118,8 +124,10 @@ export interface ConnectOptions {
 
 export interface ClientSettings extends TelemetrySettings {
   readonly endpoints: readonly Endpoint[];
-  readonly secureContext: SecureContext | undefined;
-  readonly servername: string | undefined;
+  /** It replaces `secureContext` and `servername`. */
+  readonly credentials: shared.CredentialMonitor;
+  secureContext: SecureContext | undefined;
+  servername: string | undefined;
   readonly user: { readonly name: string; readonly password: string } | null;
   readonly timeoutMs: number;
   readonly maxQueuedBytes: number | undefined;
@@ -151,8 +159,21 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
   if (!Number.isInteger(maxResponseBytes) || maxResponseBytes < 1_024 || maxResponseBytes >= 2 ** 31)
     throw outOfRange('maxResponseBytes', `an integer from 1024 to ${2 ** 31 - 1}`, maxResponseBytes);
   shared.checkSignal(signal);
-  return {
+  const log = shared.logOf(options.log);
+  const settings: ClientSettings = {
     endpoints,
+    credentials: new shared.CredentialMonitor({
+      owner: 'this client',
+      role: 'client',
+      tls,
+      // Omitting `ca` in a renewal would make the client trust the public CAs.
+      required: (['cert', 'ca'] as const).filter((field) => tls?.[field] !== undefined),
+      log,
+      apply(_, next: ClientTlsOptions) {
+        settings.secureContext = contextOf(next);
+        settings.servername = next.servername ?? settings.servername;
+      },
+    }),
     secureContext: tls === undefined ? undefined : contextOf(tls),
     servername: tls?.servername,
     user: userOf(options, endpoints),
@@ -160,16 +181,17 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
     maxQueuedBytes: shared.maxQueuedBytesOf(options.maxQueuedBytes),
     maxResponseBytes,
     instance: `${hostname()}:${process.pid}`,
-    log: shared.logOf(options.log),
+    log,
     hasOwnLog: options.log !== undefined,
     metrics: new shared.MetricSet(options.metrics),
     signal,
   };
+  return settings;
 }
 
 function contextOf(tls: ClientTlsOptions): SecureContext {
   const credentials = checkCredentials(tls, []);
-  const names = { ca: true, cert: true, key: true, passphrase: true, servername: true } as const;
+  const names = { ca: true, crl: true, cert: true, key: true, passphrase: true, servername: true } as const;
   const { servername } = resolveOptions('connectKv: tls', tls, names, { strict: true });
   if (servername !== undefined && (typeof servername !== 'string' || !/^[\w.-]*[a-z][\w.-]*$/i.test(servername)))
     throw wrongType('tls.servername', 'a DNS name', servername);

@@ -6,7 +6,7 @@ import { authHandlers } from './auth.js';
 import { BufferBudget } from './buffer-budget.js';
 import { clusterHandlers, publishClientUrls } from './cluster.js';
 import { concurrencyHandlers } from './concurrency.js';
-import { ServerCredentials } from './credentials.js';
+import { monitorOf, withoutClientAuth } from './credentials.js';
 import { Dispatcher } from './dispatcher.js';
 import { serveGrpc } from './grpc-exchange.js';
 import { healthHandlers } from './grpc-health.js';
@@ -63,7 +63,9 @@ export async function serveEtcd(member: KvMember, options: EtcdServerOptions = {
   if (typeof member?.memberId !== 'bigint') throw wrongType('member', 'the result of await openKv()', member);
   const settings = settingsOf(options, member.maxRequestBytes);
   const { host, tls, limits } = settings;
-  const credentials = tls && new ServerCredentials(tls);
+  const credentials = monitorOf(tls, member.log, (next) => {
+    for (const each of listeners) each.setCredentials(each === listener ? next : withoutClientAuth(next));
+  });
   const { backend, clusterId, memberId } = member;
   const clientUrls = [...settings.advertise];
   // `status()` is too slow to call for every response.
@@ -99,21 +101,18 @@ export async function serveEtcd(member: KvMember, options: EtcdServerOptions = {
   const subscriptions = [
     member.node.on('role', (event) => (term = event.term)),
     member.on('closed', () => void close()),
-    member.addWarnings(() => credentials?.warnings() ?? []),
+    member.addWarnings(() => credentials.warnings()),
   ];
+  credentials.start();
   let closing: Promise<void> | undefined;
   function close(): Promise<void> {
     for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
+    credentials.close();
     dispatcher.close();
     return (closing ??= closeAll(listeners));
   }
 
-  function setCredentials(given: EtcdServerTls): void {
-    if (credentials === undefined)
-      throw new TypeError('cannot set credentials: the server was started without the tls option');
-    credentials.replace(given);
-    for (const each of listeners) each.setCredentials(each === listener ? credentials.current : credentials.own);
-  }
+  const setCredentials = (given: EtcdServerTls): void => credentials.replace(given);
 
   try {
     const port = await listener.listen(host, settings.port);
@@ -122,7 +121,7 @@ export async function serveEtcd(member: KvMember, options: EtcdServerOptions = {
       if (closing !== undefined) break;
       const { isSecure, isAllowedHost } = address;
       const further = new Listener(
-        { ...settings, tls: isSecure ? credentials?.own : undefined },
+        { ...settings, tls: isSecure ? tls && withoutClientAuth(tls) : undefined },
         protocolsOf({ pages: monitoring, dispatcher: null, isAllowedHost }),
       );
       listeners.push(further);

@@ -1,0 +1,90 @@
+/** The health, metrics and credentials of a remote client. The clients of all services share it. */
+import type { Log } from '../../driver/observe.js';
+import { CredentialMonitor } from '../credential-monitor.js';
+import type { HealthIssue, ServiceHealth } from '../protocol.js';
+import { MetricSet } from '../telemetry/metric-set.js';
+
+export interface ClientMonitorOptions {
+  readonly log?: Log | undefined;
+  /** The monitor closes it. */
+  readonly metrics?: MetricSet | undefined;
+  /** The monitor starts and closes it. */
+  readonly credentials?: CredentialMonitor | undefined;
+  /** Returns further reasons why the client is not ready. */
+  reasons?(): readonly HealthIssue[];
+  /** Returns further warnings. */
+  warnings?(): readonly HealthIssue[];
+  /** Makes a request that calls `reached` if it succeeds. A client that is not ready may get no calls that would. */
+  probe?(): Promise<unknown>;
+}
+
+export class ClientMonitor {
+  readonly metrics: MetricSet;
+  /** The methods for the client's public object. */
+  readonly methods: { health(): ServiceHealth; metricsText(): string; setCredentials(given: unknown): void } = {
+    health: () => this.health(),
+    metricsText: () => this.metrics.text(),
+    setCredentials: (given) => this.credentials.replace(given),
+  };
+  private readonly options: ClientMonitorOptions;
+  private readonly credentials: CredentialMonitor;
+  private outage: HealthIssue | null = null;
+  private isProbing = false;
+  private isClosed = false;
+
+  constructor(options: ClientMonitorOptions) {
+    this.options = options;
+    this.metrics = options.metrics ?? new MetricSet();
+    this.credentials = options.credentials ?? new CredentialMonitor();
+  }
+
+  /** Defines the gauges, and starts to log certificate warnings. */
+  start(): void {
+    this.credentials.start(this.metrics);
+  }
+
+  /** Records that a member has served a request. */
+  reached(): void {
+    if (this.outage === null) return;
+    this.outage = null;
+    this.options.log?.('info', 'the cluster is reachable again', {});
+  }
+
+  /** Records that every member has failed a request. */
+  failed(causes: string): void {
+    if (this.isClosed) return;
+    if (this.outage === null) this.options.log?.('info', 'the cluster is unreachable', { causes });
+    const detail = `No member serves this client (${causes}). Check the members, their addresses and the credentials.`;
+    this.outage = { code: 'unreachable', detail };
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.credentials.close();
+    this.metrics.close();
+  }
+
+  private health(): ServiceHealth {
+    if (this.isClosed)
+      return {
+        live: false,
+        ready: false,
+        reasons: [{ code: 'closed', detail: 'The client is closed.' }],
+        warnings: [],
+      };
+    const reasons = [...(this.options.reasons?.() ?? [])];
+    if (this.outage !== null) {
+      reasons.push(this.outage);
+      void this.probe();
+    }
+    const warnings = this.options.warnings?.() ?? [];
+    return this.credentials.addTo({ live: true, ready: reasons.length === 0, reasons, warnings });
+  }
+
+  private async probe(): Promise<void> {
+    if (this.isProbing) return;
+    this.isProbing = true;
+    await this.options.probe?.().catch(() => undefined);
+    this.isProbing = false;
+  }
+}

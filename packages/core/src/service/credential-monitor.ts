@@ -1,0 +1,106 @@
+/** Renews and monitors the `tls` option. Every member, server and client has one monitor, so they all behave alike. */
+import { CredentialReport, checkCredentials, type PemCredentials } from '@dsys/transport';
+import { nodeModule } from '../clients/runtime.js';
+import type { Log } from '../driver/observe.js';
+import type { HealthIssue, ServiceHealth } from './protocol.js';
+import type { MetricSet } from './telemetry/metric-set.js';
+
+export interface CredentialMonitorOptions {
+  /** The holder's name in messages, such as `n1` or `this client`. */
+  readonly owner: string;
+  readonly role: 'member' | 'client' | 'server';
+  /** The `tls` option, which may be undefined. */
+  readonly tls: unknown;
+  /** The fields that `tls` must have. By default, both. */
+  readonly required?: readonly ('cert' | 'ca')[];
+  readonly log: Log;
+  /** Uses checked credentials for new connections. If it throws, it must have changed nothing. */
+  apply(credentials: PemCredentials, given: never): void;
+}
+
+interface Timers {
+  setTimeout(run: () => void, delayMs: number): { unref(): unknown };
+  clearTimeout(timer: unknown): void;
+}
+
+/** The error of `setCredentials` where there are no certificates. */
+export const withoutTls = (): TypeError =>
+  new TypeError('cannot set credentials on a member, server or client that was started without the tls option');
+
+export class CredentialMonitor {
+  /** Null without certificates. It omits `tls`, so that printing a member or client shows no key. */
+  private readonly state: (Required<Omit<CredentialMonitorOptions, 'tls'>> & { report: CredentialReport }) | null =
+    null;
+  private logged: readonly string[] = [];
+  /** Null unless the monitor is running. */
+  private cancelTimer: (() => void) | null = null;
+
+  constructor(options?: CredentialMonitorOptions) {
+    if (options?.tls === undefined) return;
+    const { tls, required = ['cert', 'ca'], ...rest } = options;
+    this.state = { ...rest, required, report: new CredentialReport(checkCredentials(tls, required), options.role) };
+  }
+
+  /** Logs each warning once until `close`, and defines the expiry gauge. Call it again if the metrics come later. */
+  start(metrics?: MetricSet): void {
+    const { state } = this;
+    if (state === null) return;
+    const description = 'Time until the certificate, its CA or a revocation list expires.';
+    metrics?.observe('gauge', { name: 'dsys.certificate.remaining', unit: 's', description }, (put) => {
+      const endMs = Math.min(...state.report.validities.map(({ to }) => to));
+      if (Number.isFinite(endMs)) put(Math.floor((endMs - Date.now()) / 1_000));
+    });
+    this.logWarnings();
+  }
+
+  /** Implements `setCredentials`. If it throws, nothing has changed. */
+  replace(given: unknown): void {
+    const { state } = this;
+    if (state === null) throw withoutTls();
+    const credentials = checkCredentials(given, state.required);
+    const report = state.report.checkRenewal(credentials, Date.now());
+    state.apply(credentials, given as never);
+    state.report = report;
+    state.log('info', `replaced the credentials of ${state.owner}`, {});
+    if (this.cancelTimer !== null) this.logWarnings();
+  }
+
+  warnings(): HealthIssue[] {
+    const details = this.state?.report.warnings(this.state.owner, Date.now()) ?? [];
+    return details.map((detail) => ({ code: 'certificate', detail: `${detail}.` }));
+  }
+
+  /**
+   * Adds the warnings, and ends readiness at expiry. It drops the transport's warnings about certificates, because the
+   * transport does not learn of a peer's renewal while their connection stays open.
+   */
+  addTo(health: ServiceHealth): ServiceHealth {
+    if (this.state === null) return health;
+    const expired = this.state.report.expired(this.state.owner, Date.now());
+    const reasons = expired.map((detail) => ({ code: 'certificate-expired', detail: `${detail}.` }));
+    return {
+      ...health,
+      ready: health.ready && reasons.length === 0,
+      reasons: [...health.reasons, ...reasons],
+      warnings: [...health.warnings.filter(({ code }) => code !== 'certificate'), ...this.warnings()],
+    };
+  }
+
+  close(): void {
+    this.cancelTimer?.();
+    this.cancelTimer = null;
+  }
+
+  private logWarnings(): void {
+    const { report, log } = this.state!;
+    // OpenSSL uses the system's time whatever the `clock` option is, and this timer must not keep the process alive.
+    const timers = nodeModule<Timers>('node:timers');
+    const timer = timers.setTimeout(() => this.logWarnings(), report.checkIntervalMs);
+    timer.unref();
+    this.cancelTimer?.();
+    this.cancelTimer = () => timers.clearTimeout(timer);
+    const before = this.logged;
+    this.logged = this.warnings().map(({ detail }) => detail);
+    for (const detail of this.logged) if (!before.includes(detail)) log('warn', detail, { code: 'certificate' });
+  }
+}

@@ -1,0 +1,41 @@
+/** The outgoing TCP connections of a client. */
+import { type PortError, PortRequester } from '@dsys/transport/port';
+import type { Credentials } from '@dsys/transport/tcp';
+import type { Log } from '../driver/observe.js';
+import { type Requester, RequestFailed } from './cluster/network.js';
+import { CredentialMonitor } from './credential-monitor.js';
+import { checkAddress, type SecurityOptions, securityOf } from './tcp-options.js';
+
+export interface Dialer {
+  readonly network: Requester;
+  readonly credentials: CredentialMonitor;
+  /** Whether the security options allow an address that a member has reported. */
+  mayDial(address: string): boolean;
+}
+
+export const requesterOf = (requester: PortRequester): Requester => ({
+  request: (to, body, signal) =>
+    requester.request(to, body, signal).catch(({ code, message }: PortError) => {
+      throw new RequestFailed(code === 'lost' || code === 'unauthorized' ? code : 'unreachable', message);
+    }),
+  close: async () => requester.close(),
+});
+
+/** Validates the security options. It opens nothing before the first request. */
+export function dialerOf(options: SecurityOptions, log: Log): Dialer {
+  const security = securityOf(options);
+  const requester = new PortRequester(security, null);
+  const apply = (credentials: object): void => requester.setCredentials(credentials as Credentials);
+  return {
+    network: requesterOf(requester),
+    credentials: new CredentialMonitor({ owner: 'this client', role: 'client', tls: options.tls, log, apply }),
+    mayDial(address) {
+      try {
+        checkAddress('members', address, security, options);
+        return true;
+      } catch {
+        return false;
+      }
+    },
+  };
+}
