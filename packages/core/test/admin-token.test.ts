@@ -83,3 +83,30 @@ test.each([
 test('a misspelled option throws, so that it cannot leave the API open', () => {
   expect(() => listenerFor(routes, { tokn: token } as never)).toThrow(/tokn/);
 });
+
+describe('metricsToken', () => {
+  const metricsToken = 'secret-of-the-scraper';
+  const all = { ...routes, metrics: { GET: () => jsonReply(200, {}), POST: backup } };
+  const [handler, listener] = [handlerFor(all, { token, metricsToken }), listenerFor(all, { token, metricsToken })];
+
+  test.each([
+    ['a handler', SERVERS.handlerFor(handler)],
+    ['a listener', SERVERS.listenerFor(listener)],
+    ['withAllowedHosts', SERVERS.listenerFor(withAllowedHosts(listener, []))],
+  ])('allows only the metrics of %s', async (_, statusOf) => {
+    const paths = ['/metrics', '/n1/metrics/?x', '/backup', '/metrics/backup', '/backup?/metrics', '/missing'];
+    const statuses = await Promise.all(paths.map((path) => statusOf(path, `Bearer ${metricsToken}`)));
+    expect(statuses).toEqual([200, 200, 403, 403, 403, 403]);
+    expect([await statusOf('/metrics'), await statusOf('/metrics', `Bearer ${token}`)]).toEqual([401, 200]);
+  });
+
+  test('allows no other method', async () => {
+    const init = { method: 'POST', headers: { authorization: `Bearer ${metricsToken}` } };
+    expect((await handler(new Request('http://localhost/metrics', init))).status).toBe(403);
+  });
+
+  test.each([{ metricsToken }, { metricsToken, token: metricsToken }, { metricsToken: 'secret', token }])(
+    'the options %j are refused without revealing it',
+    (options) => expect(() => listenerFor(all, options)).toThrow(/^metricsToken(?!.*secret)/),
+  );
+});

@@ -3,18 +3,92 @@ import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
 import pino from 'pino';
 import { expect, test } from 'vitest';
 import winston from 'winston';
+import type { Meter } from '../src/driver/metrics.js';
+import { joinMetrics } from '../src/service/telemetry/join-metrics.js';
 import { logOf } from '../src/service/telemetry/logger.js';
 import { observeHealth } from '../src/service/telemetry/member-telemetry.js';
 import { MetricSet } from '../src/service/telemetry/metric-set.js';
 
 const samplesOf = (metrics: MetricSet) => metrics.text().match(/^[^#\n].*/gm);
 
-test('one definition reaches both the Prometheus text and an OpenTelemetry meter', async () => {
+function sdk() {
   const reader = new (class extends MetricReader {
     async onShutdown() {}
     async onForceFlush() {}
   })();
-  const metrics = new MetricSet(new MeterProvider({ readers: [reader] }).getMeter('test'), { 'dsys.node': 'n1' });
+  async function exported(name: string) {
+    const { metrics } = (await reader.collect()).resourceMetrics.scopeMetrics[0]!;
+    return metrics.find(({ descriptor }) => descriptor.name === name)?.dataPoints;
+  }
+  return { reader, exported, meter: new MeterProvider({ readers: [reader] }).getMeter('test') };
+}
+
+function leaderOn(meter: Meter | undefined, cluster: string, ...codes: string[]) {
+  const metrics = new MetricSet(meter, { 'dsys.cluster': cluster });
+  const health = { live: true, ready: true, reasons: [], warnings: codes.map((code) => ({ code, detail: '' })) };
+  observeHealth(metrics, { id: 'n1', leader: 'n1' }, () => health);
+  return { metrics, health };
+}
+
+test.each([true, false])('the SDK exports 0 for a stopped member (collected before: %s)', async (isCollected) => {
+  const { meter, exported } = sdk();
+  const { metrics } = leaderOn(meter, 'a');
+  if (isCollected) expect(await exported('dsys.service.ready')).toMatchObject([{ value: 1 }]);
+  metrics.close();
+  for (const name of ['ready', 'has_leader', 'is_leader'])
+    expect(await exported(`dsys.service.${name}`)).toMatchObject([{ value: 0 }]);
+});
+
+test('the text of a stopped leader has no leader', () => {
+  const { metrics, health } = leaderOn(undefined, 'a');
+  health.live = false;
+  expect(metrics.text().match(/_leader \d$/gm)).toEqual(['_leader 0', '_leader 0']);
+});
+
+test('a reopened member continues its series, without its earlier warnings', async () => {
+  const { meter, exported } = sdk();
+  const first = leaderOn(meter, 'a', 'diverged');
+  expect(await exported('dsys.service.warning')).toMatchObject([{ value: 1 }]);
+  first.metrics.close();
+  leaderOn(meter, 'a');
+  first.metrics.close();
+  expect(await exported('dsys.service.ready')).toMatchObject([{ value: 1 }]);
+  expect(await exported('dsys.service.warning')).toMatchObject([{ value: 0 }]);
+});
+
+test('members that share a meter have their own series, even with equal names', async () => {
+  const { meter, exported } = sdk();
+  for (const cluster of ['a', 'b', 'a']) leaderOn(meter, cluster).metrics.createHistogram('flush').record(1);
+  for (const name of ['dsys.service.ready', 'flush'])
+    expect((await exported(name))!.map(({ attributes }) => attributes)).toEqual([
+      { 'dsys.cluster': 'a' },
+      { 'dsys.cluster': 'b' },
+      { 'dsys.cluster': 'a', 'dsys.instance': '2' },
+    ]);
+});
+
+test('joinMetrics groups the samples of each metric, and labels their sources', () => {
+  const metrics = new MetricSet();
+  metrics.gauge({ name: 'x', description: 'X.' })();
+  metrics.gauge({ name: 'y', description: 'Y.', labels: ['job'] })('# HELP z{ \r');
+  const source = { metricsText: () => metrics.text() };
+  expect(joinMetrics({ a: source, '"$&': source }).split('\n')).toEqual([
+    '# HELP x X.',
+    '# TYPE x gauge',
+    'x{dsys_cluster="a"} 0',
+    'x{dsys_cluster="\\"$&"} 0',
+    '# HELP y Y.',
+    '# TYPE y gauge',
+    'y{dsys_cluster="a",job="# HELP z{ \r"} 0',
+    'y{dsys_cluster="\\"$&",job="# HELP z{ \r"} 0',
+    '',
+  ]);
+  for (const wrong of [[source], source, {}, null]) expect(() => joinMetrics(wrong)).toThrow(/sources must be/);
+});
+
+test('one definition reaches both the Prometheus text and an OpenTelemetry meter', async () => {
+  const { reader, meter } = sdk();
+  const metrics = new MetricSet(meter, { 'dsys.node': 'n1' });
   metrics.counter({ name: 'a.sent', unit: 'By', description: 'Sent.', labels: ['to'] })('x"\\\n').value += 3;
   const waits = metrics.durations({ name: 'a.wait', description: 'Waits.' }, [1, 2]);
   for (const ms of [1_000, 1_500, 9_000]) waits().record(ms);

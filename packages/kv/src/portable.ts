@@ -1,5 +1,5 @@
 /** The exports of the main entry point that are the same on Node.js and in browsers. */
-export { type MemberInfo, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
+export { joinMetrics, type MemberInfo, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
 export * from './api/index.js';
 export type * from './backend.js';
 export type { KvBackup } from './driver/backup.js';

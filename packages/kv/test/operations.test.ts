@@ -87,7 +87,7 @@ describe('health', () => {
   });
 });
 
-test('the metrics are read on collection, and removed when the member closes', async () => {
+test('the metrics are read on collection, and only state gauges remain when the member closes', async () => {
   type Callback = (result: { observe(value: number, attributes?: object): void }) => void;
   const callbacks = new Map<string, Callback>();
   const observable = (name: string) => ({
@@ -106,8 +106,8 @@ test('the metrics are read on collection, and removed when the member closes', a
   const observed: unknown[] = [];
   for (const name of ['keys', 'revision', 'is_leader'])
     callbacks.get(`dsys.kv.${name}`)!({ observe: (...args) => observed.push(args) });
-  expect(observed).toEqual([2, 3, 1].map((value) => [value, { 'dsys.node': 'local' }]));
+  expect(observed).toEqual([2, 3, 1].map((value) => [value, { 'dsys.cluster': 'kv', 'dsys.node': 'local' }]));
   expect(kv.metricsText()).toContain(`# TYPE dsys_kv_size_bytes gauge\ndsys_kv_size_bytes ${kv.status().usedBytes}\n`);
   await kv.close();
-  expect([...callbacks.keys()]).toEqual([]);
+  expect([...callbacks.keys()].filter((name) => !/ready|warning|_leader|full/.test(name))).toEqual([]);
 });

@@ -33,6 +33,7 @@ export {
   CommandFailed,
   type CustomService,
   defineService,
+  joinMetrics,
   type MemberInfo,
   NotApplied,
   OutcomeUnknown,

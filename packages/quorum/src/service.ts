@@ -4,15 +4,17 @@
  * @module
  */
 import { requireOptions, resolveOptions } from '@dsys/codec';
+import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
-import { operatorListener } from './operator/routes.js';
+import type { QuorumNode } from './driver/quorum-node.js';
+import { routesOf } from './operator/routes.js';
 import { Member } from './service/member.js';
 import { STORE_OPTION_NAMES, settingsOf } from './service/options.js';
 import { storeOf } from './service/store.js';
 import type { QuorumStore, QuorumTuningOptions, StoreDefinition } from './service/types.js';
 
-export { NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
+export { joinMetrics, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
 export type * from './service/types.js';
 
 /** Options of {@link openQuorum}. Those that `replicate` from `@dsys/raft/service` has too mean the same here. */
@@ -67,8 +69,10 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
   const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
   resolveOptions('openQuorum', requireOptions(options), names, { strict: true, suggestions });
   const settings = settingsOf(options);
-  const host = await sharedTcp.openHost(settings, options, operatorListener);
-  const member = new Member(settings, host);
+  const adminListener = (node: QuorumNode, access: AdminOptions) =>
+    listenerFor({ ...routesOf(node), ...metricsRoute(() => member.metrics.text()) }, access);
+  const host = await sharedTcp.openHost(settings, options, adminListener);
+  const member: Member = new Member(settings, host);
   host.reportHealth(() => member.health());
   await member.start(host.serveAdmin);
   return storeOf(member, options.resolve, host.checkAddress);

@@ -2,12 +2,12 @@
  * Access control for the admin API: the host check, then the bearer token. Without a token, requests from web pages are
  * refused. A token makes that unnecessary, because a browser never adds it by itself. The probes are exempt.
  */
-import { resolveOptions, wrongType } from '@dsys/codec';
+import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../options-or-index.js';
 import { createTokenCheck } from './bearer-token.js';
 import { type BrowserHeaders, isFromWebPage } from './cross-site.js';
 import { createHostCheck } from './host-check.js';
-import { problem, type Reply } from './routes.js';
+import { type AdminRequest, problem, type Reply, routeNameOf } from './routes.js';
 
 /** Options of `listenerFor` and `handlerFor`, and of each protocol's `operatorListener` and `operatorHandler`. */
 export interface AdminOptions {
@@ -26,17 +26,31 @@ export interface AdminOptions {
    * @defaultValue none: requests are not authenticated, and those from web pages get status 403
    */
   readonly token?: string;
+  /**
+   * Bearer token for a scraper. It allows only `GET /metrics`, and gets status 403 on other routes. It requires `token`,
+   * has the same form, and must differ from it.
+   *
+   * @defaultValue none: `/metrics` requires `token`
+   */
+  readonly metricsToken?: string | undefined;
 }
 
 /** Returns the response to a request that may not be served, or null. `host` is null if it need not be checked. */
-type AccessCheck = (host: string | null, authorization: string | null, browser: BrowserHeaders) => Reply | null;
+type AccessCheck = (
+  request: Pick<AdminRequest, 'method' | 'path'>,
+  host: string | null,
+  authorization: string | null,
+  browser: BrowserHeaders,
+) => Reply | null;
 
 /** Validates the options. An unknown one throws, because a misspelled `token` would leave the API open. */
 export function createAccessCheck(caller: string, given: AdminOptions): AccessCheck {
-  const options = resolveOptions(caller, optionsOrIndex(given), { allowedHosts: true, token: true }, { strict: true });
+  const names = { allowedHosts: true, token: true, metricsToken: true } as const;
+  const options = resolveOptions(caller, optionsOrIndex(given), names, { strict: true });
   const isAllowed = createHostCheck(options.allowedHosts);
   const isAuthorized = 'token' in options ? createTokenCheck(options.token) : null;
-  return (host, authorization, browser) => {
+  const isScraper = createScraperCheck(options);
+  return ({ method, path }, host, authorization, browser) => {
     if (host !== null && !isAllowed(host))
       return problem(
         421,
@@ -47,9 +61,24 @@ export function createAccessCheck(caller: string, given: AdminOptions): AccessCh
         ? problem(403, 'This server does not accept requests from web pages, unless the token option is set.')
         : null;
     if (isAuthorized(authorization)) return null;
+    if (isScraper(authorization))
+      return method === 'GET' && routeNameOf(path) === 'metrics'
+        ? null
+        : problem(403, 'The metrics token allows only GET /metrics. Send the admin token.');
     const refusal = problem(401, 'The token is missing or wrong. Send the header "Authorization: Bearer TOKEN".');
     return { ...refusal, headers: { ...refusal.headers, 'www-authenticate': 'Bearer realm="dsys"' } };
   };
+}
+
+function createScraperCheck({ token, metricsToken }: AdminOptions): (authorization: string | null) => boolean {
+  if (metricsToken === undefined) return () => false;
+  if (token === undefined || token === metricsToken)
+    throw outOfRange(
+      'metricsToken',
+      'set together with a different admin token, which protects the other routes',
+      '(hidden)',
+    );
+  return createTokenCheck(metricsToken, 'metricsToken');
 }
 
 /** A registered symbol, so that {@link withAllowedHosts} also works across two installed copies of this package. */
@@ -62,8 +91,9 @@ export function configurable<T extends object>(
   create: (options: AdminOptions) => T,
 ): T {
   // Read by name, because a spread would drop an inherited token.
-  const { token } = options;
-  const recreate = (changed: AdminOptions): T => create(token === undefined ? changed : { ...changed, token });
+  const { token, metricsToken } = options;
+  const recreate = (changed: AdminOptions): T =>
+    create(token === undefined ? changed : { ...changed, token, metricsToken });
   return Object.defineProperty(serve, RECREATE, { value: recreate });
 }
 
@@ -72,7 +102,7 @@ export function configurable<T extends object>(
  * addresses. It has the same effect as the `allowedHosts` option.
  *
  * @param serve - The result of a protocol's `operatorListener` or `operatorHandler`, or of `listenerFor` or `handlerFor`.
- * @param allowedHosts - See {@link AdminOptions.allowedHosts}. Replaces the previous list. A token stays in effect.
+ * @param allowedHosts - See {@link AdminOptions.allowedHosts}. Replaces the previous list. Tokens stay in effect.
  * @throws TypeError if `serve` is any other value.
  * @throws RangeError if a name has a scheme, port or wildcard.
  * @typeParam T - The type of the listener or handler.

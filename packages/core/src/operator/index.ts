@@ -15,6 +15,7 @@ export type { Question } from './deprecated.js';
 export { createHostCheck } from './host-check.js';
 export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.js';
 export { logRoutes } from './log-routes.js';
+export { metricsRoute } from './metrics-route.js';
 export {
   type AdminRequest,
   BadRequest,

@@ -68,7 +68,7 @@ export function listenerFor(
     const contentType = headers['content-type'] ?? null;
     // Browsers always send Host, so a request without it does not come from a web page.
     const host = isPlaintextLoopback(request) ? (headers.host ?? null) : null;
-    const denial = checkAccess(host, headers.authorization ?? null, headers);
+    const denial = checkAccess({ method, path }, host, headers.authorization ?? null, headers);
     void replyTo(routes, { method, path, contentType, body: request, signal: left.signal }, denial)
       .then((reply) => send(reply, response, left.signal))
       // Abort the connection, so that a partial response cannot look complete.

@@ -14,6 +14,7 @@
  * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the node's `outcome`.
  */
 import type { CallOptions } from '../driver/admission.js';
+import { metricsRoute } from './metrics-route.js';
 import {
   BadRequest,
   backupReply,
@@ -86,13 +87,7 @@ export function logRoutes<Target>(
       },
     },
     ...(service && {
-      metrics: {
-        GET: () => ({
-          status: 200,
-          headers: { 'content-type': 'text/plain; version=0.0.4' },
-          body: service.metricsText(),
-        }),
-      },
+      ...metricsRoute(() => service.metricsText()),
       activate: {
         async POST(request) {
           await jsonOf(request);

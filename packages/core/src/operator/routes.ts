@@ -60,13 +60,15 @@ export function checkRoutes(routes: Routes): void {
     throw wrongType('routes', 'an object of routes', routes);
 }
 
+export const routeNameOf = (path: string): string => path.split('/').findLast((part) => part !== '') ?? '';
+
 /**
  * Routes a request and returns the response. It never rejects.
  *
  * @param denial - The response of the access check, or null if the request passed it.
  */
 export async function replyTo(routes: Routes, request: AdminRequest, denial: Reply | null): Promise<Reply> {
-  const name = request.path.split('/').findLast((part) => part !== '') ?? '';
+  const name = routeNameOf(request.path);
   // Probes are exempt because they change nothing, and health checkers send arbitrary host names and no token.
   const isProbe = request.method === 'GET' && (name === 'live' || name === 'ready');
   if (denial !== null && !isProbe) return denial;

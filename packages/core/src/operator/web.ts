@@ -40,6 +40,7 @@ export function handlerFor(routes: Routes, options: AdminOptions = {}): (request
     const host = headers.get('host') ?? /^[a-z]+:\/\/([^/?#]*)/i.exec(url)?.[1] ?? '';
     const browser = { origin: headers.get('origin'), 'sec-fetch-site': headers.get('sec-fetch-site') };
     const denial = checkAccess(
+      { method, path },
       checksHost && !/^https:/i.test(url) ? host : null,
       headers.get('authorization'),
       browser,

@@ -120,7 +120,7 @@ export function operatorHandler(node: QuorumNode, options: AdminOptions = {}): (
   return handlerFor(routesOf(node), options);
 }
 
-function routesOf(node: QuorumNode): Routes {
+export function routesOf(node: QuorumNode): Routes {
   if (typeof node?.status !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
     status: { GET: () => jsonReply(200, statusOf(node)) },

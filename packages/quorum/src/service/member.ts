@@ -28,8 +28,8 @@ export class Member {
   readonly calls: shared.CallQueue;
   /** The writes of `update`, whose reads have already waited in `calls`. They go first. */
   readonly continuations: shared.CallQueue;
+  readonly metrics: shared.MetricSet;
   private readonly admission: shared.Admission;
-  private readonly metrics: shared.MetricSet;
   private readonly events: shared.Emitter<StoreEvents> = new shared.Emitter(['members', 'dataLoss', 'closed']);
   private readonly environment: shared.ServiceEnvironment;
   private readonly lifeCycle: shared.LifeCycle;
@@ -55,8 +55,9 @@ export class Member {
     this.continuations = new shared.CallQueue(this.admission, WINDOW);
     this.calls = new shared.CallQueue(this.admission, { ...WINDOW, isOpen: () => this.continuations.isEmpty });
     const { metrics }: Pick<shared.CommonOptions, 'metrics'> = settings.nodeOptions;
-    this.metrics = new shared.MetricSet(metrics, { 'dsys.node': settings.id });
+    this.metrics = new shared.MetricSet(metrics, { 'dsys.cluster': settings.name, 'dsys.node': settings.id });
     this.admission.observe(this.metrics);
+    shared.observeReadiness(this.metrics, () => this.health());
     this.sender = { name: settings.name, network, clock, signal: this.signal };
     this.waits = new shared.WaitLog(clock, settings.log, settings.id);
     this.splits = new shared.SplitDetector({
@@ -175,6 +176,7 @@ export class Member {
       storage: shared.withoutRecords(storage),
       clock,
       log,
+      metrics: this.metrics,
       signal: this.signal,
       seed: random(),
       diskId: 1 + random() * 2 ** 15 + (random() % 2 ** 15),

@@ -99,6 +99,7 @@ export function storeOf<V>(
     setCredentials: (credentials) => member.setCredentials(credentials),
     on: (name, listener) => member.on(name, listener),
     health: () => member.health(),
+    metricsText: () => member.metrics.text(),
     close: () => member.close(),
     [Symbol.asyncDispose]: () => member.close(),
   };

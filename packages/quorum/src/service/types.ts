@@ -239,6 +239,8 @@ export interface QuorumStore<V = unknown> extends Renewable {
   on<K extends keyof StoreEvents>(name: K, listener: (event: StoreEvents[K]) => void): () => void;
   /** Returns liveness, readiness and warnings. */
   health(): ServiceHealth;
+  /** Returns this node's metrics in Prometheus's text format. */
+  metricsText(): string;
   /** Stops the node. Pending calls are rejected. */
   close(): Promise<void>;
   /** Calls `close()`, for `await using`. */

@@ -9,11 +9,11 @@ import {
   type InstrumentOptions,
   type Meter,
   type Observable,
-  type ObservableResult,
   SHORT_SECONDS,
 } from '../../driver/metrics.js';
 import { callSafely } from '../../driver/observe.js';
 import { Buckets } from './buckets.js';
+import { type Callback, MeterSlot } from './meter-slot.js';
 import { labelText, type MetricFamily, prometheusText, type Sample } from './prometheus-text.js';
 
 /** Describes a metric. `name` and `unit` follow OpenTelemetry, as in `dsys.kv.size` and `By`. */
@@ -30,25 +30,21 @@ export type Labelled<Series> = (...values: string[]) => Series;
 /** Reports the current values of a metric during collection. */
 export type ReadMetric = (put: (value: number, labels?: Attributes) => void) => void;
 
-type Callback = (result: ObservableResult) => void;
-
 /** Label values can come from clients. Beyond this many series of one metric, all further values count as `other`. */
 const MAX_SERIES = 500;
 const MAX_LABEL_LENGTH = 200;
 const METER_METHODS = ['createHistogram', 'createObservableCounter', 'createObservableGauge'] as const;
 
 export class MetricSet implements Meter {
-  private readonly meter: Meter | undefined;
-  private readonly common: Attributes;
+  private meter: MeterSlot | undefined;
   private readonly families = new Map<string, MetricFamily>();
   private readonly removals: (() => void)[] = [];
 
-  /** @param common - Attributes of the metrics from `counter`, `gauge`, `observe` and `durations`. */
-  constructor(meter?: Meter, common: Attributes = {}) {
+  /** @param identity - Attributes of all series in the meter, such as `dsys.cluster` and `dsys.node`. */
+  constructor(meter?: Meter, identity: Attributes = {}) {
     if (meter !== undefined && METER_METHODS.some((method) => typeof meter?.[method] !== 'function'))
       throw wrongType('metrics', `an object with ${METER_METHODS.join(', ')}`, meter);
-    this.meter = meter;
-    this.common = common;
+    this.meter = meter && MeterSlot.take(meter, identity);
   }
 
   /** Defines a total. A series starts at 0; create it before its first event, so that `increase()` sees that event. */
@@ -64,8 +60,7 @@ export class MetricSet implements Meter {
   /** Defines a metric that is read on collection, and so adds no work to a call. */
   observe(type: 'counter' | 'gauge', { name, description, unit = '' }: MetricDefinition, read: ReadMetric): void {
     const instrument = this.observable(type, name, { description, unit });
-    const callback: Callback = (result) =>
-      read((value, labels) => result.observe(value, { ...this.common, ...labels }));
+    const callback: Callback = (result) => read((value, labels) => result.observe(value, labels));
     instrument.addCallback(callback);
     this.removals.push(() => instrument.removeCallback(callback));
   }
@@ -77,10 +72,7 @@ export class MetricSet implements Meter {
   ): Labelled<{ record(ms: number): void }> {
     const advice = { explicitBucketBoundaries: [...boundsInSeconds] };
     const histogram = this.createHistogram(name, { description, unit: 's', advice });
-    return labelled(labels, (own) => {
-      const attributes = { ...this.common, ...own };
-      return { record: (ms) => histogram.record(ms / 1000, attributes) };
-    });
+    return labelled(labels, (attributes) => ({ record: (ms) => histogram.record(ms / 1000, attributes) }));
   }
 
   /** Returns all metrics in Prometheus's text format. */
@@ -98,9 +90,11 @@ export class MetricSet implements Meter {
     return prometheusText({ ...family, samples }, alias);
   }
 
-  /** Unregisters the callbacks from the user's meter. */
+  /** Unregisters the callbacks from the user's meter, where state gauges then report 0. */
   close(): void {
     for (const remove of this.removals.splice(0)) callSafely(remove);
+    this.meter?.release();
+    this.meter = undefined;
   }
 
   /** Recording is fastest if the caller reuses its attribute objects. */
@@ -118,7 +112,7 @@ export class MetricSet implements Meter {
     const samples = (): Sample[] => [...byText.values()].flatMap((buckets) => buckets.samples());
     this.families.set(name, { ...options, name, type: 'histogram', samples });
     return {
-      record: (value, attributes = this.common) => {
+      record: (value, attributes = {}) => {
         (byObject.get(attributes) ?? find(attributes)).record(value);
         if (forwarded !== undefined) callSafely(() => forwarded.record(value, attributes));
       },
