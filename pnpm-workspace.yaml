@@ -57,6 +57,7 @@ catalog:
   '@noble/curves': ^2.4.0
   '@noble/hashes': ^2.4.0
   '@opentelemetry/api': 1.9.1
+  '@opentelemetry/exporter-prometheus': 0.223.2
   '@opentelemetry/sdk-metrics': 2.12.1
   '@size-limit/preset-small-lib': 12.1.0
   '@types/cli-progress': 3.11.6

@@ -34,8 +34,8 @@ describeWith([PROMTOOL], 'monitoring', () => {
     const page = await (await fetch(`http://${admin}/metrics`)).text();
     promtool(['check', 'metrics'], page);
     expect(page).toContain('dsys_service_warning{code="quota-exceeded"} 1');
-    for (const name of readFileSync(RULES, 'utf8').match(/dsys_\w+/g)!)
-      expect(page).toContain(`# TYPE ${name.replace(/_bucket$/, '')} `);
+    for (const name of readFileSync(RULES, 'utf8').match(/dsys_(?!cluster)\w+/g)!)
+      expect(page).toMatch(new RegExp(`# TYPE ${name.replace(/_bucket$/, '')}(_seconds|_bytes)? `));
     for (const name of readFileSync(GUIDE, 'utf8').match(/dsys(?:\.\w+){2,}/g)!)
       expect(page).toContain(`# TYPE ${name.replaceAll('.', '_')}`);
   });

@@ -37,6 +37,7 @@ export const GCC: Program =
 export const SYSTEMD: Program = command('systemd-analyze', 'systemd');
 export const REDIS: Program = command('redis-server', 'redis-server');
 export const ETCD: Program = command('etcd', 'etcd-server');
+export const PROMETHEUS: Program = command('prometheus', 'prometheus');
 export const PROMTOOL: Program = command('promtool', 'prometheus');
 export const ETCDCTL: Program = command('etcdctl', 'etcd-client');
 /** The newest version that is installed: each Debian and Ubuntu brings another. Extensions are built for one version. */
