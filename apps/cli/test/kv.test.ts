@@ -3,14 +3,15 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { cron } from '@dsys/kv';
 import { startTestEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort, portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { mayDial } from '../src/commands/kv/survey.js';
 import { dsys, file, type Given } from './dsys.js';
+import { running } from './running.js';
 
 const folder = newFolder('dsys-kv-');
 let paths = 0;
@@ -35,30 +36,10 @@ async function occupied() {
   return portOf(server);
 }
 
-/** Starts a command that runs until it is interrupted. */
-function running(start: (given: Given) => ReturnType<typeof dsys>) {
-  const [stdout, interrupt] = [new PassThrough({ encoding: 'utf8' }), new AbortController()];
-  let out = '';
-  stdout.on('data', (text) => (out += text));
-  const ended = start({ stdout, signal: interrupt.signal });
-  const stop = () => {
-    interrupt.abort();
-    return ended;
-  };
-  onTestFinished(async () => void (await stop()));
-  async function printed(text: string) {
-    const failed = ended.then(({ err }) => Promise.reject(new Error(`The command ended: ${err}`)));
-    failed.catch(() => undefined);
-    while (!out.includes(text)) await Promise.race([once(stdout, 'data'), failed]);
-    return out;
-  }
-  return { printed, stop };
-}
-
 test('every command has examples and --json', async () => {
   const names = [...(await dsys('kv --help')).out.matchAll(/^ {2}(\w+) \[options\]/gm)].map(([, name]) => name);
   expect(names.join(' ')).toBe(
-    'dev serve get put del watch jobs locks status members add promote remove backup restore export',
+    'dev serve get put del watch jobs locks leases services status members add promote remove backup restore export',
   );
   for (const name of names) expect((await dsys(`kv ${name} --help`)).out).toMatch(/--json[\s\S]*Examples:\n {2}#/);
 });
@@ -142,7 +123,10 @@ describe('keys', () => {
 describe('status', () => {
   test('prints a warning near the quota, and exits with 1 at the quota', async () => {
     const { kv, member } = await endpoint({ quotaBytes: 10_000 });
+    expect((await kv('status --fail-on-warning')).code).toBe(0);
     await member.put('a', new Uint8Array(8_500));
+    for (const flags of ['', ' --json', ' --watch'])
+      expect((await kv(`status --fail-on-warning${flags}`)).code).toBe(1);
     const near = await kv('status');
     expect(near).toMatchObject({ code: 0, out: expect.stringContaining('warning by local: The store is nearly full') });
     expect(near.out).toMatch(/local leads, 1 member\n[\s\S]*local +leader +\d+ +2 +8\.\d kB +ready/);
@@ -151,6 +135,16 @@ describe('status', () => {
       code: 1,
       out: expect.stringMatching(/NOSPACE[\s\S]*The store is full/),
     });
+  });
+
+  test.each([
+    ['https://b.example:2379', 'https://a.example:2379', true],
+    ['http://b.example:2379', 'https://a.example:2379', false],
+    ['http://127.0.0.1:2379', 'http://a.example:2379', false],
+    ['http://[::1]:2380', 'http://localhost:2379', true],
+    ['no URL', 'http://localhost:2379', false],
+  ])('the URL %s, advertised by %s, is used: %s', (advertised, listed, isUsed) => {
+    expect(mayDial(advertised, listed)).toBe(isUsed);
   });
 
   test('exits with 1 for an endpoint that is down, and for endpoints of two clusters', async () => {
@@ -298,6 +292,16 @@ describe('serve', () => {
     expect((await member.stop()).err).toMatch(/--snapshot-count is ignored.*ETCD_NAME is ignored: use --id/s);
   });
 
+  test('DSYS_METRICS_TOKEN allows metrics, but no backup', async () => {
+    const admin = `127.0.0.1:${await freePort()}`;
+    const env = { DSYS_ADMIN_TOKEN: 'token-of-the-admin', DSYS_METRICS_TOKEN: 'token-of-the-scraper' };
+    const flags = `--members n1=PEER --create if-all-empty --election-timeout-ms 50 --admin ${admin}`;
+    await running((given) => serve(flags, { ...given, env })).printed('serves');
+    const headers = { authorization: `Bearer ${env.DSYS_METRICS_TOKEN}` };
+    const get = async (route: string) => (await fetch(`http://${admin}/${route}`, { headers })).status;
+    expect([await get('metrics'), await get('backup')]).toEqual([200, 403]);
+  });
+
   test('a short secret is refused without being printed', async () => {
     const { code, err } = await serve('--members n1=PEER', { env: { DSYS_KV_SECRET: 'hunter2' } });
     expect([code, err.includes('hunter2')]).toEqual([2, false]);
@@ -363,4 +367,35 @@ test('locks shows holders, waiters and free semaphores', async () => {
     waiters: [{ lease: lease.id.toString(16) }],
   });
   await Promise.all([lock.release(), permit.release()]);
+});
+
+test('leases shows times and keys, with control characters escaped', async () => {
+  const { kv, member } = await endpoint();
+  expect((await kv('leases')).err).toContain('there are no leases');
+  const lease = await member.lease({ ttlSeconds: 600 });
+  for (const key of ['a\x1b', 'b', 'c', 'd']) await member.put(key, '', { lease });
+  expect((await kv('leases')).out).toMatch(/ 600 s +\d+ s +a\\u\{1b\}, b, c, and 1 more\n$/);
+  const listed = JSON.parse((await kv('leases --json')).out);
+  expect(listed).toMatchObject({ kind: 'dsys-kv-lease', lease: lease.id.toString(16), keys: { length: 4 } });
+  await Promise.all(Array.from({ length: 130 }, () => member.backend.grantLease(600, 0n)));
+  expect(new Set((await kv('leases --json')).out.match(/"lease":"\w+"/g)).size).toBe(131);
+});
+
+test('services shows registered instances, but no locks, permits or permanent keys', async () => {
+  const { kv, member } = await endpoint();
+  const timing = { ttlSeconds: 600 };
+  const held = [await member.lock('migrate', timing), await member.semaphore('exports', 3).acquire(timing)];
+  await member.put('config/theme', 'dark');
+  expect((await kv('services')).err).toContain('no service is registered');
+  await member.register('cache/eu', 'c1', 'x\x1b', timing);
+  await member.register('api', 'a1', 'a.example:80', timing);
+  expect((await kv('services')).out).toMatch(
+    /value\n +api +a1 +\w+ +a.example:80\n +cache\/eu +c1 +\w+ +x\\u\{1b\}\n$/,
+  );
+  expect(JSON.parse((await kv('services api/ --json')).out)).toMatchObject({
+    kind: 'dsys-kv-service',
+    name: 'api',
+    instances: [{ id: 'a1', value: 'a.example:80' }],
+  });
+  await Promise.all(held.map((each) => each.release()));
 });

@@ -2,7 +2,7 @@
 export type { BackgroundOptions } from '../recipes/background.js';
 export type { Instance, RegisterOptions, Registration } from '../recipes/discovery.js';
 export type { Election, Leadership } from '../recipes/election.js';
-export type { ContenderInfo, InspectOptions, JobInfo, LockInfo } from '../recipes/inspection.js';
+export type { ContenderInfo, InspectOptions, JobInfo, LockInfo, ServiceInfo } from '../recipes/inspection.js';
 export { JobError, type JobErrorCode } from '../recipes/jobs/job-error.js';
 export type * from '../recipes/jobs/types.js';
 export type { LiveView } from '../recipes/live-view.js';

@@ -2,7 +2,15 @@ import type { CallOptions, ReadOptions } from '../backend.js';
 import type { BackgroundOptions } from '../recipes/background.js';
 import { discover, type Instance, type RegisterOptions, type Registration, register } from '../recipes/discovery.js';
 import { type Election, electionOf } from '../recipes/election.js';
-import { type InspectOptions, type JobInfo, type LockInfo, listJobs, listLocks } from '../recipes/inspection.js';
+import {
+  type InspectOptions,
+  type JobInfo,
+  type LockInfo,
+  listJobs,
+  listLocks,
+  listServices,
+  type ServiceInfo,
+} from '../recipes/inspection.js';
 import { every } from '../recipes/jobs/schedule.js';
 import type { EveryOptions, Run, Schedule } from '../recipes/jobs/types.js';
 import { checkPrefix } from '../recipes/layout.js';
@@ -474,6 +482,20 @@ export class KvNamespace {
    */
   listLocks(options: InspectOptions = {}): Promise<LockInfo[]> {
     return listLocks(this.#context, options);
+  }
+
+  /**
+   * Returns the registered services, sorted by name. A registration is a key `service/id` with a lease, so other keys
+   * of that form that have a TTL are listed too.
+   *
+   * @example
+   * ```ts
+   * declare const kv: import('@dsys/kv').Kv;
+   * for (const { name, instances } of await kv.listServices()) console.log(name, instances.length);
+   * ```
+   */
+  listServices(options: InspectOptions = {}): Promise<ServiceInfo[]> {
+    return listServices(this.#context, options);
   }
 
   /**

@@ -24,6 +24,8 @@ export interface Embedded {
   readonly replica: shared.Replica<RaftNode>;
   readonly clock: Clock;
   readonly settings: KvSettings;
+  /** A random integer that differs on every start, for the IDs of requests to other members. */
+  readonly nonce: number;
   /** The sources of the warnings that the store and its servers add to `health()`. */
   readonly warningSources: Set<() => HealthIssue[]>;
   /** Checkpoints the leases if this member leads. It gives up at the deadline, or after a short timeout. */
@@ -86,7 +88,8 @@ export function startEmbedded(
       if (members.some(({ id, state }) => id === replica.id && state === 'leaving')) void prepareHandover();
     });
     let closing: Promise<void> | undefined;
-    const leases = new LeaseRequests(replica, timers, random());
+    const nonce = random();
+    const leases = new LeaseRequests(replica, timers, nonce);
     const backend: EmbeddedBackend = new EmbeddedBackend({
       settings,
       local,
@@ -114,7 +117,7 @@ export function startEmbedded(
       local.watches.close(shared.interrupted('closed'));
     });
     const service = shared.serviceOf(member, replica, checkAddress);
-    return { backend, service, replica, clock, settings, warningSources, prepareHandover };
+    return { backend, service, replica, clock, settings, nonce, warningSources, prepareHandover };
   };
   return { member, started: member.start(RaftNode).then(assemble) };
 }

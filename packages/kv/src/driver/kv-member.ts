@@ -13,6 +13,7 @@ import type { Embedded } from './embedded.js';
 import type { LocalBackend, StoreStatus } from './local-backend.js';
 import { numericClusterId, numericMemberId, transferLeadership } from './members.js';
 import { observeStore } from './metrics.js';
+import { StatusReports } from './status-reports.js';
 
 /** A member's role, and the size and position of its copy of the store. */
 export interface KvStatus extends StoreStatus {
@@ -74,6 +75,8 @@ export class KvMember extends Kv {
   readonly maxRequestBytes: number;
   /** Maximum number of conditions, and of operations per branch, in a transaction. */
   readonly maxTxnOperations: number;
+  /** @internal */
+  readonly statusReports: StatusReports;
   readonly #embedded: Embedded;
 
   /** @internal */
@@ -93,6 +96,7 @@ export class KvMember extends Kv {
     this.members = service.members;
     this.maxRequestBytes = settings.maxRequestBytes;
     this.maxTxnOperations = settings.maxTxnOperations;
+    this.statusReports = new StatusReports(replica, embedded.nonce, () => ({ ...this.status(), ...this.health() }));
     observeStore(replica.metrics, () => this.status());
   }
 

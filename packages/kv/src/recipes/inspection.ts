@@ -1,4 +1,4 @@
-/** Lists the locks and jobs in a store. There is no index, so it scans the keys and recognizes their layout. */
+/** Lists the locks, jobs and services in a store. There is no index, so it scans the keys and recognizes their layout. */
 import { callOptionsOf, READ_NAMES } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
@@ -6,13 +6,14 @@ import { Entry } from '../api/entry.js';
 import { pagesOf } from '../api/scan.js';
 import type { ReadOptions } from '../backend.js';
 import { prefixRange } from '../keys.js';
-import type { RangeResponse } from '../model.js';
+import type { KeyValue, RangeResponse } from '../model.js';
+import type { Instance } from './discovery.js';
 import { claimIn, runIn, scheduleIn } from './jobs/records.js';
 import type { RunRecord } from './jobs/types.js';
-import { checkPrefix, isContender, LAST_RUN, LAST_TICK, LIMIT, SCHEDULE, slotOf } from './layout.js';
+import { checkPrefix, isContender, isRecipeKey, LAST_RUN, LAST_TICK, LIMIT, SCHEDULE, slotOf } from './layout.js';
 import { limitIn } from './semaphore.js';
 
-/** Options of {@link Kv.listLocks} and {@link Kv.listJobs}. `timeoutMs` applies to each request. */
+/** Options of {@link Kv.listLocks}, {@link Kv.listJobs} and {@link Kv.listServices}. `timeoutMs` applies to each request. */
 export interface InspectOptions extends ReadOptions {
   /**
    * Prefix of the names. All keys with this prefix are scanned, so set it in a large store.
@@ -58,6 +59,14 @@ export interface JobInfo {
   readonly lastRun: RunRecord | null;
 }
 
+/** A service with at least one registered instance. */
+export interface ServiceInfo {
+  /** Its name. */
+  readonly name: string;
+  /** Its instances, sorted by ID. */
+  readonly instances: readonly Instance[];
+}
+
 /** The keys of one recipe. */
 interface Group {
   readonly contenders: Entry[];
@@ -79,7 +88,7 @@ async function groupsOf(
   { backend }: Context,
   caller: string,
   options: InspectOptions,
-  isSelected: (child: string) => boolean,
+  isSelected: (child: string, stored: KeyValue) => boolean,
 ): Promise<[name: string, group: Group][]> {
   const call = callOptionsOf(caller, options, { ...READ_NAMES, prefix: true });
   const range = prefixRange(bytesOf('prefix', checkPrefix(options.prefix ?? '')));
@@ -88,18 +97,19 @@ async function groupsOf(
     const reads = page.entries
       .filter((stored) => {
         const { name, child } = split(textOf(stored.key));
-        return name !== '' && (isSelected(child) || isContender(name, stored));
+        return name !== '' && (isSelected(child, stored) || isContender(name, stored));
       })
       .map(({ key }) => ({ type: 'range', key, revision: page.revision }) as const);
     while (reads.length > 0) {
       const success = reads.splice(0, VALUES_PER_REQUEST);
       const { responses } = await backend.execute({ type: 'txn', compare: [], success, failure: [] }, call);
       for (const response of responses) {
-        const entry = new Entry((response as RangeResponse).entries[0]!);
+        const stored = (response as RangeResponse).entries[0]!;
+        const entry = new Entry(stored);
         const { name, child } = split(entry.key);
         const group: Group = groups.get(name) ?? { contenders: [], children: new Map() };
         groups.set(name, group);
-        if (isSelected(child)) group.children.set(child, entry);
+        if (isSelected(child, stored)) group.children.set(child, entry);
         else group.contenders.push(entry);
       }
     }
@@ -142,4 +152,15 @@ export async function listJobs(context: Context, options: InspectOptions): Promi
       };
     })
     .filter(({ schedule, lastTickMs }) => schedule !== null || lastTickMs !== null);
+}
+
+export async function listServices(context: Context, options: InspectOptions): Promise<ServiceInfo[]> {
+  const isInstance = (id: string, stored: KeyValue): boolean =>
+    id !== '' && stored.lease !== 0n && !isRecipeKey(stored);
+  return (await groupsOf(context, 'listServices', options, isInstance))
+    .map(([name, { children }]) => ({
+      name,
+      instances: Array.from(children, ([id, entry]) => Object.assign(entry, { id })),
+    }))
+    .filter(({ instances }) => instances.length > 0);
 }

@@ -1,5 +1,5 @@
 /** The connection of the commands that use an endpoint. */
-import { connectKv, type EtcdClient } from '@dsys/kv/etcd-client';
+import { type ConnectOptions, connectKv, type EtcdClient } from '@dsys/kv/etcd-client';
 import { Option } from 'commander';
 import { grouped, listOption, numberOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
@@ -18,6 +18,8 @@ export interface ConnectionOptions {
   readonly insecure?: true;
   readonly timeout: number;
 }
+
+export type ClientSettings = ConnectOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };
 
 export const DEFAULT_PORT = 2379;
 export const DEFAULT_ENDPOINT: string = `127.0.0.1:${DEFAULT_PORT}`;
@@ -77,7 +79,7 @@ function warnAboutEtcdctlVariables(context: Context): void {
 export async function withClient<T>(
   context: Context,
   options: ConnectionOptions,
-  work: (kv: EtcdClient) => Promise<T>,
+  work: (kv: EtcdClient, settings: ClientSettings) => Promise<T>,
   unreachable: number = EXIT.badInput,
 ): Promise<T> {
   const { signal, io } = context;
@@ -89,8 +91,9 @@ export async function withClient<T>(
     ...userOf(context, options),
     insecure: options.insecure,
     timeoutMs: Math.ceil(options.timeout * 1000),
+    signal,
   };
-  const kv = await connectKv({ ...settings, signal }).catch((cause: unknown) => {
+  const kv = await connectKv(settings).catch((cause: unknown) => {
     context.throwIfStopped();
     const error = commandErrorOf(cause, FLAGS);
     if (!(error instanceof CommandError) || error.exitCode === EXIT.usage) throw error;
@@ -100,7 +103,7 @@ export async function withClient<T>(
   signal.addEventListener('abort', close);
   try {
     context.throwIfStopped();
-    return await work(kv);
+    return await work(kv, settings);
   } catch (error) {
     context.throwIfStopped();
     throw commandErrorOf(error, {});

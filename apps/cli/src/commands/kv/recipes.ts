@@ -1,11 +1,11 @@
-/** Shows the jobs and locks in a store. Other programs wrote their names and records, so all text is escaped. */
-import type { ContenderInfo, JobInfo, LockInfo } from '@dsys/kv';
+/** Shows the jobs, locks and services in a store. Other programs wrote their names and records, so all text is escaped. */
+import type { ContenderInfo, JobInfo, LockInfo, ServiceInfo } from '@dsys/kv';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showKey, showText } from '../../shared/key.js';
 import { table } from '../../shared/table.js';
 import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { hexOf, writeDocument } from './output.js';
+import { entryJson, hexOf, writeDocument } from './output.js';
 
 const PREFIX = ['[prefix]', 'scan only the keys with this prefix, which is faster in a large store'] as const;
 const NONE = '–';
@@ -21,6 +21,7 @@ const JOB_COLUMNS = [
   'last success',
 ].map((title) => ({ title }));
 const LOCK_COLUMNS = ['lock', 'limit', 'state', 'instance', 'token', 'lease'].map((title) => ({ title }));
+const SERVICE_COLUMNS = ['service', 'instance', 'lease', 'value'].map((title) => ({ title }));
 
 /** `dsys kv jobs`: lists the scheduled jobs. */
 export const jobsCommand: CommandSpec<ConnectionOptions> = {
@@ -103,3 +104,32 @@ function lockRows({ name, limit, holders, waiters }: LockInfo): string[][] {
   ];
   return rows.length > 0 ? rows : [[...lock, 'free', NONE, NONE, NONE]];
 }
+
+/** `dsys kv services`: lists the registered instances. */
+export const servicesCommand: CommandSpec<ConnectionOptions> = {
+  name: 'services',
+  summary: 'list the registered services and their instances',
+  description:
+    'Prints one row per instance that has called kv.register(). A registration is a key SERVICE/ID with a lease, so other keys ' +
+    'of that form that have a TTL are listed too. Give a prefix to leave them out.',
+  operands: [PREFIX],
+  options: connectionOptions(),
+  json: 'one JSON object per service: kind "dsys-kv-service"',
+  examples: [['dsys kv services cache/', 'list the instances of the service cache']],
+  run: (context, { json, ...connection }, [prefix]) =>
+    withClient(context, connection, async (kv) => {
+      const services = await kv.listServices({ prefix });
+      if (json) for (const service of services) await writeDocument(context, 'service', serviceJson(service));
+      else if (services.length === 0) context.note('no service is registered');
+      else await context.write(table(context, SERVICE_COLUMNS, services.flatMap(serviceRows)));
+      return EXIT.ok;
+    }),
+};
+
+const serviceJson = ({ name, instances }: ServiceInfo): object => ({
+  name,
+  instances: instances.map((instance) => ({ id: instance.id, ...entryJson(instance) })),
+});
+
+const serviceRows = ({ name, instances }: ServiceInfo): string[][] =>
+  instances.map(({ id, lease, value }) => [showText(name, 200), showText(id, 100), hexOf(lease), showKey(value, 200)]);

@@ -1,4 +1,4 @@
-/** The life cycle that `serve` and `dev` share. A closed output pipe does not stop a server; only a signal does. */
+/** The log and the life cycle of a server. A closed output pipe does not stop a server; only a signal does. */
 import type { KvMember, KvOptions } from '@dsys/kv';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
@@ -19,17 +19,15 @@ export const logOf =
     io.stderr.write(`${escapeJson(line)}\n`);
   };
 
-/** Resolves with the exit code after a signal, when a member fails, or when all members have been removed. */
-export function untilStopped(context: Context, members: readonly KvMember[]): Promise<number> {
+/** Resolves with the exit code after a signal, or when the member fails or is removed. */
+export function untilStopped(context: Context, member: KvMember): Promise<number> {
   const { signal } = context.io;
   return new Promise((resolve) => {
     if (signal.aborted) resolve(EXIT.ok);
     signal.addEventListener('abort', () => resolve(EXIT.ok), { once: true });
-    let running = members.length;
-    for (const member of members)
-      member.on('closed', ({ reason, error }) => {
-        if (reason === 'failed') context.complain({ message: `${member.id} has failed: ${error?.message}` });
-        if (reason === 'failed' || --running === 0) resolve(reason === 'failed' ? EXIT.finding : EXIT.ok);
-      });
+    member.on('closed', ({ reason, error }) => {
+      if (reason === 'failed') context.complain({ message: `${member.id} has failed: ${error?.message}` });
+      resolve(reason === 'failed' ? EXIT.finding : EXIT.ok);
+    });
   });
 }

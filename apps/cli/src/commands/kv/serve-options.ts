@@ -54,6 +54,7 @@ export interface ServeOptions {
 }
 
 export const SECRET_VARIABLE = 'DSYS_KV_SECRET';
+const METRICS_TOKEN_VARIABLE = 'DSYS_METRICS_TOKEN';
 const ANY = Number.MAX_SAFE_INTEGER;
 const MAX_INT32 = 2 ** 31 - 1;
 
@@ -85,7 +86,7 @@ export const serveOptions = (): Option[] => [
     ),
     new Option(
       '--admin <address>',
-      `address of the admin API for dsys raft; off loopback, it requires ${TOKEN_VARIABLE}`,
+      `address of the admin API for dsys raft; off loopback, it requires ${TOKEN_VARIABLE}; ${METRICS_TOKEN_VARIABLE} allows only /metrics`,
     ),
   ]),
   ...grouped('Connections between members:', [
@@ -148,6 +149,7 @@ export const MEMBER_FLAGS: Flags = {
   secret: 'the secret',
   admin: ['--admin', `Off loopback, set ${TOKEN_VARIABLE}.`],
   token: TOKEN_VARIABLE,
+  metricsToken: METRICS_TOKEN_VARIABLE,
   memberNames: ['--member-names', 'It requires --peer-cert, and must match --id.'],
   'tls.cert': '--peer-cert',
   'tls.key': '--peer-key',
@@ -186,6 +188,7 @@ export function memberOptionsOf(context: Context, options: ServeOptions): KvOpti
       `Omit --secret-file, and unset ${SECRET_VARIABLE}.`,
     );
   const token = context.io.env[TOKEN_VARIABLE];
+  const metricsToken = context.io.env[METRICS_TOKEN_VARIABLE] || undefined;
   const history = { maxAgeMs: historySeconds && historySeconds * 1000, maxBytes: options.historyBytes };
   return defined<KvOptions>({
     name: options.cluster,
@@ -199,7 +202,7 @@ export function memberOptionsOf(context: Context, options: ServeOptions): KvOpti
     tls,
     memberNames: options.memberNames,
     insecure: options.insecurePeers,
-    admin: admin !== undefined && token ? { listen: admin, token } : admin,
+    admin: admin === undefined ? undefined : { listen: admin, ...(token && { token }), metricsToken },
     nodeOptions: min === undefined ? undefined : { electionTimeoutMs: { min, max: 2 * min } },
     maxFormatLevel: options.maxFormatLevel,
     quotaBytes,

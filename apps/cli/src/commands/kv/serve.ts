@@ -64,7 +64,7 @@ export const serveCommand: CommandSpec<ServeOptions> = {
         apply: kv.setCredentials.bind(kv),
       });
       flags = ENDPOINT_FLAGS;
-      const stopped = untilStopped(context, [kv]);
+      const stopped = untilStopped(context, kv);
       const server = await Promise.race([serveEtcd(kv, endpoint), stopped]);
       if (typeof server === 'number') return server;
       reloader?.watch({

@@ -1,12 +1,16 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdMember, MemberStatus } from '@dsys/kv/etcd-client';
-import type { CommandSpec } from '../../shared/command.js';
+import { Option } from 'commander';
+import { type CommandSpec, numberOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import type { Found } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { hexOf } from './output.js';
+import { hexOf, writeDocument } from './output.js';
+import { type Reading, type Survey, survey } from './survey.js';
 
 interface Status extends Pick<MemberStatus, 'revision' | 'term' | 'commitIndex' | 'appliedIndex' | 'sizeBytes'> {
   readonly kind: 'dsys-kv-status';
@@ -18,6 +22,8 @@ interface Status extends Pick<MemberStatus, 'revision' | 'term' | 'commitIndex' 
   readonly role: 'leader' | 'follower' | 'learner';
   readonly leader: string | null;
   readonly etcdVersion: string;
+  /** Number of entries that any member knows to be committed, and this one has not applied. */
+  readonly lag: number;
   readonly health: {
     readonly live: true;
     readonly ready: boolean;
@@ -26,52 +32,110 @@ interface Status extends Pick<MemberStatus, 'revision' | 'term' | 'commitIndex' 
   };
 }
 
-/** `dsys kv status`: shows the state of the member at each endpoint. */
-export const statusCommand: CommandSpec<ConnectionOptions> = {
+/** An unreachable member has an `id` if it is known. */
+type Row = Found<Status> & { readonly id?: string | undefined };
+
+interface StatusOptions extends ConnectionOptions {
+  readonly watch?: true;
+  readonly interval: number;
+  readonly failOnWarning?: true;
+}
+
+const CLEAR_SCREEN = '\u001b[H\u001b[J';
+
+/** `dsys kv status`: shows the state of every member. */
+export const statusCommand: CommandSpec<StatusOptions> = {
   name: 'status',
-  summary: 'show each endpoint’s role, revision, size and health',
+  summary: 'show every member’s role, lag and health',
   description:
-    'Queries all endpoints concurrently, and prints their warnings. Exits with 1 if an endpoint is unreachable, is not ready ' +
-    'or has an alarm, or if the endpoints belong to different clusters. For a member without an etcd endpoint, use dsys raft status.',
-  options: connectionOptions(),
-  json: 'one JSON object per endpoint: kind "dsys-kv-status"; with "problem" for an unreachable one',
-  examples: [['dsys kv status --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379', 'is the cluster healthy?']],
-  run: (context, { json = false, ...connection }) =>
+    'One endpoint is enough: the other members are found through it, and get a quarter of --timeout to respond. The lag is the ' +
+    'number of committed log entries that a member has not applied. Exits with 1 if a listed endpoint is unreachable, is not ready ' +
+    'or has an alarm, or if the endpoints belong to different clusters. For a cluster without an etcd endpoint, use dsys raft status.',
+  options: [
+    new Option('--fail-on-warning', 'also exit with 1 if any member has a warning, is unreachable or is not ready'),
+    new Option('--watch', 'repeat until Ctrl-C, or until --fail-on-warning fails'),
+    numberOption('--interval <seconds>', 'pause between updates; implies --watch', 0.1, 86_400)
+      .default(2)
+      .implies({ watch: true }),
+    ...connectionOptions(),
+  ],
+  json: 'one JSON object per listed endpoint: kind "dsys-kv-status"; with "otherMembers", and "problem" if it is unreachable',
+  examples: [
+    ['dsys kv status --endpoints 10.0.0.1:2379 --fail-on-warning', 'is the whole cluster healthy?'],
+    ['dsys kv status --endpoints 10.0.0.1:2379 --watch', 'follow a rolling restart'],
+  ],
+  run: (context, { json = false, watch, interval, failOnWarning, ...connection }) =>
     withClient(
       context,
       connection,
-      async (kv) => {
-        const [endpoints, members] = await Promise.all([kv.status(), kv.members().catch(() => [])]);
-        context.throwIfStopped();
-        const found = endpoints.map(
-          ({ endpoint: url, status, error }): Found<Status> =>
-            status === undefined
-              ? { url, status: null, problem: showText(error.message, 400) }
-              : { url, status: statusOf(status, members) },
-        );
-        const all = found.flatMap(({ status }) => status ?? []);
-        return reportStatus(context, { family: 'kv', json }, found, {
-          head: headOf(all, members),
-          isAgreed: true, // The client reports an endpoint of another cluster as a problem.
-          columns: [
-            { title: 'member' },
-            { title: 'role' },
-            { title: 'term', align: 'right' },
-            { title: 'revision', align: 'right' },
-            { title: 'size', align: 'right' },
-          ],
-          row: ({ id, role, term, revision, sizeBytes }) => [
-            id,
-            role,
-            count(term),
-            count(revision),
-            byteSize(sizeBytes),
-          ],
-        });
+      async (kv, settings) => {
+        for (let members: readonly EtcdMember[] = []; ; ) {
+          const found = await survey(kv, settings, members);
+          members = found.members;
+          const [listed, others] = rowsOf(found);
+          const all = [...listed, ...others];
+          if (watch && !json) await startUpdate(context);
+          await (json ? writeDocuments(context, listed, others) : writeTable(context, all, members));
+          if (failOnWarning && !all.every(isHealthy)) return EXIT.finding;
+          // Scripts check one member by listing only its endpoint, so the others do not count.
+          if (!watch) return listed.every(({ status }) => status?.health.ready) ? EXIT.ok : EXIT.finding;
+          await sleep(interval * 1000, undefined, { signal: context.signal });
+        }
       },
       EXIT.finding,
     ),
 };
+
+const isHealthy = ({ status }: Row): boolean => status?.health.ready === true && status.health.warnings.length === 0;
+
+function rowsOf({ members, listed, others }: Survey): [listed: Row[], others: Row[]] {
+  const committed = Math.max(...[...listed, ...others].map(({ status }) => status?.commitIndex ?? 0));
+  const rowOf = (reading: Reading): Row => {
+    const { url } = reading;
+    if (reading.status !== null) return { url, status: statusOf(reading.status, members, committed) };
+    const { member, problem } = reading;
+    return {
+      url,
+      status: null,
+      problem: showText(problem, 400),
+      id: member && showText(member.name || hexOf(member.id)),
+    };
+  };
+  return [listed.map(rowOf), others.map(rowOf)];
+}
+
+/** An update replaces the previous one on a terminal, and follows it in a file. */
+function startUpdate(context: Context): Promise<void> {
+  const { stdout, env } = context.io;
+  return context.write(`${stdout.isTTY && env['TERM'] !== 'dumb' ? CLEAR_SCREEN : '\n'}${new Date().toISOString()}\n`);
+}
+
+async function writeDocuments(context: Context, listed: readonly Row[], others: readonly Row[]): Promise<void> {
+  const fieldsOf = (row: Row): object => (row.status === null ? row : { ...row.status, url: row.url });
+  for (const row of listed)
+    await writeDocument(context, 'status', { ...fieldsOf(row), otherMembers: others.map(fieldsOf) });
+}
+
+async function writeTable(context: Context, rows: readonly Row[], members: readonly EtcdMember[]): Promise<void> {
+  const hasLag = rows.length > 1;
+  const numbers = ['term', 'revision', 'size', ...(hasLag ? ['lag'] : [])];
+  // The table names an unreachable row by its `url`.
+  const named = rows.map((row) => ({ ...row, url: row.id ?? row.url }));
+  const reached = rows.flatMap(({ status }) => status ?? []);
+  await reportStatus<Status>(context, { family: 'kv', json: false }, named, {
+    head: headOf(reached, members),
+    isAgreed: true, // The client reports an endpoint of another cluster as a problem.
+    columns: [{ title: 'member' }, { title: 'role' }, ...numbers.map((title) => ({ title, align: 'right' }) as const)],
+    row: ({ id, role, term, revision, sizeBytes, lag }) => [
+      id,
+      role,
+      count(term),
+      count(revision),
+      byteSize(sizeBytes),
+      ...(hasLag ? [count(lag)] : []),
+    ],
+  });
+}
 
 function headOf(all: readonly Status[], members: readonly EtcdMember[]): string {
   const latest = all.toSorted((a, b) => b.term - a.term || +(b.leader !== null) - +(a.leader !== null))[0];
@@ -84,7 +148,7 @@ function headOf(all: readonly Status[], members: readonly EtcdMember[]): string 
 const WARNING = 'warning: ';
 
 /** The server's texts are escaped here, so that the JSON is safe for a terminal too. */
-function statusOf(status: MemberStatus, members: readonly EtcdMember[]): Status {
+function statusOf(status: MemberStatus, members: readonly EtcdMember[], committed: number): Status {
   const { memberId, leaderId, isLearner, revision, term, commitIndex, appliedIndex, sizeBytes } = status;
   const nameOf = (id: bigint): string => showText(members.find((member) => member.id === id)?.name || hexOf(id));
   const errors = status.errors.map((error) => showText(error.trim(), 1000));
@@ -105,6 +169,7 @@ function statusOf(status: MemberStatus, members: readonly EtcdMember[]): Status 
     term,
     commitIndex,
     appliedIndex,
+    lag: Math.max(0, committed - appliedIndex),
     sizeBytes,
     health: { live: true, ready: reasons.length === 0, reasons, warnings },
   };

@@ -4,6 +4,7 @@ import { NotApplied, type ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { Kv } from '../../api/kv.js';
 import type { CallOptions } from '../../backend.js';
+import { STATUS_OF } from '../grpc/metadata.js';
 import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';
 import { Call, encodeRequest } from './call.js';
 import { Caller, errorOf, READ, STALE_READ, WRITE } from './caller.js';
@@ -119,6 +120,17 @@ export class EtcdClient extends Kv {
         ),
       ),
     );
+  }
+
+  /**
+   * Requests another member's status through one of the endpoints. A server that cannot relay it returns its own.
+   *
+   * @internal
+   */
+  async statusThrough(url: string, memberId: bigint, options?: CallOptions): Promise<MemberStatus> {
+    const endpoint = this.#caller.settings.endpoints.find((each) => each.url === url)!;
+    const policy = { ...STALE_READ, endpoint, metadata: { [STATUS_OF]: memberId.toString(16) } };
+    return statusOf(await this.#caller.unary('Status', {}, policy, options));
   }
 
   /** Returns the members that the current endpoint knows. It needs no leader. */

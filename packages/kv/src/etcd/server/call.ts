@@ -4,12 +4,12 @@ import type { Call } from './handlers.js';
 /** Most calls never need their signal, and an `AbortController` costs more than decoding a put. */
 export class LazyCall extends Cancellation implements Call {
   readonly timeoutMs: number | undefined;
-  readonly wantsImplicitLease: boolean;
+  readonly metadata: Call['metadata'];
 
-  constructor(timeoutMs: number | undefined, wantsImplicitLease = false) {
+  constructor(timeoutMs: number | undefined, metadata?: Call['metadata']) {
     super();
     this.timeoutMs = timeoutMs;
-    this.wantsImplicitLease = wantsImplicitLease;
+    this.metadata = metadata;
   }
 
   get hasEnded(): boolean {

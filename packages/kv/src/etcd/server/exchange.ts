@@ -93,10 +93,10 @@ export abstract class Exchange implements Outbox<Fields> {
   protected abstract destroy(): void;
 
   /** From now on, the transport must report its stream's events to `read`, `readEnd` and `closed`. */
-  start(timeoutMs: number | undefined, wantsImplicitLease = false): void {
+  start(timeoutMs: number | undefined, metadata?: LazyCall['metadata']): void {
     this.call = new LazyCall(
       timeoutMs === undefined ? undefined : Math.max(1, Math.min(timeoutMs, MAX_TIMER_MS)),
-      wantsImplicitLease,
+      metadata,
     );
     this.route.metrics.started.value++;
     try {

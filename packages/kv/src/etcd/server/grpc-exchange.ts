@@ -4,7 +4,7 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'nod
 import { ACCEPTED_ENCODINGS, decompress } from '../grpc/compression.js';
 import { CompressedMessage, PREFIX_BYTES, writePrefix } from '../grpc/framing.js';
 import { encodeStatusMessage, FrameReader, frame, GrpcError, parseTimeout, Status } from '../grpc/index.js';
-import { IMPLICIT_LEASE } from '../grpc/metadata.js';
+import { IMPLICIT_LEASE, STATUS_OF } from '../grpc/metadata.js';
 import { encodeInSlices, SLICE_BYTES } from '../proto/encode.js';
 import { decode, type MessageName } from '../proto/index.js';
 import type { Fields } from '../proto/schema.js';
@@ -28,7 +28,7 @@ export function serveGrpc(dispatcher: Dispatcher, stream: ServerHttp2Stream, hea
     return sendOnlyStatus(stream, new GrpcError(Status.INTERNAL, `malformed grpc-timeout: ${timeout}`));
   const exchange = new GrpcExchange(dispatcher, route, stream, headers);
   (stream as CallStream).exchange = exchange;
-  exchange.start(timeoutMs, headers[IMPLICIT_LEASE] === 'true');
+  exchange.start(timeoutMs, { isImplicitLease: headers[IMPLICIT_LEASE] === 'true', statusOf: headers[STATUS_OF] });
   stream.on('data', onData).on('end', onEnd).on('close', onClose);
 }
 

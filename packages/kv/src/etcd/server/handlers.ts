@@ -18,8 +18,8 @@ export interface ServerContext {
 export interface Call {
   /** The client's `grpc-timeout`, if it sent one. */
   readonly timeoutMs: number | undefined;
-  /** Whether the client has sent the metadata `IMPLICIT_LEASE`. */
-  readonly wantsImplicitLease?: boolean;
+  /** The gRPC metadata `IMPLICIT_LEASE` and `STATUS_OF`. The JSON gateway passes none. */
+  readonly metadata?: { readonly isImplicitLease: boolean; readonly statusOf: unknown } | undefined;
   /** Aborts when the call ends for any reason. It is created on first use. */
   readonly signal: AbortSignal;
   /** Whether `signal` has aborted, without creating it. */

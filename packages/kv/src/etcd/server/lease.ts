@@ -12,7 +12,7 @@ const optionsOf = ({ timeoutMs, signal }: Call): CallOptions => ({ timeoutMs, si
 export function leaseHandlers({ member: { backend }, header }: ServerContext): Handlers {
   return {
     async LeaseGrant({ ID, TTL }, call) {
-      const options: GrantOptions = { ...optionsOf(call), isImplicit: call.wantsImplicitLease };
+      const options: GrantOptions = { ...optionsOf(call), isImplicit: call.metadata?.isImplicitLease };
       const { id, ttlSeconds } = await backend.grantLease(Math.max(TTL, MIN_TTL_SECONDS), ID, options);
       return { header: header(), ID: id, TTL: ttlSeconds };
     },

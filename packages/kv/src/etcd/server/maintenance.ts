@@ -15,12 +15,18 @@ export function maintenanceHandlers(context: ServerContext): Handlers {
   const { backend, members, memberId } = member;
 
   return {
-    async Status() {
-      const leader = (await members.list({ stale: true })).find(({ isLeader }) => isLeader);
-      const { role, term, commitIndex, appliedIndex, usedBytes, isFull } = member.status();
-      const { reasons, warnings } = member.health();
+    async Status(_, { metadata, signal }) {
+      const all = await members.list({ stale: true });
+      const wanted = metadata?.statusOf;
+      const other = all.find((each) => member.memberIdOf(each).toString(16) === wanted);
+      if (wanted !== undefined && other === undefined) throw etcdError('member-not-found');
+      const report = await member.statusReports.of((other ?? member).id, signal);
+      if (report === null) throw new GrpcError(Status.UNAVAILABLE, `The member ${wanted} does not respond.`);
+      const { role, term, commitIndex, appliedIndex, revision, usedBytes, isFull, reasons, warnings } = report;
+      const reporter = other === undefined ? memberId : member.memberIdOf(other);
+      const leader = all.find(({ id }) => id === report.leader);
       return {
-        header: context.header(),
+        header: { ...context.header(revision), member_id: reporter, raft_term: term },
         version: ETCD_VERSION,
         dbSize: usedBytes,
         dbSizeInUse: usedBytes,
@@ -32,7 +38,7 @@ export function maintenanceHandlers(context: ServerContext): Handlers {
         // The texts for a missing leader and for an alarm are etcd's.
         errors: [
           ...reasons.map(({ code, detail }) => (code === 'no-leader' ? etcdError('no-leader').message : detail)),
-          ...(isFull ? [`memberID:${memberId} alarm:NOSPACE `] : []),
+          ...(isFull ? [`memberID:${reporter} alarm:NOSPACE `] : []),
           ...warnings.map(({ detail }) => `warning: ${detail}`),
         ],
       };
