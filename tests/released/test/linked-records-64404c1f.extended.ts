@@ -55,8 +55,8 @@ test('it can roll back until format level 5, and then compacts its log again', a
 
   for (const at of [0, 1, 2]) await restart(at, 'current');
   await until(() => running.every((member) => member.status().formatLevel.active === 5));
-  await running[0]!.call.pad(new Uint8Array(8_192));
-  await until(() => running.every(({ node }) => node.status().snapshotIndex > stuckIndex));
+  // A failed snapshot is retried at the first write after a pause.
+  while (running.some(({ node }) => node.status().snapshotIndex <= stuckIndex)) await running[0]!.call.grow(0);
   expect(await (await restart(1, 'current')).read(lengthOf)).toBe(1_006);
   const warnings = running.flatMap((member) => member.health().warnings.map(({ code }) => code));
   expect(warnings).not.toContain('state-not-serializable');
