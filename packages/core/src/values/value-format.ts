@@ -32,9 +32,11 @@ export const BASIC_FORMAT: ValueFormat = { types: NO_TYPES, maxDepth: MAX_DEPTH 
 
 /** No heap holds a deeper value. Unlike infinity, V8 compares it as a small integer. */
 const ANY_DEPTH = 2 ** 30 - 1;
+const DEEP_FORMAT: ValueFormat = { types: NO_TYPES, maxDepth: ANY_DEPTH };
 
 /** The format of states and results from {@link FULL_VALUES_LEVEL} on. */
-export const fullFormat = (types: RegisteredTypes): ValueFormat => ({ types, maxDepth: ANY_DEPTH });
+export const fullFormat = (types: RegisteredTypes): ValueFormat =>
+  types.length === 0 ? DEEP_FORMAT : { types, maxDepth: ANY_DEPTH };
 
 /** Arguments keep the depth limit at every level, because a command may recurse into them. */
 export const argumentFormat = (types: RegisteredTypes): ValueFormat =>
