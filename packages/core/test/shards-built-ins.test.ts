@@ -3,6 +3,7 @@ import { ManualClock } from '../src/driver/index.js';
 import { deadlineIn } from '../src/service/deadline.js';
 import type { Links } from '../src/shards/links.js';
 import { openIfConsistent } from '../src/shards/opening.js';
+import { Recovery } from '../src/shards/recovery.js';
 import { openShard, PlainShard } from './plain-shard.js';
 
 const EMPTY_LIST = Uint8Array.of(0x80);
@@ -80,4 +81,16 @@ test('a new shard is not inconsistent if the origins are exchanged between two o
     await openIfConsistent(links, 0, deadlineIn(links.clock, 100));
     expect(shards[0].query('$summary').status.state).toBe(state);
   }
+});
+
+test('only an open shard records origins in the background, and only until it has them all', () => {
+  const shard = new PlainShard({ ...openShard(0, 1), isOpen: false });
+  const send: Links['send'] = async (_, { kind, name, args }) => shard[kind](name, ...args);
+  const links = { shardCount: 1, clock: new ManualClock(), signal: new AbortController().signal, send };
+  const logLengths = [false, true, true].map((isOpen) => {
+    shard.state.isOpen = isOpen;
+    new Recovery(links, 0).learnOrigins(shard.query('$summary'));
+    return shard.context.index;
+  });
+  expect(logLengths).toEqual([0, 1, 1]);
 });

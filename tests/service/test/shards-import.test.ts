@@ -175,8 +175,9 @@ describe('a shard that has lost all disks, and has never been in a transaction',
       await run(shard.wipe('n1'));
       await run(shard.restart('n1'));
       await expect(run(db.at(lost).balances())).rejects.toMatchObject(rejected('acceptDataLoss'));
-      await run(db.at(kept).deposit(1));
+      const other = await run(db.at(kept).nextId());
       await run(db.acceptDataLoss());
+      expect(await run(db.at(kept).nextId())).toBeLessThan(other + 100);
       expect(await run(db.at(lost).nextId())).toBeGreaterThan(before);
     }
   });

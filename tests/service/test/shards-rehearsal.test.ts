@@ -23,6 +23,12 @@ function rehearse({ rehearseUpgrade }: Pick<typeof raft, 'rehearseUpgrade'>, to:
   return virtualTime(clock, []).run(rehearsal);
 }
 
+function dataOf({ node }) {
+  const { log } = node.logView();
+  const entries = Array.from({ length: log.lastIndex }, (_, i) => log.at(i + 1));
+  return { openSnapshot: null, entries: entries.filter(({ kind }) => kind === 'command') };
+}
+
 test('a rehearsal migrates both shards, and returns all keys', async () => {
   expect(await rehearse(paxos, bankInCents)).toMatchObject({
     state: new Map(Object.entries({ ada: { cents: 7_300 }, bob: { cents: 700 }, cy: { cents: 2_000 } })),
@@ -55,13 +61,20 @@ test('a member with an edited initial value warns at start-up, until a migration
 test("a replay returns a shard's migrated values, and rejects faulty releases", async () => {
   const { cluster, db, run } = await shardedBank();
   await run(db.at('ada', 'bob').transfer(30));
-  const { log } = cluster.shard(1).member('n1').node.logView();
-  const entries = Array.from({ length: log.lastIndex }, (_, i) => log.at(i + 1));
-  const data = { openSnapshot: null, entries: entries.filter(({ kind }) => kind === 'command') };
-  const replay = (definition) => shardReplayOf(definition, bank)(data);
+  const replay = (definition) => shardReplayOf(definition, bank)(dataOf(cluster.shard(1).member('n1')));
   expect((await replay(bankInCents)).state).toEqual(new Map([['bob', { cents: 3_000 }]]));
   await expect(replay(withPoints)).rejects.toMatchObject({ code: 'initial-changed' });
   await expect(replay(withUuids)).rejects.toThrow(/not deterministic.*bob/);
   const edited = { ...bank, commands: { ...bank.commands, transfer: bank.commands.deposit } };
+  await expect(replay(edited)).rejects.toMatchObject({ code: 'replay-mismatch' });
+});
+
+test('a replay rejects a migration that was edited after it ran', async () => {
+  const { cluster, run } = await shardedBank({ shards: 1, checkIntervalMs: 0 });
+  const member = await run(cluster.shard(0).restart('n1', { definition: bankInCents }));
+  await run(member.activate());
+  const replay = (definition) => shardReplayOf(definition, undefined)(dataOf(member));
+  expect((await replay(bankInCents)).state.get('ada')).toEqual({ cents: 10_000 });
+  const edited = { ...bankInCents, migrate: () => ({ cents: 1 }) };
   await expect(replay(edited)).rejects.toMatchObject({ code: 'replay-mismatch' });
 });
