@@ -2,6 +2,8 @@
 import type { Log } from '../../driver/observe.js';
 import { CredentialMonitor } from '../credential-monitor.js';
 import type { HealthIssue, ServiceHealth } from '../protocol.js';
+import { observeWarnings } from '../telemetry/member-telemetry.js';
+import { STATE_UNIT } from '../telemetry/meter-slot.js';
 import { MetricSet } from '../telemetry/metric-set.js';
 
 export interface ClientMonitorOptions {
@@ -41,6 +43,9 @@ export class ClientMonitor {
   /** Defines the gauges, and starts to log certificate warnings. */
   start(): void {
     this.credentials.start(this.metrics);
+    const ready = { name: 'dsys.client.ready', unit: STATE_UNIT, description: '1 while this client is ready.' };
+    this.metrics.observe('gauge', ready, (put) => put(Number(this.health().ready)));
+    observeWarnings(this.metrics, () => this.health());
   }
 
   /** Records that a member has served a request. */
