@@ -167,6 +167,24 @@ describe('transport', () => {
     expect(await put('a')).toHaveProperty('header');
   });
 
+  test('closing the server lets a running write finish, and refuses a new one with an error that clients retry', async () => {
+    const { member, put, close } = await serve();
+    const { backend } = member;
+    const original = backend.execute.bind(backend);
+    let refused: unknown;
+    const execute = vi.spyOn(backend, 'execute').mockImplementationOnce(async (...args) => {
+      // The timeout of the drain must not depend on the machine's speed.
+      vi.useFakeTimers({ toFake: ['setTimeout'] });
+      void close();
+      vi.useRealTimers();
+      refused = await put('b');
+      return original(...args);
+    });
+    onTestFinished(() => execute.mockRestore());
+    expect(await put('a')).toHaveProperty('header');
+    expect(refused).toEqual(etcd(14, 'no leader'));
+  });
+
   test('closing the server ends its streams with "server stopped"', async () => {
     const { open, close } = await serve();
     const watch = open('Watch');

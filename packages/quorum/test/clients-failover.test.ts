@@ -47,6 +47,25 @@ test('a write fails over from a node whose certificate has expired', async () =>
   expect(await open({ nodes, tls }).put('x', VALUE)).toEqual({ outcome: 'stored' });
 });
 
+test('a write on an open connection fails over from a listener that is closing', async () => {
+  const n1 = await serve('n1');
+  const listener = opened.at(-1);
+  const store = open({ nodes: { n1, n2: await serve('n2') } });
+  await store.put('x', VALUE);
+  void listener.close();
+  expect(await store.put('y', VALUE)).toEqual({ outcome: 'stored' });
+});
+
+test('a client that no node serves is not ready, and becomes ready again without a call', async () => {
+  let attempt = { type: 'unsent', reason: 'connection refused' };
+  const store = mocked(() => attempt);
+  void store.get('x'); // It pauses for good after one round, because the clock stands still.
+  await vi.waitUntil(() => !store.health().ready);
+  expect(store.health().reasons).toEqual([{ code: 'unreachable', detail: expect.stringContaining('n2: connection') }]);
+  attempt = reply({ type: 'answered', bytes: VALUE });
+  await vi.waitUntil(() => store.health().ready);
+});
+
 test("a write fails over after Deno's error for a refused connection", async () => {
   const message = 'error sending request for url (http://n1/): client error (Connect): tcp connect error';
   const fetch = (url, init) =>

@@ -61,7 +61,7 @@ export interface ConnectionPool {
 /** Time after which an idle connection is closed, unless the server announces a shorter one. */
 const IDLE_TIMEOUT_MS = 5_000;
 /** Time after its last reply for which a connection is assumed to be open. */
-const RECENTLY_USED_MS = 1_000;
+export const RECENTLY_USED_MS = 1_000;
 /** Timeout for `100 Continue`, which a proxy may never send (RFC 9110 §10.1.1). */
 const CONTINUE_TIMEOUT_MS = 1_000;
 const CERTIFICATE_HINT = ' (check that the client certificate is valid and that the node trusts its CA)';

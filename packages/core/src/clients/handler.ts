@@ -12,6 +12,13 @@ export interface NodeForClients {
   propose(command: Uint8Array, options: { readonly signal: AbortSignal }): Promise<NodeAnswer>;
   /** Resolves with the outcome `readable` when it is safe to read this node's state machine. */
   read(options: { readonly signal: AbortSignal }): Promise<NodeAnswer>;
+  /**
+   * Whether clients cannot repeat a write whose reply was lost. A listener that closes then first redirects its active
+   * clients, for up to 1.5 seconds.
+   *
+   * @defaultValue `false`
+   */
+  readonly lacksDeduplication?: boolean;
 }
 
 /** The fields of a node's result that the handler uses. */

@@ -22,6 +22,7 @@ import {
 } from './batch-format.js';
 import { batchResponse } from './batch-response.js';
 import { readAtMost } from './body.js';
+import { RECENTLY_USED_MS } from './connection-pool.js';
 import type { ClientCredentials } from './credentials.js';
 import { type ClientHandlerOptions, HANDLER_OPTION_NAMES, handlerOf, type NodeForClients } from './handler.js';
 import { CONTENT_TYPE } from './http-response.js';
@@ -88,6 +89,8 @@ export interface ClientListener extends Renewable {
   close(): Promise<void>;
 }
 
+/** Time after a reply in which a client sends its next write without checking that the connection is still open. */
+const LINGER_MS = RECENTLY_USED_MS + 500;
 const TEXT = { 'content-type': 'text/plain; charset=utf-8' };
 const REPLY_HEADERS = { 'content-type': CONTENT_TYPE, [VERSION_HEADER]: `${BATCH_VERSION}` };
 /**
@@ -139,10 +142,13 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   /** Number of fully received requests whose replies have not been sent. */
   let answering = 0;
   let isClosing = false;
+  let lastReplyMs = Number.NEGATIVE_INFINITY;
+  /** Set while a closing listener keeps its connections open to redirect their requests. */
+  let endLinger: (() => void) | null = null;
 
   /** Closing waits only for fully received requests, because a partial one may never complete. */
   const maybeEndAll = (): void => {
-    if (isClosing && answering === 0) for (const socket of sockets) socket.destroy();
+    if (isClosing && endLinger === null && answering === 0) for (const socket of sockets) socket.destroy();
   };
 
   const overloaded = encodeReply({ type: 'later', reason: `the limit of ${maxOpen} concurrent requests is reached` });
@@ -175,6 +181,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       // An abort creates an error with a stack trace, which is too expensive for every completed request.
       if (!response.writableEnded) left.abort();
       if (isAnswering) answering--;
+      lastReplyMs = clock.now();
       maybeEndAll();
     });
     const say = (status: number, text: string): void => void response.writeHead(status, TEXT).end(`${text}\n`);
@@ -226,7 +233,10 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       : nodeModule<Http>('node:https').createServer(serverTlsOf(tls), onRequest);
   const onConnection = (socket: Socket): void => {
     sockets.add(socket);
-    socket.on('close', () => sockets.delete(socket));
+    socket.on('close', () => {
+      sockets.delete(socket);
+      if (sockets.size === 0) endLinger?.();
+    });
   };
   server.on('connection', onConnection as never);
   await new Promise<void>((resolve, reject) => {
@@ -234,18 +244,27 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     server.listen({ host, port }, resolve);
   });
   const address = `${host.includes(':') ? `[${host}]` : host}:${server.address().port}`;
+  const close = async (): Promise<void> => {
+    credentials.close();
+    isClosing = true;
+    const lingerMs = answering > 0 ? LINGER_MS : Math.ceil(lastReplyMs + LINGER_MS - clock.now());
+    if (node.lacksDeduplication && sockets.size > 0 && lingerMs > 0) {
+      const cancel = clock.wakeAfter(lingerMs, () => endLinger!());
+      await new Promise<void>((resolve) => (endLinger = resolve));
+      cancel();
+      endLinger = null;
+    }
+    const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+    maybeEndAll();
+    return closed;
+  };
+  let closing: Promise<void> | undefined;
   credentials.start();
   return {
     address,
     url: `${tls === undefined ? 'http' : 'https'}://${address}/`,
     setCredentials: (next) => credentials.replace(next),
-    close() {
-      credentials.close();
-      isClosing = true;
-      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-      maybeEndAll();
-      return closed;
-    },
+    close: () => (closing ??= close()),
   };
 }
 

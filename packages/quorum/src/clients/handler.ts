@@ -37,6 +37,7 @@ export function clientAdapter(node: QuorumNode): NodeForClients {
 export function clientAdapterWith(words: ClientCodec, node: QuorumNode): NodeForClients {
   if (typeof node?.getCounter !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
+    lacksDeduplication: true,
     async propose(command, { signal }) {
       const { state } = node['core'];
       // A node that has left or has not joined yet redirects the client to the next node.

@@ -41,6 +41,12 @@ const RESERVE_SHARE = 1 / 4;
 /** A larger request gets no reserve of bytes. */
 const MAX_RELEASE_BYTES = 4096;
 
+/** Time that running reads and writes get when the server closes. */
+const DRAIN_MS = 2000;
+
+/** Whether the calls end by themselves, unlike streams and the wait for a lock. */
+const isBrief = ({ kind, isLongLived }: Route): boolean => kind === 'unary' && !isLongLived;
+
 const stalled = (): GrpcError => new GrpcError(Status.UNAVAILABLE, STALLED_MEMBER);
 
 export class Dispatcher {
@@ -62,6 +68,8 @@ export class Dispatcher {
 
   private ticksWithoutLeader = 0;
   private isClosed = false;
+  /** Set while `close` waits for the running calls. */
+  private onDrained: (() => void) | null = null;
 
   constructor(member: KvMember, handlers: Handlers, limits: Limits, buffers: BufferBudget) {
     this.member = member;
@@ -90,7 +98,8 @@ export class Dispatcher {
 
   /** Registers a call, or throws the reason for refusing it. */
   admit(call: OpenCall): void {
-    if (this.isClosed) throw etcdError('stopped');
+    // Unlike `stopped`, this error tells a client that its write had no effect, and may go to another member.
+    if (this.isClosed) throw etcdError(isBrief(call.route) ? 'no-leader' : 'stopped');
     if (this.calls.length >= this.maxCallsFor(call.route)) throw etcdError('too-many-requests');
     if (call.requiresLeader && this.member.leader === null) throw etcdError('no-leader');
     if ((call.requiresLeader || call.route.isLongLived) && this.member.backend.isStalled) throw stalled();
@@ -102,6 +111,7 @@ export class Dispatcher {
     const last = this.calls.pop()!;
     if (last !== call) this.calls[(last.slot = call.slot)] = last;
     call.slot = -1;
+    if (this.onDrained !== null && !this.hasBriefCalls()) this.onDrained();
   }
 
   /** Counts a request until its handler returns. Cancelling the call does not free it: it may already be in the log. */
@@ -118,10 +128,21 @@ export class Dispatcher {
     this.runningBytes -= bytes;
   }
 
-  close(): void {
+  /** Refuses new calls, and ends the streams. Running writes may finish, because their outcome would be unknown. */
+  async close(): Promise<void> {
     this.isClosed = true;
     clearInterval(this.ticker);
+    for (const call of this.calls.filter(({ route }) => !isBrief(route))) call.end(etcdError('stopped'));
+    if (!this.hasBriefCalls()) return;
+    const timer = setTimeout(() => this.onDrained!(), DRAIN_MS);
+    await new Promise<void>((resolve) => (this.onDrained = resolve));
+    clearTimeout(timer);
+    this.onDrained = null;
     for (const call of [...this.calls]) call.end(etcdError('stopped'));
+  }
+
+  private hasBriefCalls(): boolean {
+    return this.calls.some(({ route }) => isBrief(route));
   }
 
   private tick(): void {
@@ -132,7 +153,6 @@ export class Dispatcher {
     if (this.ticksWithoutLeader < MAX_TICKS_WITHOUT_LEADER) return;
     // Clients repeat a write after this error, so an ordinary write that is already running must not get it.
     for (const call of [...this.calls])
-      if (call.requiresLeader && (call.route.kind !== 'unary' || call.route.isLongLived))
-        call.end(etcdError('no-leader'));
+      if (call.requiresLeader && !isBrief(call.route)) call.end(etcdError('no-leader'));
   }
 }

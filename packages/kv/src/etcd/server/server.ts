@@ -35,7 +35,10 @@ export interface EtcdServer {
    * `tls` option. Nothing changes.
    */
   setCredentials(credentials: EtcdServerTls): void;
-  /** Ends all calls and closes the ports. The member keeps running. */
+  /**
+   * Ends all streams, gives running reads and writes 2 seconds to finish, and closes the ports. The member keeps running.
+   * Call it before the member's `close`, which would leave the outcome of those writes unknown.
+   */
   close(): Promise<void>;
   /** Closes the server. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -108,8 +111,7 @@ export async function serveEtcd(member: KvMember, options: EtcdServerOptions = {
   function close(): Promise<void> {
     for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
     credentials.close();
-    dispatcher.close();
-    return (closing ??= closeAll(listeners));
+    return (closing ??= dispatcher.close().then(() => closeAll(listeners)));
   }
 
   const setCredentials = (given: EtcdServerTls): void => credentials.replace(given);
