@@ -133,7 +133,7 @@ export class Dialler {
     this.saidAt = machine.now();
     const cancel = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
       if ('greeting' in heard && heard.greeting.kind === 'welcome') {
-        const shown = tls?.usesCertificates ? shownOn(socket as Parameters<typeof shownOn>[0]) : null;
+        const shown = tls?.usesCertificates ? shownOn(socket as Parameters<typeof shownOn>[0], tls) : null;
         this.stage = 'idle';
         this.undo = null;
         this.parts.onWelcome({ socket, hello: heard.greeting.hello, rest: heard.rest, shown });

@@ -169,10 +169,11 @@ export class Listener {
     }
     stranger.forget();
     socket.on('error', () => socket.destroy());
-    const { isMutual } = this.parts.tls!;
+    const tls = this.parts.tls!;
+    const requiresCa = tls.isMutual && tls.identify === undefined;
     // Verify the certificate after the TLS handshake, so that a rejection can include the reason.
-    if (isMutual && !socket.authorized) this.refuse(socket, stranger, 'certificate', whyUntrusted(socket));
-    else this.hear(socket, stranger, isMutual ? shownOn(socket) : null);
+    if (requiresCa && !socket.authorized) this.refuse(socket, stranger, 'certificate', whyUntrusted(socket));
+    else this.hear(socket, stranger, tls.isMutual ? shownOn(socket, tls) : null);
   }
 
   private onHandshakeFailed(error: Error & { code?: string }, socket: TLSSocket): void {

@@ -71,6 +71,8 @@ export interface TlsPolicy {
   replace(credentials: Credentials): void;
   serverOptions(): NodeTls;
   clientOptions(): ConnectionOptions;
+  /** Identifies the other side without a CA. A certificate that it does not accept has no names. */
+  identify?(certificate: X509Certificate): Shown;
 }
 
 /** TLS with certificates. The credentials can be rotated while connections are open. */
@@ -105,28 +107,36 @@ export class TlsSide implements TlsPolicy {
   }
 
   serverOptions(): NodeTls {
-    return {
-      ...this.#loaded.credentials,
-      minVersion: 'TLSv1.3',
-      requestCert: this.isMutual,
-      // The listener verifies the certificate, so that a rejection can include the reason.
-      rejectUnauthorized: false,
-      secureOptions: constants.SSL_OP_NO_TICKET,
-      ALPNProtocols: ['dsys'],
-    };
+    return serverOptionsOf(this.#loaded.credentials, this.isMutual);
   }
 
   clientOptions(): ConnectionOptions {
-    return {
-      secureContext: this.#loaded.context,
-      minVersion: 'TLSv1.3',
-      rejectUnauthorized: true,
-      // The name is compared with the id in the hello.
-      checkServerIdentity: () => undefined,
-      servername: '',
-      ALPNProtocols: ['dsys'],
-    };
+    return clientOptionsOf(this.#loaded.context);
   }
+}
+
+export function serverOptionsOf(credentials: PemCredentials, isMutual: boolean): NodeTls {
+  return {
+    ...credentials,
+    minVersion: 'TLSv1.3',
+    requestCert: isMutual,
+    // The listener verifies the certificate, so that a rejection can include the reason.
+    rejectUnauthorized: false,
+    secureOptions: constants.SSL_OP_NO_TICKET,
+    ALPNProtocols: ['dsys'],
+  };
+}
+
+export function clientOptionsOf(context: SecureContext): ConnectionOptions {
+  return {
+    secureContext: context,
+    minVersion: 'TLSv1.3',
+    rejectUnauthorized: true,
+    // The name is compared with the id in the hello.
+    checkServerIdentity: () => undefined,
+    servername: '',
+    ALPNProtocols: ['dsys'],
+  };
 }
 
 interface Loaded {
@@ -157,9 +167,10 @@ export interface Shown {
  * Reads the other side's certificate; without one, `names` is empty. Call it once for each socket, since Node returns
  * nothing the second time.
  */
-export function shownOn(socket: TLSSocket): Shown {
+export function shownOn(socket: TLSSocket, tls: TlsPolicy): Shown {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return { names: [], validity: null };
+  if (tls.identify !== undefined) return tls.identify(certificate);
   const names = namesIn(certificate.subjectAltName ?? '', commonNames(certificate.subject));
   return { names, validity: validityOf(certificate) };
 }

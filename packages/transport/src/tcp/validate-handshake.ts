@@ -22,6 +22,11 @@ export function validateHello(
 ): { readonly protocol: number } | { readonly fault: Reason; readonly detail: string } {
   const { self, clusterId, protocol, dialled, names } = expected;
   const quoted = (text: string): string => JSON.stringify(text.slice(0, 60));
+  if (names?.length === 0)
+    return {
+      fault: 'certificate-name',
+      detail: `the certificate has neither the name nor a valid pinned key of ${quoted(hello.from)}`,
+    };
   if (names !== null && !names.includes(hello.from))
     return {
       fault: 'certificate-name',

@@ -103,7 +103,12 @@ export class Dialler {
       const dialled = new WebSocket(this.url);
       socket = dialled;
       // Browsers give no reason for a failed connection; `ws` does.
-      dialled.addEventListener('error', ({ message }) => giveUp(message || 'the connection failed'));
+      dialled.addEventListener('error', ({ message }) => {
+        // Unlike a peer that is still starting, a certificate problem lasts, so it is reported without a grace period.
+        if (isUnderWay && /certificate/i.test(message))
+          this.hub.stats.rejected({ peer: this.peer, address: this.url, reason: 'broken', detail: message });
+        giveUp(message || 'the connection failed');
+      });
       dialled.addEventListener('close', () => giveUp('the connection was closed'));
       dialled.addEventListener('open', () => {
         if (!isUnderWay) return;

@@ -4,6 +4,8 @@
  *     dialer      preface: 00 │ version 1 │ security mode        then the TLS handshake, unless the mode is 0
  *     listener    01 if it accepts the credentials, and otherwise text, before it closes
  *     both        length u32 │ request number u32 │ body         little-endian; a reply repeats the number
+ *
+ * Version 2 opens a stream of messages for `client-transport.ts`. They have the number 0, and no replies.
  */
 import type { Socket } from 'node:net';
 import type { TlsPolicy } from '../tls.js';
@@ -22,8 +24,8 @@ const HEAD_BYTES = 8;
  */
 export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 } as const;
 
-export const prefaceOf = (tls: TlsPolicy | null): Buffer =>
-  Buffer.of(0, 1, tls === null ? 0 : tls.usesCertificates ? 2 : 1);
+export const prefaceOf = (tls: TlsPolicy | null, kind: 'requests' | 'stream' = 'requests'): Buffer =>
+  Buffer.of(0, kind === 'stream' ? 2 : 1, tls === null ? 0 : tls.usesCertificates ? 2 : 1);
 
 /** Frames that are written in one turn of the event loop share a system call. */
 export function writeFrame(socket: Socket, number: number, body: Uint8Array): void {

@@ -29,7 +29,7 @@ import {
   writeFrame,
 } from './framing.js';
 import { type Probe, probeServer } from './probes.js';
-import { policyOf, type Security } from './security.js';
+import { policyOf, requestPolicyOf, type Security } from './security.js';
 
 /** The identity that the sender of a request has proved. */
 export interface Credential {
@@ -46,6 +46,8 @@ export interface PortOptions {
   readonly security: Security;
   /** Answers a request. It must not reject. */
   onRequest(body: Uint8Array, credential: Credential): Promise<Uint8Array>;
+  /** Takes over a stream whose certificate is pinned to `name`. */
+  onStream?(socket: Socket, name: string): void;
   readonly probe: Probe;
 }
 
@@ -63,7 +65,7 @@ export class Port {
   private readonly probes: ReturnType<typeof probeServer>;
   private readonly admission = new AdmissionControl(LIMITS);
   /** The sockets that the transport does not own, by their addresses. Calling `admit` ends a handshake's timeout. */
-  private readonly sockets = new Map<string, { readonly raw: Socket; admit(): void }>();
+  private readonly sockets = new Map<string, { readonly raw: Socket; admit(): void; isStream?: boolean }>();
   private transport: TcpTransportImpl | null = null;
 
   /** Rejects with the system's error, such as `EADDRINUSE`, if it cannot listen. */
@@ -82,10 +84,7 @@ export class Port {
     const { self, security } = options;
     this.options = options;
     this.peerTls = policyOf(security, self);
-    this.requestTls =
-      security !== null && 'secrets' in security
-        ? new SecretTls([...security.secrets, ...security.clientSecrets])
-        : this.peerTls;
+    this.requestTls = requestPolicyOf(security) ?? this.peerTls;
     this.server = createServer({ ...SOCKET_OPTIONS }, (socket) => this.accept(socket));
     this.secure =
       this.requestTls && createTlsServer(this.requestTls.serverOptions(), (socket) => this.onSecure(socket));
@@ -147,7 +146,9 @@ export class Port {
   }
 
   private acceptRequests(raw: Socket, preface: Buffer): void {
-    if (!preface.equals(prefaceOf(this.requestTls))) raw.resume().end(REJECTED);
+    const isStream = this.options.onStream !== undefined && preface.equals(prefaceOf(this.requestTls, 'stream'));
+    if (isStream) this.sockets.get(keyOf(raw))!.isStream = true;
+    if (!isStream && !preface.equals(prefaceOf(this.requestTls))) raw.resume().end(REJECTED);
     else if (this.secure === null) this.serve(raw, { isClient: false, names: null });
     else this.secure.emit('connection', raw);
   }
@@ -159,8 +160,18 @@ export class Port {
     if (requestTls instanceof SecretTls && security !== null && 'secrets' in security) {
       const isNode = (requestTls.secretOf(socket) ?? Number.POSITIVE_INFINITY) < security.secrets.length;
       this.serve(socket, { isClient: !isNode, names: null });
-    } else if (socket.authorized) this.serve(socket, { isClient: false, names: shownOn(socket).names });
+    } else if (this.requestTls?.identify !== undefined) this.servePinned(socket, shownOn(socket, this.requestTls).names);
+    else if (socket.authorized) this.serve(socket, { isClient: false, names: shownOn(socket, requestTls!).names });
     else socket.resume().end(REJECTED);
+  }
+
+  private servePinned(socket: Socket, names: readonly string[]): void {
+    if (names.length === 0) return void socket.resume().end(REJECTED);
+    const entry = this.sockets.get(keyOf(socket));
+    if (!entry?.isStream) return this.serve(socket, { isClient: true, names });
+    entry.admit();
+    socket.write(Uint8Array.of(ACCEPTED));
+    this.options.onStream?.(socket, names[0]!);
   }
 
   private serve(socket: Socket, credential: Credential): void {

@@ -105,7 +105,7 @@ class Connection {
       void readExactly(this.socket, 1).then(([reply]) => {
         if (reply !== ACCEPTED)
           return this.end('unauthorized', `it rejected the credentials, or uses another kind${this.runtimeHint}`);
-        if (tls?.usesCertificates && !shownOn(this.socket as TLSSocket).names.includes(id))
+        if (tls?.usesCertificates && !shownOn(this.socket as TLSSocket, tls).names.includes(id))
           return this.end('unreachable', `the certificate at ${address} does not name ${id}`);
         this.open();
       });

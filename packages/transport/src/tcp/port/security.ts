@@ -10,12 +10,22 @@ export type Security =
       readonly clientSecrets: readonly string[];
     }
   | { readonly certificates: Credentials }
+  /** Pinned certificates. A port uses `requestPolicy` for requests and streams. */
+  | { readonly policy: TlsPolicy; readonly requestPolicy?: TlsPolicy }
   | null;
 
 /** @param self - The name that the certificate must have, or null for a client. */
-export const policyOf = (security: Security, self: string | null): TlsPolicy | null =>
-  security === null
-    ? null
-    : 'secrets' in security
-      ? new SecretTls(security.secrets)
-      : new TlsSide(self, { ...security.certificates, mutual: true });
+export function policyOf(security: Security, self: string | null): TlsPolicy | null {
+  if (security === null) return null;
+  if ('policy' in security) return security.policy;
+  if ('secrets' in security) return new SecretTls(security.secrets);
+  return new TlsSide(self, { ...security.certificates, mutual: true });
+}
+
+/** Returns the policy for a port's requests, if it differs from that for its peers. */
+export function requestPolicyOf(security: Security): TlsPolicy | undefined {
+  if (security === null || 'certificates' in security) return undefined;
+  return 'policy' in security
+    ? security.requestPolicy
+    : new SecretTls([...security.secrets, ...security.clientSecrets]);
+}
