@@ -59,6 +59,7 @@ catalog:
   '@opentelemetry/api': 1.9.1
   '@opentelemetry/exporter-prometheus': 0.223.2
   '@opentelemetry/sdk-metrics': 2.12.1
+  '@peculiar/x509': ^2.1.0
   '@size-limit/preset-small-lib': 12.1.0
   '@types/cli-progress': 3.11.6
   '@types/node': 20.19.25
@@ -89,6 +90,7 @@ catalog:
   pino: 10.4.0
   playwright-core: 1.65.1
   publint: 0.3.25
+  reflect-metadata: ^0.2.2
   sherif: 1.13.0
   sirv: 3.0.2
   size-limit: 12.1.0

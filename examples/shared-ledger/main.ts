@@ -1,90 +1,61 @@
 /**
- * Four mutually distrusting organizations share a ledger. Each runs a PBFT replica with its own keys. In this example,
- * all four are local processes.
+ * Four mutually distrusting organizations share a ledger. Each runs a PBFT member with its own key. In this example,
+ * all four are local processes. `low-level/` has a ledger on `PbftNode`, with WebSockets for clients.
  *
  *     npx tsx shared-ledger/main.ts
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SigningKey } from '@dsys/pbft/keys';
+import { connect } from '@dsys/pbft/service';
 import { freePorts } from '../http-kv/free-ports.js';
-import { LedgerClient } from './client.js';
+import type { ledger } from './ledger.js';
 
 const PROGRAM = fileURLToPath(new URL('node.ts', import.meta.url));
-const ids = ['acme', 'bolt', 'corn', 'dune'];
+/** The command that `npx dsys` runs. */
+const DSYS = join(createRequire(`${process.cwd()}/`).resolve('@dsys/cli/package.json'), '../dist/cli.js');
+const ids = ['n1', 'n2', 'n3', 'n4'];
 const folder = mkdtempSync(join(tmpdir(), 'shared-ledger-'));
-const file = (name: string) => join(folder, name);
+const cluster = join(folder, 'cluster.json');
 const running = new Map<string, ChildProcess>();
-const clients: LedgerClient[] = [];
+const clients: { close(): Promise<void> }[] = [];
 
 try {
-  const ports = await freePorts(ids.length);
-  const byId = <T>(of: (id: string, port: number) => T) =>
-    Object.fromEntries(ids.map((id, i) => [id, of(id, ports[i]!)]));
-  const doors = byId((_id, port) => `wss://127.0.0.1:${port + 1000}`);
-  const cluster = { name: 'ledger', replicas: ids.map((id) => ({ id, publicKey: makeKey(`${id}.key`) })) };
-  const payers = byId((id) => makeKey(`${id}.client.key`));
-  makeCertificates();
-  for (const [id, port] of Object.entries(byId((_id, port) => port))) {
-    const own = {
-      id,
-      data: file(id),
-      signingKey: file(`${id}.key`),
-      listen: `127.0.0.1:${port}`,
-      door: doors[id]!.slice(6),
-    };
-    const tls = { cert: file(`${id}.crt`), key: file(`${id}.tls`), ca: file('ca.crt') };
-    const peers = byId((_id, at) => `127.0.0.1:${at}`);
-    writeFileSync(file(`${id}.json`), JSON.stringify({ cluster, peers, clients: payers, tls, ...own }));
-  }
-  await Promise.all(ids.map((id) => start('bootstrap', id)));
+  // In production, each organization runs `dsys pbft init` on its own machine, and shares only the printed entry.
+  const init = ['pbft', 'init', '--local', '4', '--clients', 'acme,bolt', '--dir', folder, '--json'];
+  const file = JSON.parse(execFileSync(process.execPath, [DSYS, ...init], { encoding: 'utf8' })).cluster;
+  for (const [i, port] of (await freePorts(ids.length)).entries()) file.replicas[i].address = `127.0.0.1:${port}`;
+  writeFileSync(cluster, JSON.stringify(file));
+  await Promise.all(ids.map(start));
 
-  const [acme, bolt] = ['acme', 'bolt'].map((name) => {
-    const signingKey = readFileSync(file(`${name}.client.key`), 'utf8');
-    clients.push(new LedgerClient({ cluster, name, signingKey, doors, ca: readFileSync(file('ca.crt')) }));
-    return clients.at(-1)!;
-  });
-  console.log('acme pays bolt 30:', await acme!.ask({ pay: 30, to: 'bolt' }));
-  console.log('acme pays bolt 80:', await acme!.ask({ pay: 80, to: 'bolt' }));
+  const [acme, bolt] = [await connectAs('acme'), await connectAs('bolt')];
+  console.log('acme pays bolt 30, and has', await acme.call.pay('bolt', 30));
+  console.log('acme pays bolt 80:', await acme.call.pay('bolt', 80).catch(({ message }) => message));
+  console.log('acme pays bolt -50:', await acme.call.pay('bolt', -50).catch(({ name }) => name));
 
-  await kill('acme'); // the primary, so this causes a view change
-  console.log('the replica of acme is gone; bolt pays corn 5:', await bolt!.ask({ pay: 5, to: 'corn' }));
-
-  await start('restart', 'acme');
-  await kill('dune'); // the quorum now needs all three remaining replicas
-  console.log('acme is back, dune is gone; bolt has', await bolt!.ask({ balance: true }));
+  await kill('n1'); // the primary, so this causes a view change
+  console.log('n1 is gone; bolt pays corn 5, and has', await bolt.call.pay('corn', 5));
+  await start('n1');
+  await kill('n4'); // the quorum now needs all three remaining members
+  console.log('n1 is back, n4 is gone; bolt has', await bolt.query.balance());
 } finally {
   for (const client of clients) await client.close();
   await Promise.all(ids.map(kill));
   rmSync(folder, { recursive: true });
 }
 
-/** Generates a private key, like `dsys pbft keys`, and returns the public key. */
-function makeKey(name: string): string {
-  const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
-  writeFileSync(file(name), pem, { mode: 0o600 });
-  return SigningKey.from(String(pem)).publicKey.toString();
+async function connectAs(name: string) {
+  const client = await connect<typeof ledger>({ cluster, dir: join(folder, name) });
+  clients.push(client);
+  return client;
 }
 
-/** Creates certificates from one CA. They only secure the connections: the ledger relies on signatures. */
-function makeCertificates(): void {
-  const openssl = (command: string) => execFileSync('openssl', command.split(' '), { cwd: folder, stdio: 'pipe' });
-  const key = '-nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256';
-  openssl(`req -x509 ${key} -keyout ca.key -out ca.crt -days 2 -subj /CN=ledger`);
-  for (const id of ids) {
-    openssl(`req ${key} -keyout ${id}.tls -out ${id}.csr -subj /CN=${id}`);
-    writeFileSync(file('names'), `subjectAltName=DNS:${id}\n`);
-    openssl(`x509 -req -in ${id}.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out ${id}.crt -days 2 -extfile names`);
-  }
-}
-
-async function start(how: string, id: string): Promise<void> {
-  const child = spawn(process.execPath, [...process.execArgv, PROGRAM, how, file(`${id}.json`)], {
+async function start(id: string): Promise<void> {
+  const child = spawn(process.execPath, [...process.execArgv, PROGRAM, cluster, join(folder, id)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   running.set(id, child);

@@ -1,13 +1,13 @@
 /**
- * Runs one replica. Use `bootstrap` for the first start and `restart` afterwards, so that a replica that lost its disk
- * cannot vote again as a new replica. A replacement uses `join` for its first start.
+ * Runs one organization's member. The command is the same for every start.
  *
- *     npx tsx shared-ledger/node.ts bootstrap acme.json
+ *     npx tsx shared-ledger/node.ts cluster.json n1
  */
-import { readFileSync } from 'node:fs';
-import { type Settings, startReplica } from './replica.js';
+import { replicate } from '@dsys/pbft/service';
+import { accept, ledger } from './ledger.js';
 
-const [how, file] = process.argv.slice(2) as ['bootstrap' | 'join' | 'restart', string];
-const node = await startReplica(how, JSON.parse(readFileSync(file, 'utf8')) as Settings);
-node.on('view', ({ view, primary }) => console.log(`view ${view}: ${primary} leads`));
-console.log(`${node.id} runs`);
+const [cluster, dir] = process.argv.slice(2) as [string, string];
+const member = await replicate({ ...ledger, accept, cluster, dir });
+member.on('closed', ({ error }) => process.exit(error === null ? 0 : 1));
+process.once('SIGTERM', () => void member.close());
+console.log(`${member.id} runs`);

@@ -3,9 +3,10 @@ import { run } from './example.js';
 
 test('shared-ledger: four replicas tolerate the failure of one', async () => {
   expect(await run('shared-ledger/main.ts')).toEqual([
-    'acme pays bolt 30: { balance: 70 }',
-    "acme pays bolt 80: { refused: 'acme has 70' }",
-    'the replica of acme is gone; bolt pays corn 5: { balance: 125 }',
-    'acme is back, dune is gone; bolt has { balance: 125 }',
+    'acme pays bolt 30, and has 70',
+    'acme pays bolt 80: pay failed: acme has 70',
+    'acme pays bolt -50: NotApplied',
+    'n1 is gone; bolt pays corn 5, and has 125',
+    'n1 is back, n4 is gone; bolt has 125',
   ]);
 });

@@ -6,7 +6,7 @@ import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
 import { encode, Store as NumberStore } from '../http-kv/store.js';
 import { Store as ByteStore, encodeOperation } from '../lin-kv/store.js';
-import { Ledger } from '../shared-ledger/ledger.js';
+import { Ledger } from '../shared-ledger/low-level/ledger.js';
 
 const ROOT = new URL('../../', import.meta.url);
 const read = (file: string): string => readFileSync(new URL(file, ROOT), 'utf8');

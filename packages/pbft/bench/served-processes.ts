@@ -1,6 +1,7 @@
 /**
  * Runs the processes of a cluster, which exit when their standard input closes. A replica prints `ready`, and may then
- * print `view N`. The client process answers each line `CLIENTS DEPTH SECONDS` with a `Measurement` as JSON.
+ * print `view N` and `checkpoints N`.
+ * The client process answers each line `CLIENTS DEPTH SECONDS` with a `Measurement` as JSON.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -28,6 +29,8 @@ export interface ServedCluster {
   readonly pids: readonly number[];
   /** The highest view that a replica has reported, or null if the replicas do not report views. */
   view(): number | null;
+  /** The highest number of stable checkpoints that a replica has reported, if any. */
+  checkpoints(): number | null;
   measure(load: Load, seconds: number): Promise<Measurement>;
   close(): Promise<void>;
 }
@@ -43,10 +46,11 @@ export async function startProcesses(programs: Programs): Promise<ServedCluster>
   const replicas = programs.replicas.map((command) => start(command, programs.cwd));
   const clients = start(programs.clients, programs.cwd);
   const all = [...replicas, clients];
-  let view: number | null = null;
+  const highest = new Map<string, number>();
   for (const { output } of replicas)
     output.on('line', (line) => {
-      if (line.startsWith('view ')) view = Math.max(view ?? 0, Number(line.split(' ')[1]));
+      const [, name, value] = /^(view|checkpoints) (\d+)/.exec(line) ?? [];
+      if (name !== undefined) highest.set(name, Math.max(highest.get(name) ?? 0, Number(value)));
     });
   async function close(): Promise<void> {
     const running = all.filter(({ child }) => child.exitCode === null && child.signalCode === null);
@@ -61,7 +65,8 @@ export async function startProcesses(programs: Programs): Promise<ServedCluster>
   }
   return {
     pids: all.map(({ child }) => child.pid!),
-    view: () => view,
+    view: () => highest.get('view') ?? null,
+    checkpoints: () => highest.get('checkpoints') ?? null,
     async measure(load, seconds) {
       clients.child.stdin.write(`${load.clients} ${load.depth} ${seconds}\n`);
       return JSON.parse(await clients.nextLine('{')) as Measurement;

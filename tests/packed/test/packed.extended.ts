@@ -17,6 +17,7 @@ import { extract } from '../../../scripts/check/snippets/extract.js';
 import { codeExports, type Member, published, readMembers } from '../../../scripts/check/workspace.js';
 import { pack } from '../../../scripts/pack.js';
 import { install, type Project } from './consumer.js';
+import { PBFT_QUICK_START, pbftQuickStart } from './pbft-quick-start.js';
 import { BROWSER, bundleEntry, importAll, requireAll } from './programs.js';
 import { SIM_IN_VITEST, simInVitest } from './sim-in-vitest.js';
 
@@ -40,6 +41,7 @@ beforeAll(async () => {
   const quickStarts = {
     'raft-quick-start': { ours: RAFT_INSTALLS },
     'paxos-quick-start': { ours: ['@dsys/paxos'] },
+    'pbft-quick-start': PBFT_QUICK_START,
     'sim-quick-start': SIM_IN_VITEST,
   };
   projects = await install(join(folder, 'projects'), { ...Object.fromEntries(wanted), ...quickStarts }, tarballs);
@@ -142,6 +144,7 @@ for (const member of members) {
 }
 
 raftQuickStart();
+pbftQuickStart(() => projects['pbft-quick-start']!);
 simInVitest(() => projects['sim-quick-start']!);
 
 /** Raft's README starts one program several times from a shell. With the import changed, it must also work on Paxos. */

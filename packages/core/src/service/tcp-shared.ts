@@ -6,5 +6,5 @@
  * @module
  */
 export { IO_OPTION_NAMES, startWithIo } from './custom-io.js';
-export { checkAddress } from './tcp-options.js';
-export { HOST_OPTION_NAMES, openHost, SUGGESTIONS } from './tcp-start.js';
+export { checkAddress, defaultListenAddress } from './tcp-options.js';
+export { HOST_OPTION_NAMES, listenError, listenForAdmin, openHost, SUGGESTIONS } from './tcp-start.js';

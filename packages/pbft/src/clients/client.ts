@@ -2,7 +2,7 @@
  * The PBFT client. It trusts no single replica:
  *
  *     propose ──► signed request ──► the primary and f others ──► f + 1 equal results ──► answer
- *                                        │ slow, busy, or results differ
+ *                                        │ disconnected, slow, busy, or results differ
  *                                        └──► all other replicas, which force the primary to order it
  *
  * Concurrent requests first travel as one bundle, under one signature.
@@ -25,6 +25,7 @@ import { requestText } from '../statement.js';
 import { BroadcastDelay } from './broadcast-delay.js';
 import { Bundler } from './bundler.js';
 import { ConfigurationWatch } from './configuration-watch.js';
+import { ConnectionProblems } from './connection-problems.js';
 import { lastTimestampIn, medianReply, PROBE_TIMESTAMP } from './probe.js';
 import { Tally } from './tally.js';
 import { Timestamps } from './timestamps.js';
@@ -103,7 +104,6 @@ const SILENT_MS = 8_000;
 const POLL_MS = 30_000;
 
 const NO_REPLY: Reply = { type: 'later', view: 0, reason: 'no reply' };
-const NO_AGREEMENT: ProposeResult = { outcome: 'unknown', reason: 'too few replicas gave the same answer in time' };
 const NOT_SENT: ProposeResult = { outcome: 'failed', reason: 'given up before it was sent' };
 
 /** A pending query for the client's last timestamp. All requests that need the timestamp share one probe. */
@@ -145,6 +145,7 @@ export class PbftClient {
   private readonly timeoutMs: number;
   private readonly timestamps: Timestamps;
   private readonly bundler: Bundler;
+  private readonly problems: ConnectionProblems;
   /** The view that each replica last reported. */
   private readonly views = new Map<NodeId, number>();
   /** Cancels each request in flight. */
@@ -190,6 +191,7 @@ export class PbftClient {
     const maxBytes = this.cluster.requestBytes;
     this.bundler = new Bundler({ clock, maxBytes, send: (requests, over) => this.sendBundle(requests, over) });
     this.transport = transport;
+    this.problems = new ConnectionProblems(transport);
     transport.delayAcknowledgements?.();
     const boot = Math.floor(Math.random() * Number.MAX_SAFE_INTEGER);
     this.calls = requestReply(this.transport, { boot, watch: this.transport, maxOutstanding: 2 ** 16 });
@@ -233,6 +235,36 @@ export class PbftClient {
   }
 
   /**
+   * Like `propose`, with its own timeout, for an operation of a valid size that the caller never changes.
+   *
+   * @internal
+   */
+  proposeWithin(
+    operation: Uint8Array,
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<ProposeResult & { readonly isTimeout?: boolean }> {
+    const order = async (over: Cancellation) => {
+      const result = await this.order(operation, over);
+      return result.outcome === 'applied' ? result : { ...result, isTimeout: over.aborted };
+    };
+    return this.untilTimeout(signal, order, Math.max(0, Math.ceil(timeoutMs)));
+  }
+
+  /**
+   * Returns the reasons why more than f replicas are disconnected, or null if fewer are.
+   *
+   * @internal
+   */
+  connectionProblem(): string | null {
+    return this.problems.describe(this.cluster);
+  }
+
+  private noAgreement(): ProposeResult {
+    return { outcome: 'unknown', reason: this.connectionProblem() ?? 'too few replicas gave the same answer in time' };
+  }
+
+  /**
    * Submits a configuration change, and resolves once the client has verified that it took effect. Any authorized
    * client may submit it, because the approvals authorize it. While too few replicas run a release that supports
    * reconfiguration, they do not order it, and the outcome is `unknown`. Rejects only on misuse.
@@ -271,7 +303,11 @@ export class PbftClient {
   }
 
   /** Runs a call that is canceled by the timeout, the signal and `close`. */
-  private async untilTimeout<T>(signal: AbortSignal | undefined, run: (over: Cancellation) => Promise<T>): Promise<T> {
+  private async untilTimeout<T>(
+    signal: AbortSignal | undefined,
+    run: (over: Cancellation) => Promise<T>,
+    timeoutMs = this.timeoutMs,
+  ): Promise<T> {
     const now = this.clock.now();
     if (now - this.polledAt >= POLL_MS) {
       this.polledAt = now;
@@ -279,7 +315,7 @@ export class PbftClient {
     }
     const over = new Cancellation();
     const end = () => over.abort();
-    const cancel = this.clock.wakeAfter(this.timeoutMs, end);
+    const cancel = this.clock.wakeAfter(timeoutMs, end);
     signal?.addEventListener('abort', end);
     this.ends.add(end);
     if (signal?.aborted || this.isClosed) end();
@@ -311,7 +347,7 @@ export class PbftClient {
     if (over.aborted) return NOT_SENT;
     if (!this.knowsLastTimestamp) {
       const reply = await this.awaitProbe(over);
-      if (reply === null) return NO_AGREEMENT;
+      if (reply === null) return this.noAgreement();
       // The operation has not been signed, so no replica can execute it later.
       if (reply.type !== 'result') return { outcome: 'failed', reason: reply.reason };
     }
@@ -327,7 +363,7 @@ export class PbftClient {
           const request = this.signed(operation, timestamp);
           reply = await this.agree((id) => this.ask(id, request, over), over);
         }
-        if (reply === null) return NO_AGREEMENT;
+        if (reply === null) return this.noAgreement();
         // The request may still be executed: a replica could keep it and submit it after the others have authorized the
         // key.
         if (reply.type !== 'result')
@@ -443,7 +479,9 @@ export class PbftClient {
       const cancel = this.clock.wakeAfter(this.broadcastDelay.ms, sendToOthers);
       over.addEventListener('abort', giveUp);
       if (over.aborted) return giveUp();
-      for (const id of inTurn.slice(0, f + 1)) void ask(id);
+      const preferred = inTurn.slice(0, f + 1);
+      for (const id of preferred) void ask(id);
+      if (preferred.some((id) => this.problems.has(id))) sendToOthers();
     });
   }
 

@@ -3,6 +3,7 @@ import type { Applied, CoreOf, Protocol, Unknown } from '@dsys/core';
 import {
   type Busy,
   type CallOptions,
+  type Clock,
   callOptions,
   type DriverEvents,
   LOG_NODE_OPTION_NAMES,
@@ -67,6 +68,13 @@ export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftTy
    * @defaultValue the number of processors minus one, within 1 to 4; 0 in runtimes without `node:worker_threads`
    */
   readonly threads?: number;
+  /**
+   * The clock that schedules verification. With `threads: 0`, it lets a node run entirely on virtual time.
+   *
+   * @defaultValue the system clock
+   * @internal
+   */
+  readonly verifierClock?: Clock;
 }
 
 const { commandBytes: _, ...DRIVER_OPTION_NAMES } = LOG_NODE_OPTION_NAMES;
@@ -80,6 +88,7 @@ const OPTION_NAMES: OptionNames<PbftNodeOptions> = {
   nextKey: true,
   clients: true,
   threads: true,
+  verifierClock: true,
 };
 
 const SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -215,6 +224,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
     const clients = new ClientKeys(given.clients);
     let onVerified: ((delayMs: number) => void) | null = null;
     const verifiers = new Verifiers({
+      clock: given.verifierClock,
       onVerified: (delayMs) => onVerified?.(Math.floor(delayMs)),
       ...(threads !== undefined && { threads }),
       onDeath: (error) => log?.('warn', 'a signature verification thread crashed', { error: String(error) }),

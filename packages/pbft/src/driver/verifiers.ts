@@ -30,6 +30,8 @@ export interface VerifiersOptions {
    * Number of threads. Defaults to the number of processors minus one, within 1 to 4. With 0, the main thread verifies.
    */
   readonly threads?: number;
+  /** Defaults to the system clock. The pool closes only a clock that it has created. */
+  readonly clock?: Clock | undefined;
   readonly onDeath?: (error: unknown) => void;
   /** Called with the time from the submission of valid signatures to their verdict, in milliseconds. */
   readonly onVerified?: (delayMs: number) => void;
@@ -75,6 +77,7 @@ export class Verifiers {
   private waiting = 0;
   private isDispatching = false;
   readonly clock: Clock;
+  private readonly ownsClock: boolean;
   private isClosed = false;
 
   constructor(options: VerifiersOptions = {}) {
@@ -83,7 +86,8 @@ export class Verifiers {
       throw outOfRange('threads', 'an integer from 0 to 64', threads);
     this.onDeath = onDeath;
     this.onVerified = onVerified;
-    this.clock = systemClock();
+    this.clock = options.clock ?? systemClock();
+    this.ownsClock = options.clock === undefined;
     for (let i = 0; i < threads; i++) this.startThread();
   }
 
@@ -117,7 +121,7 @@ export class Verifiers {
     }
     this.jobs = [];
     this.workers.clear();
-    this.clock.close?.();
+    if (this.ownsClock) this.clock.close?.();
   }
 
   private startThread(): void {

@@ -24,6 +24,7 @@ import {
   probes,
   type Routes,
 } from '@dsys/core/operator';
+import type { ServiceHealth } from '@dsys/core/service';
 import type { PbftHealth, PbftStatus } from '../driver/health.js';
 import type { PbftNode } from '../driver/pbft-node.js';
 import type { Approval } from '../reconfiguration/types.js';
@@ -109,11 +110,12 @@ export function operatorHandler(node: PbftNode, options: AdminOptions = {}): (re
   return handlerFor(routesOf(node), options);
 }
 
-function routesOf(node: PbftNode): Routes {
+/** @param reporter - The source of the health, if a service runs on the node. */
+export function routesOf(node: PbftNode, reporter: { health(): ServiceHealth } = node): Routes {
   if (typeof node?.status !== 'function') throw wrongType('node', 'a PbftNode', node);
   return {
-    status: { GET: () => jsonReply(200, statusOf(node)) },
-    ...probes(node),
+    status: { GET: () => jsonReply(200, { ...statusOf(node), health: reporter.health() }) },
+    ...probes(reporter),
     history: { GET: () => jsonReply(200, { kind: 'dsys-pbft-history', version: 1, history: node.history() }) },
     reconfigure: {
       async POST(request) {
@@ -128,7 +130,7 @@ function routesOf(node: PbftNode): Routes {
   };
 }
 
-function statusOf(node: PbftNode): OperatorStatus {
+function statusOf(node: PbftNode): Omit<OperatorStatus, 'health'> {
   const { id, cluster, state, boot, epoch, view, primary, isActive, f, quorum, ...rest } = node.status();
   const { executed, stable, waiting, isVoter, abstains, peers, warnings, troubles } = rest;
   return {
@@ -136,6 +138,5 @@ function statusOf(node: PbftNode): OperatorStatus {
     version: 1,
     ...{ id, cluster, state, boot, epoch, view, primary, isActive, f, quorum },
     ...{ executed, stable, waiting, isVoter, abstains, peers, warnings, troubles },
-    health: node.health(),
   };
 }

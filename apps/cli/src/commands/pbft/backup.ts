@@ -1,6 +1,11 @@
 /** `dsys pbft backup`, `verify` and `restore`. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Cluster } from '@dsys/pbft';
 import { openBackup, restoreReplica } from '@dsys/pbft/driver';
+import { SigningKey } from '@dsys/pbft/keys';
 import type { OperatorStatus } from '@dsys/pbft/operator';
+import { DIRECTORY_FILES } from '@dsys/pbft/service';
 import { Option } from 'commander';
 import {
   type BackupTimeout,
@@ -15,7 +20,7 @@ import { showText } from '../../shared/key.js';
 import { type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
 import { byteSize, count } from '../../shared/table.js';
 import { refuseFull, segmentOption, writeNodeDisk } from '../log/new-folder.js';
-import { clusterOption, readCluster } from './configuration.js';
+import { clusterOption, readAs, readCluster } from './configuration.js';
 
 const WRONG = 'pbft-wrong-backup';
 
@@ -92,10 +97,10 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
   summary: 'restore a backup into the data folder of a new cluster’s replica',
   description:
     'The new cluster needs a new name, and the restoredFrom field that dsys pbft verify prints. Start the replica on the folder with ' +
-    'PbftNode.restart. The other replicas can restore the same file, or bootstrap on empty storage and fetch the state.',
+    'replicate or PbftNode.restart. The other replicas can restore the same file, or bootstrap on empty storage and fetch the state.',
   operands: [
     ['<file>', 'a file written by dsys pbft backup'],
-    ['<folder>', 'the replica’s data folder; must be empty or not exist'],
+    ['<folder>', 'a directory fresh from dsys pbft init, or an empty data folder for a PbftNode'],
   ],
   options: [
     clusterOption('the new cluster’s configuration, as JSON'),
@@ -108,9 +113,11 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
     const cluster = await readCluster(options.cluster);
     if (cluster.restoredFrom === undefined)
       throw inputError(`${options.cluster} has no restoredFrom field`, 'Add the one that dsys pbft verify prints.');
-    await refuseFull(folder!);
+    const isService = existsSync(join(folder!, DIRECTORY_FILES.key));
+    const log = isService ? await logOfUnusedKey(folder!, cluster, id) : folder!;
+    await refuseFull(log);
     await fromBackup(context, { file: file!, wrong: WRONG }, (chunks) =>
-      writeNodeDisk(folder!, (storage) => restoreReplica(storage, chunks, { cluster, id }), {
+      writeNodeDisk(log, (storage) => restoreReplica(storage, chunks, { cluster, id }), {
         segmentBytes,
         signal: context.signal,
       }),
@@ -120,8 +127,18 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
       await context.writeJson({ kind: 'dsys-pbft-restored', version: 1, folder, cluster: name, id, checkpoint });
     else
       await context.write(
-        `${folder}: replica ${showText(id)} of cluster ${showText(name)}; start it with PbftNode.restart\n`,
+        `${folder}: replica ${showText(id)} of cluster ${showText(name)}; start it with ${isService ? 'replicate' : 'PbftNode.restart'}\n`,
       );
     return EXIT.ok;
   },
 };
+
+/** Returns the path of the log in a service's directory. A key that has voted must never get a new log. */
+async function logOfUnusedKey(folder: string, { replicas }: Cluster, id: string): Promise<string> {
+  if (!existsSync(join(folder, DIRECTORY_FILES.unused)))
+    throw inputError(`the key in ${folder} has been used`, 'Restore into a new directory from dsys pbft init.');
+  const { publicKey } = await readAs(join(folder, DIRECTORY_FILES.key), (text) => SigningKey.from(text));
+  if (!replicas.some((each) => each.id === id && each.publicKey === `${publicKey}`))
+    throw inputError(`the key in ${folder} is not that of ${showText(id)}`, 'Check --id and --cluster.');
+  return join(folder, DIRECTORY_FILES.log);
+}

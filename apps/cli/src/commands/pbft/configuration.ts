@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { type Cluster, checkCluster, type PbftCluster, type Transition } from '@dsys/pbft';
 import { verifyHistory } from '@dsys/pbft/keys';
 import type { OperatorStatus } from '@dsys/pbft/operator';
+import { type ClusterFile, checkClusterFile } from '@dsys/pbft/service';
 import { Option } from 'commander';
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
@@ -18,7 +19,7 @@ export async function readAs<T>(file: string, parse: (text: string) => T): Promi
     throw cannotRead(file, error);
   });
   try {
-    return parse(text);
+    return parse(text.replace(/^\uFEFF/, ''));
   } catch (error) {
     // A JSON error quotes the text, which is secret if a key file was passed by mistake.
     throw inputError(`${file}: ${error instanceof SyntaxError ? 'not valid JSON' : (error as Error).message}`);
@@ -26,7 +27,12 @@ export async function readAs<T>(file: string, parse: (text: string) => T): Promi
 }
 
 export const readCluster = (file: string): Promise<Cluster> =>
-  readAs(file, (text) => checkCluster(JSON.parse(text) as PbftCluster));
+  readAs(file, (text) => {
+    const parsed = JSON.parse(text) as PbftCluster & Partial<ClusterFile>;
+    // The file of a service has other defaults than the configuration of a `PbftNode`.
+    const isService = Array.isArray(parsed?.clients) && parsed.replicas?.[0]?.address !== undefined;
+    return isService ? checkClusterFile(parsed as ClusterFile).cluster : checkCluster(parsed);
+  });
 
 /** A verified history, and the configuration that it leads to. */
 export interface Verified {

@@ -13,7 +13,7 @@ export const inspectCommand: CommandSpec<object> = {
   description:
     'Reads the folder as the replica would at startup, without modifying it. Exits with 1 if it is corrupted: the replica may have ' +
     'lost messages that it signed, so it never votes again.',
-  operands: [['<folder>', 'the folder passed to openLog']],
+  operands: [['<folder>', 'the folder passed to openLog, or DIR/log of a service']],
   options: [],
   json: 'one JSON object: kind "dsys-pbft-disk"',
   examples: [['dsys pbft inspect data/acme', 'show the replica’s identity and progress']],

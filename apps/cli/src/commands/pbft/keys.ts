@@ -36,9 +36,7 @@ export const keysCommand: CommandSpec<KeysOptions> = {
     ['dsys pbft keys n1 n2 n3 n4 --out keys', 'generate all keys for a test cluster'],
   ],
   async run(context, { json = false, out = '.' }, names) {
-    for (const name of names)
-      if (!/^[\w-][\w.-]*$/.test(name))
-        throw usageError(`${showText(name)} can't be the name of a key`, 'Use letters, digits, dots, - and _.');
+    for (const name of names) checkKeyName(name);
     for (const name of new Set(names)) {
       const { file, publicKey, isNew } = await keyIn(context, join(out, `${name}.key`), name);
       if (json) await context.writeJson({ kind: 'dsys-pbft-key', version: 1, name, publicKey, file, new: isNew });
@@ -49,7 +47,13 @@ export const keysCommand: CommandSpec<KeysOptions> = {
   },
 };
 
-async function keyIn(context: Context, file: string, name: string): Promise<KeyFile> {
+export function checkKeyName(name: string): void {
+  if (!/^[\w-][\w.-]*$/.test(name))
+    throw usageError(`${showText(name)} can't be the name of a key`, 'Use letters, digits, dots, - and _.');
+}
+
+/** Generates a key file unless it exists, and returns its public key. */
+export async function keyIn(context: Context, file: string, name: string): Promise<KeyFile> {
   context.throwIfStopped();
   const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
   const isNew = await writeSecret(file, pem);
@@ -65,7 +69,7 @@ async function keyIn(context: Context, file: string, name: string): Promise<KeyF
 }
 
 /** Returns false if the file already exists. The key is durable before its public key is printed. */
-async function writeSecret(file: string, pem: string): Promise<boolean> {
+export async function writeSecret(file: string, pem: string): Promise<boolean> {
   try {
     await mkdir(dirname(file), { recursive: true });
     const handle = await open(file, 'wx', 0o600);

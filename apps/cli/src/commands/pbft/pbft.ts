@@ -4,6 +4,7 @@ import type { Context } from '../../shared/context.js';
 import { approveCommand } from './approve.js';
 import { backupCommand, restoreCommand, verifyCommand } from './backup.js';
 import { historyCommand } from './history.js';
+import { initCommand } from './init.js';
 import { inspectCommand } from './inspect.js';
 import { keysCommand } from './keys.js';
 import { reconfigureCommand } from './reconfigure.js';
@@ -11,6 +12,7 @@ import { statusCommand } from './status.js';
 
 /** `dsys pbft …`: operates clusters of `@dsys/pbft`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {
+  addCommand(family, initCommand, context, outcome);
   addCommand(family, keysCommand, context, outcome);
   addCommand(family, statusCommand, context, outcome);
   addCommand(family, historyCommand, context, outcome);

@@ -1,0 +1,37 @@
+/** A process of `service.ts`. Its arguments are the folder, the number of records and, for a member, its ID. */
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { connect, defineService, replicate } from '@dsys/pbft/service';
+import { runLoads } from './closed-loop.js';
+
+const [folder, count, id] = process.argv.slice(2) as [string, string, string?];
+const records = Number(count);
+const cluster = join(folder, 'cluster.json');
+/** It brings a request to about the 256 bytes of the bare node's. */
+const PADDING = new Uint8Array(232);
+
+const accounts = defineService({
+  state: new Map<string, { name: string; email: string; balance: number }>(),
+  commands: { credit: (users, user: string, _padding: Uint8Array) => ++users.get(user)!.balance },
+});
+
+if (id === undefined) {
+  let next = 0;
+  await runLoads(async (name) => {
+    const db = await connect<typeof accounts>({ cluster, dir: join(folder, name) });
+    return () => db.call.credit(`user-${next++ % records}`, PADDING).then(Boolean, () => false);
+  });
+} else {
+  for (let i = 0; i < records; i++)
+    accounts.state.set(`user-${i}`, { name: `Name ${i}`, email: `u${i}@example.org`, balance: 0 });
+  const { node } = await replicate({
+    ...{ ...accounts, cluster, dir: join(folder, id), log: () => undefined },
+    accept: (_caller, _name, [user]) => typeof user === 'string',
+  });
+  accounts.state.clear();
+  console.log(`ready\nview ${node.view}`);
+  node.on('viewChange', ({ view }) => console.log(`view ${view}`));
+  setInterval(() => console.log(`checkpoints ${node.status().stable / node.configuration().checkpointSlots}`), 500);
+  await once(process.stdin.resume(), 'end');
+  process.exit();
+}

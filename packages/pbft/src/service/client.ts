@@ -1,0 +1,120 @@
+/** Typed calls on a `PbftClient`, with the errors and the admission control of the other services. */
+import type { Clock, Log } from '@dsys/core/driver';
+import { CommandFailed, NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import {
+  Admission,
+  CALL_BYTES,
+  CallMetrics,
+  CallQueue,
+  ClientMonitor,
+  type CredentialMonitor,
+  callsOf,
+  type Deadline,
+  deadlineIn,
+  decodeValue,
+  type Handlers,
+  interrupted,
+  invokerOf,
+  type MetricSet,
+  RESULT_KIND,
+  type Send,
+  withSignal,
+} from '@dsys/core/service/internal';
+import type { PbftClient } from '../clients/client.js';
+import { SPAN } from '../clients/timestamps.js';
+import { BUILT_IN_ERRORS, MAX_RESULT_BYTES } from './replicated/executor.js';
+import { encodeOperation, type Operation } from './replicated/operation.js';
+import type { PbftServiceClient } from './types.js';
+
+export interface ClientParts {
+  readonly client: PbftClient;
+  readonly handlers: Handlers | undefined;
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  readonly maxQueuedBytes: number | undefined;
+  readonly log: Log;
+  readonly metrics: MetricSet;
+  readonly credentials: CredentialMonitor;
+}
+
+export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, Q> {
+  const { client, clock, log, metrics, credentials } = parts;
+  const admission = new Admission(clock, parts.maxQueuedBytes);
+  const queue = new CallQueue(admission, { maxCalls: SPAN });
+  const reasons = () => {
+    const problem = client.connectionProblem();
+    return problem === null ? [] : [{ code: 'unreachable', detail: `${problem}.` }];
+  };
+  const monitor = new ClientMonitor({ log, metrics, credentials, reasons, warnings: () => admission.warnings() });
+  let closing: Promise<void> | undefined;
+
+  async function order(kind: Operation['kind'], name: string, bytes: Uint8Array, deadline: Deadline) {
+    const propose = (signal?: AbortSignal) => client.proposeWithin(bytes, deadline.atMs - clock.now(), signal);
+    const result = await (deadline.signal === undefined ? propose() : withSignal(clock, deadline, propose));
+    if (result.outcome === 'applied') return explained(name, result.answer);
+    const mayBeApplied = kind === 'commands' && result.outcome === 'unknown';
+    if (closing !== undefined) throw interrupted('closed', mayBeApplied);
+    if (deadline.signal?.aborted) throw interrupted('aborted', mayBeApplied);
+    const message = `${name} has no result: ${result.reason}`;
+    if (mayBeApplied) throw new OutcomeUnknown(result.isTimeout ? 'timeout' : 'session-expired', message);
+    throw new NotApplied(result.isTimeout ? 'timeout' : 'rejected', `${message}.`);
+  }
+
+  const senderOf =
+    (kind: Operation['kind']): Send =>
+    (name, args, { timeoutMs = parts.timeoutMs, signal, stale }, _signature, types) => {
+      if (stale) throw unsupported('stale reads');
+      const refusal = queue.refusal();
+      if (refusal !== null) return refusal;
+      const bytes = encodeOperation(kind, name, args, types);
+      const { requestBytes } = client.configuration();
+      if (bytes.length > requestBytes)
+        throw new NotApplied('too-large', `${name} has ${bytes.length} bytes, but requestBytes is ${requestBytes}.`);
+      const deadline = deadlineIn(clock, timeoutMs, signal);
+      return queue.run(() => order(kind, name, bytes, deadline), deadline, CALL_BYTES + bytes.length);
+    };
+
+  async function shutDown(): Promise<void> {
+    queue.close();
+    monitor.close();
+    await client.close();
+  }
+  const close = (): Promise<void> => (closing ??= shutDown());
+
+  admission.observe(metrics);
+  monitor.start();
+  return {
+    ...callsOf<C, Q>(
+      invokerOf(senderOf('commands'), new CallMetrics(metrics, clock, 'dsys.service.command', 'command')),
+      invokerOf(senderOf('queries'), new CallMetrics(metrics, clock, 'dsys.service.query', 'query')),
+      () => {
+        throw unsupported('subscriptions');
+      },
+      parts.handlers,
+    ),
+    ...monitor.methods,
+    name: client.name,
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+const unsupported = (feature: string): NotApplied =>
+  new NotApplied(
+    'rejected',
+    `PBFT services have no ${feature}, because they would trust a single member. Use a query.`,
+  );
+
+/** Adds the explanations that results omit. They are not replicated, so they can change between releases. */
+function explained(command: string, result: Uint8Array): Uint8Array {
+  if (result[0] === RESULT_KIND.value) return result;
+  if (result[0] === RESULT_KIND.unsupported)
+    throw new NotApplied(
+      'unsupported-command',
+      `The members refused ${command}: they do not have it, accept did not return true, or an argument exceeds its type's maxArgumentBytes.`,
+    );
+  const [name] = decodeValue(result.subarray(1)) as [string];
+  if (!BUILT_IN_ERRORS.includes(name)) return result;
+  const message = `it threw a ${name}, or its result cannot be serialized in ${MAX_RESULT_BYTES} bytes. The members log the message at level info. Throw a plain Error to pass a message to the client.`;
+  throw new CommandFailed(command, { name, message, code: null });
+}

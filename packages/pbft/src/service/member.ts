@@ -1,0 +1,132 @@
+/**
+ * Starts a member, in the same way on every start.
+ *
+ * Guarantee: a key never votes without the log of its earlier votes. No peer is asked, because a peer can lie.
+ *
+ *                     no log                                   log
+ *     unused key      create the log, then mark the key        mark the key, then restart
+ *     used key        refuse                                   restart
+ *
+ * A vote is sent only after its write has completed, and no write completes before the key is marked.
+ */
+import type { Clock } from '@dsys/core/driver';
+import { type ServiceEvents, StartupFailed } from '@dsys/core/service';
+import {
+  afterFirstWrite,
+  type CredentialMonitor,
+  Emitter,
+  hasLog,
+  MetricSet,
+  TimeSlicer,
+} from '@dsys/core/service/internal';
+import type { NodeId, Transport, WatchedTransport } from '@dsys/transport';
+import type { Storage } from '@dsys/wal';
+import type { Cluster } from '../cluster.js';
+import { serveClients } from '../driver/client-server.js';
+import { PbftNode, type PbftNodeOptions } from '../driver/pbft-node.js';
+import type { SigningKey } from '../keys/index.js';
+import { isMember } from '../reconfiguration/epoch-change.js';
+import type { Transition } from '../reconfiguration/types.js';
+import type { MemberSettings } from './options.js';
+import { Executor } from './replicated/executor.js';
+import { stateMachineOf } from './replicated/state-machine.js';
+import { memberHealth, observeMember } from './telemetry.js';
+import type { PbftMember } from './types.js';
+
+/** The identity, disk and network of a member. If the start fails, the caller closes them. */
+export interface MemberEnvironment {
+  readonly id: NodeId;
+  readonly cluster: Cluster;
+  /** The public keys of the initial clients, by name. */
+  readonly clients: ReadonlyMap<string, string>;
+  readonly history: readonly Transition[];
+  readonly key: SigningKey;
+  readonly isKeyUsed: boolean;
+  /** Resolves once the mark is durable. */
+  markKeyUsed(): Promise<void>;
+  readonly storage: Storage;
+  readonly transport: Transport;
+  readonly clientTransport: WatchedTransport;
+  readonly clock: Clock;
+  readonly credentials: CredentialMonitor;
+  readonly signal?: AbortSignal | undefined;
+  /** Closes everything that the node does not own. */
+  release(): Promise<void>;
+}
+
+export async function startMember(settings: MemberSettings, environment: MemberEnvironment): Promise<PbftMember> {
+  const { id, cluster, clock, credentials } = environment;
+  const { handlers, accept, log, nodeOptions } = settings;
+  const metrics = new MetricSet(settings.metrics, { 'dsys.cluster': cluster.name, 'dsys.node': id });
+  const executor = new Executor({
+    handlers,
+    accept,
+    clusterName: cluster.name,
+    onOmittedMessage: (command, error) => log('info', 'a call threw a built-in error', { node: id, command, error }),
+  });
+  const { serializer } = executor.runner;
+  serializer.attach({
+    clock,
+    slicer: () => new TimeSlicer(clock, undefined),
+    onProgress: () => undefined,
+    isUnverified: () => false,
+  });
+  const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine: stateMachineOf(executor) });
+  const stopServing = serveClients(node, environment.clientTransport);
+  const events = new Emitter<Pick<ServiceEvents, 'closed'>>(['closed']);
+  let closing: Promise<void> | undefined;
+
+  async function shutDown(error: Error | null): Promise<void> {
+    await stopServing();
+    try {
+      await node.close();
+    } finally {
+      credentials.close();
+      metrics.close();
+      await environment.release();
+      events.emit('closed', () => ({ reason: error === null ? 'closed' : 'failed', error }));
+    }
+  }
+  const stop = (error: Error | null): Promise<void> => (closing ??= shutDown(error));
+  node.on('failed', (error) => void stop(error).catch(() => undefined));
+
+  const member: PbftMember = {
+    id,
+    node,
+    get leader() {
+      const { isActive, primary } = node.status();
+      return isActive ? primary : null;
+    },
+    health: () => credentials.addTo(memberHealth(node, serializer.error)),
+    metricsText: () => metrics.text(),
+    setCredentials: (renewed) => credentials.replace(renewed),
+    on: (name, listener) => events.on(name, listener),
+    close: () => stop(null),
+    [Symbol.asyncDispose]: () => stop(null),
+  };
+  observeMember(member, metrics, log);
+  credentials.start(metrics);
+  return member;
+}
+
+async function startNode(
+  environment: MemberEnvironment,
+  given: Pick<PbftNodeOptions, 'log' | 'metrics' | 'stateMachine'>,
+): Promise<PbftNode> {
+  const { id, cluster, history, key, storage, transport, clock, signal, isKeyUsed, markKeyUsed } = environment;
+  const clients = (name: string): string | null => environment.clients.get(name) ?? null;
+  const options = { ...given, id, cluster, history, key, clients, transport, clock, verifierClock: clock, ...(signal && { signal }) };
+  if (hasLog(storage)) {
+    if (!isKeyUsed) await markKeyUsed();
+    return PbftNode.restart({ ...options, storage });
+  }
+  if (isKeyUsed) throw lostLog(id);
+  const how = isMember(cluster, id, [`${key.publicKey}`]) ? 'bootstrap' : 'join';
+  return PbftNode[how]({ ...options, storage: afterFirstWrite(storage, markKeyUsed) });
+}
+
+const lostLog = (id: NodeId): StartupFailed =>
+  new StartupFailed(
+    'wrong-directory',
+    `The key of ${id} has been used, but its log is missing, so it could contradict its earlier votes. Attach the right disk, or replace the member: run dsys pbft init in a new directory, and have the new key approved.`,
+  );

@@ -1,0 +1,39 @@
+/** Validates the options that members on disk and in memory share. */
+import { resolveOptions, wrongType } from '@dsys/codec';
+import type { Log } from '@dsys/core/driver';
+import { DEFINITION_NAMES, type Handlers, logOf, type UncheckedDefinition } from '@dsys/core/service/internal';
+import { pbftHandlersOf } from './replicated/definition.js';
+import type { PbftMemberOptions } from './types.js';
+
+export const MEMBER_OPTION_NAMES: Readonly<Record<keyof (PbftMemberOptions & UncheckedDefinition), true>> = {
+  ...DEFINITION_NAMES,
+  accept: true,
+  nodeOptions: true,
+  log: true,
+  metrics: true,
+};
+
+const NODE_OPTION_NAMES = {
+  viewChangeTimeoutMs: true,
+  resendMs: true,
+  pipeline: true,
+  batchDelayMs: true,
+  maxPendingRequests: true,
+  maxPendingBytes: true,
+  threads: true,
+} as const;
+
+export interface MemberSettings extends Required<Pick<PbftMemberOptions, 'accept' | 'nodeOptions'>> {
+  readonly handlers: Handlers;
+  readonly log: Log;
+  readonly metrics: PbftMemberOptions['metrics'];
+}
+
+export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinition): MemberSettings {
+  const { accept, nodeOptions = {}, metrics } = options;
+  const handlers = pbftHandlersOf(options);
+  if (Object.prototype.toString.call(accept) !== '[object Function]')
+    throw wrongType('accept', 'a synchronous function (caller, name, args) that returns true for a valid call', accept);
+  resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES, { strict: true });
+  return { handlers, accept, nodeOptions, metrics, log: logOf(options.log) };
+}

@@ -1,0 +1,116 @@
+/**
+ * Executes the requests of a service.
+ *
+ * Guarantee: for any bytes that a client signs, all honest members compute the same result. Results are part of the
+ * reply cache, and therefore of the signed checkpoints, so one differing byte would stop a member. Nothing is validated
+ * before it is ordered, because a Byzantine primary would skip that step.
+ */
+import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
+import {
+  CommandRunner,
+  decodeValue,
+  encodeThrown,
+  encodeUnsupported,
+  type Handlers,
+  isResourceExhaustion,
+  RESULT_KIND,
+} from '@dsys/core/service/internal';
+import type { PbftEntry } from '../../types.js';
+import { decodeOperation, type Operation } from './operation.js';
+import type { Accept, PbftContext } from './types.js';
+
+/** The size of one client's reply cache. */
+export const MAX_RESULT_BYTES: number = 2 ** 20;
+
+/** The errors that the runtime throws. Their messages and codes differ between its versions. */
+export const BUILT_IN_ERRORS: readonly string[] = [
+  'AggregateError',
+  'DataCloneError',
+  'EvalError',
+  'InvalidCharacterError',
+  'RangeError',
+  'ReferenceError',
+  'SyntaxError',
+  'TypeError',
+  'URIError',
+];
+
+export interface Application {
+  readonly handlers: Handlers;
+  readonly accept: Accept;
+  /** The seed of `this.random()`. */
+  readonly clusterName: string;
+  /** Receives the message of a built-in error, which the result omits. */
+  readonly onOmittedMessage?: (command: string, message: string) => void;
+}
+
+export class Executor {
+  readonly runner: CommandRunner;
+  private readonly application: Application;
+  /** One result for malformed, unknown and refused calls, so that a member with a dormant new command still agrees. */
+  private readonly refusal = encodeUnsupported('refused');
+
+  constructor(application: Application) {
+    this.application = application;
+    this.runner = new CommandRunner(application.handlers, MAX_RESULT_BYTES);
+    this.runner.initialize(application.handlers.initialState);
+  }
+
+  /** @throws Error if a command exhausts the stack or the memory. The member must then stop. */
+  execute(entry: PbftEntry): Uint8Array {
+    const operation = this.admit(entry);
+    if (operation === null) return this.refusal;
+    const { kind, call } = operation;
+    const handler = this.handlerOf(operation)!;
+    const context = new CallerContext(entry, this.application.clusterName);
+    const run = (): unknown => handler.call(context, this.runner.state, ...call.args);
+    return this.withoutRuntimeText(call.name, this.runner.resultOf(run, kind === 'commands'));
+  }
+
+  private admit({ bytes, client }: PbftEntry): Operation | null {
+    const { handlers, accept } = this.application;
+    try {
+      const operation = decodeOperation(bytes, handlers.types);
+      if (this.handlerOf(operation) === undefined) return null;
+      return accept(client, operation.call.name, operation.call.args) === true ? operation : null;
+    } catch (error) {
+      if (isResourceExhaustion(error)) throw error;
+      return null;
+    }
+  }
+
+  private handlerOf({ kind, call }: Operation) {
+    return this.application.handlers[kind].get(call.name)?.[0]?.get(call.signature);
+  }
+
+  private withoutRuntimeText(command: string, result: Uint8Array): Uint8Array {
+    if (result[0] !== RESULT_KIND.threw) return result;
+    const [name, message] = decodeValue(result.subarray(1)) as [string, string];
+    if (!BUILT_IN_ERRORS.includes(name)) return result;
+    this.application.onOmittedMessage?.(command, `${name}: ${message}`);
+    return encodeThrown({ name, message: '', code: null });
+  }
+}
+
+class CallerContext implements PbftContext {
+  readonly caller: string;
+  readonly index: number;
+  private readonly clusterName: string;
+  private generator: Random | undefined;
+
+  constructor({ client, index }: PbftEntry, clusterName: string) {
+    this.caller = client;
+    this.index = index;
+    this.clusterName = clusterName;
+  }
+
+  get now(): never {
+    // This text becomes part of checkpoints, so it must never change.
+    throw new Error('this.now is not available, because PBFT has no agreed clock. Pass the time as an argument.');
+  }
+
+  random(): number {
+    this.generator ??= split(seededRandom(this.index), this.clusterName);
+    return unit(this.generator);
+  }
+}

@@ -1,0 +1,143 @@
+/** Assembles a member from a directory, one port and the system clock. */
+import { requireOptions, resolveOptions } from '@dsys/codec';
+import { systemClock } from '@dsys/core/driver';
+import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
+import { checkSignal } from '@dsys/core/service/internal';
+import type { ReplicateOptions } from '@dsys/core/service-tcp';
+import { defaultListenAddress, listenError, listenForAdmin } from '@dsys/core/service-tcp/internal';
+import { acceptClients, Port } from '@dsys/transport/port';
+import { openLog } from '@dsys/wal/file';
+import { routesOf } from '../../operator/routes.js';
+import { startMember } from '../member.js';
+import { MEMBER_OPTION_NAMES, memberSettingsOf } from '../options.js';
+import type { PbftDefinition, PbftFunctions } from '../replicated/types.js';
+import type { PbftMember, PbftMemberOptions } from '../types.js';
+import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.js';
+import { Directory, readClusterFile } from './directory.js';
+import { historyReply } from './history-exchange.js';
+import { identifyMember } from './identity.js';
+import { peerUpdater } from './peers.js';
+
+/** Options of {@link replicate}, in addition to the service's definition. */
+export interface PbftReplicateOptions extends PbftMemberOptions, Pick<ReplicateOptions, 'admin' | 'signal'> {
+  /** The path of `cluster.json`, or its parsed contents. */
+  readonly cluster: string | ClusterFile;
+  /** This member's directory, from `dsys pbft init`. Its key determines the member's ID. */
+  readonly dir: string | undefined;
+  /**
+   * The address to listen on, as `host:port`. The port serves members, clients, and the HTTP probes `/live` and `/ready`.
+   *
+   * @defaultValue the port of this member's address, on all interfaces unless that address is loopback
+   */
+  readonly listen?: string | undefined;
+}
+
+const OWN_OPTION_NAMES = { cluster: true, dir: true, listen: true, admin: true, signal: true } as const;
+const SUGGESTIONS = { id: 'dir', tls: 'dir', secret: 'dir', members: 'cluster', name: 'cluster', port: 'listen' };
+
+/** The name of a connection that may only fetch the history. No client has an empty name. */
+const NOT_A_CLIENT = '';
+
+/**
+ * Starts a member of a Byzantine fault-tolerant service. The same call serves the first start, a restart, a replacement
+ * and a restored directory. It resolves once the member listens, without waiting for the others. A replacement first
+ * waits for its approval.
+ *
+ * @throws StartupFailed if the directory is not a member's, its log is lost, or the port is in use.
+ * @throws RangeError or TypeError if an option or the cluster file is invalid.
+ * @example
+ * ```ts
+ * import { replicate } from '@dsys/pbft/service';
+ *
+ * const member = await replicate({
+ *   cluster: 'cluster.json',
+ *   dir: 'data',
+ *   state: { count: 0 },
+ *   commands: { add: (state, n: number) => (state.count += n) },
+ *   accept: (_caller, _name, [n]) => Number.isSafeInteger(n),
+ * });
+ * console.log(member.id, member.health());
+ * ```
+ */
+export async function replicate<S extends object, C extends PbftFunctions<S>, Q = unknown>(
+  options: PbftReplicateOptions & PbftDefinition<S, C, Q>,
+): Promise<PbftMember> {
+  const names = { ...MEMBER_OPTION_NAMES, ...OWN_OPTION_NAMES };
+  resolveOptions('replicate', requireOptions(options) as object, names, { strict: true, suggestions: SUGGESTIONS });
+  const settings = memberSettingsOf(options);
+  const { log } = settings;
+  const { signal } = options;
+  checkSignal(signal);
+  const file = await readClusterFile(options.cluster);
+  const directory = await Directory.open(options.dir);
+  const clock = systemClock();
+  const { id, address, history } = await identifyMember(file, directory, { clock, log, signal });
+  const { cluster, clusterId, clients } = file;
+
+  let member: PbftMember | undefined;
+  const opened: { close(): Promise<unknown> }[] = [];
+  const release = async (): Promise<void> => {
+    for (const each of opened.splice(0)) await each.close().catch(() => undefined);
+  };
+  try {
+    const admin = options.admin === undefined ? null : await listenForAdmin(options.admin, adminListener);
+    if (admin !== null) opened.push(admin);
+    const listen = options.listen ?? defaultListenAddress(address);
+    const { port, clientTransport } = await openPort(file, directory, { id, listen }, () => member);
+    opened.push(clientTransport, port);
+    const storage = await openLog(directory.pathOf('log'));
+    opened.push(storage);
+    // Only the log knows the current members, so the transport has no peers until the node has started.
+    const handshake = { clusterId, incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
+    const transport = await port.openTransport({ ...handshake, peers: new Map() });
+    member = await startMember(settings, {
+      ...{ id, cluster, clients, history, storage, transport, clientTransport, clock, signal, release },
+      key: directory.key,
+      isKeyUsed: await directory.isKeyUsed(),
+      markKeyUsed: () => directory.markKeyUsed(),
+      credentials: directory.monitor({ owner: id, role: 'member', log }, (pair) => port.setCredentials(pair as never)),
+    });
+    const { node } = member;
+    const updatePeers = peerUpdater(transport, (_, position) => file.addresses[position]!);
+    node.on('reconfigured', () => updatePeers(node.configuration()));
+    updatePeers(node.configuration());
+    admin?.serve(member);
+    return member;
+  } catch (error) {
+    await member?.close().catch(() => undefined);
+    await release();
+    throw error;
+  }
+}
+
+/** Members and clients have separate pins, so that neither can act as the other. */
+async function openPort(
+  file: CheckedClusterFile,
+  { certificate }: Directory,
+  { id: self, listen }: { readonly id: string; readonly listen: string },
+  member: () => PbftMember | undefined,
+) {
+  const memberPins = (publicKey: string): string | undefined => {
+    const current = member()?.node.configuration();
+    return current && memberWithKey(current, publicKey);
+  };
+  const clientPins = (publicKey: string): string | undefined => {
+    const current = member()?.node.configuration();
+    // A member that is starting serves nothing, and must not report a valid key as unlisted.
+    if (current === undefined || memberPins(publicKey) !== undefined) return NOT_A_CLIENT;
+    return clientWithKey(file, current, publicKey);
+  };
+  const clients = acceptClients({ self, clusterId: file.clusterId });
+  const port = await Port.open({
+    self,
+    listen,
+    security: { policy: certificate.policy(memberPins), requestPolicy: certificate.policy(clientPins) },
+    onRequest: async (request) => historyReply(request, member()?.node.history()),
+    onStream: (socket, name) => (name === NOT_A_CLIENT ? void socket.destroy() : clients.onStream?.(socket, name)),
+    probe: () => member()?.health() ?? { live: true, ready: false },
+  }).catch((error: unknown) => Promise.reject(listenError(error, 'the cluster file or listen', listen)));
+  return { port, clientTransport: clients.transport };
+}
+
+const adminListener = (member: PbftMember, options: AdminOptions) =>
+  listenerFor({ ...routesOf(member.node, member), ...metricsRoute(member.metricsText) }, options);

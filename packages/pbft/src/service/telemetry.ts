@@ -1,0 +1,48 @@
+/** A member's health, and the metrics and log lines that its node does not have. */
+import type { Log } from '@dsys/core/driver';
+import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
+import { type MetricSet, observeHealth } from '@dsys/core/service/internal';
+import type { PbftNode } from '../driver/pbft-node.js';
+import type { PbftMember } from './types.js';
+
+/** @param stateError - The reason why the last checkpoint could not be encoded, if any. */
+export function memberHealth(node: PbftNode, stateError: string | null): ServiceHealth {
+  const health = node.health();
+  const reasons: HealthIssue[] = [...health.reasons];
+  const { ids, quorum } = node.configuration();
+  const reachable = ids.length - health.warnings.filter(({ code }) => code === 'unreachable').length;
+  if (reachable < quorum)
+    reasons.push({ code: 'no-quorum', detail: `Only ${reachable} of the ${quorum} required members are reachable.` });
+  if (stateError !== null)
+    reasons.push({
+      code: 'state-not-serializable',
+      detail: `Checkpoints fail, so the service halts when its window is full: ${stateError} Correct the command, and restart all members.`,
+    });
+  return { ...health, ready: health.ready && reasons.length === 0, reasons };
+}
+
+export function observeMember(member: PbftMember, metrics: MetricSet, log: Log): void {
+  const { id, node } = member;
+  observeHealth(metrics, member, member.health);
+  const gauges = {
+    view: 'The current view. It starts at 0 in each epoch.',
+    epoch: 'Number of reconfigurations.',
+    executed: 'The last slot that was executed.',
+    stable: 'The slot of the last stable checkpoint.',
+    queued: 'Number of requests and bundles that wait for admission.',
+  };
+  for (const [field, description] of Object.entries(gauges))
+    metrics.observe('gauge', { name: `dsys.pbft.${field}`, description }, (put) =>
+      put(node.status()[field as keyof typeof gauges]),
+    );
+  const equivocations = metrics.counter({
+    name: 'dsys.pbft.equivocations',
+    unit: '{proof}',
+    description: 'Proofs that another member has signed conflicting votes.',
+  })();
+  node.on('equivocation', ({ proof }) => {
+    equivocations.value++;
+    log('error', 'a member has signed conflicting votes; replace it', { node: id, member: proof.replica });
+  });
+  node.on('view', ({ view, primary }) => log('info', 'the view has changed', { node: id, view, primary }));
+}

@@ -1,0 +1,176 @@
+/** Runs a service in one process, without sockets or files. */
+import { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { systemClock } from '@dsys/core/driver';
+import type { TestClusterOptions } from '@dsys/core/service';
+import {
+  CredentialMonitor,
+  DEFAULT_TIMEOUT_MS,
+  MetricSet,
+  maxQueuedBytesOf,
+  StrictChecks,
+  startMemoryCluster,
+  timeoutOf,
+} from '@dsys/core/service/internal';
+import { memoryNetwork, type NodeId } from '@dsys/transport';
+import { PbftClient } from '../clients/client.js';
+import { checkCluster, type PbftCluster } from '../cluster.js';
+import { SigningKey } from '../keys/index.js';
+import { sha256Bytes } from '../sha256.js';
+import { serviceClientOf } from './client.js';
+import { startMember } from './member.js';
+import { MEMBER_OPTION_NAMES, memberSettingsOf } from './options.js';
+import type { PbftDefinition, PbftFunctions } from './replicated/types.js';
+import type { PbftMember, PbftMemberOptions, PbftServiceClient } from './types.js';
+
+/** Options of {@link testCluster}, in addition to the service's definition. */
+export interface PbftTestClusterOptions
+  extends PbftMemberOptions,
+    Pick<TestClusterOptions, 'name' | 'clock' | 'strict' | 'timeoutMs' | 'maxQueuedBytes'>,
+    Pick<PbftCluster, 'checkpointSlots' | 'requestBytes'> {
+  /**
+   * The IDs of at least four members.
+   *
+   * @defaultValue `['n1', 'n2', 'n3', 'n4']`
+   */
+  readonly members?: readonly NodeId[];
+}
+
+/** A cluster in one process, with in-memory disks and an in-memory network. */
+export interface PbftTestCluster<C, Q> {
+  /** Returns a running member. It throws if the member has crashed. */
+  member(id: NodeId): PbftMember;
+  /**
+   * Authorizes and connects a client. Partitions do not affect it.
+   *
+   * @param options - `name` becomes `this.caller`. The default is `client`, then `client-2`, and so on.
+   */
+  connect(options?: { readonly name?: string }): Promise<PbftServiceClient<C, Q>>;
+  /** Cuts the network between these members and all others. */
+  partition(...ids: NodeId[]): void;
+  /** Removes all partitions. */
+  heal(): void;
+  /** Stops a member like a power failure. It keeps the data that it had flushed. */
+  crash(id: NodeId): Promise<void>;
+  /** Crashes a member, and deletes its log. Like a real member, it then refuses to restart. */
+  wipe(id: NodeId): Promise<void>;
+  /**
+   * Starts a member again. A member that is running crashes first.
+   *
+   * @param changes - Options that differ from now on. Pass other `commands` or `queries` to make a member lie.
+   */
+  restart(
+    id: NodeId,
+    changes?: Partial<PbftMemberOptions> & { readonly commands?: object; readonly queries?: object },
+  ): Promise<PbftMember>;
+  /** Stops all members and clients. With `strict`, it then rejects if any check has failed. */
+  close(): Promise<void>;
+  /** Calls `close()`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+const OWN_OPTION_NAMES = {
+  name: true,
+  members: true,
+  clock: true,
+  strict: true,
+  timeoutMs: true,
+  maxQueuedBytes: true,
+  checkpointSlots: true,
+  requestBytes: true,
+} as const;
+
+/** These keys are predictable, and never leave the process. */
+const keyOf = (name: string): SigningKey => SigningKey.from(sha256Bytes(new TextEncoder().encode(name)));
+
+/**
+ * Starts a cluster in this process, with four members by default. It signs and verifies messages as a real one does.
+ *
+ * @example
+ * ```ts
+ * import { testCluster } from '@dsys/pbft/service-testing';
+ *
+ * const cluster = await testCluster({
+ *   state: { count: 0 },
+ *   commands: { add: (state, n: number) => (state.count += n) },
+ *   accept: (_caller, _name, [n]) => Number.isSafeInteger(n),
+ * });
+ * const db = await cluster.connect();
+ * await cluster.crash('n4');
+ * console.log(await db.call.add(2)); // → 2
+ * await cluster.close();
+ * ```
+ */
+export async function testCluster<S extends object, C extends PbftFunctions<S>, Q = unknown>(
+  options: PbftTestClusterOptions & PbftDefinition<S, C, Q>,
+): Promise<PbftTestCluster<C, Q>> {
+  const names = { ...MEMBER_OPTION_NAMES, ...OWN_OPTION_NAMES };
+  resolveOptions('testCluster', requireOptions(options) as object, names, { strict: true });
+  const { name = 'test', members = ['n1', 'n2', 'n3', 'n4'], strict = false, checkpointSlots, requestBytes } = options;
+  if (!Array.isArray(members)) throw wrongType('members', 'an array of node IDs', members);
+  if (typeof strict !== 'boolean') throw wrongType('strict', 'a boolean', strict);
+  const shared = { log: () => undefined, ...options };
+  const { handlers, log } = memberSettingsOf(shared);
+  const timeoutMs = timeoutOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+  const maxQueuedBytes = maxQueuedBytesOf(options.maxQueuedBytes);
+  const keys = new Map<NodeId, SigningKey>(members.map((id) => [id, keyOf(id)]));
+  const replicas = members.map((id) => ({ id, publicKey: `${keys.get(id)!.publicKey}` }));
+  const cluster = checkCluster({ name, replicas, checkpointSlots, requestBytes } as PbftCluster);
+  const clock = options.clock ?? systemClock();
+  const checks = strict ? new StrictChecks() : null;
+  const clientNetwork = memoryNetwork();
+  const clients = new Map<string, string>();
+  const connected: PbftServiceClient<C, Q>[] = [];
+  const usedKeys = new Set<NodeId>();
+
+  const memory = await startMemoryCluster(
+    { listed: members, clock, ownsClock: options.clock === undefined },
+    ({ id, transport, storage }, changes) => {
+      const key = keys.get(id);
+      if (key === undefined) throw outOfRange('id', `one of ${members.join(', ')}`, id);
+      const settings = memberSettingsOf({ ...shared, ...changes });
+      const clientTransport = clientNetwork.join(id);
+      const release = (): Promise<void> => clientTransport.close();
+      const started = startMember(
+        {
+          ...settings,
+          handlers: checks?.checked(settings.handlers) ?? settings.handlers,
+          nodeOptions: { threads: 0, ...settings.nodeOptions },
+        },
+        {
+          ...{ id, cluster, clients, key, storage, transport, clientTransport, clock, release },
+          history: [],
+          isKeyUsed: usedKeys.has(id),
+          markKeyUsed: async () => void usedKeys.add(id),
+          credentials: new CredentialMonitor(),
+        },
+      );
+      return { started, abandon: () => started.then((member) => member.close()).catch(release) };
+    },
+  );
+
+  async function connect(given: { readonly name?: string } = {}): Promise<PbftServiceClient<C, Q>> {
+    resolveOptions('connect', given, { name: true }, { strict: true });
+    const caller = given.name ?? (connected.length === 0 ? 'client' : `client-${connected.length + 1}`);
+    if (keys.has(caller)) throw outOfRange('name', "different from the members' IDs", caller);
+    const transport = clientNetwork.join(caller);
+    const key = keyOf(caller);
+    clients.set(caller, `${key.publicKey}`);
+    const client = serviceClientOf<C, Q>({
+      ...{ handlers, clock, timeoutMs, maxQueuedBytes, log },
+      client: PbftClient.open({ cluster, key, transport, clock }),
+      metrics: new MetricSet(undefined, { 'dsys.cluster': name }),
+      credentials: new CredentialMonitor(),
+    });
+    connected.push(client);
+    return client;
+  }
+
+  async function close(): Promise<void> {
+    await Promise.all(connected.map((client) => client.close()));
+    await memory.close();
+    if (checks?.violation) throw checks.violation;
+  }
+
+  const { member, partition, heal, crash, wipe, restart } = memory;
+  return { member, partition, heal, crash, wipe, restart, connect, close, [Symbol.asyncDispose]: close };
+}

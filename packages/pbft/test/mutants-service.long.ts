@@ -1,0 +1,4 @@
+import { mutationTests } from '@dsys/mutation-kit';
+import { serviceMutants } from './mutants-service.js';
+
+mutationTests(import.meta.url, serviceMutants);
