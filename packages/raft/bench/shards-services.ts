@@ -18,9 +18,21 @@ export const shardedBank = defineSharded({
   initial: () => ({ cents: 0 }),
   commands: {
     deposit: ([account], cents: number) => (account.cents += cents),
+    depositToAll(accounts, cents: number) {
+      for (const account of accounts) account.cents += cents;
+    },
     transfer([from, to], cents: number) {
       from.cents -= cents;
       to.cents += cents;
     },
   },
+});
+
+/** The next release, for `shard-migration.ts`. */
+export const shardedBankWithCurrency = defineSharded({
+  stateVersion: 2,
+  previous: shardedBank,
+  migrate: ({ cents }) => ({ cents, currency: 'EUR' }),
+  initial: () => ({ cents: 0, currency: 'EUR' }),
+  commands: shardedBank.commands,
 });

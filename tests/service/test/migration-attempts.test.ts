@@ -1,7 +1,7 @@
 /** Migrations of one cluster at format level 5. `migrations.test.ts` has those of the earlier levels. */
 import { randomUUID } from 'node:crypto';
 import { defineService } from '@dsys/core/service';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { deployment, MANUAL, unsupported } from './deployment.js';
 import { currencies, currenciesOnly, first, fragile } from './ledger.js';
 import { gate, PROTOCOL_NAMES } from './scenario.js';
@@ -123,10 +123,9 @@ test.each([
   const s = await deployment('Raft', LEVEL_5);
   await s.deposit(-7);
   await s.deploy(currencies);
-  const marked = vi.spyOn(Object.getPrototypeOf(s.replica('n1').machine), 'markDiverged');
   await s.deploy(edited, ['n3']);
-  expect(marked).toHaveBeenCalledWith(expect.any(Number), expect.stringContaining('was edited'));
-  marked.mockRestore();
+  expect(await balances(s)).toEqual([-7, -7, -7]);
+  expect(s.logs).toContainEqual(expect.stringMatching(/^excluded this member.*the migration to state version 2/));
 });
 
 test('with manual activation, all members warn while a canary omits a command', async () => {

@@ -1,0 +1,28 @@
+/** One process of `shard-migration.ts`. It runs a member of each shard, and deploys or activates the next release on request. */
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { type DefinedSharded, replicateShard } from '@dsys/raft/shards';
+import { shardedBank, shardedBankWithCurrency } from './shards-services.js';
+
+const [id, folder, json] = process.argv.slice(2) as [string, string, string];
+const shards = JSON.parse(json) as Record<string, string>[];
+const options = { name: 'bench', id, shards, activation: 'manual', maxFormatLevel: 5, log: () => undefined } as const;
+const start = (definition: DefinedSharded) =>
+  Promise.all(
+    shards.map((_, shard) => replicateShard(definition, { ...options, shard, dir: join(folder, `${shard}`) })),
+  );
+
+let members = await start(shardedBank);
+for (const member of members) while (member.status().formatLevel.active < options.maxFormatLevel) await setTimeout(50);
+
+process.on('message', async (request) => {
+  if (request === 'deploy') {
+    await Promise.all(members.map((member) => member.close()));
+    members = await start(shardedBankWithCurrency);
+  } else {
+    for (const member of members) await member.activate({ timeoutMs: 60_000 });
+  }
+  process.send!('done');
+});
+process.on('disconnect', () => process.exit(0));
+process.send!('ready');

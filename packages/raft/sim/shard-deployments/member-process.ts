@@ -1,0 +1,197 @@
+/** One process of a shard's member, with the checks and the crashes that follow its log. */
+
+import { between, chance, nextUint32 } from '@dsys/core';
+import { hasCode, NODE_OPTIONS } from '@dsys/scenario-kit/life-cycle';
+import type { ServiceEnv } from '@dsys/sim';
+import { FORMAT_LEVEL } from '../../../core/src/replicated/format-level.js';
+import type { Registry } from '../../../core/src/replicated/registry.js';
+import { shardService } from '../../../core/src/replicated/shards/definition.js';
+import type { ShardState } from '../../../core/src/replicated/shards/state.js';
+import { startClient } from '../../../core/src/service/client/client.js';
+import { networkOver, type Requester } from '../../../core/src/service/cluster/network.js';
+import { Member } from '../../../core/src/service/member/member.js';
+import type { Replica } from '../../../core/src/service/member/replica.js';
+import { listenerOf } from '../../../core/src/service/member/request-handler.js';
+import { type AnyService, serviceOf } from '../../../core/src/service/member/service.js';
+import { peersOf, settingsOf } from '../../../core/src/service/options.js';
+import { addressesOf } from '../../../core/src/service/testing/memory-cluster.js';
+import { Connections } from '../../../core/src/shards/connections.js';
+import { startShardMember } from '../../../core/src/shards/member.js';
+import { decodeValue } from '../../../core/src/values/values.js';
+import { RaftNode } from '../../src/driver/index.js';
+import { BUILDS, type Build } from './builds.js';
+import { CASES, crashAfter, INVARIANTS, PROBES, SHARDS, type Site, type Step, shardOfMember } from './site.js';
+
+export const CALL_MS = 3_000;
+const POLL_MS = 100;
+const AS_CLIENT = { isClient: true, isMember: false, names: null };
+
+/** The clients share the process's network, so they must not close it. */
+export function connectionsOf({ clock, random }: ServiceEnv, { shards }: Site, { request }: Requester): Connections {
+  return new Connections(SHARDS.length, clock, CALL_MS, (shard, signal) =>
+    startClient({
+      name: `shard-${shard}`,
+      members: peersOf(addressesOf(shards[shard]!)),
+      network: { request, close: async () => undefined },
+      clock,
+      random: () => nextUint32(random),
+      timeoutMs: CALL_MS,
+      signal,
+    }),
+  );
+}
+
+const versionOf = ({ releases }: Registry): number => releases?.active.stateVersion ?? 1;
+
+function stepBetween(before: Registry, after: Registry): Step | null {
+  const [was, is] = [before.migrations, after.migrations];
+  if (versionOf(after) > versionOf(before)) return 'the commit';
+  if (is.attempt?.number !== was.attempt?.number) return is.attempt === null ? 'an abort' : 'the start';
+  if (is.attempt?.vote !== was.attempt?.vote) return 'the vote';
+  return is.reports.length > was.reports.length ? 'a report' : null;
+}
+
+export class MemberProcess {
+  private readonly env: ServiceEnv;
+  private readonly site: Site;
+  private readonly shard: number;
+  private readonly build: Build;
+  private service: AnyService<RaftNode> | null = null;
+  private isActivating = false;
+
+  constructor(env: ServiceEnv, site: Site) {
+    this.env = env;
+    this.site = site;
+    this.shard = shardOfMember(env.id);
+    this.build = site.refused.has(env.id) ? 'new' : site.builds.get(env.id)!;
+  }
+
+  /** Resolves with the member's connections to all shards. */
+  async start(): Promise<Connections> {
+    const { env, site, shard, build } = this;
+    const { id, storage, clock } = env;
+    const random = (): number => nextUint32(env.random);
+    const network = networkOver(env.transport, random());
+    const settings = settingsOf({
+      ...shardService(BUILDS[build], shard, SHARDS.length),
+      name: `shard-${shard}`,
+      id,
+      members: addressesOf(site.shards[shard]!),
+      create: 'if-all-empty',
+      activation: site.activation,
+      maxFormatLevel: FORMAT_LEVEL,
+      checkIntervalMs: 1_500,
+      nodeOptions: { ...NODE_OPTIONS, snapshotAfterBytes: 8_000 },
+      log: (_, message) => this.onLog(message),
+    });
+    const member = new Member<RaftNode>(settings, { storage, clock, random, network });
+    env.signal.addEventListener('abort', () => site.running.delete(id));
+    void this.followOperator();
+    try {
+      const replica = await member.start(RaftNode);
+      const service = serviceOf(member, replica);
+      // A simulated transport has no loopback.
+      const request: Requester['request'] = (to, body, signal) =>
+        to.id === id ? listenerOf(member)(body, AS_CLIENT) : network.request(to, body, signal);
+      const connections = connectionsOf(env, site, { ...network, request });
+      this.observe(replica);
+      service.on('closed', ({ error }) => error && this.onFailure(error));
+      await startShardMember(service as never, shard, connections);
+      this.service = service;
+      site.running.set(id, { build, registry: replica.registry, health: service.health });
+      return connections;
+    } catch (error) {
+      this.onFailure(error);
+      return new Promise(() => undefined);
+    }
+  }
+
+  /** Only an edited command, or a rollback while the shard has voted, may be refused. */
+  private onFailure(error: unknown): void {
+    const isMismatch = this.build === 'edited command' && hasCode(error, 'replay-mismatch');
+    if (!isMismatch && !String(error).includes('has voted')) throw error;
+    if (!isMismatch) this.site.refused.add(this.env.id);
+    this.env.clock.setTimer(300, () => this.restart([this.env.id]));
+  }
+
+  private onLog(message: string): void {
+    const { env, site } = this;
+    if (message.startsWith('postponing the migration')) env.note('covered', CASES.expired);
+    if (message !== 'excluded this member') return;
+    if (env.id !== site.canary || !site.mayBeExcluded) env.note(INVARIANTS.exclusion, `${env.id} was excluded`);
+    if (this.build === 'edited migration') env.note('covered', CASES.replayed);
+  }
+
+  private async followOperator(): Promise<void> {
+    const { env, site } = this;
+    while (site.builds.get(env.id) === this.build || site.refused.has(env.id)) {
+      if (site.running.get(env.id)?.registry().migrations.attempt === null) site.refused.delete(env.id);
+      if (site.activator === env.id) void this.activate();
+      if (site.canary === env.id) void this.probe();
+      await env.clock.sleep(POLL_MS);
+    }
+    // A member that closes takes a snapshot, and would not replay the migration.
+    if (site.builds.get(env.id) !== 'edited migration' && chance(env.random, 0.7)) await this.service?.close();
+    this.restart([env.id]);
+  }
+
+  private async activate(): Promise<void> {
+    if (this.service === null || this.isActivating) return;
+    this.isActivating = true;
+    await this.service.activate().catch(() => undefined);
+    await this.env.clock.sleep(1_000);
+    this.isActivating = false;
+  }
+
+  private restart(ids: readonly string[], downUs = 10_000): void {
+    for (const id of ids) {
+      this.site.run.inject(`crash ${id} 0`);
+      this.site.run.inject(`restart ${id}`, downUs);
+    }
+  }
+
+  /** An edited command may give wrong answers until it is outvoted, and an edited migration never. */
+  private async probe(): Promise<void> {
+    const { env, site, service } = this;
+    if (service === null || (!site.isOutvoted && this.build !== 'edited migration')) return;
+    const queries = service.with({ stale: true }).query as { isWrong(...args: unknown[]): Promise<Uint8Array | null> };
+    const answer = await queries.isWrong([PROBES[this.shard]], null).catch((error: unknown) => {
+      if (hasCode(error, 'diverged')) env.note('covered', CASES.refused);
+      return null;
+    });
+    if (answer !== null && decodeValue(answer)) env.note(INVARIANTS.serving, `${env.id} answered from a wrong state`);
+  }
+
+  private observe({ machine, runner }: Replica<RaftNode>): void {
+    const apply = machine.apply.bind(machine);
+    machine.apply = async (entries) => {
+      const before = machine.registry;
+      const results = await apply(entries);
+      this.onReports(machine.registry);
+      const step = stepBetween(before, machine.registry);
+      if (step !== null) this.onStep(step, before, runner!.state as ShardState);
+      return results;
+    };
+  }
+
+  /** It counts the reports itself, so that it does not depend on the code under test. */
+  private onReports({ checksums }: Registry): void {
+    const own = checksums.find(({ id }) => id === this.env.id);
+    const others = checksums.filter(({ checksum }) => checksum !== own?.checksum);
+    if (own === undefined || others.length < 2 || others[0]!.checksum !== others[1]!.checksum) return;
+    this.site.isOutvoted = true;
+    void this.probe();
+  }
+
+  private onStep(step: Step, before: Registry, { locks }: ShardState): void {
+    const { env, site, shard } = this;
+    if (step === 'the commit' && !site.mayMigrate) env.note(INVARIANTS.activation, `shard ${shard} has migrated`);
+    if (step === 'the start' && locks.size > 0) env.note('covered', CASES.locked);
+    if (step === 'an abort' && shard > 0 && before.migrations.attempt!.vote) env.note('covered', CASES.released);
+    if (site.crash?.step !== step || site.crash.shard !== shard) return;
+    site.crash = null;
+    env.note('covered', crashAfter(step, shard));
+    const downUs = chance(env.random, 0.4) ? 5_000_000 : between(env.random, 10_000, 1_000_000);
+    this.restart(chance(env.random, 0.3) ? site.shards[shard]! : [env.id], downUs);
+  }
+}
