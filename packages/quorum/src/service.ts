@@ -4,6 +4,7 @@
  * @module
  */
 import { requireOptions, resolveOptions } from '@dsys/codec';
+import type { Health } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
@@ -69,8 +70,10 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
   const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
   resolveOptions('openQuorum', requireOptions(options), names, { strict: true, suggestions });
   const settings = settingsOf(options);
+  const healthOf = (node: QuorumNode) => (): Health =>
+    (host.credentials?.addTo(node.health()) as Health | undefined) ?? node.health();
   const adminListener = (node: QuorumNode, access: AdminOptions) =>
-    listenerFor({ ...routesOf(node), ...metricsRoute(() => member.metrics.text()) }, access);
+    listenerFor({ ...routesOf(node, healthOf(node)), ...metricsRoute(() => member.metrics.text()) }, access);
   const host = await sharedTcp.openHost(settings, options, adminListener);
   const member: Member = new Member(settings, host);
   host.reportHealth(() => member.health());

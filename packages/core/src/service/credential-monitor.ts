@@ -25,7 +25,10 @@ interface Timers {
 
 /** The error of `setCredentials` where there are no certificates. */
 export const withoutTls = (): TypeError =>
-  new TypeError('cannot set credentials on a member, server or client that was started without the tls option');
+  Object.assign(new TypeError('cannot set credentials after a start without the tls option'), {
+    code: 'bad-option',
+    option: 'tls',
+  });
 
 export class CredentialMonitor {
   /** Null without certificates. It omits `tls`, so that printing a member or client shows no key. */

@@ -120,11 +120,11 @@ export function operatorHandler(node: QuorumNode, options: AdminOptions = {}): (
   return handlerFor(routesOf(node), options);
 }
 
-export function routesOf(node: QuorumNode): Routes {
+export function routesOf(node: QuorumNode, health: () => Health = () => node.health()): Routes {
   if (typeof node?.status !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
-    status: { GET: () => jsonReply(200, statusOf(node)) },
-    ...probes(node),
+    status: { GET: () => jsonReply(200, statusOf(node, health())) },
+    ...probes({ health }),
     backup: { GET: async () => backupReply(await node.backup()) },
     nodes: { POST: (request) => changeNodes(node, request) },
     prefixes: { POST: (request) => addPrefix(node, request) },
@@ -156,7 +156,7 @@ async function changeReply(result: Promise<{ readonly outcome: string }>): Promi
   }
 }
 
-function statusOf(node: QuorumNode): OperatorStatus {
+function statusOf(node: QuorumNode, health: Health): OperatorStatus {
   const status = node.status();
   const { id, cluster, state, boot, keys, hints, actorId, countsForLinearizable, ring, outstanding, peers, warnings } =
     status;
@@ -184,7 +184,7 @@ function statusOf(node: QuorumNode): OperatorStatus {
     warnings,
     troubles: warnings,
     addedPrefixes: addedPrefixesOf(node),
-    health: node.health(),
+    health,
   };
 }
 
