@@ -1,9 +1,11 @@
 import { testLifeCycle } from '@dsys/scenario-kit/seeds';
 import type { HistoryEvent } from '@dsys/sim';
 import { expect, test } from 'vitest';
+import * as deploy from '../sim/paxos-deploy.system.js';
 import * as service from '../sim/paxos-service.system.js';
 
 testLifeCycle(service);
+testLifeCycle(deploy);
 
 test.each([
   ['ok', '0 1 2 ', 'ok'],

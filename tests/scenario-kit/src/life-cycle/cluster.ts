@@ -26,7 +26,7 @@ export class Cluster<M extends Member, C = never> {
   readonly deployments = new Map<string, Deployment>();
   /** The machines that start without their service. */
   readonly stopped = new Set<string>([SPARE]);
-  /** The machines whose release may lack a version that they need. If so, they are stopped. */
+  /** The machines whose release may be refused at their start. If so, they are stopped. */
   readonly mayBeRefused = new Set<string>();
   /** The current members, as the operator knows them. */
   members = INITIAL_MEMBERS;
@@ -107,7 +107,7 @@ export class Cluster<M extends Member, C = never> {
   }
 
   private async open(process: Process<M | C>, deployment: Deployment): Promise<void> {
-    const member = await this.application.open(process.env, deployment);
+    const member = await this.application.open(process.env, deployment, this.run);
     process.handle = member;
     member.on('closed', ({ reason, error }) => {
       if (reason !== 'closed') this.exit(process, error);
@@ -125,7 +125,8 @@ export class Cluster<M extends Member, C = never> {
   private exit(process: Process, error: unknown): void {
     const { id, clock, exit } = process.env;
     const isRemoved = hasCode(error, 'removed') && !this.members.includes(id);
-    const isRefused = hasCode(error, 'unsupported-version') && this.mayBeRefused.has(id);
+    const { refusals = ['unsupported-version'] } = this.application;
+    const isRefused = hasCode(error, ...refusals) && this.mayBeRefused.has(id);
     const isUnreachable = hasCode(error, 'timeout') && id === CLIENT;
     process.handle = null;
     if (!isRemoved && !isRefused && !isUnreachable && !isDiskError(error)) throw error;

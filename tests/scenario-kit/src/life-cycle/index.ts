@@ -1,6 +1,7 @@
 /** Simulates a replicated service through its life cycle. The README describes how to add a workload or an episode. */
 export type { Cluster } from './cluster.js';
 export { commonEpisodes } from './episodes.js';
+export { faultyCodeSystem } from './faulty-code/system.js';
 export { hasCode, isDiskError, type Process } from './process.js';
 export { withAppendOrder } from './service/append-order.js';
 export { replicatedService } from './service/application.js';

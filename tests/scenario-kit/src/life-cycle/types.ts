@@ -1,7 +1,7 @@
 /** What a service provides to the life-cycle simulation. */
 import type { Random } from '@dsys/core';
 import type { Members, ServiceEvents, ServiceNode } from '@dsys/core/service';
-import type { ServiceEnv, ServiceWorkload } from '@dsys/sim';
+import type { ServiceEnv, ServiceRun, ServiceWorkload } from '@dsys/sim';
 import type { Storage } from '@dsys/wal';
 import type { Cluster } from './cluster.js';
 import type { Operator } from './operator.js';
@@ -75,7 +75,7 @@ export interface Episode<M extends Member = Member, C = unknown> {
 export interface Application<M extends Member, C = never, Op = unknown> {
   /** Chooses the parts of the first configuration that differ between seeds. */
   configure?(random: Random): Partial<Deployment>;
-  open(env: ServiceEnv, deployment: Deployment): Promise<M>;
+  open(env: ServiceEnv, deployment: Deployment, run: ServiceRun): Promise<M>;
   /** Starts a remote client. Without it, all calls go through members. */
   connect?(env: ServiceEnv, deployment: Deployment): Promise<C>;
   /** Returns a backup with every write that completed before the call. */
@@ -83,6 +83,8 @@ export interface Application<M extends Member, C = never, Op = unknown> {
   restore(storage: Storage, backup: AsyncGenerator<Uint8Array>, target: RestoreTarget): Promise<unknown>;
   /** Whether a correct service may reject a call with this error, besides `NotApplied` and `OutcomeUnknown`. */
   isRefusal?(error: unknown): boolean;
+  /** The error codes with which a machine in `mayBeRefused` may fail to start. The default is `unsupported-version`. */
+  readonly refusals?: readonly string[];
   /** The operations of the history that is checked for linearizability. */
   readonly operations: {
     readonly cases?: readonly string[];

@@ -11,7 +11,7 @@ import { deployment } from './deployment.js';
 import { ledger, liveQueries } from './ledger.js';
 import { agreement, tokens } from './workloads.js';
 
-interface Op {
+export interface Op {
   readonly f: 'append' | 'get';
   readonly key: string;
   readonly value?: string;

@@ -1,0 +1,159 @@
+/**
+ * Follows exclusions through the members' logs, checks them, and crashes members at the steps of repairs and migrations.
+ *
+ * It does not rely on a member's own view of its repair. Once a member has logged its exclusion, every result that it computes
+ * from the outvoted state contains an objection, and a caller that receives one fails the run.
+ */
+import { between, chance, pick } from '@dsys/core';
+import type { ServiceEnv, ServiceRun } from '@dsys/sim';
+import type { Cluster } from '../cluster.js';
+import { hasCode } from '../process.js';
+import type { Checks, Workload } from '../types.js';
+import type { Client, Db, Probe } from './definition.js';
+
+/** The steps of a repair, by the start of their log message. */
+const STEPS = {
+  'excluded this member': 'its exclusion',
+  'stored the exclusion': 'storing its exclusion',
+  'copying the state': 'the start of a transfer',
+  'The replaced state is kept': 'keeping its state',
+  'wrote a snapshot': 'the snapshot of its repaired state',
+  'repaired this member': 'its repair',
+} as const;
+const crashAfter = (step: string): string => `a member crashes just after ${step}`;
+const MIGRATING = 'running a migration';
+
+const CASES = {
+  leader: 'a leader is excluded',
+  follower: 'a follower is excluded',
+  restart: 'an exclusion continues after a restart',
+  twice: 'a repaired member diverges again',
+  repaired: 'a member is repaired',
+  refused: 'an excluded member refuses a call',
+  withheld: 'an excluded member computes a result that no caller may get',
+  donor: 'a donor crashes during a transfer',
+} as const;
+
+const CRASH_SHARE = 0.08;
+const observers = new WeakMap<ServiceRun, Observer>();
+
+export const observerOf = (run: ServiceRun): Observer => observers.get(run)!;
+
+export class Observer {
+  /** The member that has run other code than the rest. No other member may be excluded. */
+  canary: string | null = null;
+  /** Whether the canary may have sent a wrong snapshot before a check. Any member can then be in the minority. */
+  mayHaveSpread = false;
+  exclusions = 0;
+  remainingCrashes = 3;
+  private readonly checks: Checks;
+  private readonly cluster: Cluster<Db, Client>;
+  private lastEdit = 0;
+  /** The canary's states whose first edit is at most this index are outvoted, also after a crash. */
+  private storedVerdict = 0;
+  private uniqueNumber = 0;
+
+  constructor(checks: Checks, cluster: Cluster<Db, Client>) {
+    this.checks = checks;
+    this.cluster = cluster;
+  }
+
+  /** Returns the instruments of one process. */
+  attach(env: ServiceEnv) {
+    const { id } = env;
+    const { covered, violated } = this.checks;
+    let verdict = id === this.canary ? this.storedVerdict : 0;
+    let isExcluded = false;
+    const probe: Probe = {
+      objectionTo: ({ firstEdit, migrationError }) => {
+        if (migrationError !== 0) return `${id} serves the result of a wrong migration.`;
+        if (firstEdit === 0 || firstEdit > verdict || this.mayHaveSpread) return null;
+        covered(CASES.withheld);
+        return `${id} serves its outvoted state, which was edited at ${firstEdit}.`;
+      },
+      onEdit: (index) => {
+        this.lastEdit = Math.max(this.lastEdit, index);
+      },
+      onMigrate: () => this.maybeCrash(id, crashAfter(MIGRATING), CRASH_SHARE / 2),
+      unique: () => ++this.uniqueNumber,
+    };
+    const log = (level: string, message: string, fields: Readonly<Record<string, unknown>>): void => {
+      const step = Object.entries(STEPS).find(([start]) => message.startsWith(start))?.[1];
+      if (step !== undefined || level !== 'info') env.note('logs', `${message} ${JSON.stringify(fields)}`);
+      if (step === 'its exclusion') {
+        this.onExcluded(id, String(fields['reason']), verdict > 0);
+        isExcluded = true;
+        verdict = this.lastEdit;
+      }
+      if (step === undefined || !isExcluded) return;
+      this.maybeCrash(id, crashAfter(step));
+      if (step === 'storing its exclusion') this.storedVerdict = verdict;
+      if (step === 'the start of a transfer') this.maybeCrash(String(fields['donor']), CASES.donor);
+      if (step !== 'its repair') return;
+      isExcluded = false;
+      covered(CASES.repaired);
+    };
+    /** Call it with each chunk of a snapshot that the protocol has read for a peer. */
+    const onSnapshotChunk = (): void => {
+      if (isExcluded) violated(`${id} sends its snapshot while it is excluded.`);
+      if (id !== this.canary || this.lastEdit <= verdict) return;
+      this.mayHaveSpread = true;
+      for (const member of this.cluster.members) this.cluster.mayBeRefused.add(member);
+    };
+    return { probe, log, onSnapshotChunk };
+  }
+
+  private onExcluded(id: string, reason: string, wasOutvoted: boolean): void {
+    const { covered, violated } = this.checks;
+    const member = this.cluster.member(id);
+    this.exclusions++;
+    if (id !== this.canary && !this.mayHaveSpread) violated(`${id} is in the majority, but was excluded: ${reason}`);
+    if (reason.includes('already been repaired')) covered(CASES.twice);
+    if (member !== null) covered(member.leader === id ? CASES.leader : CASES.follower);
+    else if (wasOutvoted) covered(CASES.restart);
+  }
+
+  private maybeCrash(id: string, situation: string, share = CRASH_SHARE): void {
+    const { random } = this.cluster.run;
+    const env = this.cluster.process(id)?.env;
+    if (env === undefined || this.remainingCrashes === 0 || !chance(random, share)) return;
+    this.remainingCrashes--;
+    env.clock.setTimer(between(random, 0, pick(random, [2, 20, 200])), () => {
+      this.checks.covered(situation);
+      env.exit(situation);
+    });
+  }
+}
+
+export const containment: Workload<Db, Client> = {
+  invariant: 'an outvoted member serves nothing, and no member of an agreeing majority is excluded',
+  cases: [...Object.values(CASES), ...[...Object.values(STEPS), MIGRATING].map(crashAfter)],
+  create(checks, cluster) {
+    const observer = new Observer(checks, cluster);
+    observers.set(cluster.run, observer);
+    const accept = (objection: string | null): void => {
+      if (objection !== null && !observer.mayHaveSpread) checks.violated(objection);
+    };
+    const use = async (db: Db | Client): Promise<void> => {
+      const { call, query } = db.with({ stale: chance(cluster.run.random, 0.5) });
+      try {
+        accept(await (chance(cluster.run.random, 0.5) ? call.pay() : query.objection()));
+      } catch (error) {
+        if (hasCode(error, 'diverged')) checks.covered(CASES.refused);
+        throw error;
+      }
+    };
+    const follow = async (db: Db): Promise<void> => {
+      for await (const objection of db.subscribe.objection()) accept(objection);
+    };
+    return {
+      onMember(db, process) {
+        if (db.id !== observer.canary) return;
+        process.repeat(() => use(db), 600);
+        if (chance(process.env.random, 0.2)) process.repeat(() => follow(db));
+      },
+      onClient: (client, process) => process.repeat(() => use(client), 1_500),
+      probe: async (db, options) => accept(await db.with(options).call.pay()),
+    };
+  },
+};
