@@ -10,8 +10,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { dsys } from './dsys.js';
 
 const RECORDS = Number(process.env['DSYS_RECORDS'] ?? 2_000);
-/** One slot each. At full size, the view change therefore covers almost a whole checkpoint interval. */
-const RECORDS_PER_CALL = 100;
+/** Each call takes a slot. At full size, `DSYS_SLOTS=1000` makes the view change cover almost a checkpoint interval. */
+const RECORDS_PER_CALL = RECORDS / Number(process.env['DSYS_SLOTS'] ?? 20);
 const IDS = ['acme', 'bolt', 'corn', 'dune'];
 
 const MEMBER = `
