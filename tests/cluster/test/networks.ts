@@ -7,7 +7,6 @@ import type { Transport } from '@dsys/transport';
 import { type MessagePortTransport, openMessagePorts } from '@dsys/transport/message-port';
 import { openNats } from '@dsys/transport/nats';
 import { openWebSocket, type WebSocketTransport } from '@dsys/transport/websocket';
-import { onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { NATS_SERVER, NatsServer, ServedBroker } from '../../../packages/transport/test/nats-server.js';
 
@@ -15,6 +14,9 @@ export const IDS = ['n1', 'n2', 'n3'];
 /** All transports also list a node that can be added later. */
 const LISTED = [...IDS, 'n4'];
 export const NATS: Program = { name: 'nats-server', aptPackage: 'nats-server', path: NATS_SERVER };
+
+/** The functions that close what the tests have opened, in the order of opening. */
+export const cleanups: (() => unknown)[] = [];
 
 export type Network = (id: string) => Promise<{
   readonly members: string[] | Record<string, string>;
@@ -40,7 +42,7 @@ export async function tcp(): Promise<Network> {
 export async function nats(): Promise<Network> {
   const server = await NatsServer.start(NATS_SERVER!);
   const broker = new ServedBroker(server);
-  onTestFinished(() => broker.close().finally(() => server.stop()));
+  cleanups.push(() => broker.close().finally(() => server.stop()));
   let connections = 0;
   const connection = () => broker.connect(`connection ${++connections}`);
   const subjects =
@@ -61,7 +63,7 @@ async function webSocketServer(token: string): Promise<Open> {
     if (node === undefined) socket.close();
     else node.accept(socket);
   });
-  onTestFinished(() => server.close());
+  cleanups.push(() => server.close());
   await once(server, 'listening');
   return (self, peers) => {
     const urls = peers && { peers: new Map(peers.map((id) => [id, `ws://127.0.0.1:${server.address().port}/${id}`])) };

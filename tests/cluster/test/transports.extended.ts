@@ -5,8 +5,8 @@ import * as paxos from '@dsys/paxos/service';
 import { openQuorum } from '@dsys/quorum/service';
 import * as raft from '@dsys/raft/service';
 import { MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
-import { expect, onTestFinished, test } from 'vitest';
-import { IDS, messagePorts, NATS, type Network, nats, tcp, webSockets } from './networks.js';
+import { afterAll, expect, test } from 'vitest';
+import { cleanups, IDS, messagePorts, NATS, type Network, nats, tcp, webSockets } from './networks.js';
 
 const MIB = 2 ** 20;
 const COMMON = { name: 'shop', timeoutMs: 300_000 };
@@ -21,11 +21,15 @@ const counter = raft.defineService({
   queries: { count: (state) => state.count },
 });
 
+afterAll(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
+
 function clusterOn<M extends { close(): Promise<void> }>(network: Network, open: (options: never) => Promise<M>) {
   const disks = new Map<string, MemoryDisk>();
   const resources = new Map<string, Awaited<ReturnType<Network>> & { storage: MemoryStorage }>();
   const running = new Map<string, M>();
-  onTestFinished(async () => void (await Promise.allSettled(IDS.concat('n4').map(crash))));
+  cleanups.push(() => Promise.allSettled([...running.keys()].map(crash)));
 
   async function start(id: string, more: object = {}): Promise<M> {
     disks.set(id, disks.get(id) ?? new MemoryDisk());
@@ -46,7 +50,7 @@ function clusterOn<M extends { close(): Promise<void> }>(network: Network, open:
 
   async function connect() {
     const client = await raft.connect<typeof counter>({ ...COMMON, ...(await network('client')) });
-    onTestFinished(() => client.close());
+    cleanups.push(() => client.close());
     return client;
   }
 
@@ -78,17 +82,21 @@ async function lifeCycle(network: Network, replicate: typeof onRaft, isTcp: bool
   expect(await client.query.count()).toBe(2_002);
 }
 
-for (const [name, openNetwork] of Object.entries({ tcp, nats, webSockets, messagePorts }))
-  describeWith(openNetwork === nats ? [NATS] : [], name, () => {
-    test('Raft and Multi-Paxos keep every call through a failover, a restart and an emptied disk', async () => {
-      // Most of the time is spent waiting for timeouts, so the protocols run side by side.
-      const run = async (replicate: typeof onRaft) => lifeCycle(await openNetwork(), replicate, openNetwork === tcp);
-      await Promise.all([run(onRaft), run(onPaxos as never)]);
-    });
-  });
+/** The tests are concurrent, because they mostly wait for timeouts. */
+function testLifeCycles(networks: Record<string, () => Promise<Network>>): void {
+  for (const [name, open] of Object.entries(networks))
+    test.concurrent.each([['Raft', onRaft], ['Multi-Paxos', onPaxos as never]] as const)(
+      `%s over ${name} keeps every call through a failover, a restart and an emptied disk`,
+      async (_, replicate) => lifeCycle(await open(), replicate, open === tcp),
+    );
+}
+
+testLifeCycles({ TCP: tcp, WebSockets: webSockets, 'message ports': messagePorts });
 
 describeWith([NATS], 'a cluster on NATS', () => {
-  test('returns results above the frame limit, refuses such calls, and sends a large state to a new member', async () => {
+  testLifeCycles({ NATS: nats });
+
+  test.concurrent('returns results above the frame limit, refuses such calls, and sends a large state to a new member', async () => {
     const cluster = clusterOn(await nats(), onRaft);
     const [n1] = await Promise.all(IDS.map((id) => cluster.start(id, { nodeOptions: { snapshotAfterBytes: MIB } })));
     const client = await cluster.connect();
@@ -102,7 +110,7 @@ describeWith([NATS], 'a cluster on NATS', () => {
     await n4.close();
   });
 
-  test("refuses a second process with a member's ID, and the member continues", async () => {
+  test.concurrent("refuses a second process with a member's ID, and the member continues", async () => {
     const cluster = clusterOn(await nats(), onRaft);
     const follower = (await cluster.startAll()).find(({ id, leader }) => id !== leader)!;
     cluster.disks.delete(follower.id);
@@ -110,7 +118,7 @@ describeWith([NATS], 'a cluster on NATS', () => {
     expect(await follower.call.add(1)).toBe(1);
   });
 
-  test.each([
+  test.concurrent.each([
     ['openKv', (options: object) => openKv({ ...options, nodeOptions: { electionTimeoutMs: { min: 300, max: 600 } } })],
     ['openQuorum', openQuorum],
   ] as const)(
