@@ -85,7 +85,10 @@ async function lifeCycle(network: Network, replicate: typeof onRaft, isTcp: bool
 /** The tests are concurrent, because they mostly wait for timeouts. */
 function testLifeCycles(networks: Record<string, () => Promise<Network>>): void {
   for (const [name, open] of Object.entries(networks))
-    test.concurrent.each([['Raft', onRaft], ['Multi-Paxos', onPaxos as never]] as const)(
+    test.concurrent.each([
+      ['Raft', onRaft],
+      ['Multi-Paxos', onPaxos as never],
+    ] as const)(
       `%s over ${name} keeps every call through a failover, a restart and an emptied disk`,
       async (_, replicate) => lifeCycle(await open(), replicate, open === tcp),
     );
