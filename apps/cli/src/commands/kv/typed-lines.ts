@@ -3,6 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 
+const RECHECK_MS = 2_000;
+
 /**
  * Yields lines until the input ends or the signal aborts. A background job that reads its terminal is suspended by
  * SIGTTIN, which would freeze the server, so a terminal is read only in the foreground.
@@ -12,7 +14,15 @@ export async function* typedLines(
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const lines = createInterface({ input, terminal: false, signal });
-  const followJobControl = (): void => void (isInBackground() ? lines.pause() : lines.resume());
+  let recheck: NodeJS.Timeout | undefined;
+  function followJobControl(): void {
+    clearTimeout(recheck);
+    if (isInBackground()) {
+      lines.pause();
+      // bash sends no signal when it moves a running job to the foreground.
+      recheck = setTimeout(followJobControl, RECHECK_MS);
+    } else lines.resume();
+  }
   if (input.isTTY) {
     followJobControl();
     process.on('SIGCONT', followJobControl);
@@ -22,6 +32,7 @@ export async function* typedLines(
   } catch {
     // The server runs on without commands if stdin is unreadable, as under nohup.
   } finally {
+    clearTimeout(recheck);
     process.off('SIGCONT', followJobControl);
     input.destroy();
   }
