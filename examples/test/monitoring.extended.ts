@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openKv } from '@dsys/kv';
 import { describeWith, newFolder, PROMTOOL, pathOf } from '@dsys/machine-kit';
@@ -14,6 +15,21 @@ describeWith([PROMTOOL], 'monitoring', () => {
 
   test('promtool accepts the alert rules', () => {
     expect(promtool(['check', 'rules', RULES])).toContain('SUCCESS');
+  });
+
+  test('a member that is stuck starting raises an alert, and a job whose series gained dsys_cluster does not', () => {
+    const input_series = Object.entries({
+      dsys_service_leader_changes_total: '0x30',
+      'dsys_kv_job_last_success{name="a"}': '1',
+      'dsys_kv_job_last_success{name="a",dsys_cluster="shop"}': '1+3600x30',
+      'dsys_kv_job_runs_total{name="a",dsys_cluster="shop"}': '1+1x30',
+    }).map(([series, values]) => ({ series, values }));
+    const exp_samples = [{ labels: '{alertname="DsysNotReady"}', value: 1 }];
+    const promql_expr_test = [{ expr: 'count by (alertname) (ALERTS)', eval_time: '28h', exp_samples }];
+    const tests = [{ interval: '1h', input_series, promql_expr_test }];
+    const file = join(newFolder('rules-'), 'test.yml');
+    writeFileSync(file, JSON.stringify({ rule_files: [RULES], evaluation_interval: '1h', tests }));
+    expect(promtool(['test', 'rules', file])).toContain('SUCCESS');
   });
 
   test('the admin API serves valid metrics, including all that the rules and the guide name', async () => {
