@@ -5,36 +5,21 @@ import { request } from 'node:http';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { cluster } from '@dsys/chaos';
 import { newFolder } from '@dsys/machine-kit';
-import { build } from 'esbuild';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { installKv, writeGuideFiles } from './guide-project.js';
 
 const TIMEOUT_MS = 240_000;
 const project = realpathSync(newFolder('process-guides-'));
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: TIMEOUT_MS });
 
 beforeAll(async () => {
-  // A block that starts with a file name in a comment becomes that file.
-  for (const guide of ['graceful-shutdown', 'process-managers', 'hot-reload']) {
-    const page = readFileSync(new URL(`../../apps/docs/guide/${guide}.md`, import.meta.url), 'utf8');
-    for (const [, name, code] of page.matchAll(/^\/\/ (\w+\.mjs)\n(.*?)^```/gms))
-      writeFileSync(join(project, name!), code!);
-  }
-  const outdir = join(project, 'node_modules/@dsys/kv');
-  await build({
-    absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
-    entryPoints: { index: '@dsys/kv', 'etcd-client': '@dsys/kv/etcd-client', 'etcd-server': '@dsys/kv/etcd-server' },
-    outdir,
-    bundle: true,
-    splitting: true,
-    platform: 'node',
-    format: 'esm',
-    conditions: ['@dsys/source'],
-  });
-  const manifest = { name: '@dsys/kv', type: 'module', exports: { '.': './index.js', './*': './*.js' } };
-  writeFileSync(join(outdir, 'package.json'), JSON.stringify(manifest));
+  writeGuideFiles(project, 'graceful-shutdown');
+  writeGuideFiles(project, 'process-managers');
+  writeGuideFiles(project, 'hot-reload', '## Next.js');
+  await installKv(project);
 });
 
 async function start(file: string, ready: RegExp) {
