@@ -52,8 +52,8 @@ describeWith([PROMTOOL], 'monitoring', () => {
     expect(page).toContain('dsys_service_warning{code="quota-exceeded"} 1');
     for (const name of readFileSync(RULES, 'utf8').match(/dsys_(?!cluster)\w+/g)!)
       expect(page).toMatch(new RegExp(`# TYPE ${name.replace(/_bucket$/, '')}(_seconds|_bytes)? `));
-    // These members have neither certificates nor clients. `every-service.extended.ts` in tests/cluster has both.
-    for (const name of readFileSync(GUIDE, 'utf8').match(/dsys(?!\.client|\.certificate)(?:\.\w+){2,}/g)!)
+    // This member has no certificates, clients or `commands`. Other tests cover their metrics.
+    for (const name of readFileSync(GUIDE, 'utf8').match(/dsys(?!\.client|\.certificate|\.service\.excluded)(?:\.\w+){2,}/g)!)
       expect(page).toContain(`# TYPE ${name.replaceAll('.', '_')}`);
   });
 });
