@@ -127,6 +127,7 @@ test('a repeated init renews the certificate, keeps the key, and never marks it 
   expect(read('n1/certificate.pem')).not.toBe(certificate);
   expect(existsSync(at('n1/key-is-unused'))).toBe(false);
   await expect(pbft('init', '--local', '4', '--dir', at(''))).rejects.toThrow('already exists');
+  await expect(init('other', 'n1')).rejects.toThrow('belongs to n1');
   await expect(pbft('init', 'acme')).rejects.toThrow(/exited with 2.*--address/s);
   await expect(init('acme', 'acme', 'no-port')).rejects.toThrow(/exited with 2.*host:port/s);
 });

@@ -139,4 +139,6 @@ export const system: System<PbftTypes, Op & { readonly bytes?: readonly number[]
   },
 };
 
-export const variants = { 'no-reload': { ...system, name: 'pbft-service-no-reload', machine: () => clientMachine(machineOf(false)) } };
+export const variants = {
+  'no-reload': { ...system, name: 'pbft-service-no-reload', machine: () => clientMachine(machineOf(false)) },
+};

@@ -26,6 +26,10 @@ import { BUILT_IN_ERRORS, MAX_RESULT_BYTES } from './replicated/executor.js';
 import { encodeOperation, type Operation } from './replicated/operation.js';
 import type { PbftServiceClient } from './types.js';
 
+const SHARED_DIRECTORY =
+  "another process uses this client's key; give each process its own directory, from dsys pbft init --client";
+const NO_PROGRESS = 'the cluster is overloaded or has no quorum, or another process has used this directory';
+
 export interface ClientParts {
   readonly client: PbftClient;
   readonly handlers: Handlers | undefined;
@@ -55,7 +59,8 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
     const mayBeApplied = kind === 'commands' && result.outcome === 'unknown';
     if (closing !== undefined) throw interrupted('closed', mayBeApplied);
     if (deadline.signal?.aborted) throw interrupted('aborted', mayBeApplied);
-    const message = `${name} has no result: ${result.reason}`;
+    const cause = result.reason.includes('another process') ? SHARED_DIRECTORY : result.reason;
+    const message = `${name} has no result: ${cause}`;
     if (mayBeApplied) throw new OutcomeUnknown(result.isTimeout ? 'timeout' : 'session-expired', message);
     throw new NotApplied(result.isTimeout ? 'timeout' : 'rejected', `${message}.`);
   }
@@ -64,6 +69,7 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
     (kind: Operation['kind']): Send =>
     (name, args, { timeoutMs = parts.timeoutMs, signal, stale }, _signature, types) => {
       if (stale) throw unsupported('stale reads');
+      if (parts.handlers?.[kind].has(name) === false) throw notDefined(parts.handlers, name);
       const refusal = queue.refusal();
       if (refusal !== null) return refusal;
       const bytes = encodeOperation(kind, name, args, types);
@@ -71,7 +77,16 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
       if (bytes.length > requestBytes)
         throw new NotApplied('too-large', `${name} has ${bytes.length} bytes, but requestBytes is ${requestBytes}.`);
       const deadline = deadlineIn(clock, timeoutMs, signal);
-      return queue.run(() => order(kind, name, bytes, deadline), deadline, CALL_BYTES + bytes.length);
+      let isStarted = false;
+      const start = (): Promise<Uint8Array> => {
+        isStarted = true;
+        return order(kind, name, bytes, deadline);
+      };
+      return queue.run(start, deadline, CALL_BYTES + bytes.length).catch((error: NotApplied) => {
+        if (!isStarted && error.code === 'timeout')
+          error.message = `${name} timed out behind earlier calls: ${client.connectionProblem() ?? NO_PROGRESS}.`;
+        throw error;
+      });
     };
 
   async function shutDown(): Promise<void> {
@@ -97,6 +112,13 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+function notDefined({ commands, queries }: Handlers, name: string): NotApplied {
+  const refusal = (message: string): NotApplied => new NotApplied('unsupported-command', message);
+  if (queries.has(name)) return refusal(`${name} is a query. Use query.${name}().`);
+  if (commands.has(name)) return refusal(`${name} is a command. Use call.${name}().`);
+  return refusal(`The definition has no command or query "${name}".`);
 }
 
 const unsupported = (feature: string): NotApplied =>

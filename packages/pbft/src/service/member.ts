@@ -115,10 +115,25 @@ async function startNode(
 ): Promise<PbftNode> {
   const { id, cluster, history, key, storage, transport, clock, signal, isKeyUsed, markKeyUsed } = environment;
   const clients = (name: string): string | null => environment.clients.get(name) ?? null;
-  const options = { ...given, id, cluster, history, key, clients, transport, clock, verifierClock: clock, ...(signal && { signal }) };
+  const options = {
+    ...given,
+    id,
+    cluster,
+    history,
+    key,
+    clients,
+    transport,
+    clock,
+    verifierClock: clock,
+    ...(signal && { signal }),
+  };
   if (hasLog(storage)) {
     if (!isKeyUsed) await markKeyUsed();
-    return PbftNode.restart({ ...options, storage });
+    const node = await PbftNode.restart({ ...options, storage });
+    if (node.status().abstains !== 'damaged') return node;
+    // The node would run without ever voting, which hides that the cluster has one member less.
+    await node.close();
+    throw lostLog(id);
   }
   if (isKeyUsed) throw lostLog(id);
   const how = isMember(cluster, id, [`${key.publicKey}`]) ? 'bootstrap' : 'join';
@@ -128,5 +143,5 @@ async function startNode(
 const lostLog = (id: NodeId): StartupFailed =>
   new StartupFailed(
     'wrong-directory',
-    `The key of ${id} has been used, but its log is missing, so it could contradict its earlier votes. Attach the right disk, or replace the member: run dsys pbft init in a new directory, and have the new key approved.`,
+    `The key of ${id} has been used, but its log is missing or corrupted, so it could contradict its earlier votes. Attach the right disk, or replace the member: run dsys pbft init in a new directory, and have the new key approved.`,
   );

@@ -73,6 +73,9 @@ test('refused, failing, oversized and unsupported calls name their cause', async
   await expect(db.call.parse('x'.repeat(100))).rejects.toMatchObject({ name: 'NotApplied', code: 'too-large' });
   await expect(db.with({ stale: true } as object).query.count()).rejects.toThrow('no stale reads');
   expect(() => Reflect.get(db, 'subscribe').count()).toThrow('no subscriptions');
+  await expect(Reflect.get(db.call, 'count')()).rejects.toThrow('Use query.count()');
+  await expect(Reflect.get(db.query, 'add')()).rejects.toThrow('Use call.add()');
+  await expect(Reflect.get(db.call, 'other')()).rejects.toThrow('no command or query "other"');
   expect(db.metricsText()).toContain('code="too-large"');
   for (const accept of [undefined, async () => true])
     await expect(testCluster({ ...definition, accept: accept as never })).rejects.toThrow(/accept.*synchronous/);
@@ -87,6 +90,9 @@ test('without a quorum, only a command that was sent has an unknown outcome', as
   expect(await outcomeOf(db.query.count())).toBe('NotApplied timeout');
   expect(await outcomeOf(db.with({ signal: AbortSignal.abort() }).call.add(1))).toBe('NotApplied aborted');
   expect(db.health().reasons).toEqual([{ code: 'unreachable', detail: expect.stringContaining('n3, n4') }]);
+  const window = Promise.allSettled(Array.from({ length: 64 }, () => db.call.add(1)));
+  await expect(run(db.with({ timeoutMs: 50 }).call.add(1))).rejects.toThrow(/behind earlier calls.*n3, n4/);
+  await run(window);
   const pending = outcomeOf(db.call.add(1));
   await db.close();
   expect(await pending).toBe('OutcomeUnknown closed');

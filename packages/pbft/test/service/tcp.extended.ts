@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
@@ -20,6 +20,8 @@ describeWith([OPENSSL], 'a service over TCP', () => {
     expect(existsSync(marker)).toBe(false);
     writeFileSync(marker, ''); // As after a crash between the first write and the mark.
     await (await start('n1')).close();
+    for (const name of readdirSync(join(root, 'n1/log'))) if (name.endsWith('.wal')) rmSync(join(root, 'n1/log', name));
+    for (const _ of [1, 2]) await expect(start('n1')).rejects.toThrow('its log is missing or corrupted');
     rmSync(join(root, 'n1/log'), { recursive: true });
     for (const _ of [1, 2]) await expect(start('n1')).rejects.toThrow('has been used, but its log is missing');
   });
@@ -42,6 +44,7 @@ describeWith([OPENSSL], 'a service over TCP', () => {
     const older = await open('alice', { cluster: join(root, 'windows.json') });
     await open('alice');
     await expect.poll(() => older.health().reasons[0]?.detail, EVENTUALLY).toContain('each process its own key');
+    await expect(older.with({ timeoutMs: 50 }).call.add()).rejects.toThrow('each process its own directory');
   });
 
   test('pins follow reconfigurations, until no initial key is left', async () => {

@@ -1,4 +1,5 @@
-import { createPrivateKey, createPublicKey, webcrypto } from 'node:crypto';
+import { createPrivateKey, createPublicKey, webcrypto, X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 
 const DAY_MS = 86_400_000;
 /** The certificate is backdated, so that it is also valid on a machine whose clock is behind. */
@@ -25,4 +26,13 @@ export async function selfSignedCertificate(name: string, keyPem: string, days?:
     },
   });
   return `${certificate.toString('pem')}\n`;
+}
+
+/** Returns the common name in a certificate file, unless the file is missing or corrupted. */
+export async function subjectOf(file: string): Promise<string | undefined> {
+  try {
+    return /^CN=(.*)$/m.exec(new X509Certificate(await readFile(file)).subject)?.[1];
+  } catch {
+    return undefined;
+  }
 }

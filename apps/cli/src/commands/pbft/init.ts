@@ -8,7 +8,8 @@ import { type CommandSpec, grouped, integerOption, listOption } from '../../shar
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
 import { writeWhole } from '../../shared/file.js';
-import { selfSignedCertificate } from './certificate.js';
+import { showText } from '../../shared/key.js';
+import { selfSignedCertificate, subjectOf } from './certificate.js';
 import { checkKeyName, keyIn, writeSecret } from './keys.js';
 
 interface InitOptions {
@@ -69,6 +70,9 @@ async function initOne(context: Context, name: string, { dir = name, address, da
   const keyFile = join(dir, DIRECTORY_FILES.key);
   if (!existsSync(keyFile) && existsSync(join(dir, DIRECTORY_FILES.log)))
     throw inputError(`${dir} has a log, but not its key`, 'Choose a new directory for the new key.');
+  const owner = await subjectOf(join(dir, DIRECTORY_FILES.certificate));
+  if (owner !== undefined && owner !== name)
+    throw inputError(`${dir} belongs to ${showText(owner)}`, 'Pass that name to renew it, or choose a new directory.');
   const { publicKey, isNew } = await keyIn(context, keyFile, name);
   // An existing key may have voted, so it never gets the marker.
   if (isNew && address !== undefined)

@@ -160,7 +160,8 @@ export class Port {
     if (requestTls instanceof SecretTls && security !== null && 'secrets' in security) {
       const isNode = (requestTls.secretOf(socket) ?? Number.POSITIVE_INFINITY) < security.secrets.length;
       this.serve(socket, { isClient: !isNode, names: null });
-    } else if (this.requestTls?.identify !== undefined) this.servePinned(socket, shownOn(socket, this.requestTls).names);
+    } else if (this.requestTls?.identify !== undefined)
+      this.servePinned(socket, shownOn(socket, this.requestTls).names);
     else if (socket.authorized) this.serve(socket, { isClient: false, names: shownOn(socket, requestTls!).names });
     else socket.resume().end(REJECTED);
   }
