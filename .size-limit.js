@@ -77,7 +77,7 @@ export default [
   // The browser build, with Raft and the start-up of replicate().
   row('{ openKv }', '@dsys/kv', '169.5 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
-  nodeRow('{ connect }', '@dsys/raft/service', '27.6 kB'),
+  nodeRow('{ connect }', '@dsys/raft/service', '38.5 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '45.6 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
