@@ -17,5 +17,5 @@ process.on('SIGHUP', () => {
   process.send!('renewed');
 });
 process.on('SIGTERM', () => Promise.all(members.map(stop)).then(() => process.exit(0)));
-await Promise.all(members.map((member) => member.call()));
+await Promise.all(members.map((member) => member.call!()));
 process.send!('ready');

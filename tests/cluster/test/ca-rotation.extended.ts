@@ -52,7 +52,7 @@ function startLoad(clients: Record<string, Running>) {
   const callers = Object.entries(clients).flatMap(([name, { call }]) =>
     Array.from({ length: CALLERS }, async () => {
       while (isRunning) {
-        await call().then(
+        await call!().then(
           () => served.add(name),
           (error) => failures.push(`${name}: ${error}`),
         );

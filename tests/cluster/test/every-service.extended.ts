@@ -2,22 +2,22 @@
 import type { Meter } from '@dsys/core/driver';
 import { Authority, describeWith, newFolder, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Credentials } from '@dsys/transport/tcp';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../src/waiting.js';
-import { type Options, type Running, renew, SERVICES, type ServiceKind, stop } from './every-service.js';
+import {
+  type Deployment,
+  QUIET,
+  type Role,
+  renew,
+  SERVICES,
+  type ServiceKind,
+  stop,
+  type Telemetry,
+} from './every-service.js';
+import { deployPbft } from './every-service-pbft.js';
 
 const HOUR = 3_600_000;
 const ROLES = ['member', 'client'] as const;
-type Role = (typeof ROLES)[number];
-type Telemetry = Omit<Options, 'tls'>;
-const QUIET: Telemetry = { log() {} };
-
-/** One cluster. Its `first` credentials last for a day, and its `second` ones for two. */
-interface Deployment {
-  start(role: Role, generation: 'first' | 'second', telemetry?: Telemetry): Promise<Running>;
-  credentials(role: Role): Record<'first' | 'second' | 'invalid', Credentials>;
-}
 
 /** The generations have different CAs, so a connection succeeds only if both sides use the same one. */
 async function deploy(kind: ServiceKind): Promise<Deployment> {
@@ -82,7 +82,7 @@ const codesOf = (issues: readonly { readonly code: string }[]) => issues.map(({ 
 const ROWS = Object.entries(SERVICES).map(([name, kind]) => [name, () => deploy(kind)] as const);
 
 describeWith([OPENSSL], 'every service', () => {
-  describe.each(ROWS)('%s', (_, newDeployment) => {
+  describe.each([...ROWS, ['pbft', deployPbft] as const])('%s', (_, newDeployment) => {
     test.each(ROLES)('a %s reports expiry, uses renewed credentials, and closes', async (role) => {
       const { start, credentials } = await newDeployment();
       const { first, second, invalid } = credentials(role);
@@ -91,7 +91,8 @@ describeWith([OPENSSL], 'every service', () => {
       const running = await start(role, 'first', telemetry);
       const { subject, call } = running;
       const ready = () => gauge(role === 'client' ? 'dsys.client.ready' : 'dsys.service.ready');
-      await call();
+      await call?.();
+      await until('it is ready', () => subject.health().ready);
       expect(subject.health()).toMatchObject({ live: true, ready: true, reasons: [] });
       expect(codesOf(subject.health().warnings)).not.toContain('certificate');
       expect(subject.metricsText()).toMatch(/^dsys_(service|client)_ready 1$/m);
@@ -119,11 +120,11 @@ describeWith([OPENSSL], 'every service', () => {
         expect(codesOf(subject.health().warnings)).not.toContain('certificate');
       });
 
-      if (server === null) await (await start('client', 'second')).call();
+      if (server === null) await (await start('client', 'second')).call!();
       else {
         await stop(server);
         // The first call may be written to the old connection, which leaves its outcome unknown.
-        const waiting = call().catch(call);
+        const waiting = call!().catch(call);
         await until('the client is not ready', () => codesOf(subject.health().reasons).includes('unreachable'));
         await start('member', 'second');
         await waiting;
@@ -132,7 +133,7 @@ describeWith([OPENSSL], 'every service', () => {
       }
 
       await Promise.all([subject[Symbol.asyncDispose](), subject.close()]);
-      await expect(call()).rejects.toThrow(/closed|stopped/);
+      if (call) await expect(call()).rejects.toThrow(/closed|stopped/);
       expect(subject.health().ready).toBe(false);
       expect(subject.metricsText()).toMatch(/^dsys_(service|client)_ready 0$/m);
       expect([ready(), gauge('dsys.certificate.remaining')]).toEqual([0, undefined]);

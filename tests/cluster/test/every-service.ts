@@ -31,12 +31,22 @@ export interface Running {
   /** The server on a member's port for clients. */
   readonly endpoint?: Renewable & { close(): Promise<void> };
   /** Makes a call that needs the cluster, and rejects if it fails. A client's call is a write. */
-  call(): Promise<unknown>;
+  call?(): Promise<unknown>;
 }
 
 export interface ServiceKind {
   member(layout: Layout, options: Options & { readonly id: string; readonly dir: string }): Promise<Running>;
   client(layout: Layout, options: Options): Promise<Running>;
+}
+
+export type Role = 'member' | 'client';
+export type Telemetry = Omit<Options, 'tls'>;
+export const QUIET: Telemetry = { log() {} };
+
+/** One cluster. Its `first` credentials last for a day, and its `second` ones for two. */
+export interface Deployment {
+  start(role: Role, generation: 'first' | 'second', telemetry?: Telemetry): Promise<Running>;
+  credentials(role: Role): Record<'first' | 'second' | 'invalid', Credentials>;
 }
 
 const TIMEOUT = { timeoutMs: 120_000 };

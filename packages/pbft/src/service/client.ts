@@ -45,11 +45,13 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
   const { client, clock, log, metrics, credentials } = parts;
   const admission = new Admission(clock, parts.maxQueuedBytes);
   const queue = new CallQueue(admission, { maxCalls: SPAN });
-  const reasons = () => {
-    const problem = client.connectionProblem();
-    return problem === null ? [] : [{ code: 'unreachable', detail: `${problem}.` }];
-  };
-  const monitor = new ClientMonitor({ log, metrics, credentials, reasons, warnings: () => admission.warnings() });
+  const monitor = new ClientMonitor({
+    log,
+    metrics,
+    credentials,
+    warnings: () => admission.warnings(),
+    connectionProblem: () => client.connectionProblem(),
+  });
   let closing: Promise<void> | undefined;
 
   async function order(kind: Operation['kind'], name: string, bytes: Uint8Array, deadline: Deadline) {
@@ -100,8 +102,8 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
   monitor.start();
   return {
     ...callsOf<C, Q>(
-      invokerOf(senderOf('commands'), new CallMetrics(metrics, clock, 'dsys.service.command', 'command')),
-      invokerOf(senderOf('queries'), new CallMetrics(metrics, clock, 'dsys.service.query', 'query')),
+      invokerOf(senderOf('commands'), new CallMetrics(metrics, clock, 'dsys.client.command', 'command')),
+      invokerOf(senderOf('queries'), new CallMetrics(metrics, clock, 'dsys.client.query', 'query')),
       () => {
         throw unsupported('subscriptions');
       },

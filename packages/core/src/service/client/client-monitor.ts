@@ -14,6 +14,8 @@ export interface ClientMonitorOptions {
   readonly credentials?: CredentialMonitor | undefined;
   /** Returns further reasons why the client is not ready. */
   reasons?(): readonly HealthIssue[];
+  /** For a client that tracks its own connections, in place of calls of `reached` and `failed`. `health` polls it. */
+  connectionProblem?(): string | null;
   /** Returns further warnings. */
   warnings?(): readonly HealthIssue[];
   /** Makes a request that calls `reached` if it succeeds. A client that is not ready may get no calls that would. */
@@ -59,7 +61,7 @@ export class ClientMonitor {
   failed(causes: string): void {
     if (this.isClosed) return;
     if (this.outage === null) this.options.log?.('info', 'the cluster is unreachable', { causes });
-    const detail = `No member serves this client (${causes}). Check the members, their addresses and the credentials.`;
+    const detail = `The cluster does not serve this client (${causes}). Check the members, their addresses and the credentials.`;
     this.outage = { code: 'unreachable', detail };
   }
 
@@ -77,6 +79,9 @@ export class ClientMonitor {
         reasons: [{ code: 'closed', detail: 'The client is closed.' }],
         warnings: [],
       };
+    const problem = this.options.connectionProblem?.();
+    if (problem === null) this.reached();
+    else if (problem !== undefined) this.failed(problem);
     const reasons = [...(this.options.reasons?.() ?? [])];
     if (this.outage !== null) {
       reasons.push(this.outage);
