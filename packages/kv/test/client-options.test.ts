@@ -53,6 +53,7 @@ describe('options', () => {
     [{ tls: { ca: './secret.crt' } }, 'tls.ca must be PEM'],
     [{ tls: { cert: PEM } }, 'tls.key must be set'],
     [{ tls: { cert: PEM, key: PEM } }, 'tls must be a certificate with its own key'],
+    [{ tls: { cert: PEM.replaceAll('CERTIFICATE', 'CERTIFICATE REQUEST'), key: PEM } }, 'or a signing request'],
     [{ password: 'secret' }, 'username must be'],
     [{ username: 'root' }, 'password must be a string'],
     [{ endpoints: 'localhost,etcd.example', username: 'root', password: 'secret' }, 'not sent in plaintext'],
