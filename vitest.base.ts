@@ -45,7 +45,7 @@ const plainExports: Plugin = {
  *
  *     test         *.test.ts        short tests
  *     test:built   *.built.ts       short tests that need `dist`
- *     test:long    *.extended.ts    too slow for `npm test`; CI runs all of them
+ *     test:long    *.extended.ts    too slow for `npm test`; CI runs them, but only a quarter of the demos
  *                  *.long.ts        minutes each; CI runs a selection
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
