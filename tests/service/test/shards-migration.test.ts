@@ -145,3 +145,17 @@ test.each([0, 1])('shard %i at format level 5 follows a shard that migrates at l
   await untilMigrated();
   expect(await balances()).toEqual([100, 0]);
 });
+
+test('a member that is down postpones the migration of all shards, which accept writes meanwhile', async () => {
+  const s = await rollout({ members: IDS, activation: 'manual' });
+  for (const shard of [0, 1]) await s.deploy(shard);
+  await s.run(s.cluster.shard(1).crash('n3'));
+  const activated = s.member(0).activate({ timeoutMs: 120_000 });
+  await s.until(() => s.member(1).status().release!.waitingFor[0]?.id === 'n3');
+  await s.run(s.db.at('ada', 'bob').transfer(1));
+  expect(s.versions()).toEqual([1, 1]);
+  await s.deploy(1, bankInCents, ['n3']);
+  await s.run(activated);
+  await s.untilMigrated();
+  expect(await s.balances()).toEqual([99, 1]);
+});
