@@ -148,6 +148,22 @@ test('entries and restores wait for the checkpoints in progress', async () => {
   expect(state()).toEqual([2]);
 });
 
+test('entries wait for a restore that follows a checkpoint, and are applied at once afterwards', async () => {
+  const { machine, state } = member();
+  let arrive = (_: Uint8Array): void => undefined;
+  const chunk = new Promise<Uint8Array>((resolve) => (arrive = resolve));
+  async function* slow() {
+    yield await chunk;
+  }
+  const [checkpoint, restored] = [bytesOf(machine.snapshot()), machine.restore(slow())];
+  await checkpoint;
+  const applied = machine.apply([entry(command('keep', 3))]);
+  arrive(Uint8Array.of(0x81, 2));
+  await Promise.all([restored, applied]);
+  expect(state()).toEqual([2, 3]);
+  expect(machine.apply([])).toEqual([]);
+});
+
 test.each([
   [{ stateVersion: 2 }, /stateVersion.*no migrations/],
   [{ previous: definition, migrate: () => [] }, /migrate.*no migrations/],
