@@ -53,7 +53,9 @@ describeWith([PROMTOOL], 'monitoring', () => {
     for (const name of readFileSync(RULES, 'utf8').match(/dsys_(?!cluster)\w+/g)!)
       expect(page).toMatch(new RegExp(`# TYPE ${name.replace(/_bucket$/, '')}(_seconds|_bytes)? `));
     // This member has no certificates, clients or `commands`. Other tests cover their metrics.
-    for (const name of readFileSync(GUIDE, 'utf8').match(/dsys(?!\.client|\.certificate|\.service\.excluded)(?:\.\w+){2,}/g)!)
+    for (const name of readFileSync(GUIDE, 'utf8').match(
+      /dsys(?!\.client|\.certificate|\.service\.excluded)(?:\.\w+){2,}/g,
+    )!)
       expect(page).toContain(`# TYPE ${name.replaceAll('.', '_')}`);
   });
 });
