@@ -109,11 +109,11 @@ test('calls that list their keys in any order, or twice, do not deadlock', async
 
 test('transactions that share only a key of their home run concurrently, up to the window', async () => {
   const { first, call, advance, outcomes } = client();
-  for (const key of keysOn(0, 150)) call([key, 'ada']);
+  for (const key of keysOn(0, 75)) call([key, 'ada']);
   await advance(2 * ROUND_TRIP_MS);
-  expect(first.locks.size).toBe(128);
+  expect(first.locks.size).toBe(64);
   await advance(3 * ROUND_TRIP_MS);
-  expect(outcomes).toEqual({ ok: 150 });
+  expect(outcomes).toEqual({ ok: 75 });
 });
 
 test('calls on a locked key share one poller, and do not delay other keys', async () => {
@@ -165,7 +165,7 @@ test('closing rejects the waiting calls and later ones', async () => {
   const { call, advance, outcomes, stalled, closing } = client();
   stalled.add(2);
   call(['cy', 'ada'], { times: 3 });
-  call(['ada'], { times: 256 + 4 });
+  call(['ada'], { times: 512 + 4 });
   closing.abort();
   call(['fay']);
   await advance(0);

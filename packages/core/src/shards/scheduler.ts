@@ -16,7 +16,9 @@ import { type Deadline, interrupted } from '../service/deadline.js';
  * The calls in flight on one shard. Transactions divide as many among the other shards. Calls that start together take each
  * later step together, so a larger window can block a member in this process for longer than its election timeout.
  */
-const WINDOW_CALLS = 256;
+const WINDOW_CALLS = 128;
+/** A call on one key is much cheaper, so it takes only this part of a slot. */
+const SINGLE_KEY_SHARE = 1 / 4;
 const MIN_WINDOW_CALLS = 16;
 /**
  * The size that the budget counts per waiting call. It takes about half as much again, so the default budget fills
@@ -44,6 +46,7 @@ export interface Permit {
 
 interface Call {
   readonly shards: readonly number[];
+  readonly isSingleKey: boolean;
   /** Sorted, and without duplicates. */
   readonly keysToLock: readonly string[];
   /** The memory of its keys and arguments. */
@@ -126,7 +129,9 @@ export class Scheduler {
     const { call, group, bytes } = admitted;
     if (position < call.keysToLock.length) this.enterKeyQueue(admitted, position);
     else
-      group.window.run(() => this.start(admitted), call.deadline, bytes).catch((error) => this.drop(admitted, error));
+      group.window
+        .run(() => this.start(admitted), call.deadline, bytes, call.isSingleKey ? SINGLE_KEY_SHARE : 1)
+        .catch((error) => this.drop(admitted, error));
   }
 
   private enterKeyQueue(admitted: Admitted, position: number): void {

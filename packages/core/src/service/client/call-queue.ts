@@ -89,7 +89,7 @@ export class CallQueue {
    *
    * @param start - Sends the call. It must reject instead of throwing, and observe the deadline from then on.
    * @param bytes - The memory that the call retains, including `CALL_BYTES`.
-   * @param calls - Its share of the window, if it is a batch.
+   * @param calls - Its share of the window: the size of a batch, or a fraction for a cheap call.
    */
   run<T>(start: () => Promise<T>, deadline: Deadline, bytes: number, calls = 1): Promise<T> {
     if (this.isClosed) return Promise.reject(interrupted('closed'));
@@ -193,9 +193,10 @@ export class CallQueue {
   }
 
   private drop(call: Waiting, reason: Interruption): void {
-    if (reason === 'timeout') this.admission.recordShed('expired', call.calls);
+    const calls = Math.ceil(call.calls);
+    if (reason === 'timeout') this.admission.recordShed('expired', calls);
     call.reject(withoutStack(() => interrupted(reason)));
-    this.drops += call.calls;
+    this.drops += calls;
     if (this.drops < MAX_DROPS_PER_TURN) return;
     this.cancelSweep?.();
     this.cancelSweep = this.clock.nextTurn(() => this.sweep());
