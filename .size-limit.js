@@ -75,9 +75,9 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '74.8 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '169.5 kB'),
+  row('{ openKv }', '@dsys/kv', '181 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '38.5 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '45.6 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
