@@ -33,12 +33,12 @@ const newFolder = () => mkdtemp(join(root, 'cluster-'));
 /** Each system with its seconds per round. The large state runs longer, so that it reaches a checkpoint. */
 const systems: { name: string; cluster: ServedCluster; seconds: number }[] = [];
 try {
-  systems.push({ name: 'bare PbftNode', cluster: await startCluster(await newFolder()), seconds: 2 });
-  systems.push({ name: 'service, 10 records', cluster: await startService(await newFolder(), 10), seconds: 2 });
+  systems.push({ name: 'bare PbftNode', cluster: await startCluster(await newFolder()), seconds: 5 });
+  systems.push({ name: 'service, 10 records', cluster: await startService(await newFolder(), 10), seconds: 5 });
   systems.push({
     name: 'service, 100,000 records',
     cluster: await startService(await newFolder(), 100_000),
-    seconds: 7,
+    seconds: 25,
   });
   const sides = systems.map(({ cluster: { pids, measure }, seconds }) => ({
     pids,
@@ -46,7 +46,7 @@ try {
     // Connections may have timed out while the cluster was stopped.
     settle: () => measure({ ...LOAD, depth: 1 }, 0.5),
   }));
-  const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 4 });
+  const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 3 });
   const ratesOf = (i: number) => measured[i]!.map(({ perSecond }) => perSecond);
   const rows = systems.map(({ name, cluster }, i) => ({
     system: name,

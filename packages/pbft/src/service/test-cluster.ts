@@ -85,6 +85,7 @@ const keyOf = (name: string): SigningKey => SigningKey.from(sha256Bytes(new Text
 /**
  * Starts a cluster in this process, with four members by default. It signs and verifies messages as a real one does.
  *
+ * @typeParam C - The commands, by name.
  * @example
  * ```ts
  * import { testCluster } from '@dsys/pbft/service-testing';

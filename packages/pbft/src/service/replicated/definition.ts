@@ -26,6 +26,7 @@ export function pbftHandlersOf(definition: UncheckedDefinition): Handlers {
  * Returns a definition with inferred types, in which `this.caller` is the verified client. A definition from
  * `@dsys/raft/service` also runs on PBFT, unless it uses `this.now`, versions or migrations.
  *
+ * @typeParam C - The commands, by name.
  * @throws TypeError or RangeError if the definition is invalid, or has versions or a migration.
  * @example
  * ```ts

@@ -43,6 +43,7 @@ const NOT_A_CLIENT = '';
  * and a restored directory. It resolves once the member listens, without waiting for the others. A replacement first
  * waits for its approval.
  *
+ * @typeParam C - The commands, by name.
  * @throws StartupFailed if the directory is not a member's, its log is lost, or the port is in use.
  * @throws RangeError or TypeError if an option or the cluster file is invalid.
  * @example
