@@ -1168,6 +1168,9 @@ importers:
       '@dsys/wal':
         specifier: workspace:^
         version: link:../../packages/wal
+      '@nats-io/transport-node':
+        specifier: 'catalog:'
+        version: 3.4.0
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2

@@ -1,5 +1,5 @@
 /** A collector adds page views to its own sketches, and merges them into the service on request. */
-import { type Calls, NotApplied } from '@dsys/core/service';
+import { NotApplied, type ServiceCalls } from '@dsys/core/service';
 import { requestReply, type Transport } from '@dsys/transport';
 import { type analytics, emptySketches, mergeInto } from './analytics.js';
 

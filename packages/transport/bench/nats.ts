@@ -6,9 +6,9 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { Bench } from '@dsys/bench-kit';
+import { NATS_SERVER, NatsServer } from '@dsys/machine-kit/nats';
 import { openNats } from '@dsys/transport/nats';
 import { connect } from '@nats-io/transport-node';
-import { NATS_SERVER, NatsServer } from '../test/nats-server.js';
 import { roundTrips } from './round-trips.js';
 
 const FRAME_BYTES = 256;

@@ -1,10 +1,12 @@
 /** Runs against a real `nats-server`. Skipped if it is not installed, unless `DSYS_DEMAND=1` is set. */
+
+import { NATS_SERVER, NatsServer } from '@dsys/machine-kit/nats';
 import { connect } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openNats } from '../src/nats/index.js';
 import { transportCases } from '../src/testing/index.js';
 import { NATS, natsHarness } from './nats-harness.js';
-import { guardedBy, NATS_SERVER, NatsServer, ServedBroker } from './nats-server.js';
+import { guardedBy, ServedBroker } from './nats-server.js';
 import { until } from './tcp-network.js';
 
 const isDemanded = process.env['DSYS_DEMAND'] === '1';

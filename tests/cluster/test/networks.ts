@@ -2,13 +2,14 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import type { Program } from '@dsys/machine-kit';
+import { NATS_SERVER, NatsServer } from '@dsys/machine-kit/nats';
 import { freePort } from '@dsys/machine-kit/ports';
 import type { Transport } from '@dsys/transport';
 import { type MessagePortTransport, openMessagePorts } from '@dsys/transport/message-port';
 import { openNats } from '@dsys/transport/nats';
 import { openWebSocket, type WebSocketTransport } from '@dsys/transport/websocket';
+import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { WebSocket, WebSocketServer } from 'ws';
-import { NATS_SERVER, NatsServer, ServedBroker } from '../../../packages/transport/test/nats-server.js';
 
 export const IDS = ['n1', 'n2', 'n3'];
 /** All transports also list a node that can be added later. */
@@ -41,10 +42,16 @@ export async function tcp(): Promise<Network> {
 
 export async function nats(): Promise<Network> {
   const server = await NatsServer.start(NATS_SERVER!);
-  const broker = new ServedBroker(server);
-  cleanups.push(() => broker.close().finally(() => server.stop()));
-  let connections = 0;
-  const connection = () => broker.connect(`connection ${++connections}`);
+  const opened: NatsConnection[] = [];
+  cleanups.push(async () => {
+    for (const each of opened) await each.close();
+    await server.stop();
+  });
+  const connection = async () => {
+    const connected = await connect({ servers: server.address });
+    opened.push(connected);
+    return connected;
+  };
   const subjects =
     (clusterId: string): Open =>
     (self, peers) =>
