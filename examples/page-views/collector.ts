@@ -11,9 +11,8 @@ export interface PageView {
 export type CollectorRequest = { readonly type: 'record'; readonly views: PageView[] } | { readonly type: 'flush' };
 
 /** The clients of all three protocols have this type. */
-export interface AnalyticsClient {
-  readonly call: Calls<typeof analytics.commands>;
-  readonly query: Calls<typeof analytics.queries>;
+export interface AnalyticsClient
+  extends Pick<ServiceCalls<typeof analytics.commands, typeof analytics.queries>, 'call' | 'query'> {
   close(): Promise<void>;
 }
 
