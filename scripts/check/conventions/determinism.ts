@@ -32,7 +32,8 @@ export function noClockTimerOrRandom(repository: Repository): Finding[] {
     if (member.kind !== 'library') continue;
     const prefix = `${member.folder}/src/`;
     for (const file of repository.files) {
-      if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file) || mayDoIo(file.slice(prefix.length))) continue;
+      if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file)) continue;
+      if (mayDoIo(file.slice(prefix.length)) && !file.startsWith(`${prefix}service/replicated/`)) continue;
       const source = repository.source(file);
       for (const { name, why, position } of worldlyNames(source)) {
         findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: HAND_IT_IN });

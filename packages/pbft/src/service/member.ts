@@ -28,6 +28,7 @@ import type { SigningKey } from '../keys/index.js';
 import { isMember } from '../reconfiguration/epoch-change.js';
 import type { Transition } from '../reconfiguration/types.js';
 import type { MemberSettings } from './options.js';
+import { type ChecksumFile, ReplayVerifier } from './replay-verifier.js';
 import { Executor } from './replicated/executor.js';
 import { stateMachineOf } from './replicated/state-machine.js';
 import { memberHealth, observeMember } from './telemetry.js';
@@ -45,6 +46,8 @@ export interface MemberEnvironment {
   /** Resolves once the mark is durable. */
   markKeyUsed(): Promise<void>;
   readonly storage: Storage;
+  /** Without it, replays are not verified: a test cluster restarts a member with other code to make it lie. */
+  readonly checksumFile?: ChecksumFile;
   readonly transport: Transport;
   readonly clientTransport: WatchedTransport;
   readonly clock: Clock;
@@ -55,7 +58,7 @@ export interface MemberEnvironment {
 }
 
 export async function startMember(settings: MemberSettings, environment: MemberEnvironment): Promise<PbftMember> {
-  const { id, cluster, clock, credentials } = environment;
+  const { id, cluster, clock, credentials, checksumFile: file } = environment;
   const { handlers, accept, log, nodeOptions } = settings;
   const metrics = new MetricSet(settings.metrics, { 'dsys.cluster': cluster.name, 'dsys.node': id });
   const executor = new Executor({
@@ -71,7 +74,10 @@ export async function startMember(settings: MemberSettings, environment: MemberE
     onProgress: () => undefined,
     isUnverified: () => false,
   });
-  const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine: stateMachineOf(executor) });
+  const verifier = file && new ReplayVerifier(executor, { id, file, clock, log });
+  const stateMachine = verifier?.machine ?? stateMachineOf(executor);
+  const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine });
+  await verifier?.start(node, environment.signal);
   const stopServing = serveClients(node, environment.clientTransport);
   const events = new Emitter<Pick<ServiceEvents, 'closed'>>(['closed']);
   let closing: Promise<void> | undefined;
@@ -81,6 +87,7 @@ export async function startMember(settings: MemberSettings, environment: MemberE
     try {
       await node.close();
     } finally {
+      await verifier?.close(error);
       credentials.close();
       metrics.close();
       await environment.release();

@@ -5,12 +5,35 @@
  * are identical: a constant that a command has stored is no longer the constant in the code, so the next snapshot would
  * have other shared references. Every member therefore continues from its decoded checkpoint.
  */
-import type { StateMachine } from '@dsys/core';
+import type { Entry, StateMachine } from '@dsys/core';
+import { sha256 } from '@dsys/core/snapshots';
 import type { PbftEntry } from '../../types.js';
 import type { Executor } from './executor.js';
 
-export function stateMachineOf(executor: Executor): StateMachine {
+/** The SHA-256 of the encoded state directly after an entry. */
+export interface StateChecksum {
+  readonly index: number;
+  readonly checksum: string;
+  readonly isCheckpoint: boolean;
+}
+
+interface ReplayHooks {
+  /** The checksums from before the restart, by entry index. */
+  readonly expected: ReadonlyMap<number, string>;
+  onMismatch(index: number): never;
+  onChecksum(checksum: StateChecksum): void;
+  onExecuted(): void;
+}
+
+export interface ServiceMachine extends StateMachine {
+  /** Calls `onChecksum`, unless the state is a checkpoint, is invalid or cannot be serialized. It never rejects. */
+  reportChecksum(): Promise<void>;
+}
+
+export function stateMachineOf(executor: Executor, hooks?: ReplayHooks): ServiceMachine {
   const { runner } = executor;
+  /** The entry that produced the state. Null if the state was decoded, or if that entry has stopped the member. */
+  let index: number | null = null;
   /** Pending while the state is encoded or replaced, which takes many time slices. It never rejects. */
   let busy: Promise<void> | null = null;
 
@@ -25,24 +48,71 @@ export function stateMachineOf(executor: Executor): StateMachine {
   }
 
   async function load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    index = null;
     runner.state = await runner.serializer.load(chunks);
+  }
+
+  /** Returns the checksum of the chunks. */
+  async function encode(onChunk?: (chunk: Uint8Array) => void): Promise<string> {
+    let digest = sha256();
+    for await (const chunk of runner.serializer.snapshot()) {
+      digest = digest.update(chunk);
+      onChunk?.(chunk);
+    }
+    return digest.hex();
+  }
+
+  /** Returns null if the state cannot be serialized. That affects the member's health only at a checkpoint. */
+  async function currentChecksum(): Promise<string | null> {
+    const { error } = runner.serializer;
+    const checksum = await encode().catch(() => null);
+    runner.serializer.error = error;
+    return checksum;
+  }
+
+  function execute(entry: Entry): Uint8Array {
+    index = null;
+    const result = executor.execute(entry as PbftEntry);
+    index = entry.index;
+    hooks?.onExecuted();
+    return result;
+  }
+
+  async function executeAndVerify(entries: readonly Entry[], { expected, onMismatch }: ReplayHooks) {
+    const results: Uint8Array[] = [];
+    for (const entry of entries) {
+      results.push(execute(entry));
+      if (!expected.has(entry.index) || expected.get(entry.index) === (await currentChecksum())) continue;
+      index = null;
+      onMismatch(entry.index);
+    }
+    return results;
+  }
+
+  async function reportChecksum(): Promise<void> {
+    if (index === null) return;
+    const checksum = await currentChecksum();
+    if (checksum !== null) hooks?.onChecksum({ index, checksum, isCheckpoint: false });
   }
 
   async function checkpoint(): Promise<Uint8Array[]> {
     const chunks: Uint8Array[] = [];
-    for await (const chunk of runner.serializer.snapshot()) chunks.push(chunk);
+    const checksum = await encode((chunk) => chunks.push(chunk));
+    if (index !== null) hooks?.onChecksum({ index, checksum, isCheckpoint: true });
     await load(streamOf(chunks));
     return chunks;
   }
 
   return {
     apply(entries) {
-      const execute = (): Uint8Array[] => entries.map((entry) => executor.execute(entry as PbftEntry));
-      return busy === null ? execute() : busy.then(execute);
+      if (hooks !== undefined && entries.some((entry) => hooks.expected.has(entry.index)))
+        return exclusively(() => executeAndVerify(entries, hooks));
+      return busy === null ? entries.map(execute) : busy.then(() => entries.map(execute));
     },
     async *snapshot() {
       yield* await exclusively(checkpoint);
     },
+    reportChecksum: () => exclusively(reportChecksum),
     restore: (chunks) => exclusively(() => load(chunks)),
   };
 }

@@ -12,6 +12,7 @@ import { startMember } from '../member.js';
 import { MEMBER_OPTION_NAMES, memberSettingsOf } from '../options.js';
 import type { PbftDefinition, PbftFunctions } from '../replicated/types.js';
 import type { PbftMember, PbftMemberOptions } from '../types.js';
+import { openChecksumFile } from './checksum-file.js';
 import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.js';
 import { Directory, readClusterFile } from './directory.js';
 import { historyReply } from './history-exchange.js';
@@ -44,7 +45,8 @@ const NOT_A_CLIENT = '';
  * waits for its approval.
  *
  * @typeParam C - The commands, by name.
- * @throws StartupFailed if the directory is not a member's, its log is lost, or the port is in use.
+ * @throws StartupFailed if the directory is not a member's, its log is lost, the port is in use, or changed code
+ * replays the log differently.
  * @throws RangeError or TypeError if an option or the cluster file is invalid.
  * @example
  * ```ts
@@ -94,6 +96,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
     member = await startMember(settings, {
       ...{ id, cluster, clients, history, storage, transport, clientTransport, clock, signal, release },
       key: directory.key,
+      checksumFile: await openChecksumFile(directory, log),
       isKeyUsed: await directory.isKeyUsed(),
       markKeyUsed: () => directory.markKeyUsed(),
       credentials: directory.monitor({ owner: id, role: 'member', log }, (pair) => port.setCredentials(pair as never)),

@@ -1,0 +1,134 @@
+/**
+ * Detects code that replays the log differently than it first ran.
+ *
+ * A member records the SHA-256 of its encoded state: shortly after calls, at each checkpoint, and when it closes.
+ * Guarantee: after a restart, it neither passes a recorded index with another state, nor checkpoints that state.
+ *
+ * Unchanged code always matches, because only committed entries are executed, and the encoding is the one that all
+ * members must agree on in checkpoints. An index that a checkpoint or state transfer skips is never compared.
+ */
+import type { Clock, Log } from '@dsys/core/driver';
+import { StartupFailed } from '@dsys/core/service';
+import type { PbftNode } from '../driver/pbft-node.js';
+import type { Executor } from './replicated/executor.js';
+import { type ServiceMachine, type StateChecksum, stateMachineOf } from './replicated/state-machine.js';
+
+const MIN_DELAY_MS = 100;
+/** The pause after a checksum, as a multiple of its duration. Checksums thus take about 3% of the time. */
+const PAUSE_FACTOR = 32;
+/** A replay can cross the two checkpoints of the window, and a third whose stability was not on disk yet. */
+const MAX_CHECKPOINTS = 3;
+const POLL_MS = 5;
+
+export interface ChecksumFile {
+  readonly path: string;
+  /** The contents at the start, in ascending order of index. */
+  readonly saved: readonly StateChecksum[];
+  write(checksums: readonly StateChecksum[]): Promise<void>;
+}
+
+interface Context {
+  readonly id: string;
+  readonly file: ChecksumFile;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export class ReplayVerifier {
+  readonly machine: ServiceMachine;
+  private readonly context: Context;
+  /** Those of the latest checkpoints, and the last two. */
+  private checksums: readonly StateChecksum[];
+  private writing: Promise<void> = Promise.resolve();
+  private cancelTimer: (() => void) | null = null;
+  private delayMs = MIN_DELAY_MS;
+  private hasNewCalls = false;
+  private isRecording = false;
+
+  constructor(executor: Executor, context: Context) {
+    this.context = context;
+    this.checksums = context.file.saved;
+    this.machine = stateMachineOf(executor, {
+      expected: new Map(this.checksums.map(({ index, checksum }) => [index, checksum])),
+      onMismatch: (index) => this.refuse(index),
+      onChecksum: (checksum) => this.save(checksum),
+      onExecuted: () => {
+        this.hasNewCalls = true;
+        this.schedule();
+      },
+    });
+  }
+
+  /** Waits until the node has replayed its own log, and starts recording. If it rejects, the node is closed. */
+  async start(node: PbftNode, signal: AbortSignal | undefined): Promise<void> {
+    let failure = null as Error | null;
+    node.on('failed', (error) => (failure = error));
+    // The node reports its lag only after its first turn.
+    if (this.checksums.length > 0) await new Promise<void>((resolve) => this.context.clock.nextTurn(resolve));
+    while (failure === null && !signal?.aborted && node.status().lag.entries > 0) await this.pause();
+    if (failure !== null || signal?.aborted) {
+      await node.close().catch(() => undefined);
+      await this.close(failure);
+      throw failure?.cause instanceof StartupFailed ? failure.cause : (failure ?? signal?.reason);
+    }
+    this.isRecording = true;
+    this.schedule();
+  }
+
+  /** Call it after the node has stopped. It never rejects. */
+  async close(failure: Error | null): Promise<void> {
+    this.isRecording = false;
+    this.cancelTimer?.();
+    await this.machine.reportChecksum();
+    // A quorum has outvoted this state, so the correct code must not be held to it.
+    if (Object(failure?.cause).code === 'state-diverged') this.write([]);
+    await this.writing;
+  }
+
+  private schedule(): void {
+    if (this.isRecording && this.hasNewCalls)
+      this.cancelTimer ??= this.context.clock.wakeAfter(this.delayMs, () => void this.record());
+  }
+
+  private async record(): Promise<void> {
+    const { clock } = this.context;
+    const startMs = clock.now();
+    this.hasNewCalls = false;
+    await this.machine.reportChecksum();
+    this.delayMs = Math.max(MIN_DELAY_MS, PAUSE_FACTOR * (clock.now() - startMs));
+    await this.writing;
+    this.cancelTimer = null;
+    this.schedule();
+  }
+
+  private save(next: StateChecksum): void {
+    const last = this.checksums.at(-1);
+    // A replay must not replace a checksum that it has yet to reach.
+    if (last !== undefined && next.index < last.index) return;
+    if (next.index === last?.index && (last.isCheckpoint || !next.isCheckpoint)) return;
+    const kept = this.checksums.filter((each) => each.isCheckpoint).slice(-MAX_CHECKPOINTS);
+    // A restarted member needs its peers to commit the last slot again. It can reach the previous checksum alone.
+    if (last !== undefined && !last.isCheckpoint && last.index < next.index) kept.push(last);
+    this.write([...kept, next]);
+  }
+
+  private write(checksums: readonly StateChecksum[]): void {
+    const { id, file, log } = this.context;
+    this.checksums = checksums;
+    this.writing = this.writing
+      .then(() => (checksums === this.checksums ? file.write(checksums) : undefined))
+      .catch((error) => log('warn', 'the state checksum could not be saved', { node: id, error: String(error) }));
+  }
+
+  private refuse(index: number): never {
+    const { id, file } = this.context;
+    throw new StartupFailed(
+      'replay-mismatch',
+      `The state of ${id} at entry ${index} differs from its state before the restart, so state, a command or accept has changed, or is not deterministic. Restart with the previous code. To change the code, stop the clients and take a backup first, which forces a checkpoint. To accept that past calls get other results, delete ${file.path} and restart.`,
+    );
+  }
+
+  private pause(): Promise<void> {
+    return new Promise((resolve) => this.context.clock.wakeAfter(POLL_MS, resolve));
+  }
+}

@@ -1,0 +1,73 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeWith, OPENSSL } from '@dsys/machine-kit';
+import { expect, test } from 'vitest';
+import type { PbftMember } from '../../src/service.js';
+import { endOf } from '../../src/slots.js';
+import { MEMBERS } from './directories.js';
+import { setUp } from './tcp-cluster.js';
+
+const EVENTUALLY = { timeout: 20_000 };
+const EDITED = { commands: { add: (state: { count: number }) => (state.count += 10) } };
+const closeAll = (members: PbftMember[]) => Promise.all(members.map((member) => member.close()));
+
+async function afterTwoCalls(code = {}) {
+  const { root, cluster: file, start, open } = await setUp();
+  const cluster = { ...file, checkpointSlots: 8 };
+  const startAll = (more = {}) => Promise.all(MEMBERS.map((id) => start(id, { cluster, ...more })));
+  const members = await startAll(code);
+  const db = await open('alice', { cluster });
+  const path = join(root, 'n1/state-checksums.json');
+  await db.call.add();
+  const slot = Math.max(...members.map(({ node }) => node.status().executed));
+  const savedIndex = () => JSON.parse(readFileSync(path, 'utf8')).checksums.at(-1).index;
+  await expect.poll(savedIndex, EVENTUALLY).toBeGreaterThan(endOf(slot - 1));
+  await db.call.add();
+  const executed = () => new Set(members.map(({ node }) => node.status().executed));
+  await expect.poll(() => executed().size, EVENTUALLY).toBe(1);
+  return { members, db, startAll, path, startOne: (more: object) => start('n1', { cluster, ...more }) };
+}
+
+describeWith([OPENSSL], 'a restart of all members', () => {
+  test('with an edited command, accept or state is refused, and the old code starts again', async () => {
+    const { members, db, startAll, startOne } = await afterTwoCalls();
+    await closeAll(members);
+    for (const edit of [EDITED, { accept: () => false }, { state: { count: 5 } }])
+      await expect(startOne(edit)).rejects.toMatchObject({ name: 'StartupFailed', code: 'replay-mismatch' });
+    // This edit changes only the last call, which a member executes once a quorum is back.
+    const add = (state: { count: number }) => (state.count += state.count + 1);
+    const edited = await startAll({ commands: { add } });
+    const error = await new Promise((resolve) => {
+      for (const member of edited) member.on('closed', (event) => resolve(event.error));
+    });
+    expect(error).toMatchObject({ cause: { code: 'replay-mismatch' } });
+    await closeAll(edited);
+    await startAll();
+    expect(await db.call.add()).toBe(3);
+  });
+
+  test('with edited code succeeds after a backup', async () => {
+    const { members, db, startAll } = await afterTwoCalls();
+    await members[0]!.node.backup();
+    await expect.poll(() => members.every(({ node }) => node.status().stable > 0), EVENTUALLY).toBe(true);
+    await closeAll(members);
+    await startAll(EDITED);
+    expect(await db.call.add()).toBe(12);
+  });
+
+  test('repairs a command that made the state unserializable', async () => {
+    const add = (state: { count: number }) => Object.assign(state, ++state.count === 2 && { add }).count;
+    const { members, db, startAll } = await afterTwoCalls({ commands: { add } });
+    await closeAll(members);
+    await startAll();
+    expect(await db.call.add()).toBe(3);
+  });
+
+  test('ignores a torn checksum file', async () => {
+    const { members, db, startAll, path } = await afterTwoCalls();
+    await closeAll(members);
+    writeFileSync(path, readFileSync(path).subarray(0, -30));
+    await startAll();
+    expect(await db.call.add()).toBe(3);
+  });
+});
