@@ -221,6 +221,9 @@ importers:
       '@noble/hashes':
         specifier: ^2.4.0
         version: 2.4.0
+      '@peculiar/x509':
+        specifier: ^2.1.0
+        version: 2.2.0
       cli-progress:
         specifier: ^3.12.0
         version: 3.12.0
@@ -239,6 +242,9 @@ importers:
       fastest-levenshtein:
         specifier: ^1.0.16
         version: 1.0.16
+      reflect-metadata:
+        specifier: ^0.2.2
+        version: 0.2.2
       string-width:
         specifier: ^4.2.3
         version: 4.2.3

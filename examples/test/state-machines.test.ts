@@ -32,11 +32,10 @@ const perKey = (command: (key: string) => Uint8Array): Workload => ({
 const EXCERPTS: readonly (readonly [file: string, start: string, expression: string, workload: Workload])[] = [
   ['apps/docs/index.md', 'let value =', 'stateMachine', TEXT],
   ['apps/docs/guide/paxos.md', 'const words =', "listOf('n1')", TEXT],
-  ['apps/docs/guide/pbft.md', 'const ledgers =', "ledgerOf('n1')", TEXT],
   ['apps/docs/guide/raft-node.md', 'let text =', 'stateMachine', TEXT],
   ['apps/docs/guide/raft-node.md', 'let sum =', 'stateMachine', COUNT],
   ['packages/paxos/README.md', 'const counter = (count', 'counter()', COUNT],
-  ['packages/pbft/README.md', 'const counter = (count', 'counter()', COUNT],
+  ['apps/docs/guide/pbft-node.md', 'const counter = (count', 'counter()', COUNT],
   ['packages/core/src/buffered-snapshots.ts', 'const [encoder,', 'stateMachine', TEXT],
   ['examples/two-data-centres.ts', 'class Notice', 'withBufferedSnapshots(new Notice())', TEXT],
 ];
