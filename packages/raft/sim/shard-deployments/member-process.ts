@@ -106,8 +106,15 @@ export class MemberProcess {
     }
   }
 
-  /** Only an edited command, or a rollback while the shard has voted, may be refused. */
+  /** Only an edited command, a snapshot that it wrote, or a rollback while the shard has voted, may be refused. */
   private onFailure(error: unknown): void {
+    const { canary, fault, run } = this.site;
+    if (fault === 'edit' && this.env.id === canary && this.build === 'old' && hasCode(error, 'replay-mismatch')) {
+      // The canary was rolled back before it learned that it is outvoted. The error tells the operator to empty its disk.
+      run.inject(`crash ${canary} 0`);
+      run.inject(`wipe ${canary}`, 10_000);
+      return;
+    }
     const isMismatch = this.build === 'edited command' && hasCode(error, 'replay-mismatch');
     if (!isMismatch && !String(error).includes('has voted')) throw error;
     if (!isMismatch) this.site.refused.add(this.env.id);
