@@ -35,7 +35,7 @@ describeWith([OPENSSL], 'a restart of all members', () => {
     for (const edit of [EDITED, { accept: () => false }, { state: { count: 5 } }])
       await expect(startOne(edit)).rejects.toMatchObject({ name: 'StartupFailed', code: 'replay-mismatch' });
     // This edit changes only the last call, which a member executes once a quorum is back.
-    const add = (state: { count: number }) => (state.count += state.count + 1);
+    const add = (state: { count: number }) => (state.count = 2 * state.count + 1);
     const edited = await startAll({ commands: { add } });
     const error = await new Promise((resolve) => {
       for (const member of edited) member.on('closed', (event) => resolve(event.error));
