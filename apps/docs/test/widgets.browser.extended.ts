@@ -27,7 +27,6 @@ const MANUALS = [
   'glossary',
   'pool',
   'testing',
-  'tests-by-package',
 ];
 const OTHER_CONCEPTS = ['distributed-lock', 'leader-election', 'overview', 'quorum-store', 'shards', 'write-ahead-log'];
 

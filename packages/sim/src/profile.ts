@@ -53,7 +53,7 @@ export interface Profile {
   readonly fullDisk: Recurring | null;
   /** Hung disk, which delays flushes. */
   readonly hungDisk: Recurring | null;
-  /** Failed flush. The node stops and restarts as after a crash. */
+  /** Failed flush. The node stops and restarts as after a crash. The failed write's records may still be present. */
   readonly ioError: Recurring | null;
   /** Maximum clock drift in either direction, in parts per million. */
   readonly driftPpm: number;

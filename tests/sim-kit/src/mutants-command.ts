@@ -111,7 +111,7 @@ Exit codes: 0 no violation without a mutant and at least 95 % of detectable muta
 130 interrupted (partial results are written).
 
   npm run mutants -- raft --only R3,R17 --seconds 20
-  npm run mutants -- raft --out docs/raft-mutation-report.md
-  npm run mutants -- raft --out docs/raft-mutation-report.md --survivors      resumes from that report`,
+  npm run mutants -- raft --out report.md
+  npm run mutants -- raft --out report.md --survivors      resumes from that report`,
     );
 }

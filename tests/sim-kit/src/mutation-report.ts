@@ -92,7 +92,7 @@ Simulation detected **${fell} of ${fell + survived}** mutants that were tried an
 assertion that held in ${SURELY} seeds without the mutant and in none with it. Another ${unshowable} cannot be exposed by any schedule, for the reason in their row.
 Without a mutant, ${seeds} seeds with ${events.toLocaleString('en')} events found ${found === null ? 'no violation' : 'a violation'}.
 
-Written by \`npm run mutants -- ${name} --out docs/${name}-mutation-report.md\`.
+Written by \`npm run mutants -- ${name} --out FILE\`.
 
 ${cells(['ID', 'Mutant', 'Test', 'Simulation', 'Violation or reason'])}${cells(['---', '---', '---', '--:', '---'])}${table.join('')}`;
 }

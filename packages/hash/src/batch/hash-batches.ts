@@ -22,8 +22,8 @@ type Visit = (lanes: Uint32Array, count: number) => void;
  * through unchanged. `visit` and the iterable may call `hashBatches` again. Do not modify typed arrays or packed keys
  * during the call.
  *
- * @param visit - Receives `count` hashes: `lanes[2 * i]` is the lower half of hash i, and `lanes[2 * i + 1]` the upper
- * half. `lanes` is valid only until `visit` returns.
+ * @param visit - Receives `count` hashes (at most 2,048): `lanes[2 * i]` is the lower half of hash i, and
+ * `lanes[2 * i + 1]` the upper half. `lanes` is valid only until `visit` returns.
  * @returns The number of keys.
  * @throws TypeError or RangeError if a key is invalid. Earlier chunks have already been delivered.
  * @throws TypeError `keys-type` if `keys` is a single string or `Uint8Array`.
