@@ -3,6 +3,9 @@
  * {@link checkCodec} runs them all. Runs are deterministic for a given seed, and a failure prints a call that
  * reproduces it.
  *
+ * The tests cover round trips, canonical encoding, stable output, input at any offset, truncation, bit flips, overlong
+ * varints, inflated lengths, trailing bytes, random input, random edits and excessive allocation.
+ *
  * @module
  */
 export { type BrokenDetails, CodecLawBroken } from './broken.js';
