@@ -2,12 +2,18 @@
 
 const GROUPS = [
   'Start',
+  'Hash ring',
+  'Sketches',
+  'Transport and consensus',
+  'Replicated services',
+  'Key-value store and locks',
+  'Operations',
+  'Testing',
+  'Theory',
+  'Advanced',
   'Recipes',
   'Hashing and sketches',
   'Consensus',
-  'Theory',
-  'Testing',
-  'Operations',
   'Package reference',
 ];
 

@@ -17,7 +17,7 @@ describe('groups', () => {
   });
 
   test('a missing or unknown group is an error that names the page and the valid groups', () => {
-    expect(() => inGroups([page('a', undefined)])).toThrow(/\/guide\/a\.html has no group.*Start, Recipes/);
+    expect(() => inGroups([page('a', undefined)])).toThrow(/\/guide\/a\.html has no group.*Start, Hash ring/);
     expect(() => inGroups([page('a', 'Misc')])).toThrow('unknown group "Misc"');
   });
 
