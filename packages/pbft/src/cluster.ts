@@ -61,7 +61,7 @@ export interface PbftCluster {
   /**
    * Number of slots between checkpoints. Each checkpoint takes a snapshot.
    *
-   * @defaultValue 128
+   * @defaultValue 128. In a service's `cluster.json`, it is 1,024 for four members, and less for more.
    */
   readonly checkpointSlots?: number;
   /**

@@ -77,7 +77,8 @@ export interface RaftOptions {
   /**
    * Enables lease reads: the leader serves reads without a heartbeat round while no other node can have been elected.
    * `maxDriftPpm` is the maximum clock drift between nodes, in parts per million. All nodes need `checkQuorum` and the
-   * same election timeout.
+   * same election timeout. After a system suspend or a change of the wall clock, a leader has no lease until the next
+   * heartbeat round.
    *
    * @defaultValue `null` (disabled)
    */
@@ -164,7 +165,8 @@ export interface RaftOptions {
   /**
    * Whether to continue from the intact part of a corrupted log without repair. This is unsafe: acknowledged entries
    * are lost, and the node may vote twice in a term. Use it only for a single voter, or if a majority is corrupted and
-   * no node can supply the lost entries.
+   * no node can supply the lost entries. If a persistent state machine has applied entries that the log has lost, the node
+   * does not start. Restart it with an empty state machine.
    *
    * @defaultValue `false`
    */

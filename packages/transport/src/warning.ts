@@ -21,7 +21,8 @@ export interface UnreachablePeer {
 
 /**
  * Two processes use the same node ID, for example because a machine was cloned or a node was started twice. The newer
- * process stays connected, and the older one is rejected while that lasts. The warning clears 30 seconds after the last
+ * process stays connected, and the older one is rejected while that lasts. Over NATS, both processes receive that ID's
+ * messages and break each other's connections, so neither is reliable. The warning clears 30 seconds after the last
  * rejection.
  */
 export interface DuplicateNodeId {

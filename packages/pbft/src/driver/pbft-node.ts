@@ -63,7 +63,8 @@ export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftTy
   /** The authorized clients. They must be the same on all replicas. */
   readonly clients: Clients;
   /**
-   * Number of worker threads that verify signatures, 0 to 64. With 0, the main thread verifies them.
+   * Number of worker threads that verify signatures, 0 to 64. With 0, the main thread verifies them. It also takes
+   * over if a worker crashes, or if Node's permission model forbids workers.
    *
    * @defaultValue the number of processors minus one, within 1 to 4; 0 in runtimes without `node:worker_threads`
    */
