@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
-test('the driver guide’s excerpt of the ping counter matches its source', () => {
+test('the protocol guide’s excerpt of the ping counter matches its source', () => {
   const worked = read('../ping-counter/core.ts');
-  const guide = read('../../apps/docs/guide/core-driver.md');
+  const guide = read('../../apps/docs/guide/how-a-protocol-runs.md');
   const fragments = [...guide.matchAll(/^```ts fragment: .* in core\.ts\n([\s\S]*?)^```/gm)];
   expect(fragments.length).toBe(1);
   for (const [, lines] of fragments)

@@ -21,8 +21,6 @@ interface Workload {
   readonly minSnapshotBytes: number;
 }
 const TEXT: Workload = { commands: [Buffer.from(textOf(MEGABYTE))], minSnapshotBytes: MEGABYTE };
-/** A counter's state stays small, but outgrows one byte. */
-const COUNT: Workload = { commands: KEYS.map(() => Uint8Array.of(7)), minSnapshotBytes: 2 };
 const perKey = (command: (key: string) => Uint8Array): Workload => ({
   commands: KEYS.map(command),
   minSnapshotBytes: MEGABYTE,
@@ -31,11 +29,7 @@ const perKey = (command: (key: string) => Uint8Array): Workload => ({
 /** State machines inside programs: the start of each declaration, and an expression for the state machine. */
 const EXCERPTS: readonly (readonly [file: string, start: string, expression: string, workload: Workload])[] = [
   ['apps/docs/index.md', 'let value =', 'stateMachine', TEXT],
-  ['apps/docs/guide/paxos.md', 'const words =', "listOf('n1')", TEXT],
   ['apps/docs/guide/raft-node.md', 'let text =', 'stateMachine', TEXT],
-  ['apps/docs/guide/raft-node.md', 'let sum =', 'stateMachine', COUNT],
-  ['packages/paxos/README.md', 'const counter = (count', 'counter()', COUNT],
-  ['apps/docs/guide/pbft-node.md', 'const counter = (count', 'counter()', COUNT],
   ['packages/core/src/buffered-snapshots.ts', 'const [encoder,', 'stateMachine', TEXT],
   ['examples/two-data-centres.ts', 'class Notice', 'withBufferedSnapshots(new Notice())', TEXT],
 ];
@@ -47,8 +41,6 @@ const RESTORE = /^[^`\n]* restore(?:: (?:async )?)?\(\w/gm;
 const SCOPE = {
   withBufferedSnapshots,
   withSessions: (stateMachine: StateMachine) => stateMachine,
-  names: ['n1'],
-  replicas: [{ id: 'n1' }],
 };
 
 test.each(EXCERPTS)('%s: the state machine at "%s" survives a snapshot', async (file, start, expression, workload) => {

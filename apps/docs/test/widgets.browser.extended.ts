@@ -230,7 +230,7 @@ describeWith([CHROMIUM], 'the widgets in a browser', () => {
 
   test('a widget loads only in view, moves no text, and animates unless motion is reduced', async () => {
     const { page, close } = await openPage(site);
-    await visitWithoutTime(page, `${site.url}guide/raft-step-by-step.html`);
+    await visitWithoutTime(page, `${site.url}guide/raft.html`);
     expect(await page.locator('[data-widget=raft-partition] .waiting').count()).toBe(1);
     const before = await boxOf(page.locator('.vp-doc'));
     const widget = await scrollTo(page, 'raft-partition');

@@ -42,7 +42,7 @@ function childByTheFormulas({ a, b, c, counter }: Random, label: string): Genera
 }
 
 describe('a seed', () => {
-  // Printed by a C program of ten lines, with uint32_t and the formulas in guide/core-driver.md.
+  // Printed by a C program of ten lines, with uint32_t and the formulas in guide/formats.md.
   test.each([
     [0, [4216505632, 947923937, 2491578854, 3964400089]],
     [1, [1779833415, 2026416846, 1661539736, 2729060721]],

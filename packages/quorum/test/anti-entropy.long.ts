@@ -1,4 +1,4 @@
-/** Measures the anti-entropy traffic that the README reports. */
+/** Measures the anti-entropy traffic between two replicas that differ in a few keys. */
 import { expect, test } from 'vitest';
 import { encodeRecords } from '../src/codec/records.js';
 import { Harness } from './harness.js';

@@ -138,7 +138,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     settings: 'openKv() on 3 machines, register() in each instance, and discover() in its clients',
     experiment: {
       text: 'Read how leases keep a list of live instances.',
-      link: 'guide/consensus-in-practice.html#coordination-and-service-discovery',
+      link: 'guide/raft-versus-paxos.html#coordination-and-service-discovery',
     },
   },
   once: {
