@@ -78,7 +78,7 @@ export interface RaftOptions {
    * Enables lease reads: the leader serves reads without a heartbeat round while no other node can have been elected.
    * `maxDriftPpm` is the maximum clock drift between nodes, in parts per million. All nodes need `checkQuorum` and the
    * same election timeout. After a system suspend or a change of the wall clock, a leader has no lease until the next
-   * heartbeat round.
+   * heartbeat round. Do not use lease reads in a virtual machine whose host pauses both clocks, which is not detected.
    *
    * @defaultValue `null` (disabled)
    */
