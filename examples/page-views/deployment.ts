@@ -22,8 +22,7 @@ const name = 'page-views';
 export function startMember({ protocol, folder, members }: Deployment, id: string): Promise<{ leader: string | null }> {
   const dir = join(folder, id);
   if (protocol === 'pbft') return pbft.replicate({ ...analytics, accept, cluster: join(folder, 'cluster.json'), dir });
-  // Registered types need format level 5.
-  const options = { ...analytics, name, id, members, dir, maxFormatLevel: 5 };
+  const options = { ...analytics, name, id, members, dir };
   return protocol === 'raft' ? raft.replicate(options) : paxos.replicate(options);
 }
 

@@ -8,7 +8,7 @@ const { id, dir, members } = JSON.parse(process.argv[2]!) as {
   members: Record<string, string>;
 };
 process.on('disconnect', () => process.exit());
-const settings = { name: 'views', maxFormatLevel: 5, checkIntervalMs: 100, timeoutMs: 300_000, log: () => undefined };
+const settings = { name: 'views', checkIntervalMs: 100, timeoutMs: 300_000, log: () => undefined };
 const db = await replicate({ ...pageViews, ...settings, id, dir, members });
 let hasDiverged = false;
 db.on('diverged', () => {

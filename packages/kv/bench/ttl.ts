@@ -11,7 +11,7 @@ import { Members } from './members.js';
 const [count, periodMs] = process.argv.includes('--quick') ? [10_000, 3_000] : [1_000_000, 70_000];
 const MAX_PERCENT = 5;
 const folder = await mkdtemp(join(process.cwd(), '.bench-'));
-const members = await Members.start(folder, { maxFormatLevel: 5 });
+const members = await Members.start(folder);
 
 /** Returns the percentage of a core that the leader uses during one period. */
 async function measure(title: string): Promise<number> {

@@ -6,14 +6,14 @@ import { shardedBank, shardedBankWithCurrency } from './shards-services.js';
 
 const [id, folder, json] = process.argv.slice(2) as [string, string, string];
 const shards = JSON.parse(json) as Record<string, string>[];
-const options = { name: 'bench', id, shards, activation: 'manual', maxFormatLevel: 5, log: () => undefined } as const;
+const options = { name: 'bench', id, shards, activation: 'manual', log: () => undefined } as const;
 const start = (definition: DefinedSharded) =>
   Promise.all(
     shards.map((_, shard) => replicateShard(definition, { ...options, shard, dir: join(folder, `${shard}`) })),
   );
 
 let members = await start(shardedBank);
-for (const member of members) while (member.status().formatLevel.active < options.maxFormatLevel) await setTimeout(50);
+for (const member of members) while (member.status().formatLevel.active < member.status().formatLevel.max) await setTimeout(50);
 
 process.on('message', async (request) => {
   if (request === 'deploy') {

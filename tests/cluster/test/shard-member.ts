@@ -13,7 +13,7 @@ export type MemberRequest =
 
 const { httpPort, service, ...options } = JSON.parse(process.argv[2]!);
 const nodeOptions = { heartbeatMs: 200, electionTimeoutMs: { min: 800, max: 1600 } };
-const member = await replicateShard(bank, { ...service, ...options, nodeOptions, maxFormatLevel: 5 });
+const member = await replicateShard(bank, { ...service, ...options, nodeOptions });
 const db = await connectSharded(bank, service);
 
 async function handle(request: MemberRequest): Promise<unknown> {

@@ -18,7 +18,6 @@ test('no correct member is excluded during or after the upgrade, but an edited o
   const start = async (id: string, version: Version, copies = 1) => {
     const member = await apis[version].replicateOnRaft({
       ...definitionWith(copies),
-      ...(version === 'current' && { maxFormatLevel: 5 }),
       name: 'divergence',
       id,
       dir: `${folder}/${id}`,

@@ -29,7 +29,6 @@ test('it can roll back until format level 5, and then compacts its log again', a
       log: () => undefined,
       timeoutMs: NO_TIMEOUT_MS,
       checkIntervalMs: 100,
-      maxFormatLevel: version === 'current' ? 5 : 4,
       nodeOptions: { snapshotAfterBytes: 4_096 },
       state: { next: null } as Link,
       commands: { grow, pad: (_, padding: Uint8Array) => padding.length },

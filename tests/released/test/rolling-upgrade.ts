@@ -16,7 +16,7 @@ export type Apis = Readonly<Record<Version, typeof api>>;
 /** What a member runs. */
 export interface Deployment {
   readonly version: Version;
-  readonly maxFormatLevel?: number;
+  readonly maxFormatLevel?: number | undefined;
   /** Whether the application has a second version of its command, which prevents a rollback once it is active. */
   readonly hasNewCommand?: boolean;
 }
@@ -25,6 +25,8 @@ export interface Plan {
   readonly apis: Apis;
   /** The version that creates the cluster. */
   readonly createdBy: Version;
+  /** The `maxFormatLevel` of the members that create it. */
+  readonly createdAtLevel?: number;
   /** Each step restarts one member. If it has a format level, all members must then reach that level. */
   readonly steps: readonly (readonly [id: string, deployment: Deployment, formatLevel?: number])[];
 }
@@ -98,7 +100,8 @@ export class RollingUpgrade<M extends Member> {
       await rm(cluster.folder, { recursive: true, force: true });
     });
     await Promise.all(THREE.map((id) => createLog(plan, join(cluster.folder, id))));
-    await Promise.all(THREE.map((id) => cluster.startMember(id, { version: plan.createdBy })));
+    const first = { version: plan.createdBy, maxFormatLevel: plan.createdAtLevel };
+    await Promise.all(THREE.map((id) => cluster.startMember(id, first)));
     return cluster;
   }
 

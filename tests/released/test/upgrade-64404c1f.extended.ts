@@ -7,17 +7,17 @@ import { checkDivergence } from './upgrade-tests.js';
 import { apis, testServices } from './upgrade-tests-64404c1f.js';
 
 const RELEASED: Deployment = { version: 'released' };
-const CURRENT: Deployment = { version: 'current' };
-const LEVEL_5: Deployment = { version: 'current', maxFormatLevel: 5, hasNewCommand: true };
+const LEVEL_4: Deployment = { version: 'current', maxFormatLevel: 4 };
+const LEVEL_5: Deployment = { version: 'current', hasNewCommand: true };
 
 /** n1 is rolled back after the whole cluster has been upgraded. It then keeps the others at level 4 until it returns. */
 const UPGRADE: Plan = {
   apis,
   createdBy: 'released',
   steps: [
-    ['n1', CURRENT, 4],
-    ['n2', CURRENT, 4],
-    ['n3', CURRENT, 4],
+    ['n1', LEVEL_4, 4],
+    ['n2', LEVEL_4, 4],
+    ['n3', LEVEL_4, 4],
     ['n1', RELEASED, 4],
     ['n2', LEVEL_5, 4],
     ['n3', LEVEL_5, 4],
@@ -37,7 +37,7 @@ test('the release reads a new directory without help from peers, and refuses it 
   async function incrementTwice(version: Version, options: Pick<Deployment, 'maxFormatLevel'> = {}): Promise<number> {
     const member = await apis[version].replicateOnRaft({ ...counter, ...common, ...options, create: 'if-all-empty' });
     try {
-      await until(() => member.status().formatLevel.active >= (options.maxFormatLevel ?? 4));
+      await until(() => member.status().formatLevel.active >= member.status().formatLevel.max);
       await member.call.increment();
       await member.snapshot();
       return await member.call.increment();
@@ -45,9 +45,9 @@ test('the release reads a new directory without help from peers, and refuses it 
       await member.close();
     }
   }
-  expect(await incrementTwice('current')).toBe(2);
+  expect(await incrementTwice('current', { maxFormatLevel: 4 })).toBe(2);
   expect(await incrementTwice('released')).toBe(4);
-  expect(await incrementTwice('current', { maxFormatLevel: 5 })).toBe(6);
+  expect(await incrementTwice('current')).toBe(6);
   await expect(incrementTwice('released')).rejects.toThrow(/format level|newer/);
-  expect(await incrementTwice('current', { maxFormatLevel: 5 })).toBe(8);
+  expect(await incrementTwice('current')).toBe(8);
 });

@@ -30,7 +30,11 @@ export function testServices(plan: Plan): void {
 
   // The quorum store has no format level to raise.
   test('openQuorum() loses no write', () =>
-    checkQuorum({ ...plan, steps: plan.steps.filter(([, { maxFormatLevel }]) => maxFormatLevel === undefined) }));
+    checkQuorum({
+      apis: plan.apis,
+      createdBy: plan.createdBy,
+      steps: plan.steps.filter(([, { hasNewCommand }]) => !hasNewCommand).map(([id, { version }]) => [id, { version }]),
+    }));
 }
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */

@@ -3,13 +3,13 @@ import { gate, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario }
 import { IDS } from './virtual-cluster.js';
 
 const HELD = { maxFormatLevel: 1 };
-const UNHELD = { maxFormatLevel: 4 };
+const UNHELD = { maxFormatLevel: 5 };
 /** Longer than the pause between two rounds. */
 const ROUND_MS = 2_500;
 
 const levels = (s: Scenario, ids = IDS) => ids.map((id) => s.member(id).status().formatLevel.active);
 const waitingFor = (s: Scenario) => s.member(s.leader()).status().formatLevel.waitingFor;
-const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === 4));
+const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === 5));
 const warnings = (s: Scenario, id: string) => s.health(id).warnings.filter(({ code }) => code.startsWith('format'));
 const hasGuard = async (s: Scenario, id: string) =>
   (await s.storage(id).snapshots.list()).some(({ name }) => name.endsWith('Infinity'));
@@ -31,7 +31,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     return { s, old, other };
   }
 
-  test('a new cluster rises to level 4, which survives a snapshot and reaches an emptied disk', async () => {
+  test('a new cluster rises to level 5, which survives a snapshot and reaches an emptied disk', async () => {
     const s = await scenario(protocol, { nodeOptions: { keepBytes: 0 } });
     await raised(s);
     for (const id of IDS) s.member(id).node.takeSnapshot();
@@ -41,8 +41,8 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await s.run(s.start('n1', HELD));
     await s.wipe('n2');
     await s.run(s.start('n2', HELD));
-    expect(levels(s)).toEqual([4, 4, 4]);
-    expect(s.member('n3').status().formatLevel).toEqual({ active: 4, supported: 5, max: 4, waitingFor: [] });
+    expect(levels(s)).toEqual([5, 5, 5]);
+    expect(s.member('n3').status().formatLevel).toEqual({ active: 5, supported: 5, max: 5, waitingFor: [] });
     expect(warnings(s, 'n3')).toEqual([]);
     expect(warnings(s, 'n1')).toMatchObject([{ code: 'format-level-exceeded' }]);
   });
@@ -164,13 +164,13 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     else await s.wipe(id);
     actAsFirstRelease(s, id);
     const node = s.startInBackground(id);
-    const problem = `the cluster uses format level 4, but "${id}" runs an older release. Upgrade "${id}"`;
+    const problem = `the cluster uses format level 5, but "${id}" runs an older release. Upgrade "${id}"`;
     await s.until(() => s.logs.some((line) => line.startsWith('waiting for') && line.includes(problem)));
     await s.advance(500);
     expect(node.isReady).toBe(false);
     expect(s.logs.filter((line) => line.startsWith(`refused a node: ${problem}`))).toHaveLength(1);
     actAsFirstRelease(s);
-    expect((await s.run(node.started)).status().formatLevel.active).toBe(4);
+    expect((await s.run(node.started)).status().formatLevel.active).toBe(5);
   });
 
   test.each([

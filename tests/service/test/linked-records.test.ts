@@ -72,7 +72,7 @@ test('a deep state and a deep result wait for format level 5, and a deep argumen
   await s.run(call.grow(600));
   await expect(s.run(call.whole())).rejects.toThrow('nested deeper than 500 levels. Use JSON values');
   for (const id of IDS) {
-    await expect(s.run(s.member('n1').snapshot())).rejects.toThrow('set maxFormatLevel to 5');
+    await expect(s.run(s.member('n1').snapshot())).rejects.toThrow('remove the maxFormatLevel option');
     await s.run(s.start(id, { maxFormatLevel: 5 }));
   }
   await s.until(() => IDS.every((id) => s.member(id).status().formatLevel.active === 5));
@@ -84,7 +84,7 @@ test('a deep state and a deep result wait for format level 5, and a deep argumen
 
 test('a deep initial state requires format level 5', async () => {
   const s = await scenario('Raft', { ...linked, state: listOf(600), ids: ['n1'], isStarted: false });
-  await expect(s.run(s.start('n1', { maxFormatLevel: 4 }))).rejects.toThrow('Set maxFormatLevel to 5');
+  await expect(s.run(s.start('n1', { maxFormatLevel: 4 }))).rejects.toThrow('Remove the maxFormatLevel option');
   const db = await s.run(s.start('n1', { maxFormatLevel: 5 }));
   expect(await s.run(db.as(linked).query.length())).toBe(600);
 });

@@ -80,7 +80,7 @@ export const serveOptions = (): Option[] => [
     ),
     integerOption(
       '--max-format-level <n>',
-      'highest format level to allow; 1 keeps a rollback to release 0.1 possible, 2 to 0.2, and 3 to 0.3; 5 is not final (default: 4)',
+      'highest format level to allow; level N keeps a rollback to release 0.N possible (default: 5)',
       1,
       5,
     ),

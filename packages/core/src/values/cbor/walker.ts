@@ -33,7 +33,7 @@ interface Frame {
 /** Sessions store the errors of results, so their messages in the basic format must never change. */
 const USE_BUILT_INS = 'Use JSON values, Map, Set, Date, bigint or Uint8Array.';
 const REGISTER_CLASS = "A class must be in the definition's types, on all members.";
-const RAISE_LEVEL = `Linked records count as nested. Format level ${FULL_VALUES_LEVEL} has no such limit: upgrade all members, and set maxFormatLevel to ${FULL_VALUES_LEVEL}.`;
+const RAISE_LEVEL = `Linked records count as nested. Format level ${FULL_VALUES_LEVEL} has no such limit: upgrade all members, and remove the maxFormatLevel option.`;
 /** A path through linked records is cut to this many steps at each end. */
 const PATH_END_STEPS = 5;
 
