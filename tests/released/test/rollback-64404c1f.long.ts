@@ -4,4 +4,9 @@ import { THREE } from './clusters-89dfd511.js';
 import { apis, testServices } from './upgrade-tests-64404c1f.js';
 
 describe('a rollback of all members', () =>
-  testServices({ apis, createdBy: 'current', createdAtLevel: 4, steps: THREE.map((id) => [id, { version: 'released' }, 4]) }));
+  testServices({
+    apis,
+    createdBy: 'current',
+    createdAtLevel: 4,
+    steps: THREE.map((id) => [id, { version: 'released' }, 4]),
+  }));

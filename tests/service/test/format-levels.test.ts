@@ -83,7 +83,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     expect(warnings(s, old)).toEqual([]);
   });
 
-  test('a member that has announced level 4 and then stops can return with release 0.1', async () => {
+  test('a member that has announced level 5 and then stops can return with release 0.1', async () => {
     const { s, other } = await mixedCluster();
     await s.advance(500);
     await s.run(s.crash(other));
@@ -157,7 +157,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     expect(db.node.status().lastIndex).toBe(lastIndex);
   });
 
-  test.each(['n4', 'n3'])('at level 4, the empty disk of %s is admitted only after an upgrade', async (id) => {
+  test.each(['n4', 'n3'])('at level 5, the empty disk of %s is admitted only after an upgrade', async (id) => {
     const s = await scenario(protocol);
     await raised(s);
     if (id === 'n4') await s.run(s.member('n1').members.add(id, id));
@@ -177,7 +177,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     ['does not answer', null, 'the leader cannot reach "n2" at n2'],
     ['is not the process that answers', { diskId: 'another' }, 'the leader cannot reach "n2" at n2'],
     ['supports only an earlier level', { supported: 2 }, '"n2" runs an older release'],
-  ])('at level 4, a new node is not admitted if it %s', async (_, change, problem) => {
+  ])('at level 5, a new node is not admitted if it %s', async (_, change, problem) => {
     const s = await scenario(protocol, { ids: ['n1'] });
     await raised(s, ['n1']);
     await s.run(s.member('n1').members.add('n2', 'n2'));
