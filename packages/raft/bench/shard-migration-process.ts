@@ -13,7 +13,8 @@ const start = (definition: DefinedSharded) =>
   );
 
 let members = await start(shardedBank);
-for (const member of members) while (member.status().formatLevel.active < member.status().formatLevel.max) await setTimeout(50);
+for (const member of members)
+  while (member.status().formatLevel.active < member.status().formatLevel.max) await setTimeout(50);
 
 process.on('message', async (request) => {
   if (request === 'deploy') {

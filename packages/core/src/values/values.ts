@@ -5,7 +5,7 @@
  *
  * These functions run without a pause. `state-serializer.ts` runs the same codec in time slices.
  */
-import { Decoder } from './cbor/decoder.js';
+import { Decoder, type ValueCheck } from './cbor/decoder.js';
 import { Encoder } from './cbor/encoder.js';
 import { isObject } from './cbor/format.js';
 import { Scanner } from './cbor/scanner.js';
@@ -64,8 +64,12 @@ export function decodeValue(bytes: Uint8Array, format?: ValueFormat): unknown {
 }
 
 /** Like {@link decodeValue}, for the bytes from an offset on. Creating a view would cost as much as decoding a small value. */
-export const decodeValueAt = (bytes: Uint8Array, start: number, format?: ValueFormat): unknown =>
-  Decoder.decodeWhole(bytes, start, format);
+export const decodeValueAt = (
+  bytes: Uint8Array,
+  start: number,
+  format?: ValueFormat,
+  checkShared?: ValueCheck,
+): unknown => Decoder.decodeWhole(bytes, start, format, checkShared);
 
 /** Whether every release can decode these bytes. */
 export function isInBasicFormat(bytes: Uint8Array): boolean {

@@ -24,6 +24,9 @@ interface Frame {
 /** Short arrays are cut from this one, because V8 reserves 17 slots when an empty array first grows. */
 const SHORT_ARRAY: readonly unknown[] = /* @__PURE__ */ Array.from({ length: 16 }, () => 0);
 
+/** Throws if a decoded value is not acceptable. */
+export type ValueCheck = (value: unknown) => void;
+
 export class Decoder {
   private readonly format: ValueFormat;
   private value: unknown;
@@ -40,11 +43,17 @@ export class Decoder {
     this.format = format;
   }
 
-  /** Decodes a value that extends from the offset `start` to the end of the bytes. */
-  static decodeWhole(bytes: Uint8Array, start: number, format?: ValueFormat): unknown {
+  /**
+   * Decodes a value that extends from the offset `start` to the end of the bytes.
+   *
+   * @param checkShared - Called with the value if it has shared objects.
+   */
+  static decodeWhole(bytes: Uint8Array, start: number, format?: ValueFormat, checkShared?: ValueCheck): unknown {
     const decoder = new Decoder(format);
     decoder.decode(bytes, start);
-    return decoder.end();
+    const value = decoder.end();
+    if (decoder.shared.length > 0) checkShared?.(value);
+    return value;
   }
 
   /**
