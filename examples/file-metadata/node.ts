@@ -1,4 +1,4 @@
-/** One member of the metadata service. Its environment is the same on every start; see the container guide. */
+/** One member of the metadata service. Its environment is the same on every start. */
 import { replicate } from '@dsys/raft/service';
 import { metadata } from './metadata.js';
 

@@ -1,4 +1,4 @@
-/** Runs the deployments of the container guide as local processes. A PID namespace replaces the container engine. */
+/** Runs the configurations of the deployment guide as local processes. A PID namespace replaces the container engine. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,9 +11,9 @@ import { connect } from '@dsys/raft/service';
 import { build } from 'esbuild';
 import { beforeAll, expect, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import type { metadata } from '../file-metadata/metadata.js';
+import { writeGuideFiles } from './guide-project.js';
 
-const page = readFileSync(new URL('../../apps/docs/guide/containers.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../apps/docs/guide/deploying.md', import.meta.url), 'utf8');
 const fences = (language: string) =>
   Array.from(page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms')), ([, text]) => text!);
 const [unit, dockerfile, compose, kubernetes] = [
@@ -27,22 +27,29 @@ const folder = newFolder('containers-');
 const SECRET = '0123456789abcdef0123456789abcdef';
 
 beforeAll(async () => {
-  expect(page).toContain('esbuild file-metadata/node.ts --bundle --platform=node --format=esm --outfile=node.mjs');
+  expect(page).toContain('esbuild member.mjs --bundle --platform=node --format=esm --outfile=bundle.mjs');
+  writeGuideFiles(folder, 'deploying');
   await build({
-    entryPoints: [fileURLToPath(new URL('../file-metadata/node.ts', import.meta.url))],
+    entryPoints: [join(folder, 'member.mjs')],
+    nodePaths: [fileURLToPath(new URL('../node_modules', import.meta.url))],
     bundle: true,
     platform: 'node',
     format: 'esm',
-    outfile: join(folder, 'node.mjs'),
+    outfile: join(folder, 'bundle.mjs'),
     conditions: ['@dsys/source'],
   });
 });
 
 testWith([SYSTEMD], 'systemd accepts the unit file', () => {
-  const file = join(folder, 'metadata.service');
+  const file = join(folder, 'guests.service');
   writeFileSync(file, unit!.replace('/usr/bin/node', process.execPath));
   expect(execFileSync(pathOf(SYSTEMD), ['verify', '--man=no', file], { encoding: 'utf8', stdio: 'pipe' })).toBe('');
 });
+
+interface Guests {
+  readonly state: Set<string>;
+  readonly commands: { readonly add: (guests: Set<string>, name: string) => string[] };
+}
 
 interface Deployment {
   readonly command: string[];
@@ -68,7 +75,7 @@ const DEPLOYMENTS: Record<string, () => Deployment> = {
   },
   systemd() {
     const setting = (name: string) => new RegExp(`^${name}=(.*)$`, 'm').exec(unit!)![1]!;
-    const command = setting('ExecStart').replace('/usr/bin/', '').replace('/opt/metadata/', '').split(' ');
+    const command = setting('ExecStart').replace('/usr/bin/', '').replace('/opt/guests/', '').split(' ');
     const [members, dataDir] = [setting('Environment=MEMBERS'), setting('Environment=DATA_DIR')];
     return { command, ids: ['n1', 'n2', 'n3'], members, dataDir, probes: ['/ready'] };
   },
@@ -114,9 +121,9 @@ for (const [name, read] of Object.entries(DEPLOYMENTS))
 
     const children = ids.map((id) => start(id));
     await Promise.all(ids.map(isHealthy));
-    const client = await connect<typeof metadata>({ name: 'metadata', members, secret: SECRET, timeoutMs: 300_000 });
+    const client = await connect<Guests>({ name: 'guests', members, secret: SECRET, timeoutMs: 300_000 });
     onTestFinished(() => client.close());
-    await client.call.mkdir('/kept');
+    await client.call.add('ada');
 
     const first = ids[0]!;
     const pidOf = ({ pid }: ChildProcess) => Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
@@ -125,20 +132,20 @@ for (const [name, read] of Object.entries(DEPLOYMENTS))
     await killed;
     children[0] = start(first);
     await isHealthy(first);
-    expect(await client.query.list('/')).toEqual(['kept']);
+    expect(await client.call.add('bob')).toEqual(['ada', 'bob']);
 
     if (name === 'Kubernetes') {
       // The guide's steps for adding a member: a rolling update, and then a further pod.
-      const ADD_MEMBER = 'metadata-3';
-      members[ADD_MEMBER] = `127.0.0.1:${await freePort()}`;
+      const ADD_MEMBERS = 'guests-3';
+      members[ADD_MEMBERS] = `127.0.0.1:${await freePort()}`;
       for (const [i, id] of [...ids.entries()].reverse()) {
         process.kill(pidOf(children[i]!), 'SIGTERM');
         await once(children[i]!, 'exit');
-        children[i] = start(id, { ADD_MEMBER });
+        children[i] = start(id, { ADD_MEMBERS });
         await isHealthy(id);
       }
-      children.push(start(ADD_MEMBER, { ADD_MEMBER }));
-      await isHealthy(ADD_MEMBER);
+      children.push(start(ADD_MEMBERS, { ADD_MEMBERS }));
+      await isHealthy(ADD_MEMBERS);
     }
 
     const exits = children.map((child) => once(child, 'exit'));

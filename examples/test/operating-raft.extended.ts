@@ -1,4 +1,4 @@
-/** Runs every command in the Raft operations guides and checks its output. */
+/** Runs the commands of the deployment and backup guides, and transcripts that operate `http-kv`, and checks their output. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,10 +7,11 @@ import { fileURLToPath } from 'node:url';
 import { CURL, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { writeGuideFiles } from './guide-project.js';
 import { callsOf, Shell } from './page.js';
 
 const GUIDE = new URL('../../apps/docs/guide/', import.meta.url);
-const one = callsOf(new URL('raft-three-machines.md', GUIDE));
+const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
 const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
@@ -35,6 +36,31 @@ beforeAll(async () => {
   });
 });
 afterAll(() => rmSync(programs, { recursive: true, force: true }));
+
+describeWith([OPENSSL], 'deploying, backing up and restoring a service', () => {
+  const folder = join(programs, 'guests');
+  let shell: Shell;
+  beforeAll(async () => {
+    writeGuideFiles(programs, 'deploying');
+    await build({
+      entryPoints: ['member.mjs', 'add.mjs'].map((name) => join(programs, name)),
+      nodePaths: [fileURLToPath(new URL('../node_modules', import.meta.url))],
+      outdir: folder,
+      outExtension: { '.js': '.mjs' },
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      conditions: ['@dsys/source'],
+    });
+    shell = await Shell.open(folder, setup);
+  });
+  afterAll(() => shell.close());
+
+  test.each(['deploying.md', 'backups.md'].flatMap((name) => callsOf(new URL(name, GUIDE))))('$line', async (call) => {
+    const { found, expected } = await shell.run(call);
+    expect(found).toBe(expected);
+  });
+});
 
 describeWith([CURL, OPENSSL], 'from one process to three machines', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-three-'));
@@ -68,7 +94,7 @@ describeWith([CURL], 'operating Raft', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test.each(callsOf(new URL('operating-raft.md', GUIDE)))('$line', async (call) => {
+  test.each(callsOf(new URL('transcripts/http-kv-operations.txt', import.meta.url)))('$line', async (call) => {
     const { found, expected } = await shell.run(call);
     expect(found).toBe(expected);
   });
@@ -77,7 +103,7 @@ describeWith([CURL], 'operating Raft', () => {
 /** Creates certificates as the guide describes, plus one for the operator. */
 function makeCertificates(folder: string): void {
   mkdirSync(folder);
-  const page = readFileSync(new URL('certificates.md', GUIDE), 'utf8');
+  const page = readFileSync(new URL('security.md', GUIDE), 'utf8');
   const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].slice(0, 4).map(([, text]) => text!);
   const script = commands.join('\n').replaceAll('in n1 n2 n3;', 'in n1 n2 n3 me;');
   execFileSync('sh', ['-e', '-c', script], { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });

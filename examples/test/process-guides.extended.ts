@@ -16,8 +16,7 @@ const project = realpathSync(newFolder('process-guides-'));
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: TIMEOUT_MS });
 
 beforeAll(async () => {
-  writeGuideFiles(project, 'graceful-shutdown');
-  writeGuideFiles(project, 'process-managers');
+  writeGuideFiles(project, 'deploying');
   writeGuideFiles(project, 'hot-reload', '## Next.js');
   await installKv(project);
 });

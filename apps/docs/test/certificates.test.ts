@@ -6,7 +6,7 @@ import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { type Credentials, openTcp, type TcpTransport } from '@dsys/transport/tcp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-const page = readFileSync(new URL('../guide/certificates.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../guide/security.md', import.meta.url), 'utf8');
 const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text]) => text!);
 
 describeWith([OPENSSL], 'the commands of the page on certificates', () => {

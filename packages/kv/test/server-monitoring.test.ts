@@ -10,7 +10,7 @@ import { serveEtcd, startTestEtcd } from '../src/etcd-server.js';
 import { openKv } from '../src/index.js';
 import { bytes, clientOf, eventually, serve } from './server-harness.js';
 
-const GUIDE = new URL('../../../apps/docs/guide/etcd-monitoring.md', import.meta.url);
+const GUIDE = new URL('../../../apps/docs/guide/etcd-compatibility.md', import.meta.url);
 
 async function get(url: string, init?: RequestInit) {
   const response = await fetch(url, init);

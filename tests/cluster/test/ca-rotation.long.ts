@@ -14,7 +14,7 @@ import { type Layout, type Running, renew, SERVICES, stop } from './every-servic
 
 const IDS = ['n1', 'n2', 'n3'];
 const CALLERS = 4;
-const GUIDE = readFileSync(new URL('../../../apps/docs/guide/certificates.md', import.meta.url), 'utf8');
+const GUIDE = readFileSync(new URL('../../../apps/docs/guide/security.md', import.meta.url), 'utf8');
 /** The files for `cert`, `ca` and `crl`, before the rotation and after each step. */
 const [BEFORE, ...STEPS] = Array.from(GUIDE.matchAll(/`(n1\S*\.crt)` \| `(\S+\.crt)` \| `(\S+\.crl)` \|$/gm), (row) =>
   row.slice(1),

@@ -129,12 +129,12 @@ describe.each(MANAGERS)('$title', (manager) => {
     expect(await runNode('main.cjs')).toBe('a\n');
   });
 
-  test("the three-machine guide's setup commands give a service that runs", async () => {
-    const [, lines = ''] = /^```sh\n([\s\S]*?)^```/m.exec(read(ROOT, 'apps/docs/guide/raft-three-machines.md')) ?? [];
-    const empty = join(home, 'three-machines');
+  test("the deployment guide's setup commands install the library and the command", async () => {
+    const [, lines = ''] = /^```sh\n([\s\S]*?)^```/m.exec(read(ROOT, 'apps/docs/guide/deploying.md')) ?? [];
+    const empty = join(home, 'deploying');
     mkdirSync(empty);
-    const script = `${lines.replaceAll('/path/to/dsys', ROOT)}dsys --help\nnpx tsx http-kv/main.ts`;
-    expect(await succeed('bash', ['-ec', script], { cwd: empty, env })).toContain('everybody reads: 12,12,12');
+    const script = `${lines.replaceAll('/path/to/dsys', ROOT)}dsys --help\nnode -p "'replicate is a ' + typeof require('@dsys/raft/service').replicate"`;
+    expect(await succeed('bash', ['-ec', script], { cwd: empty, env })).toContain('replicate is a function');
     expect(existsSync(join(empty, 'node_modules/.bin/dsys'))).toBe(true);
   });
 });
