@@ -112,7 +112,10 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     package: '@dsys/kv',
     title: 'leader election',
     settings: 'openKv() on 3 machines, and elect()',
-    experiment: { text: 'Stop the leader, and another instance takes over.', link: 'guide/leader-election.html' },
+    experiment: {
+      text: 'Stop the leader, and another instance takes over.',
+      link: 'guide/distributed-lock.html#leader-election',
+    },
   },
   lock: {
     package: '@dsys/kv',
@@ -129,7 +132,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     settings: 'openKv() on 3 machines, and every(), which runs each tick on at most one instance',
     experiment: {
       text: 'Run a periodic job on one instance.',
-      link: 'guide/leader-election.html#run-a-periodic-job-on-one-instance',
+      link: 'guide/jobs.html',
     },
   },
   discovery: {
