@@ -52,7 +52,21 @@ describe('measurements', () => {
     expect(measure.movement(replay.stateAt(history, -1), state, 'keys').needless > 0).toBe(needless);
   });
 
-  test('the minimum movement depends only on the weights', () => {
+  test.each<Action>([remove('cache-3'), add('cache-6'), { type: 'reweight', id: 'cache-1', weight: 3 }])(
+    'on a ring, every key that moves after $type had to move',
+    (action) => {
+      const { share, required } = measure.movement(start(DEFAULTS), play([action]).state, 'keys');
+      expect(required).toBe(share);
+    },
+  );
+
+  test('with hash % n, only the keys of the removed node had to move', () => {
+    const { history, replay, state } = play([remove('cache-3')], { strategy: 'modulo' });
+    const before = replay.stateAt(history, -1);
+    expect(measure.movement(before, state, 'keys').required).toBe(measure.loads(before, 'keys')[2]!.share);
+  });
+
+  test('the movement of a balanced placement depends only on the weights', () => {
     const from = start(DEFAULTS);
     expect(due(from, play([remove('cache-1')]).state)).toBeCloseTo(1 / 5);
     expect(due(from, play([add('cache-6')]).state)).toBeCloseTo(1 / 6);
@@ -72,7 +86,7 @@ describe('measurements', () => {
 describe('narration', () => {
   test('a node that leaves: its keys, its share, and who bore it', () => {
     expect(play([remove('cache-3')]).sentence).toMatch(
-      /^cache-3 left: 518 keys of 2,385 moved \(21\.7 %\); its share was 1\/5, 20\.0 %\. Its load spread over 4 nodes; cache-\d took the most, \d+\.\d % of it\.$/,
+      /^cache-3 left: 518 keys of 2,385 moved \(21\.7 %\); its fair share was 1\/5, 20\.0 %\. Its load spread over 4 nodes; cache-\d took the most, \d+\.\d % of it\.$/,
     );
   });
 

@@ -29,7 +29,7 @@ const event = computed(() => (change.value ? pathTo(props.run.history.value, cha
           <h3>{{ title }} <small>{{ rule }}</small></h3>
           <KeyField :marked="marked" :columns="60" :label="`${title}: ${number(movement.moved)} of ${number(movement.total)} moved`" />
           <p class="ring-card-big">
-            <strong>{{ percent(movement.share) }}</strong> moved <span class="kit-quiet">{{ percent(movement.due) }} had to</span>
+            <strong>{{ percent(movement.share) }}</strong> moved <span class="kit-quiet">{{ percent(movement.required) }} had to</span>
           </p>
           <ul>
             <li :class="movement.needless > 0 ? 'broken' : 'holds'">

@@ -102,7 +102,7 @@ const toggle = (slot: number): void => emit('show', names.value.get(slot) === pr
       <template v-if="happened">
         <text y="-14" class="ring-big moved">{{ percent(movement.share) }}</text>
         <text y="20" class="ring-small">of {{ state.unit === 'keys' ? 'keys' : 'requests' }} moved</text>
-        <text y="48" class="ring-small quiet">{{ percent(movement.due) }} had to</text>
+        <text y="48" class="ring-small quiet">{{ percent(movement.required) }} had to</text>
       </template>
       <template v-else>
         <text y="-14" class="ring-big">{{ state.nodes.length }} nodes</text>

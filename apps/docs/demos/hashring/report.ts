@@ -33,8 +33,8 @@ export interface Movement {
   readonly moved: number;
   /** moved / total. */
   readonly share: number;
-  /** The share that had to move: half the sum over nodes of |expected share after - before|. For one of N equal nodes that leaves, 1/N. */
-  readonly due: number;
+  /** The share that had to move: what the node that joined, left or changed its weight has gained or lost. */
+  readonly required: number;
   /** Keys that moved between two nodes with unchanged weights. Consistent hashing guarantees that there are none. */
   readonly needless: number;
   /** The keys that went from one node to another, the greatest flow first. */
@@ -94,11 +94,14 @@ export class Measure {
     const flows = new Map<number, number>();
     let moved = 0;
     let needless = 0;
+    let gained = 0;
     for (let i = 0; i < from.length; i++) {
       if (from[i] === to[i]) continue;
       const count = this.#countOf(i, unit);
       moved += count;
       if (!touched.has(from[i]!) && !touched.has(to[i]!)) needless += count;
+      if (touched.has(to[i]!)) gained += count;
+      if (touched.has(from[i]!)) gained -= count;
       const flow = from[i]! * size + to[i]!;
       flows.set(flow, (flows.get(flow) ?? 0) + count);
     }
@@ -107,7 +110,7 @@ export class Measure {
       total,
       moved,
       share: moved / total,
-      due: due(before, after),
+      required: Math.abs(gained) / total,
       needless,
       flows: [...flows]
         .map(([flow, count]) => ({ from: names.get(Math.floor(flow / size))!, to: names.get(flow % size)!, count }))
@@ -131,7 +134,7 @@ export class Measure {
 export const maxOverExpected = (loads: readonly Load[]): number =>
   Math.max(...loads.map(({ share, expected }) => share / expected));
 
-/** The share that no strategy can avoid moving, from the weights alone. */
+/** The share that a perfectly balanced placement would move, from the weights alone. */
 export function due(before: State, after: State): number {
   const expected = (state: State): Map<number, number> => {
     const sum = state.nodes.reduce((all, node) => all + node.weight, 0);

@@ -15,11 +15,11 @@ export function say(measure: Measure, before: State, action: Action, after: Stat
   const moved = `${count(movement.moved, unit)} of ${number(movement.total)} moved (${percent(movement.share)})`;
   switch (action.type) {
     case 'add':
-      return `${action.id} joined${action.weight === 1 ? '' : ` with weight ${action.weight}`}: ${moved}; its share is ${dueOf(before, after)}. ${others(movement, unit)}`;
+      return `${action.id} joined${action.weight === 1 ? '' : ` with weight ${action.weight}`}: ${moved}; its fair share is ${dueOf(before, after)}. ${others(movement, unit)}`;
     case 'remove':
-      return `${action.id} left: ${moved}; its share was ${dueOf(before, after)}. ${movement.needless > 0 ? others(movement, unit) : heirs(movement, action.id)}`;
+      return `${action.id} left: ${moved}; its fair share was ${dueOf(before, after)}. ${movement.needless > 0 ? others(movement, unit) : heirs(movement, action.id)}`;
     case 'reweight':
-      return `${action.id} has weight ${action.weight} now: ${moved}; ${percent(due(before, after))} had to. ${others(movement, unit)}`;
+      return `${action.id} has weight ${action.weight} now: ${moved}; ${percent(movement.required)} had to. ${others(movement, unit)}`;
     case 'strategy':
       return `${strategyOf(action.strategy).title} places the keys now: ${moved}, though no node came or went. Changing the strategy is itself a migration.`;
     case 'points': {
