@@ -13,10 +13,10 @@ test('the protocol guide’s excerpt of the ping counter matches its source', ()
 });
 
 test.each([
-  ['shard-a-cache', 'cache.ts'],
-  ['load-balancer', 'router.ts'],
-  ['shared-sketches', 'shared-sketch.ts'],
+  ['shard-a-cache', 'shard-a-cache/cache.ts'],
+  ['load-balancer', 'load-balancer/router.ts'],
+  ['sketches', 'shared-sketches/shared-sketch.ts'],
 ])('the %s guide shows the code that its example runs', (name, file) => {
-  const source = read(`../${name}/${file}`);
+  const source = read(`../${file}`);
   expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));
 });

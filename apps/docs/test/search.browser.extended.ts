@@ -72,7 +72,7 @@ const TOPICS = {
   'read-your-writes': 'overview',
   'compare-and-swap': 'kv',
   idempotency: 'replicated-service',
-  'top-k': 'sketches',
+  'top-k': 'count-min-sketch',
 };
 
 /** Types a query into the open search box, and returns the results once their excerpts have loaded. */

@@ -31,6 +31,7 @@ const USES: Record<string, Instruction[]> = {
   'ring-movement': [['Nodes', '5'], /ring moves 1?\d of 60 keys, and hash % n moves [45]\d/],
   'ring-balance': [['Virtual nodes', '512'], /holds 1\.0\d times/],
   'bloom-bits': [
+    ['Hashes', '3'],
     { type: '<b>owl' },
     /“<b>owl” is certainly absent/,
     'Add',
@@ -39,20 +40,23 @@ const USES: Record<string, Instruction[]> = {
     /never added/,
     'Reset',
   ],
+  'bloom-hashes': [{ type: 'many' }, /Enter a number/, { type: '3000' }, /with 2 hashes/],
+  'bloom-size': [{ type: '0' }, /Enter a number/, { type: '200,000,000' }, ['Rate', '0.1 %'], /422 MB/],
+  'cms-row': [{ type: '' }, /Type some/, { type: 'a a' }, /exact/, { type: 'a b c d e' }, /shares its counter/],
   'cms-counters': [
-    'Add tea',
-    /= 2\. That is exact/,
+    { type: 'tea' },
+    'Add',
+    /= 4\. That is exact/,
     'Add 10 others',
     'Add 10 others',
     'Add 10 others',
-    /true count is 2/,
+    /true count is 4/,
     'Reset',
   ],
-  'hll-registers': [
-    ['Visitors', '100,000'],
-    ['Visits each', '5'],
-    /500,000 visits, the estimate is (?:[89]|1[012])\d,/,
-  ],
+  'cms-noise': [{ type: 'a b a' }, /Your text has 2/, { type: '' }, ['Width', '1,024'], /and 0 % for the rarest/],
+  'hll-zeros': [{ type: '<b>owl' }, 'Add', 'Add', /After 5 visits.* is 4\./, 'Add 100 others', /is 104\./, 'Reset'],
+  'hll-registers': [{ type: 'owl' }, ['Visitors', '100,000'], /already holds.*estimate is (?:[89]|1[012])\d,/],
+  'hll-merge': [{ type: 'ann bob' }, /true number is 5/, { type: 'ann owl' }, /true number is 6/],
   'raft-election': [['Candidates', 'one'], STEPS, /leads term 2/, ['Candidates', 'three'], STEPS, /wins term 3/],
   'raft-replication': [['Followers down', '0'], STEPS, /commit index/, ['Followers down', '2'], STEPS, /uncommitted/],
   'raft-failover': [STEPS, /All logs match/, 'Back', /commits “b”/],
@@ -165,7 +169,7 @@ async function operate(page: Page, name: string): Promise<number> {
     else if (typeof use === 'string') await press(widget.getByRole('button', { name: use, exact: true }));
     else if (Array.isArray(use))
       await press(widget.getByRole('radiogroup', { name: use[0] }).getByLabel(use[1], { exact: true }));
-    else await widget.getByRole('textbox').fill(use.type);
+    else await widget.getByRole('textbox').first().fill(use.type);
   }
   return Math.max(...heights) / 16;
 }

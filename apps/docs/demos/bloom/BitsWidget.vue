@@ -2,41 +2,47 @@
 /** A Bloom filter that is small enough to give false positives after a few words. */
 import { computed, ref } from 'vue';
 import { counted, quoted } from '../kit/format.js';
+import RadioGroup from '../widgets/RadioGroup.vue';
+import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import { answerOf, bitsOf, filterOf, wrongYes } from './filter.js';
 
-const SHAPE = { layout: 'classic', bitCount: 64, hashCount: 3 } as const;
+const BIT_COUNT = 64;
 const INITIAL_WORDS = ['ant', 'bee', 'cat', 'dog'];
 
 const words = ref(INITIAL_WORDS);
 const word = ref('fox');
-const filter = computed(() => filterOf(SHAPE, words.value));
+const hashCount = ref(1);
+const shape = computed(() => ({ layout: 'classic', bitCount: BIT_COUNT, hashCount: hashCount.value }) as const);
+const filter = computed(() => filterOf(shape.value, words.value));
 const setBits = computed(() => bitsOf(filter.value));
-const answer = computed(() => answerOf(SHAPE, words.value, word.value));
+const answer = computed(() => answerOf(shape.value, words.value, word.value));
 const status = computed(() => {
   const { has, added, unset } = answer.value;
   if (!has) return `“${word.value}” is certainly absent, because it hashes to ${counted(unset.length, 'unset bit')}.`;
-  if (added) return `“${word.value}” was added, so all its bits are set. The filter reports it as present.`;
-  return `“${word.value}” was never added, but other words have set all its bits: a false positive.`;
+  const bits = hashCount.value === 1 ? 'its bit' : 'all its bits';
+  if (added) return `“${word.value}” was added, which set ${bits}. The filter reports it as present.`;
+  return `“${word.value}” was never added, but other words have set ${bits}: a false positive.`;
 });
 
 function add(): void {
-  if (!answer.value.added) words.value = [...words.value, word.value];
+  if (!answer.value.added) words.value = [word.value, ...words.value];
 }
 </script>
 
 <template>
   <WidgetFrame :status="status">
-    <p>Added: {{ quoted(words, INITIAL_WORDS.length) }}</p>
-    <div class="widget-cells" style="--count: 16; --cell-height: 1.6rem" role="img" :aria-label="`${setBits.length} of ${SHAPE.bitCount} bits are set`">
-      <span v-for="(_, bit) in SHAPE.bitCount" :key="bit" :class="{ filled: setBits.includes(bit), marked: answer.bits.includes(bit) }">{{ Number(setBits.includes(bit)) }}</span>
+    <p class="widget-line">Added: {{ quoted(words, INITIAL_WORDS.length) }}</p>
+    <div class="widget-cells" style="--count: 16; --cell-height: 1.6rem" role="img" :aria-label="`${setBits.length} of ${BIT_COUNT} bits are set`">
+      <span v-for="(_, bit) in BIT_COUNT" :key="bit" :class="{ filled: setBits.includes(bit), marked: answer.bits.includes(bit) }">{{ Number(setBits.includes(bit)) }}</span>
     </div>
     <p class="kit-quiet">The bits of your word are outlined.</p>
     <template #controls>
-      <label>Word <input v-model="word" type="text" maxlength="16" autocapitalize="off" spellcheck="false" @keydown.enter="add" /></label>
+      <TextField v-model="word" label="Word" :max-length="16" @enter="add" />
       <button type="button" class="kit-button primary" @click="add">Add</button>
       <button type="button" class="kit-button" @click="word = wrongYes(filter, words) ?? word">Find a false positive</button>
       <button type="button" class="kit-button" @click="words = INITIAL_WORDS">Reset</button>
+      <RadioGroup v-model="hashCount" label="Hashes" :values="[1, 3]" />
     </template>
   </WidgetFrame>
 </template>

@@ -1,8 +1,8 @@
 /** Sketches of two days' visitors, and their estimates compared with the exact counts. */
-import { xxh64 } from '@dsys/hash';
 import { HyperLogLog, joint } from '@dsys/hll';
 import { countedKeys } from '../kit/counted-keys.js';
 import { PARTS, type Part, type State } from './state.js';
+import { hashBits } from './visitors.js';
 
 /** The set of keys of a part, for `countedKeys`. */
 export const setOf = (seed: number, part: Part): number => 4 * seed + PARTS.indexOf(part);
@@ -36,7 +36,7 @@ export function landingOf(word: string, precision: number): Landing {
   alone.add(word);
   const registers = alone.registers();
   const index = registers.findIndex((rank) => rank > 0);
-  return { bits: xxh64(word).toString(2).padStart(64, '0'), index, rank: registers[index]! };
+  return { bits: hashBits(word), index, rank: registers[index]! };
 }
 
 /** An estimate and the exact count. */
