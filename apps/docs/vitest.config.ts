@@ -10,7 +10,7 @@ function demoSelection(quarter: string | undefined): { exclude?: string[] } {
   if (quarter === undefined) return {};
   if (!/^[0-3]$/.test(quarter)) throw new RangeError(`DSYS_DEMO_QUARTER must be 0, 1, 2 or 3, got "${quarter}"`);
   const demos = readdirSync(join(import.meta.dirname, 'test'))
-    .filter((name) => name.endsWith('.browser.extended.ts') && !/^(site|search|reference)\./.test(name))
+    .filter((name) => name.endsWith('.browser.extended.ts') && !/^(site|addresses|search|reference)\./.test(name))
     .sort();
   return { exclude: demos.filter((_, i) => i % 4 !== Number(quarter)).map((name) => `test/${name}`) };
 }

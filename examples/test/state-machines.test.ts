@@ -28,7 +28,6 @@ const perKey = (command: (key: string) => Uint8Array): Workload => ({
 
 /** State machines inside programs: the start of each declaration, and an expression for the state machine. */
 const EXCERPTS: readonly (readonly [file: string, start: string, expression: string, workload: Workload])[] = [
-  ['apps/docs/index.md', 'let value =', 'stateMachine', TEXT],
   ['apps/docs/guide/raft-node.md', 'let text =', 'stateMachine', TEXT],
   ['packages/core/src/buffered-snapshots.ts', 'const [encoder,', 'stateMachine', TEXT],
   ['examples/two-data-centres.ts', 'class Notice', 'withBufferedSnapshots(new Notice())', TEXT],

@@ -4,7 +4,8 @@ import { GENERATED_FOLDERS } from '../build/generated-folders.js';
 import { accessLog } from '../demos/hashring/data/access-log.js';
 import { startHighlighter } from './highlighting.js';
 import { hashesForSearch, trimPageHashes } from './lazy-metadata.js';
-import { writeRedirects } from './redirects.js';
+import { writeLlmsTxt } from './llms-txt.js';
+import { sectionRedirects, writeRedirects } from './redirects.js';
 import { repositoryLinks } from './repository-links.js';
 import { noServerIndex, search } from './search.js';
 import { sharedNavigation } from './shared-navigation.js';
@@ -75,7 +76,9 @@ export default defineConfig({
     search: { provider: 'local', options: search },
     footer: { message: 'MIT licence. This site has no tracking and makes no requests to other hosts.' },
   },
+  transformHead: ({ page }) => sectionRedirects(page),
   buildEnd(site) {
+    writeLlmsTxt(site);
     writeRedirects(site);
     trimPageHashes(site);
   },

@@ -11,10 +11,6 @@ const GROUPS = [
   'Testing',
   'Theory',
   'Advanced',
-  'Recipes',
-  'Hashing and sketches',
-  'Consensus',
-  'Package reference',
 ];
 
 export interface GroupedPage {

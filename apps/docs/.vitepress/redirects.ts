@@ -1,18 +1,48 @@
 /** Keeps old URLs working. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { SiteConfig } from 'vitepress';
+import type { HeadConfig, SiteConfig } from 'vitepress';
+import { DOCS } from '../build/paths.js';
 
-const redirectTo = (url: string): string => `<!doctype html>
+/** Returns a script that goes to the new address of the URL's section, or else to `url` if there is one. */
+function redirectScript(url: string | undefined, sections: readonly string[][]): string {
+  const toPage = url === undefined ? '' : `location.replace('${url}'${url.includes('#') ? '' : ' + location.hash'})`;
+  if (sections.length === 0) return toPage;
+  const lookup = `const to = new Map(${JSON.stringify(sections)}).get(location.hash);`;
+  return `{ ${lookup} if (to) location.replace(to); else { ${toPage} } }`;
+}
+
+const redirectTo = (url: string, sections: readonly string[][] = []): string => `<!doctype html>
 <html lang="en">
 <title>Moved · dsys</title>
-<script>location.replace('${url}'${url.includes('#') ? '' : ' + location.hash'})</script>
+<script>${redirectScript(url, sections)}</script>
 <a href="${url}">This page has moved.</a>
 </html>
 `;
 
+/** Pairs of an old and a new address. Each is a guide's name, or a path from `guide/`, with an optional fragment. */
+const MOVES = Object.entries<string>(JSON.parse(readFileSync(join(DOCS, '.vitepress/moved-guides.json'), 'utf8')));
+
+const urlOf = (address: string): string => address.replace(/#|$/, '.html$&');
+
+/** Returns the fragments of a guide that have moved, each with its new URL. */
+function movedSections(guide: string): string[][] {
+  const moves = MOVES.filter(([from]) => from.startsWith(`${guide}#`));
+  return moves.map(([from, to]) => [encodeURI(from.slice(guide.length)), urlOf(to)]);
+}
+
+/** Returns the script for a guide that still exists, but has lost sections. Only the browser sees a URL's fragment. */
+export function sectionRedirects(page: string): HeadConfig[] {
+  const sections = page.startsWith('guide/') ? movedSections(posix.basename(page, '.md')) : [];
+  return sections.length > 0 ? [['script', {}, redirectScript(undefined, sections)]] : [];
+}
+
 export function writeRedirects({ pages, srcDir, outDir }: SiteConfig): void {
-  writeFileSync(join(outDir, 'guide/misunderstandings.html'), redirectTo('./overview.html'));
+  for (const [guide, to] of MOVES.filter(([from]) => !from.includes('#'))) {
+    if (pages.includes(`guide/${guide}.md`))
+      throw new Error(`guide/${guide}.md exists; remove it from moved-guides.json`);
+    writeFileSync(join(outDir, `guide/${guide}.html`), redirectTo(urlOf(to), movedSections(guide)));
+  }
   // A package's README used to be `manual.html`, and is now its front page.
   for (const page of pages.filter((path) => /^reference\/[^/]+\/index\.md$/.test(path)))
     writeFileSync(join(outDir, dirname(page), 'manual.html'), redirectTo('./'));

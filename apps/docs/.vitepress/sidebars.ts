@@ -1,24 +1,25 @@
 /** Sidebars, generated from the frontmatter of guides and demos, and from the generated pages. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
+import { exampleGroups } from '../build/example-pages.js';
 import { DOCS } from '../build/paths.js';
 import { inGroups } from './groups.js';
 import { demos, guides } from './pages.js';
 
 type Item = DefaultTheme.SidebarItem;
 
-/** Returns one section per group: its guides, then its demos. VitePress expands the section of the current page. */
+const itemOf = ({ title, url }: { title: string; url: string }): Item => ({ text: title, link: url });
+
+/** Returns one section per group: its guides, then one entry with its demos. VitePress expands the current section. */
 export function guideSidebar(): Item[] {
   const demoGroups = inGroups(demos());
-  return inGroups(guides()).map(({ name, pages }, i) => ({
-    text: name,
-    collapsed: true,
-    items: [
-      ...pages.map(({ title, url }) => ({ text: title, link: url })),
-      ...demoGroups[i]!.pages.map(({ title, url }) => ({ text: `Demo: ${title}`, link: url })),
-    ],
-  }));
+  return inGroups(guides()).map(({ name, pages }, i) => {
+    const items = pages.map(itemOf);
+    const demoItems = demoGroups[i]!.pages.map(itemOf);
+    if (demoItems.length > 0) items.push({ text: 'Demos', collapsed: true, items: demoItems });
+    return { text: name, collapsed: true, items };
+  });
 }
 
 /** Returns the sidebars of the examples and the reference, by path. */
@@ -26,10 +27,7 @@ export function generatedSidebars(): Record<string, Item[]> {
   return { '/examples/': exampleSidebar(), ...JSON.parse(readFileSync(join(DOCS, 'reference/sidebars.json'), 'utf8')) };
 }
 
-function exampleSidebar(): Item[] {
-  const items = readdirSync(join(DOCS, 'examples'))
-    .map((file) => basename(file, '.md'))
-    .filter((name) => name !== 'index')
-    .map((name) => ({ text: name, link: `/examples/${name}` }));
-  return [{ text: 'Examples', items: [{ text: 'Overview', link: '/examples/' }, ...items] }];
+export function exampleSidebar(): Item[] {
+  const groups = exampleGroups().map(({ name, rows }) => ({ text: name, collapsed: true, items: rows.map(itemOf) }));
+  return [{ text: 'All examples', link: '/examples/' }, ...groups];
 }

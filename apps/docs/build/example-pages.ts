@@ -1,6 +1,6 @@
 /**
- * Generates a page for each example, with its description, its command and its source. The description and the command
- * come from the example's row in `examples/README.md`.
+ * Generates a page for each example, with its description, its command and its source. Its title, group, description
+ * and command come from the example's row in `examples/README.md`.
  */
 import { posix } from 'node:path';
 import { demoted, moved } from './manual.js';
@@ -8,22 +8,36 @@ import { listing, readText, WIDE_LAYOUT } from './page-files.js';
 import { anchorOf, entriesOf, isExample, isFolder, LANGUAGES, pageOf } from './repository-files.js';
 
 interface Row {
+  readonly title: string;
+  /** The URL of the example's page, from the root of the site. */
+  readonly url: string;
   /** The file to read first, relative to `examples/`. */
   readonly mainFile: string;
   readonly description: string;
   readonly command: string;
 }
 
+const urlOf = (file: string): string => `/examples/${posix.basename(file.split('/')[0]!, '.ts')}.html`;
+
+/** Returns the sections of the README that list examples. */
+export function exampleGroups(readme: string = readText('examples/README.md')): { name: string; rows: Row[] }[] {
+  return readme.split(/^## /m).flatMap((section) => {
+    const rows = [...section.matchAll(/^\| \[(.+?)\]\((.+?)\) \| (.+) \| (.+) \|$/gm)].map((cells): Row => {
+      const [, title = '', mainFile = '', description = '', command = ''] = cells;
+      return { title, url: urlOf(mainFile), mainFile, description, command };
+    });
+    return rows.length > 0 ? { name: section.split('\n')[0]!, rows } : [];
+  });
+}
+
 /** Returns the pages of `examples/` by their path in the site. */
 export function examplePages(readme: string = readText('examples/README.md')): Map<string, string> {
-  const rows = [...readme.matchAll(/^\| \[.+?\]\((.+?)\) \| (.+) \| (.+) \|$/gm)].map(
-    ([, mainFile = '', description = '', command = '']): Row => ({ mainFile, description, command }),
-  );
+  const rows = exampleGroups(readme).flatMap((group) => group.rows);
   const pages = new Map([['examples/index.md', overviewPage(readme)]]);
   for (const entry of entriesOf('examples').filter(isExample)) {
     const files = filesOf(`examples/${entry}`);
     // A folder without sources holds data that an example has written.
-    const row = rows.find(({ mainFile }) => mainFile.split('/')[0] === entry) ?? defaultRow(files);
+    const row = rows.find(({ mainFile }) => mainFile.split('/')[0] === entry) ?? defaultRow(entry, files);
     if (row) pages.set(pageOf(`examples/${entry}`)!, examplePage(entry, row, files));
   }
   return pages;
@@ -31,9 +45,9 @@ export function examplePages(readme: string = readText('examples/README.md')): M
 
 /** The README's list, with links to the top of each page. It leaves the commands to those pages. */
 function overviewPage(readme: string): string {
-  const fileInFolderLink = /(?<=^\| \[`[\w-]+\/`\]\([\w-]+)\/[^)]*/gm;
+  const fileInFolderLink = /(?<=^\| \[[^`\]]+\]\([\w-]+)\/[^)]*/gm;
   const thirdColumn = /(?<=^\| .+ \| .+ \|) .+ \|$/gm;
-  const list = readme.slice(readme.search(/^\|/m)).replace(fileInFolderLink, '').replace(thirdColumn, '');
+  const list = readme.slice(readme.search(/^## /m)).replace(fileInFolderLink, '').replace(thirdColumn, '');
   return [
     `---\nsearch: false\n${WIDE_LAYOUT}\n---`,
     '# Examples',
@@ -42,14 +56,17 @@ function overviewPage(readme: string): string {
   ].join('\n\n');
 }
 
-function defaultRow(files: readonly string[]): Row | undefined {
+function defaultRow(entry: string, files: readonly string[]): Row | undefined {
   const main = files.find((file) => file.endsWith('/main.ts')) ?? files.find((file) => file.endsWith('.ts'));
   if (main === undefined) return undefined;
   const mainFile = posix.relative('examples', main);
-  return { mainFile, description: '', command: `\`npx tsx ${mainFile}\`` };
+  // A folder without `main.ts` holds code that other examples import.
+  const isProgram = mainFile === entry || mainFile.endsWith('/main.ts');
+  const command = isProgram ? `\`npx tsx ${mainFile}\`` : '';
+  return { title: entry, url: urlOf(entry), mainFile, description: '', command };
 }
 
-function examplePage(entry: string, { mainFile, description, command }: Row, files: readonly string[]): string {
+function examplePage(entry: string, { title, mainFile, description, command }: Row, files: readonly string[]): string {
   const path = `examples/${entry}`;
   const readme = files.find((file) => file === `${path}/README.md`);
   const isMain = (file: string): number => Number(file === `examples/${mainFile}`);
@@ -57,7 +74,7 @@ function examplePage(entry: string, { mainFile, description, command }: Row, fil
   const names = sources.map((file) => posix.relative(path, file) || entry);
   return [
     `---\n${WIDE_LAYOUT}\n---`,
-    `# Example: ${posix.basename(entry, '.ts')}`,
+    `# Example: ${title}`,
     moved(description, 'examples', 'examples'),
     ...instructions(command),
     readme ? demoted(moved(readText(readme), path, 'examples')) : '',

@@ -52,6 +52,11 @@ export function moved(markdown: string, from: string, to: string): string {
   );
 }
 
+/** Replaces the target of each link outside code. */
+export function withLinks(markdown: string, change: (href: string) => string): string {
+  return prose(markdown, (text) => text.replace(/(?<=\]\()[^)\s]+(?=\))/g, change));
+}
+
 /** Returns the targets of relative links, without their fragments. */
 export function linksIn(markdown: string): string[] {
   return [...markdown.matchAll(RELATIVE_LINK)].map(([, link]) => link!.split('#')[0]!);

@@ -3,7 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { inGroups } from '../.vitepress/groups.js';
 import { repositoryLinks, resolveLink } from '../.vitepress/repository-links.js';
 import { sectionsOf } from '../.vitepress/search-sections.js';
+import { exampleSidebar, guideSidebar } from '../.vitepress/sidebars.js';
 import { thumbnail } from '../.vitepress/theme/thumbnails.js';
+import { linksIn } from '../build/manual.js';
+import { readText } from '../build/page-files.js';
 import { DOCS } from '../build/paths.js';
 
 const md = await createMarkdownRenderer(DOCS, { highlight: (code) => code, config: repositoryLinks });
@@ -21,11 +24,29 @@ describe('groups', () => {
     expect(() => inGroups([page('a', 'Misc')])).toThrow('unknown group "Misc"');
   });
 
+  test('every group in the sidebars of guides and examples has one to eight entries', () => {
+    const groupsIn = (items) => items.flatMap((item) => (item.items ? [item, ...groupsIn(item.items)] : []));
+    const groups = groupsIn([...guideSidebar(), ...exampleSidebar()]);
+    expect(groups.filter(({ items }) => items.length === 0 || items.length > 8)).toEqual([]);
+  });
+
   test('a demo without a drawing gets a generic thumbnail', () => {
     expect(thumbnail('novel')).toContain('<circle');
     expect(thumbnail('novel')).not.toBe(thumbnail('raft'));
   });
 });
+
+test.each(['transport', 'raft', 'paxos', 'pbft', 'hashring', 'bloom', 'cms', 'hll'])(
+  'the landing page and the README link to the guide, demo and reference of %s',
+  (name) => {
+    const rowIn = (file) => new RegExp(`^\\| \`@dsys/${name}\` .*`, 'm').exec(readText(file))![0];
+    const [guide, demo, reference] = linksIn(rowIn('apps/docs/index.md')).map((link) => `apps/docs${link.slice(1)}`);
+    expect(readText(guide!)).toContain(`@dsys/${name}`);
+    expect(readText(demo!)).toMatch(new RegExp(`^package: .@dsys/${name}`, 'm'));
+    expect(reference).toBe(`apps/docs/reference/${name}/index.md`);
+    expect(linksIn(rowIn('README.md'))).toEqual([guide, demo, `packages/${name}/README.md`]);
+  },
+);
 
 describe('links from a guide', () => {
   test.each([

@@ -136,6 +136,15 @@ describeWith([CHROMIUM], 'search', () => {
     },
   );
 
+  test.each([
+    ['ioredis', 'shard-a-cache'],
+    ['redis sharding', 'shard-a-cache'],
+    ['sticky sessions', 'load-balancer'],
+    ['monorepo', 'getting-started'],
+  ])('the first hit for "%s" is in the guide %s', async (query, guide) => {
+    expect((await search(page, query))[0]?.url).toContain(`/guide/${guide}.html`);
+  });
+
   test('every word must match', async () => {
     expect(await search(page, 'tombstone zebra')).toEqual([]);
   });

@@ -108,28 +108,32 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  test('the sidebar has eight groups that open by keyboard, and every demo has a thumbnail on the landing page', async () => {
+  test('the groups of the sidebar open by keyboard, and every demo has a thumbnail on the landing page', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url);
     expect(await page.locator('.gallery a:has(svg > *)').count()).toBe(demos().length);
-    expect(await page.locator('.gallery a').first().getAttribute('href')).toContain('/demos/raft/');
+    expect(await page.locator('.gallery a').first().getAttribute('href')).toContain('/demos/hashring/');
     await visit(page, `${site.url}guide/getting-started.html`);
     const groups = page.locator('.VPSidebarItem.level-0');
     expect(await groups.locator('> .item .text').allTextContents()).toEqual([
       'Start',
-      'Recipes',
-      'Hashing and sketches',
-      'Consensus',
-      'Theory',
-      'Testing',
+      'Hash ring',
+      'Sketches',
+      'Transport and consensus',
+      'Replicated services',
+      'Key-value store and locks',
       'Operations',
-      'Package reference',
+      'Testing',
+      'Theory',
+      'Advanced',
     ]);
     expect(await groups.locator('a').count()).toBe(guides().length + demos().length);
     await groups.nth(3).getByRole('button').first().press('Enter');
+    await groups.nth(3).locator('.level-1').getByRole('button').first().press('Enter');
     await groups.nth(3).locator('a[href*="/demos/paxos/"]').press('Enter');
     await page.waitForSelector('#related-pages');
-    expect(await textOf(page, '#related-pages')).toBe('More in Consensus');
+    expect(await textOf(page, '#related-pages')).toBe('More in Transport and consensus');
+    expect(await textOf(page, '#related-pages + ul')).toContain('Demo: Raft');
     await close();
   });
 

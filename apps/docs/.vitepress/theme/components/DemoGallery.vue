@@ -34,10 +34,14 @@ defineProps<{ detailed?: boolean }>();
 
 section {
   --span: min(var(--count), var(--columns));
+  display: grid;
+  grid-template-rows: subgrid;
+  grid-row: span 2;
   grid-column: span var(--span);
 }
 
 .gallery :is(h2, h3) {
+  align-self: end;
   margin: 1.5rem 0 0.7rem;
   border-bottom: 1px solid var(--line-strong);
   padding-bottom: 0.3rem;

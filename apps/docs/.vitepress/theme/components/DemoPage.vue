@@ -6,7 +6,8 @@ import { computed } from 'vue';
 const { frontmatter, page, theme } = useData();
 const related = computed(() => {
   const groups: DefaultTheme.SidebarItem[] = theme.value.sidebar['/guide/'];
-  const pages = groups.find(({ text }) => text === frontmatter.value['group'])?.items ?? [];
+  const entries = groups.find(({ text }) => text === frontmatter.value['group'])?.items ?? [];
+  const pages = entries.flatMap((entry) => entry.items?.map((demo) => ({ ...demo, text: `Demo: ${demo.text}` })) ?? entry);
   return pages.filter(({ link }) => `${link}index.md` !== `/${page.value.relativePath}`);
 });
 </script>
