@@ -17,9 +17,17 @@ const PHONE = { width: 360, colorScheme: 'light' } as const;
 const DESKTOP = { width: 1400, colorScheme: 'dark' } as const;
 
 /** Every guide in these groups of the sidebar explains a concept, unless it is listed as a manual. */
-const CONCEPT_GROUPS = ['Hashing and sketches', 'Consensus', 'Theory', 'Testing'];
-const MANUALS = ['benchmarks', 'chaos', 'cli', 'dialects', 'from-core-to-package', 'glossary', 'pool', 'testing'];
-const OTHER_CONCEPTS = ['distributed-lock', 'membership', 'overview', 'quorum-store', 'shards', 'write-ahead-log'];
+const CONCEPT_GROUPS = ['Hash ring', 'Sketches', 'Transport and consensus', 'Theory', 'Testing'];
+const MANUALS = ['chaos', 'cli', 'dialects', 'load-balancer', 'pool', 'sketches', 'testing', 'transports'];
+const OTHER_CONCEPTS = [
+  'distributed-lock',
+  'how-a-protocol-runs',
+  'membership',
+  'overview',
+  'quorum-store',
+  'shards',
+  'write-ahead-log',
+];
 
 /** Presses Next until the last step. */
 const STEPS = Symbol('steps');
