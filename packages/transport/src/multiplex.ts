@@ -186,6 +186,8 @@ class Channel implements Transport {
   readonly warnings?: () => readonly TransportWarning[];
   /** @deprecated Use `warnings`. */
   readonly troubles?: () => readonly TransportWarning[];
+  /** Defined only if the transport detects lost peers. */
+  readonly onPeerLost?: (listener: (peer: NodeId) => void) => () => void;
   /** The peers passed to `setPeers`, or `null` before the first call. */
   peers: ReadonlyMap<NodeId, string> | null = null;
   private readonly transport: Transport;
@@ -214,6 +216,7 @@ class Channel implements Transport {
         transport[method]!().filter(({ peer }) => peer === this.self || this.peers?.has(peer) !== false);
       this.troubles = this.warnings;
     }
+    if (transport.onPeerLost !== undefined) this.onPeerLost = transport.onPeerLost.bind(transport);
     if (transport.setPeers !== undefined)
       this.setPeers = (peers) => {
         if (this.isClosed) return;

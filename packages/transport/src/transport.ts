@@ -109,6 +109,14 @@ export interface Transport {
   /** @deprecated Use `warnings`. */
   troubles?(): readonly TransportWarning[];
 
+  /**
+   * Subscribes to hints that a peer's process has stopped, and returns a function that unsubscribes. The listener is
+   * called when the peer's connections have closed and a new attempt has failed, and again after each further failure.
+   * A hint may be false. Services use it to replace a leader before the election timeout. Of the built-in transports,
+   * only TCP has this method.
+   */
+  onPeerLost?(listener: (peer: NodeId) => void): () => void;
+
   /** Closes the transport. Queued frames may be lost. Idempotent. */
   close(): Promise<void>;
 }

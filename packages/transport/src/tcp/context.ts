@@ -19,6 +19,7 @@ import { HeartbeatTimer } from './heartbeat.js';
 import { Link } from './link.js';
 import { Listener } from './listener.js';
 import { Peer } from './peer.js';
+import { PeerLossDetector } from './peer-loss.js';
 import type { Reason } from './reason.js';
 import type { Settings } from './settings.js';
 import type { PeerStatus, TcpTransport } from './tcp-transport.js';
@@ -35,6 +36,7 @@ export class TcpTransportImpl implements TcpTransport {
   private readonly stats = new TransportStats();
   private readonly duplicateIds: DuplicateIdDetector;
   private readonly expiry: ExpiryWatch;
+  private readonly losses: PeerLossDetector;
   private readonly known = new Map<NodeId, Peer>();
   private readonly up = new Set<NodeId>();
   private readonly handshakes: Handshakes;
@@ -64,6 +66,7 @@ export class TcpTransportImpl implements TcpTransport {
       this.reject(peer, address, reason, detail);
     this.duplicateIds = new DuplicateIdDetector(machine, this.stats);
     this.expiry = new ExpiryWatch(machine, this.stats);
+    this.losses = new PeerLossDetector(machine);
     this.handshakes = new Handshakes({
       settings,
       machine,
@@ -72,6 +75,7 @@ export class TcpTransportImpl implements TcpTransport {
       peer: (id) => this.known.get(id),
       onFrame: (from, lane, frame) => this.onFrame(from, lane, frame),
       onRejected: reject,
+      onDialFailed: (peer, failure) => this.losses.onDialFailed(peer, failure),
       onCertificate: (from, validity) => this.expiry.look(from, validity),
       onBeats: (heartbeatMs) => this.pulse.quicken(heartbeatMs),
     });
@@ -146,6 +150,10 @@ export class TcpTransportImpl implements TcpTransport {
 
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
     return this.stats.on(name, listener);
+  }
+
+  onPeerLost(listener: (peer: NodeId) => void): () => void {
+    return this.losses.subscribe(listener);
   }
 
   counters(): TransportCounters {
@@ -289,6 +297,7 @@ export class TcpTransportImpl implements TcpTransport {
     if (isRejection(reason))
       this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `reported by ${peer.id}` : detail);
     peer.reach.seek();
+    if (this.closing === null) this.losses.onLinkDown(peer, reason);
     if (this.up.delete(peer.id)) this.stats.down(peer.id, reason);
   }
 

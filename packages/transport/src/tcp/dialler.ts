@@ -5,7 +5,7 @@
  *                        ▲                    │ failed                  │ failed
  *                        └────────────────────┴─────────────────────────┘
  *
- * Consecutive failures increase the backoff. Only a stable connection resets it, because a reachable peer may still reject this node or disconnect it immediately.
+ * Consecutive failures increase the backoff. Only a stable connection or `skipBackoff` resets it, because a reachable peer may still reject this node or disconnect it immediately.
  */
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -80,6 +80,14 @@ export class Dialler {
     const { machine } = this.parts;
     // The timer keeps the process alive, since a node that only dials may have nothing else that does.
     this.undo = machine.after(this.backoff.next(machine.now(), machine.random()), () => this.dial(), true);
+  }
+
+  /** Resets the backoff, and dials now if a delay is running. */
+  skipBackoff(): void {
+    this.backoff.reset();
+    if (this.stage !== 'waiting') return;
+    this.stop();
+    this.dial();
   }
 
   /** Cancels the current backoff delay or dial. */

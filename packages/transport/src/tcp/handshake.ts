@@ -34,6 +34,7 @@ export interface HandshakesParts {
   peer(id: NodeId): Peer | undefined;
   onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void;
   onRejected(peer: NodeId | null, address: string, reason: Reason, detail: string): void;
+  onDialFailed(peer: Peer, failure: DialFailure): void;
   /** Called with the certificate of each admitted peer. */
   onCertificate(peer: NodeId, validity: Validity): void;
   /** Called with the heartbeat interval of each new connection. */
@@ -139,7 +140,9 @@ export class Handshakes {
       : `a newer process with the node ID ${id} is already connected from ${other}`;
   }
 
-  private onDialFailed(peer: Peer, link: Link, { reason, detail, isByPeer }: DialFailure): void {
+  private onDialFailed(peer: Peer, link: Link, failure: DialFailure): void {
+    this.parts.onDialFailed(peer, failure);
+    const { reason, detail, isByPeer } = failure;
     const address = formatAddress(peer.address);
     const words = isByPeer ? `${peer.id} reported: ${detail}` : detail;
     if (!QUIET_FAILURES.includes(reason)) this.parts.onRejected(peer.id, address, reason, words);

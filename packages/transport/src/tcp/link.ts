@@ -111,6 +111,10 @@ export class Link {
     if (this.connection === null) this.dialler?.start({ atOnce: false });
   }
 
+  skipBackoff(): void {
+    this.dialler?.skipBackoff();
+  }
+
   /** Restarts dialing after an address change, because a pending dial still targets the old address. */
   dialAfresh(): void {
     if (this.connection !== null || this.dialler === null) return;
