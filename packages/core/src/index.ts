@@ -21,6 +21,7 @@ export {
 } from '@dsys/codec/random';
 export type { ApplyWork } from './apply-queue.js';
 export { type BufferedStateMachine, withBufferedSnapshots } from './buffered-snapshots.js';
+export { campaignDelayMs } from './campaign-delay.js';
 export type { Core, CoreOf, Rename } from './core.js';
 export { type BeginsRecovery, inOneGo, inPieces, type Misplaced, OtherLog, type Vocabulary } from './deprecated.js';
 export { Executor, type ExecutorOptions } from './executor.js';

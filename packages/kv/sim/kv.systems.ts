@@ -18,23 +18,27 @@ import { abandonedLeases, shortLeaderships } from './lease-bounds.js';
 import { renewals } from './leases.js';
 import { locks } from './locks.js';
 import { type Op, operations } from './operations.js';
+import { withPeerLoss } from './peer-loss.js';
 import { bursts } from './recipes/bursts.js';
 import { clients, recipeWorkloads } from './recipes/clients.js';
 import { hashes, watches } from './watches.js';
 
 const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, Op> => ({
   open: (env, { name, members }) =>
-    openKvIn(env, {
-      name,
-      members,
-      timeoutMs: 1_000,
-      maxQueuedBytes: 65_536,
-      // The members' quotas differ, which must not make them diverge.
-      quotaBytes: env.id === 'n1' ? 4_000 : 20_000,
-      history: { maxAgeMs: 4_000, maxBytes: 3_000 },
-      watch: { maxQueueBytes: 400, stallTimeoutMs: 1_000 },
-      nodeOptions: NODE_OPTIONS,
-    }),
+    openKvIn(
+      { ...env, transport: withPeerLoss(env) },
+      {
+        name,
+        members,
+        timeoutMs: 1_000,
+        maxQueuedBytes: 65_536,
+        // The members' quotas differ, which must not make them diverge.
+        quotaBytes: env.id === 'n1' ? 4_000 : 20_000,
+        history: { maxAgeMs: 4_000, maxBytes: 3_000 },
+        watch: { maxQueueBytes: 400, stallTimeoutMs: 1_000 },
+        nodeOptions: NODE_OPTIONS,
+      },
+    ),
   backUp: (kv) => kv.backup(),
   async restore(storage, backup, { cluster, member }) {
     const { records, bytes } = await openBackupFile(backup);

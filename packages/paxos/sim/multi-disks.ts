@@ -1,4 +1,5 @@
 /** Checks that the votes a node reports match its disk, which this monitor tracks independently of the cores. */
+import { unwrapCore } from '@dsys/core/testing';
 import type { Monitor, Report } from '@dsys/sim';
 import {
   type Ballot,
@@ -13,7 +14,8 @@ import {
 } from '../src/index.js';
 import { partsOf } from '../src/multi/members.js';
 
-export const stateOf = (core: unknown): Readonly<LogState> => (core as MultiPaxosCore).state;
+export const stateOf = (core: unknown): Readonly<LogState> =>
+  (unwrapCore<MultiPaxosTypes>(core as MultiPaxosCore) as MultiPaxosCore).state;
 
 /** A node's disk. All slots up to `base` are durable and known to be chosen. */
 interface Disk {

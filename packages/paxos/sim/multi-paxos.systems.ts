@@ -1,11 +1,13 @@
 /**
  * Multi-Paxos scenarios: `npm run sim -- multi-paxos`, with the suffixes `-flexible`, `-members`, `-wiped`, `-damage`,
- * `-durable`, `-leases`, `-suspended` and `-upgrades`.
+ * `-durable`, `-leases`, `-suspended`, `-hints`, `-hints-leases` and `-upgrades`.
  */
-import { ms, randomRelease, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
+import { hintCoverage, ms, randomRelease, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
 import { mockLogUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { GROUP, logSystem, membersSystem, RUN, SHOW } from './multi-cluster.js';
 import { damageIsKept } from './multi-damage.js';
+import { stateOf } from './multi-disks.js';
+import { HINTED_RUN, hintedSystem, noStaleLease } from './multi-hints.js';
 import { leaseCoverage } from './multi-leases.js';
 import { judgeMembers, membersWorkload, newDisks } from './multi-members.js';
 import { judge } from './multi-store.js';
@@ -36,6 +38,7 @@ const damage = {
 };
 
 const RELEASES = mockLogUpgrade(GROUP);
+const HINTED = { options: HINTED_RUN, minimumActivity: { acknowledged: 100, faultKinds: 1 } };
 const DEFAULTS = { options: RUN, judge, show: SHOW };
 
 export const systems = systemTable(DEFAULTS, {
@@ -108,6 +111,13 @@ export const systems = systemTable(DEFAULTS, {
       options: { leaseReads: { maxDriftPpm: 0 } },
       more: [leaseCoverage],
     }),
+  },
+  /** False, late and repeated leader-down hints. */
+  'multi-paxos-hints': { ...HINTED, system: hintedSystem({ more: [hintCoverage(stateOf)] }) },
+  /** As above, with lease reads on all nodes, so no hint may take effect. */
+  'multi-paxos-hints-leases': {
+    ...HINTED,
+    system: hintedSystem({ options: { leaseReads: { maxDriftPpm: 200_000 } }, more: [leaseCoverage, noStaleLease] }),
   },
   /** Upgrades and rollbacks during membership changes. */
   'multi-paxos-upgrades': {

@@ -87,8 +87,7 @@ export const votesAreDurable: Monitor<RaftTypes, Voters> = {
     let { durable, writes, said } = before;
     if (input === null) {
       // `recover` shows which part of a flush has survived.
-      const { term, votedFor, doubt } = (event.core as unknown as { state: Ballot & { readonly doubt: unknown } })
-        .state;
+      const { term, votedFor, doubt } = stateOf(event.core);
       // A corrupted disk may have lost votes. The election safety monitor detects any harm.
       if (doubt !== null) said = NEVER;
       if (term < said.term) report.broken(`${node} sent a message in term ${said.term}, but restarts in term ${term}.`);

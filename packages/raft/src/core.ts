@@ -3,6 +3,7 @@
  *
  *     election.ts              pre-vote and elections                          §5.2, §5.4.1, thesis §9.6
  *     leader.ts                becoming leader, proposals, stepping down
+ *     leader-down.ts           early elections after the leader's process has died
  *     replication.ts           log replication on the leader                   §5.3
  *     append-entries.ts        log replication on a follower                   §5.3
  *     progress.ts              the leader's state per follower
@@ -48,6 +49,7 @@ import { becomeFollower } from './follower.js';
 import { onInDoubt } from './follower-repair.js';
 import { onInstallSnapshot, onSnapshotWritten } from './install-snapshot.js';
 import { assignUid, onLeaderTimeout, propose } from './leader.js';
+import { onLeaderDown } from './leader-down.js';
 import { stateWith } from './leader-state.js';
 import { followTransfer, transfer } from './leadership-transfer.js';
 import { cancelChange, changeMembers, settleMembership } from './membership-change.js';
@@ -190,6 +192,8 @@ function take(s: RaftState, input: Input<RaftTypes>, now: number, out: Outputs):
       return cancelChange(s, input.ref, out);
     case 'transfer':
       return transfer(s, input.ref, input.to, now, out);
+    case 'leaderDown':
+      return onLeaderDown(s, input, now, out);
     case 'endLease':
       return endLease(s);
     case 'takeSnapshot':

@@ -55,9 +55,14 @@ function becomePreCandidate(s: RaftState, now: number, out: Outputs): void {
   s.votes = [s.id];
   emitRole(s, 'election timeout', out);
   if (hasQuorum(s.configuration, (id) => id === s.id)) return becomeCandidate(s, 'the only voter', out);
+  requestPreVotes(s, out);
+  assert(now < s.electionAt, 'a pre-candidate waits for responses');
+}
+
+/** Sends or resends a pre-candidate's requests. */
+export function requestPreVotes(s: RaftState, out: Outputs): void {
   const { lastIndex, lastTerm } = s.log;
   sendToVoters(s, { type: 'preVote', term: s.term + 1, incarnation: s.identity.incarnation, lastIndex, lastTerm }, out);
-  assert(now < s.electionAt, 'a pre-candidate waits for responses');
 }
 
 function becomeCandidate(s: RaftState, reason: string, out: Outputs): void {

@@ -142,6 +142,11 @@ export type RaftInput =
   | { readonly type: 'transfer'; readonly ref: Ref; readonly to: NodeId }
   /** Revokes the lease until the next acknowledged round, because the clock was stopped for an unknown time. */
   | { readonly type: 'endLease' }
+  /**
+   * A hint that the leader's process has stopped, which starts an election early. The hint may be false. However,
+   * `leader` must have declared that it leads `leaseFreeTerm` without lease reads, or it could serve stale reads.
+   */
+  | { readonly type: 'leaderDown'; readonly leader: NodeId; readonly leaseFreeTerm: number }
   /** Takes a snapshot now, if anything was applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 

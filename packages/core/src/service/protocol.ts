@@ -76,6 +76,10 @@ export interface ServiceNode {
   takeSnapshot?(): void;
   /** @internal Without it, a member can neither verify its replay nor wait for a snapshot. */
   logView?(): LogView;
+  /** @internal Returns the current term or ballot if this node leads it without lease reads, and otherwise null. */
+  leaseFreeEpoch?(): readonly number[] | null;
+  /** @internal Reports the loss of a leader whose `leaseFreeEpoch` returned `epoch`. A stopped node ignores it. */
+  hintLeaderDown?(leader: NodeId, epoch: readonly number[]): void;
   /** Returns the current status. */
   status(): ServiceNodeStatus;
   /** Returns liveness and readiness. */

@@ -28,6 +28,7 @@ import type { LogSnapshot } from '../multi/entry.js';
 import { isBehind } from '../multi/follower.js';
 import { type InitialMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
 import { hasRoom } from '../multi/leader.js';
+import { leaseFreeBallotOf } from '../multi/leader-down.js';
 import { type LogMembers, partsOf } from '../multi/members.js';
 import { newestEra } from '../multi/membership.js';
 import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
@@ -384,6 +385,18 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   /** @internal Lets a service read the log. */
   logView(): LogView {
     return this.core.state;
+  }
+
+  /** @internal Returns the ballot without its ID, if this node leads it without lease reads. */
+  leaseFreeEpoch(): readonly number[] | null {
+    const ballot = leaseFreeBallotOf(this.core.state);
+    return ballot && [ballot.round, ballot.incarnation, ballot.boot];
+  }
+
+  /** @internal Reports the loss of a leader whose `leaseFreeEpoch` returned this ballot. */
+  hintLeaderDown(id: NodeId, [round = 0, incarnation = 0, boot = 0]: readonly number[]): void {
+    const leaseFreeBallot = { round, incarnation, boot, id };
+    if (this.driver.status().state === 'running') this.driver.tell({ type: 'leaderDown', leaseFreeBallot });
   }
 
   private get core(): MultiPaxosCore {

@@ -4,6 +4,7 @@
  *
  *     phase1.ts                leader election and recovery of earlier leaders' slots
  *     leader.ts                proposals, heartbeats and stepping down
+ *     leader-down.ts           early elections after the leader's process has died
  *     replication.ts           the leader's side of phase 2
  *     acceptor.ts              promises and votes
  *     follower.ts              tracks the current ballot and leader
@@ -25,6 +26,7 @@ import { onPersisted, onRefused as onWriteRefused, persistChanges } from './dura
 import { fingerprintState } from './fingerprint.js';
 import { resetElectionTimer } from './follower.js';
 import { answerUnknown, onLeaderTimeout, propose } from './leader.js';
+import { onLeaderDown } from './leader-down.js';
 import { followTransfer, onHandOver, transfer } from './leadership-transfer.js';
 import { endLease } from './leases.js';
 import { partsOf } from './members.js';
@@ -131,6 +133,8 @@ function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outp
       return cancelChange(s, input.ref, out);
     case 'transfer':
       return transfer(s, input.ref, input.to, now, out);
+    case 'leaderDown':
+      return onLeaderDown(s, input.leaseFreeBallot, now);
     case 'endLease':
       return endLease(s);
     case 'takeSnapshot':

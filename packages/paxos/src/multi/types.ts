@@ -113,6 +113,11 @@ export type MultiPaxosInput =
    * renews it.
    */
   | { readonly type: 'endLease' }
+  /**
+   * A hint that the leader's process has stopped, which starts an election early. The hint may be false. However, the
+   * leader must have declared that it leads `leaseFreeBallot` without lease reads, or it could serve stale reads.
+   */
+  | { readonly type: 'leaderDown'; readonly leaseFreeBallot: Ballot }
   /** Takes a snapshot if anything has been applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 

@@ -321,4 +321,14 @@ export const logRows: readonly Row[] = [
     regression: 'G5: a follower detects that it is missing chosen slots',
     unshowable: 'These systems do not check node health.',
   },
+  {
+    id: 'P13e',
+    sentence: 'Acceptors act on a leader-down hint although their leader serves lease reads.',
+    file: 'src/multi/leader-down.ts',
+    find: ' && s.settings.leaseReads === null',
+    replace: '',
+    killedBy: ['test/multi/leader-down.test.ts'],
+    regression: 'P13: false hints elect no successor while the leader has a lease',
+    systems: ['multi-paxos-hints-leases'],
+  },
 ];

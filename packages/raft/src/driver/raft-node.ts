@@ -17,6 +17,7 @@ import type { Storage } from '@dsys/wal';
 import { CODEC } from '../codec/versioned-codec.js';
 import type { RaftCore } from '../core.js';
 import { hasRoom } from '../leader.js';
+import { leaseFreeTermOf } from '../leader-down.js';
 import type { Target } from '../membership-plan.js';
 import type { RaftOptions } from '../options.js';
 import { raftOf } from '../protocol.js';
@@ -280,6 +281,17 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
   /** @internal Lets a service read the log. */
   logView(): LogView {
     return this.core.state;
+  }
+
+  /** @internal Returns the term, if this node leads it without lease reads. */
+  leaseFreeEpoch(): readonly number[] | null {
+    const term = leaseFreeTermOf(this.core.state);
+    return term === null ? null : [term];
+  }
+
+  /** @internal Reports the loss of a leader whose `leaseFreeEpoch` returned this term. */
+  hintLeaderDown(leader: NodeId, [leaseFreeTerm = 0]: readonly number[]): void {
+    if (this.driver.status().state === 'running') this.driver.tell({ type: 'leaderDown', leader, leaseFreeTerm });
   }
 
   private get core(): RaftCore {

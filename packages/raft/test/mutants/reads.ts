@@ -135,4 +135,14 @@ export const reads: readonly Row[] = [
     regression: 'R11: a lease ends during a system suspend, even though the monotonic clock stops',
     systems: ['raft-suspended'],
   },
+  {
+    id: 'R11i',
+    sentence: 'Followers act on a leader-down hint although their leader serves lease reads.',
+    file: 'src/leader-down.ts',
+    find: ' && s.settings.leaseReads === null',
+    replace: '',
+    killedBy: ['test/leader-down.test.ts'],
+    regression: 'R11: false hints elect no successor while the leader has a lease',
+    systems: ['raft-hints'],
+  },
 ];

@@ -1,0 +1,79 @@
+/**
+ * Gives the node a leader-down hint when the transport has lost the leader, so that an election starts early.
+ *
+ * Lease reads rely on followers waiting for the election timeout. A follower therefore asks its leader in advance for a
+ * declaration that it serves none, and passes that declaration with the hint:
+ *
+ *     follower ── query {maxVersion} ──► leader ── leaseFree {epoch} ──► follower
+ *
+ * The *epoch* is a Raft term or a Paxos ballot, and the core ignores a hint for any but its current one. A leader with
+ * lease reads does not respond. Neither does a release before 0.5, which drops the frames of this channel.
+ */
+import { isDecodeError } from '@dsys/codec';
+import * as f from '@dsys/codec/schema';
+import type { NodeId, Transport } from '@dsys/transport';
+import type { Clock } from '../../driver/clock.js';
+import { onAbort, pause } from '../deadline.js';
+import type { ServiceNode } from '../protocol.js';
+
+type Message =
+  /** It always has version 1. `maxVersion` is the highest version in which the leader may respond. */
+  | { readonly type: 'query'; readonly maxVersion: number }
+  | { readonly type: 'leaseFree'; readonly epoch: readonly number[] };
+
+const VERSION = 1;
+const MESSAGES = f.kinds<Message>('message', {
+  query: { kind: 1, fields: { maxVersion: f.positive } },
+  leaseFree: { kind: 2, fields: { epoch: f.list(f.varint, { maxCount: 3, minItemBytes: 1 }) } },
+});
+
+/** The query is repeated because frames can be lost, and because a leader can move to a new epoch. */
+const QUERY_INTERVAL_MS = 1_000;
+
+/** The parts of a member that failover uses. */
+interface FailoverContext {
+  readonly node: Pick<ServiceNode, 'on' | 'leaseFreeEpoch' | 'hintLeaderDown'>;
+  readonly leader: NodeId | null;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Runs until the member stops. Over a transport that cannot detect a lost peer, it only answers queries. */
+export async function runFailover(member: FailoverContext, channel: Transport): Promise<void> {
+  const { node, clock, signal } = member;
+  let declaration: { readonly leader: NodeId; readonly epoch: readonly number[] } | null = null;
+  const send = (to: NodeId, message: Message) => channel.send(to, f.encodeVersioned(MESSAGES, VERSION, message));
+
+  channel.receive((from, frame) => {
+    const message = decode(frame);
+    if (message?.type === 'query') {
+      const epoch = node.leaseFreeEpoch?.();
+      if (epoch) send(from, { type: 'leaseFree', epoch });
+    } else if (message !== null && from === member.leader) declaration = { leader: from, epoch: message.epoch };
+  });
+
+  if (channel.onPeerLost === undefined) return;
+  const unsubscribe = channel.onPeerLost((peer) => {
+    if (peer === declaration?.leader) node.hintLeaderDown?.(peer, declaration.epoch);
+  });
+  onAbort(signal, unsubscribe);
+
+  const query = (): void => {
+    const { leader } = member;
+    if (leader !== null && leader !== channel.self) send(leader, { type: 'query', maxVersion: VERSION });
+  };
+  node.on('role', query);
+  while (!signal.aborted) {
+    query();
+    await pause(clock, QUERY_INTERVAL_MS, signal);
+  }
+}
+
+function decode(frame: Uint8Array): Message | null {
+  try {
+    return f.decodeVersioned(MESSAGES, VERSION, frame);
+  } catch (error) {
+    if (isDecodeError(error)) return null;
+    throw error;
+  }
+}

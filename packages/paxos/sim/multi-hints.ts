@@ -1,0 +1,42 @@
+/** A Multi-Paxos cluster that gets false, late and repeated leader-down hints. */
+import { leasesEndFirst, ms, withLeaderDownHints } from '@dsys/scenario-kit/systems';
+import type { Monitor, System } from '@dsys/sim';
+import type { MultiPaxosTypes } from '../src/index.js';
+import { leaseFreeBallotOf } from '../src/multi/leader-down.js';
+import type { Accept } from '../src/multi/message.js';
+import { isSameBallot } from '../src/multi/state.js';
+import { type LogOptions, logSystem, RUN } from './multi-cluster.js';
+import { stateOf } from './multi-disks.js';
+import type { Op } from './multi-store.js';
+
+/** A lease lasts long enough for an early successor to choose a write. */
+const TIMEOUTS = { electionTimeoutMs: { min: 400, max: 600 }, heartbeatMs: 80 };
+
+export const hintedSystem = (given: LogOptions): System<MultiPaxosTypes, Op> =>
+  withLeaderDownHints(logSystem({ ...given, options: { ...TIMEOUTS, ...given.options } }), {
+    declares: (sender, message) =>
+      message.type === 'accept' && isSameBallot(message.ballot, leaseFreeBallotOf(stateOf(sender))),
+    hintFor: (_, message) => ({ type: 'leaderDown', leaseFreeBallot: (message as Accept).ballot }),
+  });
+
+export const noStaleLease: Monitor<MultiPaxosTypes, number> = leasesEndFirst((core) => {
+  const { role, promised } = stateOf(core);
+  return role === 'leader' ? promised!.round : null;
+});
+
+const OUTAGES = {
+  latencyUs: ms(0.2, 5),
+  flushUs: ms(0.2, 5),
+  partition: { everyUs: ms(300, 1_200), forUs: ms(200, 600) },
+};
+
+export const HINTED_RUN: typeof RUN = {
+  ...RUN,
+  maxUs: 5_000_000,
+  tailUs: 5_000_000,
+  // With fewer clients, all would be waiting for a partitioned leader, and none would give a hint or read from it.
+  clients: 40,
+  thinkUs: 400_000,
+  peaceThinkUs: 2_000_000,
+  tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000, mixes: [{}, OUTAGES] },
+};
