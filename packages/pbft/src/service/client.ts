@@ -52,6 +52,7 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
     warnings: () => admission.warnings(),
     connectionProblem: () => client.connectionProblem(),
   });
+  const nonce = Math.floor(Math.random() * 2 ** 32);
   let closing: Promise<void> | undefined;
 
   async function order(kind: Operation['kind'], name: string, bytes: Uint8Array, deadline: Deadline) {
@@ -74,7 +75,7 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
       if (parts.handlers?.[kind].has(name) === false) throw notDefined(parts.handlers, name);
       const refusal = queue.refusal();
       if (refusal !== null) return refusal;
-      const bytes = encodeOperation(kind, name, args, types);
+      const bytes = encodeOperation(kind, name, args, types, nonce);
       const { requestBytes } = client.configuration();
       if (bytes.length > requestBytes)
         throw new NotApplied('too-large', `${name} has ${bytes.length} bytes, but requestBytes is ${requestBytes}.`);

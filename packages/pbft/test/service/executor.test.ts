@@ -29,8 +29,9 @@ const definition = defineService({
 });
 
 const entry = (bytes: Uint8Array, client = 'alice') => ({ bytes, client, index: 7, timestamp: 1 });
+const COMMAND_HEADER = [1, 1, 0, 0, 0, 0];
 /** Skips the client's own checks. */
-const command = (name: string, ...args: unknown[]) => Uint8Array.of(1, 1, ...encodeCall(name, args));
+const command = (name: string, ...args: unknown[]) => Uint8Array.of(...COMMAND_HEADER, ...encodeCall(name, args));
 const nested = (depth: number, wrap = (inner: unknown): unknown => [inner]): unknown =>
   depth === 0 ? null : wrap(nested(depth - 1, wrap));
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
@@ -50,8 +51,8 @@ async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
 
 test('operations, results and snapshots keep their released bytes', async () => {
   const { run, machine } = member();
-  expect(hex(encodeOperation('commands', 'keep', [5]))).toBe('01010282646b65657005');
-  expect(hex(encodeOperation('queries', 'all', []))).toBe('0102028163616c6c');
+  expect(hex(encodeOperation('commands', 'keep', [5], [], 0xa1b2c3d4))).toBe('0101a1b2c3d40282646b65657005');
+  expect(hex(encodeOperation('queries', 'all', []))).toBe('010200000000028163616c6c');
   expect(hex(run(command('keep', 5)))).toBe('0001');
   expect(hex(await bytesOf(machine.snapshot()))).toBe('8105');
   expect(decodeCallResult('context', run(command('context')))).toEqual(['alice', 7, 0.9461164906740549]);
@@ -69,9 +70,9 @@ test('malformed bytes get the fixed refusal, and change nothing', () => {
     valid.with(0, 2),
     valid.with(1, 0),
     valid.with(1, 2),
-    valid.with(2, 5),
-    Uint8Array.of(1, 1, ...encodeCall('keep', [], 2)),
-    Uint8Array.of(1, 1, 2, 0x9a, 0xff, 0xff, 0xff, 0xff),
+    valid.with(6, 5),
+    Uint8Array.of(...COMMAND_HEADER, ...encodeCall('keep', [], 2)),
+    Uint8Array.of(...COMMAND_HEADER, 2, 0x9a, 0xff, 0xff, 0xff, 0xff),
   ];
   for (const bytes of malformed) expect(hex(run(bytes)), hex(bytes)).toBe(REFUSAL);
   expect(state()).toEqual([]);

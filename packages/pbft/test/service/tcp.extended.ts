@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { Timestamps } from '../../src/clients/timestamps.js';
 import type { PbftMember } from '../../src/service.js';
 import { certificateFor, createDirectory, MEMBERS } from './directories.js';
 import { setUp } from './tcp-cluster.js';
@@ -45,6 +46,24 @@ describeWith([OPENSSL], 'a service over TCP', () => {
     await open('alice');
     await expect.poll(() => older.health().reasons[0]?.detail, EVENTUALLY).toContain('each process its own key');
     await expect(older.with({ timeoutMs: 50 }).call.add()).rejects.toThrow('each process its own directory');
+  });
+
+  test('equal calls of two clients that share a directory are both applied, even with the same timestamp', async () => {
+    const { start, open } = await setUp();
+    await Promise.all(MEMBERS.map((id) => start(id)));
+    // Without the clock and the random gap, the first client reaches the second one's timestamp with its next call.
+    const { skipPast } = Timestamps.prototype;
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now());
+    vi.spyOn(Timestamps.prototype, 'skipPast').mockImplementation(function (this: Timestamps, timestamp) {
+      skipPast.call(this, timestamp, 0);
+    });
+    const first = await open('alice');
+    expect(await first.call.add()).toBe(1);
+    const second = await open('alice');
+    expect(await second.call.add()).toBe(2);
+    await second.close();
+    expect(await first.call.add()).toBe(3);
   });
 
   test('pins follow reconfigurations, until no initial key is left', async () => {

@@ -1,7 +1,11 @@
 /**
  * The operation in a service's request. The call and its result have the same format as on Raft.
  *
- *     version 1 │ 1 command or 2 query │ call
+ *     version 1 │ 1 command or 2 query │ nonce (4 bytes, big-endian) │ call
+ *
+ * The reply cache takes equal bytes with the same client and timestamp for a retry. Two processes that share a directory
+ * can reach the same timestamp, so each has a random nonce. The later call is then signed again with a new timestamp,
+ * instead of getting the other's result without being executed. Members do not interpret the nonce.
  */
 import { isMap, isSet, isUint8Array } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
@@ -9,7 +13,8 @@ import { type Call, decodeUntrustedCall, encodeCall, type Handlers, typeOf } fro
 
 const VERSION = 1;
 const KINDS = ['commands', 'queries'] as const;
-const HEADER_BYTES = 2;
+const NONCE_OFFSET = 2;
+const HEADER_BYTES = 6;
 const MAX_ARGUMENT_DEPTH = 32;
 
 type Types = Handlers['types'];
@@ -25,6 +30,7 @@ export function encodeOperation(
   name: string,
   args: readonly unknown[],
   types: Types = [],
+  nonce = 0,
 ): Uint8Array {
   if (!areTrees(args, types))
     throw new NotApplied(
@@ -35,6 +41,7 @@ export function encodeOperation(
   const bytes = new Uint8Array(HEADER_BYTES + call.length);
   bytes[0] = VERSION;
   bytes[1] = KINDS.indexOf(kind) + 1;
+  bytes.set([nonce >>> 24, nonce >>> 16, nonce >>> 8, nonce], NONCE_OFFSET);
   bytes.set(call, HEADER_BYTES);
   return bytes;
 }
