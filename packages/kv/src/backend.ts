@@ -75,6 +75,13 @@ export interface KvBackend {
    * @internal
    */
   readonly hasAtomicTtl?: boolean;
+  /**
+   * Returns a random ID for `grantLease`. A backend has this method if it normally applies writes in the order of the
+   * calls, so that a write with a lease can be sent right after its grant.
+   *
+   * @internal
+   */
+  newLeaseId?(): bigint;
   /** Runs a request. It is linearizable, unless it only reads and `stale` is set. */
   execute<R extends KvRequest>(request: R, options?: ReadOptions): Promise<ResponseTo<R>>;
   /** Discards the history before a revision. */

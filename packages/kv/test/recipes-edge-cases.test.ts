@@ -359,10 +359,3 @@ test('scan ends at an empty page, even if the server claims to have more', async
   inject(any, async (send) => ({ ...(await send()), more: true }));
   expect(await finish(take(kv.scan({ prefix: '' })))).toEqual([]);
 });
-
-test('a free lock takes two requests besides its lease', async () => {
-  const { instance, finish } = await virtualInstances();
-  const { kv, requests } = instance();
-  await finish(kv.lock('l'));
-  expect(requests).toHaveLength(2);
-});

@@ -128,6 +128,14 @@ describe('a range', () => {
     expect(pairsOf(machine.run(range('a', 'z', { sortBy: 'value', limit: 1 })).entries)).toBe('h0');
   });
 
+  test.each([false, true])('is a prefix of the whole sorted range at every limit (descending: %s)', (descending) => {
+    const machine = new Machine();
+    for (const [i, value] of [...'314159265358'].entries()) machine.run(put(`k${i}`, value));
+    const read = (limit: number) => machine.run(range('a', 'z', { sortBy: 'value', descending, limit }));
+    for (let limit = 1; limit <= 12; limit++)
+      expect(read(limit)).toMatchObject({ entries: read(0).entries.slice(0, limit), more: limit < 12 });
+  });
+
   test('counts whole leaves beyond its limit, and empty leaves, in one step each', () => {
     const machine = filled();
     expect(select(machine.store, range('a', 'z', { limit: 1 }))).toEqual({ slots: [1, 2], count: 7, steps: 5 });
@@ -138,6 +146,8 @@ describe('a range', () => {
   test.each([
     ['filtering', { minModRevision: 1 }, 2],
     ['sorting', { sortBy: 'version' }, 6],
+    ['finding the first 8 of', { sortBy: 'version', limit: 8 }, 2],
+    ['finding the first 9 of', { sortBy: 'version', limit: 9 }, 6],
     ['returning', {}, 0],
   ])('pauses in proportion to the work of %s 4,096 keys', (_, options, pauses) =>
     expect([...arrange(filled().store.versions, range('a', 'z', options), Array(4_096).fill(1))]).toHaveLength(pauses),

@@ -43,6 +43,22 @@ test('a watch of one key ignores others, but its progress advances', async () =>
   expect(watcher.progress).toBe(5);
 });
 
+test('a watch from the past skips the history only if its single key has not changed since', async () => {
+  const { machine, watch, next } = setUp();
+  for (const request of [put('a'), put('b'), put('c'), del('c')]) machine.run(request);
+  const watchKey = (key: string, fromRevision: number) => watch({ key: bytes(key), end: undefined, fromRevision });
+  const [unchanged, future] = [watchKey('a', 3), watchKey('a', 7)];
+  expect(unchanged.progress).toBe(5);
+  expect(await next(watchKey('a', 2))).toEqual(['2 put a']);
+  expect(await next(watchKey('c', 5))).toEqual(['5 delete c']);
+  expect(await next(watch({ fromRevision: 5 }))).toEqual(['5 delete c']);
+  machine.store.compact(4);
+  expect(watchKey('a', 4).progress).toBe(5);
+  await expect(next(watchKey('a', 3))).rejects.toMatchObject({ code: 'compacted' });
+  for (const request of [put('a'), del('a')]) machine.run(request);
+  expect([await next(unchanged), await next(future)]).toEqual([['6 put a', '7 delete a'], ['7 delete a']]);
+});
+
 test('K6: a full queue holds whole revisions, and the watch continues from the history', async () => {
   const { machine, hub, watch, next } = setUp(1);
   const watcher = watch();

@@ -39,9 +39,11 @@ export function faultyLink({ clock, random }: ServiceEnv, store: KvBackend, isFa
   }
 
   return borrow(store, {
+    // Some clients send a contender's key together with its grant, as an embedded member does.
+    ...(chance(random, 0.5) && { newLeaseId: () => store.newLeaseId!() }),
     async execute(request, options) {
-      // Only the invariants make stale reads.
-      if (options?.stale) return store.execute(request, options);
+      // Only the invariants make stale reads outside a transaction.
+      if (options?.stale && request.type === 'range') return store.execute(request, options);
       const isWrite = !isReadOnly(request);
       const response = await call(isWrite, () => store.execute(request), options);
       if (isWrite && strikes()) throw new KvError('quota-exceeded', 'The write was applied, as etcd may do.');

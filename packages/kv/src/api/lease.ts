@@ -13,12 +13,12 @@
  * failed, while the lease is still renewed, and then goes ahead of all later writes.
  */
 import { BrandedError, type OptionNames, outOfRange } from '@dsys/codec';
-import { NotApplied } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';
-import { type Context, retry } from './context.js';
+import { type Backend, type Context, retry } from './context.js';
 import { Scope, wakeAt } from './scope.js';
 
 /** The timing of a lease, including the lease behind a lock or registration. */
@@ -152,11 +152,12 @@ export async function grantLease(
   timing: Timing,
   options: CallOptions | undefined,
   keepAlive = true,
+  send: () => ReturnType<Backend['grantLease']> = () => context.backend.grantLease(timing.ttlSeconds, 0n, options),
 ): Promise<HeldLease> {
   const { backend, clock, closing } = context;
   closing.throwIfAborted();
   let startMs = clock.now();
-  const { id, ttlSeconds } = await backend.grantLease(timing.ttlSeconds, 0n, options);
+  const { id, ttlSeconds } = await send();
   // A grant that waited for an election has used up much of the interval that the holder can rely on.
   if (clock.now() - startMs > renewalIntervalMs(ttlSeconds)) {
     startMs = clock.now();
@@ -170,6 +171,34 @@ export async function grantLease(
   return new HeldLease(context, id, { ...timing, ttlSeconds }, startMs, keepAlive);
 }
 
+/**
+ * Grants a lease under which the caller writes at once, without waiting for the grant. The lease may therefore have a key
+ * although this call fails or the store closes. It is then revoked, because the key would stay for a whole time to live.
+ */
+export async function grantPipelined(
+  context: Context,
+  id: bigint,
+  timing: Timing,
+  options: CallOptions,
+): Promise<HeldLease> {
+  const { backend, clock, leases } = context;
+  const pending = { close: async () => void (await new HeldLease(context, id, timing, clock.now(), false).withdraw()) };
+  const send = () =>
+    backend.grantLease(timing.ttlSeconds, id, options).catch((error: unknown) => {
+      if (!(error instanceof OutcomeUnknown)) leases.delete(pending);
+      throw error;
+    });
+  leases.add(pending);
+  try {
+    return await grantLease(context, timing, options, true, send);
+  } catch (error) {
+    if (leases.has(pending)) void pending.close();
+    throw error;
+  } finally {
+    leases.delete(pending);
+  }
+}
+
 export class HeldLease implements Lease {
   readonly #context: Context;
   readonly #maxClockDrift: number;
@@ -178,7 +207,7 @@ export class HeldLease implements Lease {
   readonly #renewing = new Scope();
   /** Aborts when `revoke` is called. */
   readonly #released = new Scope();
-  readonly #unsubscribe: () => void;
+  readonly #unsubscribe: (() => void) | undefined;
   readonly #isKeptAlive: boolean;
   #held: HeldLock | null = null;
   /** Resolves once the writes from before the call of `revoke` have ended. It is null if there are none. */
@@ -224,7 +253,7 @@ export class HeldLease implements Lease {
     if (this.signal.aborted) return;
     // A lost lease expires by itself, and its holder may never call `revoke`.
     if (code !== 'closed') this.#context.leases.delete(this);
-    this.#unsubscribe();
+    this.#unsubscribe?.();
     this.#controller.abort(new LeaseEnded(code));
     const isLost = this.#isKeptAlive && !isVoluntary;
     if (isLost) this.#context.telemetry.leaseLost(this.id, code, this.#held);

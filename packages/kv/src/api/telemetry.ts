@@ -96,6 +96,7 @@ function recorded<T>(calls: shared.CallMetrics, method: string, sinceMs: number,
 /** Returns a backend that records the latency and the errors of every request. */
 export const measured = (backend: KvBackend, calls: shared.CallMetrics, clock: Clock): Backend => ({
   hasAtomicTtl: () => backend.hasAtomicTtl === true,
+  newLeaseId: () => backend.newLeaseId?.(),
   execute: (request, options) => recorded(calls, request.type, clock.now(), backend.execute(request, options)),
   watch: (...args) => calls.measure('watch', () => backend.watch(...args)),
   grantLease: (...args) => calls.measure('grantLease', () => backend.grantLease(...args)),

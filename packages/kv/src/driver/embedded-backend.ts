@@ -93,6 +93,11 @@ export class EmbeddedBackend implements LocalBackend {
     return this.watch(request, {}, true);
   }
 
+  newLeaseId(): bigint {
+    const { random } = this.parts;
+    return (BigInt(random() >>> 1) << 32n) + BigInt(random()) || 1n;
+  }
+
   async grantLease(ttlSeconds: number, id: bigint, options: GrantOptions = {}): Promise<NewLease> {
     const lease = this.newLease(ttlSeconds, id);
     const type = options.isImplicit && this.hasAtomicTtl ? 'implicit-grant' : 'grant';
@@ -202,11 +207,10 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   private newLease(seconds: number, given: bigint): NewLease {
-    const { random } = this.parts;
     if (seconds > MAX_TTL_SECONDS) throw refusalError('ttl-too-large');
     const ttlSeconds = Math.max(1, checkInteger('ttlSeconds', seconds, Number.MIN_SAFE_INTEGER));
     checkLeaseId(given);
-    return { id: given || (BigInt(random() >>> 1) << 32n) + BigInt(random()) || 1n, ttlSeconds };
+    return { id: given || this.newLeaseId(), ttlSeconds };
   }
 
   /** A new cluster raises its format level just after it starts, so this waits a moment before it throws. */

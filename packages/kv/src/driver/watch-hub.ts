@@ -54,6 +54,8 @@ export class WatchHub implements WatcherOwner {
 
   open(request: WatchRequest, isSharing = false): Watcher {
     const watcher = new Watcher(this, request, this.store.revision, isSharing);
+    // The waiters for a lock start slightly in the past, and each would otherwise read the changes of all the others.
+    if (this.hasMissedNothing(watcher)) watcher.from = Math.max(watcher.from, this.store.revision + 1);
     this.watchers.add(watcher);
     this.resume(watcher);
     return watcher;
@@ -82,6 +84,14 @@ export class WatchHub implements WatcherOwner {
   onEnded(watcher: Watcher): void {
     this.unsync(watcher);
     this.watchers.delete(watcher);
+  }
+
+  /** Whether a new watcher has a single key, which exists and is older than its first revision. */
+  private hasMissedNothing({ request, from }: Watcher): boolean {
+    const { store } = this;
+    if (!isSingleKey(request) || from < store.compactRevision) return false;
+    const slot = store.get(request.key);
+    return slot !== NO_SLOT && store.versions.modRevision(slot) < from;
   }
 
   private isFull({ bytes, isAwaited }: Watcher): boolean {

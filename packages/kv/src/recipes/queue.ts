@@ -2,15 +2,27 @@
  * The queue behind locks and elections. Each contender creates a key with a dedicated lease, and watches only the
  * contender before it, so a release wakes one waiter.
  *
- * A contender is first if one linearizable transaction finds both its own key and no earlier one. Later keys have
- * higher create revisions, so it stays first while its key exists, and that revision is its fencing token.
+ * A contender is first if the store has its key and no earlier one at any one revision. Later keys have higher create
+ * revisions, so it stays first while its key exists, and its create revision is its fencing token. Even a stale read can
+ * prove that, if the contender then checks on its own clock that its lease has not expired.
+ *
+ * A free lock takes one round trip on an embedded member: the grant is sent together with the transaction that creates
+ * the key, which also reads the queue if it is short. A handover takes only the release and a stale read.
  */
 import * as shared from '@dsys/core/service/internal';
 import { type Bytes, bytesOf } from '../api/bytes.js';
 import { type Context, isOutage, retry } from '../api/context.js';
-import { grantLease, type HeldLease, type Holder, isLeaseNotFound, LeaseEnded, type Timing } from '../api/lease.js';
+import {
+  grantLease,
+  grantPipelined,
+  type HeldLease,
+  type Holder,
+  isLeaseNotFound,
+  LeaseEnded,
+  type Timing,
+} from '../api/lease.js';
 import { Scope } from '../api/scope.js';
-import type { Comparison, KeyValue, RangeRequest, RangeResponse, TxnRequest } from '../model.js';
+import type { Comparison, KeyValue, RangeRequest, RangeResponse, TxnResponse } from '../model.js';
 import { untilGone } from './key-monitor.js';
 import { contenderKey, isContender, rangeUnder } from './layout.js';
 
@@ -43,8 +55,23 @@ export interface Contender extends Waiter {
   readonly holder: Holder;
 }
 
-/** Takes a contender from its new lease to the key that it holds. Returns `null` if it would have to wait, but does not. */
-export type Admit = (contender: Contender, lease: HeldLease) => Promise<Ticket | null>;
+/** The contender that a search has found, if any, and the revision that it has read. */
+interface Search {
+  readonly found: KeyValue | undefined;
+  readonly revision: number;
+}
+
+/** A ticket that has just joined its queue. */
+export interface Joined extends Ticket {
+  /** Absent if the queue was too long to be read while joining, or if that response was lost. */
+  readonly predecessor?: Search;
+}
+
+/** Takes a contender from the queue to the key that it holds. Returns `null` if it would have to wait, but does not. */
+export type Admit = (contender: Contender, joined: Joined) => Promise<Ticket | null>;
+
+/** Joining reads at most this many keys, and does not sort them, because a write delays all later ones. */
+const SHORT_QUEUE_KEYS = 16;
 
 /** The value of a contender's key, which shows operators who holds a lock. */
 export const instanceOf = ({ telemetry }: Context): Uint8Array => bytesOf('instance', telemetry.instance);
@@ -66,7 +93,7 @@ export const isRecoverable = (error: unknown): boolean =>
 export async function findContender(
   name: Bytes,
   read: (request: RangeRequest) => Promise<RangeResponse>,
-): Promise<{ readonly found: KeyValue | undefined; readonly revision: number }> {
+): Promise<Search> {
   for (let limit = 4; ; limit *= 16) {
     const { entries, more, revision } = await read({
       type: 'range',
@@ -86,31 +113,53 @@ export const throughOutages = <T>(context: Context, { signal, waits }: Waiter, a
   });
 
 /** The request is idempotent, so a retry after an unknown outcome keeps the place in the queue. */
-export async function enqueue(context: Context, contender: Contender, lease: HeldLease): Promise<Ticket> {
-  const { name, value, signal } = contender;
-  const key = contenderKey(name, lease.id);
-  const request: TxnRequest = {
-    type: 'txn',
-    compare: [{ key, field: 'createRevision', operator: '=', operand: 0 }],
-    success: [{ type: 'put', key, value, lease: lease.id }],
-    failure: [{ type: 'range', key }],
-  };
-  const { succeeded, revision, responses } = await throughOutages(context, contender, () =>
-    context.backend.execute(request, { signal }),
+function sendJoin({ backend }: Context, { name, value, signal }: Contender, lease: bigint): Promise<TxnResponse> {
+  const key = contenderKey(name, lease);
+  return backend.execute(
+    {
+      type: 'txn',
+      compare: [{ key, field: 'createRevision', operator: '=', operand: 0 }],
+      success: [
+        { type: 'range', ...rangeUnder(name), limit: SHORT_QUEUE_KEYS },
+        { type: 'put', key, value, lease },
+      ],
+      failure: [{ type: 'range', key }],
+    },
+    { signal },
   );
-  return { key, lease, token: succeeded ? revision : (responses[0] as RangeResponse).entries[0]!.createRevision };
+}
+
+/** @param pipelined - The response to the request that was sent with the grant, or `null` if there is none. */
+async function join(
+  context: Context,
+  contender: Contender,
+  lease: HeldLease,
+  pipelined: TxnResponse | null,
+): Promise<Joined> {
+  const { name } = contender;
+  const key = contenderKey(name, lease.id);
+  const { succeeded, revision, responses } =
+    pipelined ?? (await throughOutages(context, contender, () => sendJoin(context, contender, lease.id)));
+  const { entries, more } = responses[0] as RangeResponse;
+  if (!succeeded) return { key, lease, token: entries[0]!.createRevision };
+  if (more) return { key, lease, token: revision };
+  const newestFirst = [...entries].sort((a, b) => b.createRevision - a.createRevision);
+  context.names.checkOverlap(context.prefix, name, newestFirst);
+  const found = newestFirst.find((entry) => isContender(name, entry));
+  return { key, lease, token: revision, predecessor: { found, revision } };
 }
 
 export function findPredecessor(
   context: Context,
   { name, signal }: Waiter,
   ticket: Place,
-): ReturnType<typeof findContender> {
+  stale = false,
+): Promise<Search> {
   return findContender(name, async (range) => {
     const earlier = { ...range, descending: true, maxCreateRevision: ticket.token - 1 };
     const { succeeded, revision, responses } = await context.backend.execute(
       { type: 'txn', compare: isQueued(ticket), success: [earlier], failure: [] },
-      { signal },
+      { signal, stale },
     );
     if (!succeeded) throw new LeaseEnded('key-deleted');
     const response = responses[0] as RangeResponse;
@@ -155,26 +204,53 @@ export function withinTtl(
   );
 }
 
-/** Resolves with a revision at which the ticket was the first. */
-export async function untilFirst(context: Context, contender: Waiter, ticket: Place): Promise<number> {
+/** Resolves when a predecessor has left, or after one TTL. */
+function waitFor(context: Context, waiter: Waiter, place: Place, found: KeyValue, revision: number): Promise<void> {
+  waiter.onWait?.();
+  return withinTtl(context, place.lease, waiter.signal, (stop) =>
+    untilGone(context, found.key, revision, isVersionOf(found.createRevision, found.lease), stop),
+  );
+}
+
+/** Resolves with a revision at which a linearizable read found that the place was the first. */
+export async function untilFirst(context: Context, waiter: Waiter, place: Place): Promise<number> {
   for (;;) {
-    const { found, revision } = await throughOutages(context, contender, () =>
-      findPredecessor(context, contender, ticket),
-    );
+    const { found, revision } = await throughOutages(context, waiter, () => findPredecessor(context, waiter, place));
     if (found === undefined) return revision;
-    contender.onWait?.();
-    await withinTtl(context, ticket.lease, contender.signal, (stop) =>
-      untilGone(context, found.key, revision, isVersionOf(found.createRevision, found.lease), stop),
-    );
+    await waitFor(context, waiter, place, found, revision);
   }
 }
 
-async function admitToLock(context: Context, contender: Contender, lease: HeldLease): Promise<Ticket | null> {
-  const ticket = await enqueue(context, contender, lease);
-  monitor(context, ticket);
-  if (contender.waits) await untilFirst(context, contender, ticket);
-  else if ((await findPredecessor(context, contender, ticket)).found !== undefined) return null;
-  return ticket;
+const predecessorOf = async (context: Context, waiter: Waiter, joined: Joined): Promise<Search> =>
+  joined.predecessor ?? throughOutages(context, waiter, () => findPredecessor(context, waiter, joined));
+
+/** Like `untilFirst`, but usually without a linearizable read. The caller must then check that the lease is alive. */
+export async function untilTurn(context: Context, waiter: Waiter, joined: Joined): Promise<void> {
+  const { found, revision } = await predecessorOf(context, waiter, joined);
+  if (found === undefined) return;
+  await waitFor(context, waiter, joined, found, revision);
+  // Any other result proves nothing, because the member may be behind.
+  const isFirst = await findPredecessor(context, waiter, joined, true).then(
+    (search) => search.found === undefined,
+    () => false,
+  );
+  if (!isFirst) await untilFirst(context, waiter, joined);
+}
+
+async function admitToLock(context: Context, contender: Contender, joined: Joined): Promise<Ticket | null> {
+  monitor(context, joined);
+  if (contender.waits) await untilTurn(context, contender, joined);
+  else if ((await predecessorOf(context, contender, joined)).found !== undefined) return null;
+  return joined;
+}
+
+/** Grants a contender's lease. If the backend allows it, the first attempt to join is sent in the same flush. */
+function grantFor(context: Context, contender: Contender): [Promise<HeldLease>, Promise<TxnResponse | null> | null] {
+  const { timing, signal } = contender;
+  const id = context.backend.newLeaseId();
+  if (id === undefined) return [grantLease(context, timing, { signal }), null];
+  // The attempt also fails if it overtakes the grant. `join` repeats it, and reports an error that persists.
+  return [grantPipelined(context, id, timing, { signal }), sendJoin(context, contender, id).catch(() => null)];
 }
 
 /** Joins the queue once. Returns the ticket when it is admitted, or `null` if the contender would have to wait, but does not. */
@@ -183,10 +259,12 @@ export async function contend(
   contender: Contender,
   admit: Admit = (...args) => admitToLock(context, ...args),
 ): Promise<Ticket | null> {
-  const lease = await grantLease(context, contender.timing, { signal: contender.signal });
+  const [granted, pipelined] = grantFor(context, contender);
+  const lease = await granted;
   const scope = new Scope(contender.signal, lease.signal);
   try {
-    const ticket = await admit({ ...contender, signal: scope.signal }, lease);
+    const scoped = { ...contender, signal: scope.signal };
+    const ticket = await admit(scoped, await join(context, scoped, lease, await pipelined));
     if (ticket === null) {
       await lease.withdraw();
       return null;

@@ -11,7 +11,7 @@ import { CALL_NAMES, callOptionsOf, checkFunction, integerOf } from '../api/argu
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
 import { type Entry, entriesOf } from '../api/entry.js';
-import { type HeldLease, LeaseEnded } from '../api/lease.js';
+import { LeaseEnded } from '../api/lease.js';
 import { openStream } from '../api/watch.js';
 import type { CallOptions } from '../backend.js';
 import { Compacted } from '../errors.js';
@@ -21,12 +21,12 @@ import { checkName, isContender, keyUnder, LIMIT, rangeUnder, SLOT, slotOf } fro
 import { acquire, type Lock, type LockOptions, lockOf, whileHolding } from './lock.js';
 import {
   type Contender,
-  enqueue,
   isQueued,
+  type Joined,
   monitor,
   type Ticket,
   throughOutages,
-  untilFirst,
+  untilTurn,
   withinTtl,
 } from './queue.js';
 
@@ -107,12 +107,11 @@ class Admission {
     return (await backend.execute({ type: 'txn', compare: [isUnchanged], success, failure: [] }, call)).succeeded;
   }
 
-  async admit(contender: Contender, lease: HeldLease): Promise<Ticket | null> {
+  async admit(contender: Contender, queued: Joined): Promise<Ticket | null> {
     const context = this.#context;
     const { signal, waits } = contender;
-    const queued = await enqueue(context, contender, lease);
     if (!waits && !(await this.#hasRoomFor(queued, signal))) return null;
-    await untilFirst(context, contender, queued);
+    await untilTurn(context, contender, queued);
     const ticket = await throughOutages(context, contender, () => this.#takeSlot(contender, queued));
     if (ticket !== null) monitor(context, ticket);
     return ticket;

@@ -18,6 +18,9 @@ export interface Selection {
   readonly steps: number;
 }
 
+/** Up to this limit, a partial sort makes no more comparisons than a full sort of a few hundred keys. */
+const MAX_PARTIAL_SORT = 8;
+
 const isFiltered = (request: RangeRequest): boolean =>
   !!(request.minModRevision || request.maxModRevision || request.minCreateRevision || request.maxCreateRevision);
 const isByKey = ({ sortBy = 'key' }: RangeRequest): boolean => sortBy === 'key';
@@ -59,20 +62,21 @@ export function select({ versions, index, revision: latest }: Store, request: Ra
   return { slots, count, steps };
 }
 
-/** Applies a request's filters and order to its candidates. */
+/** Applies a request's filters and order to its candidates. It keeps at least one more than the limit. */
 export function* arrange(
   versions: Versions,
   request: RangeRequest,
   slots: readonly number[],
 ): Sliced<readonly number[]> {
   const kept = isFiltered(request) ? yield* filter(versions, request, slots) : slots;
-  const { sortBy = 'key', descending } = request;
+  const { sortBy = 'key', descending, limit } = request;
   if (sortBy === 'key') return kept;
   const ascending = (a: number, b: number): number =>
     sortBy === 'value'
       ? compareBytes(versions.valueView(a), versions.valueView(b))
       : versions[sortBy](a) - versions[sortBy](b);
-  return yield* sort(kept, descending ? (a, b) => ascending(b, a) : ascending);
+  const compare = descending ? (a: number, b: number): number => ascending(b, a) : ascending;
+  return yield* limit && limit <= MAX_PARTIAL_SORT ? partialSort(kept, compare, limit + 1) : sort(kept, compare);
 }
 
 function* filter(versions: Versions, request: RangeRequest, slots: readonly number[]): Sliced<number[]> {
@@ -88,6 +92,24 @@ function* filter(versions: Versions, request: RangeRequest, slots: readonly numb
     if ((i + 1) % SLICE_ITEMS === 0) yield;
   }
   return kept;
+}
+
+/** Returns the first `count` slots of a stable sort in linear time. Each waiter for a lock makes such a request. */
+function* partialSort(
+  slots: readonly number[],
+  compare: (a: number, b: number) => number,
+  count: number,
+): Sliced<number[]> {
+  const first: number[] = [];
+  for (let i = 0; i < slots.length; i++) {
+    const slot = slots[i]!;
+    let at = first.length;
+    while (at > 0 && compare(slot, first[at - 1]!) < 0) at--;
+    if (at < count) first.splice(at, 0, slot);
+    if (first.length > count) first.pop();
+    if ((i + 1) % SLICE_ITEMS === 0) yield;
+  }
+  return first;
 }
 
 /** A stable bottom-up merge sort. Unlike `Array.prototype.sort`, it can pause. */

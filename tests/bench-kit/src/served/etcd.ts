@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
-import { Cluster } from './cluster.js';
+import { Cluster, type Command } from './cluster.js';
 import type { Service } from './index.js';
 
 const ETCD = '/usr/bin/etcd';
@@ -22,26 +22,31 @@ export function etcd(): Service[] {
   return [];
 }
 
-/** Uses the default settings, which sync every write. */
 async function start(folder: string): Promise<Cluster> {
   const loader = join(folder, 'etcd-load');
   execFileSync(GO, ['build', '-o', loader, '.'], {
     cwd: fileURLToPath(new URL('../../etcd-load', import.meta.url)),
     env: { ...process.env, GO111MODULE: 'off', GOPATH: '/usr/share/gocode' },
   });
+  const { commands, urls } = await etcdMembers(folder);
+  return new Cluster(commands, (what, callers, seconds) => [loader, what, `${callers}`, `${seconds}`, urls.join()]);
+}
+
+/** Returns the commands and client URLs of three members with the default settings, which sync every write. */
+export async function etcdMembers(folder: string): Promise<{ commands: Command[]; urls: string[] }> {
   const names = ['e1', 'e2', 'e3'];
   const url = async (): Promise<string> => `http://127.0.0.1:${await freePort()}`;
   const peers = await Promise.all(names.map(url));
   const clients = await Promise.all(names.map(url));
   const cluster = names.map((name, i) => `${name}=${peers[i]}`).join();
-  return new Cluster(
-    names.map((name, i) => [
+  return {
+    commands: names.map((name, i) => [
       ETCD,
       ...['--name', name, '--data-dir', join(folder, name), '--logger', 'zap', '--log-level', 'error'],
       ...['--listen-peer-urls', peers[i]!, '--initial-advertise-peer-urls', peers[i]!],
       ...['--listen-client-urls', clients[i]!, '--advertise-client-urls', clients[i]!],
       ...['--initial-cluster', cluster, '--initial-cluster-state', 'new', '--initial-cluster-token', 'bench'],
     ]),
-    (what, callers, seconds) => [loader, what, `${callers}`, `${seconds}`, clients.join()],
-  );
+    urls: clients,
+  };
 }

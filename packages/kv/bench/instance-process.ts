@@ -1,0 +1,68 @@
+/** One instance of an application, for `instances.ts`: `instance-process.ts SETTINGS_JSON`. */
+import { type Kv, openKv } from '@dsys/kv';
+import { connectKv } from '@dsys/kv/etcd-client';
+import { Etcd3 } from 'etcd3';
+
+export type Settings =
+  | { readonly client: 'embedded'; readonly id: string; readonly dir: string; readonly members: Record<string, string> }
+  | { readonly client: 'connectKv' | 'etcd3'; readonly url: string };
+
+export interface Job {
+  readonly call: 'put' | 'get' | 'lock';
+  readonly callers: number;
+  /** Each caller makes one call, and further ones until this time has passed. */
+  readonly ms: number;
+}
+
+export interface Report {
+  readonly calls: number;
+  readonly elapsedMs: number;
+  /** Whether the member that this instance embeds or calls is the leader. */
+  readonly isLeader: boolean;
+}
+
+type Store = Record<Job['call'], (key: string) => Promise<unknown>> & { isLeader(): Promise<boolean> };
+
+const VALUE = Buffer.alloc(256, 7);
+const KEYS = 1_000;
+
+const storeOf = (kv: Kv, isLeader: Store['isLeader']): Store => ({
+  put: (key) => kv.put(key, VALUE),
+  get: (key) => kv.get(key),
+  lock: () => kv.withLock('lock', () => {}),
+  isLeader,
+});
+
+async function open(settings: Settings): Promise<Store> {
+  if (settings.client === 'embedded') {
+    const { id, dir, members } = settings;
+    const kv = await openKv({ name: 'bench', id, dir, members, log() {} });
+    return storeOf(kv, async () => kv.leader === id);
+  }
+  const etcd = new Etcd3({ hosts: settings.url });
+  const isLeader = () => etcd.maintenance.status().then(({ leader, header }) => leader === header.member_id);
+  if (settings.client === 'connectKv') return storeOf(await connectKv({ endpoints: [settings.url] }), isLeader);
+  return {
+    put: (key) => etcd.put(key).value(VALUE).exec(),
+    get: (key) => etcd.get(key).buffer(),
+    lock: () => etcd.lock('lock').do(() => {}),
+    isLeader,
+  };
+}
+
+const store = await open(JSON.parse(process.argv[2]!) as Settings);
+
+async function run({ call, callers, ms }: Job): Promise<Report> {
+  const startMs = performance.now();
+  let calls = 0;
+  async function caller(): Promise<void> {
+    do await store[call](`key/${calls++ % KEYS}`);
+    while (performance.now() - startMs < ms);
+  }
+  await Promise.all(Array.from({ length: callers }, caller));
+  return { calls, elapsedMs: performance.now() - startMs, isLeader: await store.isLeader() };
+}
+
+process.on('disconnect', () => process.exit());
+process.on('message', async (job: Job) => process.send!(await run(job)));
+process.send!('ready');
