@@ -143,7 +143,7 @@ export const rows: readonly Row[] = [
     id: 'K14',
     sentence: 'A leader that is elected again keeps the timers of its earlier term.',
     file: 'src/driver/lease-timers.ts',
-    find: 'if (this.leadership?.term !== this.context.leadingTerm()) this.endLeadership();',
+    find: 'if (this.leadership?.term !== term) this.endLeadership();',
     replace: '',
     killedBy: LEASES,
     regression: 'K14: a leader that is elected again starts full timers',

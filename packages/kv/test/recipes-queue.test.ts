@@ -1,6 +1,6 @@
 /** The round trips of a lock, and the failures that its shortcuts must survive. */
 import { describe, expect, test, vi } from 'vitest';
-import type { KvBackend } from '../src/backend.js';
+import type { CallOptions, KvBackend } from '../src/backend.js';
 import type { TxnResponse } from '../src/model.js';
 import { isReadOnly } from '../src/store/validation.js';
 import { track } from './virtual-cluster.js';
@@ -74,6 +74,22 @@ test('waiters in a short queue are served in order, with one stale read each', a
   await finish(Promise.all([0, 1, 2, 3, 4].map((i) => kv.withLock('l', () => order.push(i)))));
   expect(order).toEqual([0, 1, 2, 3, 4]);
   expect(reads).toEqual([true, true, true, true]);
+});
+
+test("an application's own backend receives real signals", async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const signals = new Map<string, AbortSignal | undefined>();
+  const spies = (['execute', 'watch', 'grantLease', 'renewLease'] as const).map((method) => [
+    method,
+    (...args: unknown[]) => {
+      signals.set(method, (args.at(-1) as CallOptions).signal);
+      return Reflect.apply(store.backend[method], store.backend, args);
+    },
+  ]);
+  const lock = await finish(instance('a', Object.fromEntries(spies)).kv.lock('l', { ttlSeconds: 1 }));
+  await elapse(400);
+  await finish(lock.release());
+  expect([...signals.values()].filter((signal) => signal instanceof AbortSignal && signal.aborted)).toHaveLength(4);
 });
 
 test('a holder is found after more keys than joining reads', async () => {

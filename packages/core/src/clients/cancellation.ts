@@ -43,6 +43,10 @@ export class Cancellation implements CancelSignal {
     this.listeners = this.listeners.filter((other) => other !== listener);
   }
 
+  throwIfAborted(): void {
+    if (this.aborted) throw this.reason;
+  }
+
   abort(reason: unknown = CANCELLED): void {
     if (this.aborted) return;
     this.aborted = true;

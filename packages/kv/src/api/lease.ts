@@ -19,7 +19,7 @@ import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';
 import { type Backend, type Context, retry } from './context.js';
-import { Scope, wakeAt } from './scope.js';
+import { LightScope, wakeAt } from './scope.js';
 
 /** The timing of a lease, including the lease behind a lock or registration. */
 export interface LeaseTiming {
@@ -204,9 +204,9 @@ export class HeldLease implements Lease {
   readonly #maxClockDrift: number;
   readonly #controller = new AbortController();
   /** Aborts with `signal`, except while the holder of a lock is stopping, or a revocation waits for earlier writes. */
-  readonly #renewing = new Scope();
+  readonly #renewing = new LightScope();
   /** Aborts when `revoke` is called. */
-  readonly #released = new Scope();
+  readonly #released = new LightScope();
   readonly #unsubscribe: (() => void) | undefined;
   readonly #isKeptAlive: boolean;
   #held: HeldLock | null = null;
@@ -289,16 +289,16 @@ export class HeldLease implements Lease {
 
   async close(timeout: AbortSignal): Promise<void> {
     const released = this.#released.signal;
-    if (this.#held !== null) await shared.whenAborted(new Scope(released, timeout).signal);
+    if (this.#held !== null) await shared.whenAborted(new LightScope(released, timeout).signal);
     if (this.#earlierWrites !== null)
-      await Promise.race([this.#earlierWrites, shared.whenAborted(new Scope(timeout).signal)]);
+      await Promise.race([this.#earlierWrites, shared.whenAborted(new LightScope(timeout).signal)]);
     this.#stopRenewing();
     // A callback that still runs keeps the lock until the lease expires, as after a crash.
     if (this.#held?.holder === 'callback' && !released.aborted) return;
     this.#beginRelease();
     // If the earlier writes take longer, closing the backend ends them, and the lease expires.
     const { clock } = this.#context;
-    await shared.withSignal(clock, shared.deadlineIn(clock, LAST_REVOCATION_MS), (over) =>
+    await shared.withRequestSignal(clock, shared.deadlineIn(clock, LAST_REVOCATION_MS), (over) =>
       Promise.race([this.#revokeLast(), shared.whenAborted(over)]),
     );
   }
@@ -358,7 +358,7 @@ export class HeldLease implements Lease {
         startMs = clock.now();
         // After two intervals, the previous renewal has run out.
         const renewed = this.#renew(startMs, 2 * intervalMs);
-        return shared.withSignal(clock, shared.deadlineIn(clock, intervalMs, signal), (nextIsDue) =>
+        return shared.withRequestSignal(clock, shared.deadlineIn(clock, intervalMs, signal), (nextIsDue) =>
           Promise.race([renewed, shared.whenAborted(nextIsDue)]),
         );
       });

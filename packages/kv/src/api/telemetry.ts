@@ -3,6 +3,7 @@ import type { Clock, Log } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import type { KvBackend } from '../backend.js';
 import type { Backend } from './context.js';
+import { withRealSignal } from './scope.js';
 
 export interface TelemetrySettings {
   /** Identifies this process in logs, lock keys and run records. */
@@ -94,12 +95,16 @@ function recorded<T>(calls: shared.CallMetrics, method: string, sinceMs: number,
 }
 
 /** Returns a backend that records the latency and the errors of every request. */
-export const measured = (backend: KvBackend, calls: shared.CallMetrics, clock: Clock): Backend => ({
-  hasAtomicTtl: () => backend.hasAtomicTtl === true,
-  newLeaseId: () => backend.newLeaseId?.(),
-  execute: (request, options) => recorded(calls, request.type, clock.now(), backend.execute(request, options)),
-  watch: (...args) => calls.measure('watch', () => backend.watch(...args)),
-  grantLease: (...args) => calls.measure('grantLease', () => backend.grantLease(...args)),
-  renewLease: (...args) => calls.measure('renewLease', () => backend.renewLease(...args)),
-  revokeLease: (...args) => calls.measure('revokeLease', () => backend.revokeLease(...args)),
-});
+export function measured(backend: KvBackend, calls: shared.CallMetrics, clock: Clock): Backend {
+  const adapt: typeof withRealSignal = backend.acceptsLightSignals ? (options) => options : withRealSignal;
+  return {
+    hasAtomicTtl: () => backend.hasAtomicTtl === true,
+    newLeaseId: () => backend.newLeaseId?.(),
+    execute: (request, options) => recorded(calls, request.type, clock.now(), backend.execute(request, adapt(options))),
+    watch: (request, options) => calls.measure('watch', () => backend.watch(request, adapt(options))),
+    grantLease: (ttlSeconds, id, options) =>
+      calls.measure('grantLease', () => backend.grantLease(ttlSeconds, id, adapt(options))),
+    renewLease: (id, options) => calls.measure('renewLease', () => backend.renewLease(id, adapt(options))),
+    revokeLease: (id, options) => calls.measure('revokeLease', () => backend.revokeLease(id, adapt(options))),
+  };
+}

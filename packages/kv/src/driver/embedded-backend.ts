@@ -37,6 +37,7 @@ const LEVEL_WAIT_MS = 3_000;
 const LEVEL_POLL_MS = 50;
 
 export class EmbeddedBackend implements LocalBackend {
+  readonly acceptsLightSignals = true;
   private readonly parts: BackendParts;
   private readonly reader: Reader;
 

@@ -2,7 +2,7 @@
 import * as f from '@dsys/codec/schema';
 import * as shared from '@dsys/core/service/internal';
 import { type RequestReply, requestReply } from '@dsys/transport';
-import { Scope } from '../api/scope.js';
+import { LightScope } from '../api/scope.js';
 import { LEASE_ID } from '../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';
 
@@ -53,12 +53,12 @@ export class LeaseRequests {
   async send(id: bigint, renews: boolean, deadline: shared.Deadline): Promise<Exclude<LeaseAnswer, { type: 'retry' }>> {
     const { clock, signal } = this.replica;
     // An earlier attempt stays open, because its reply may only be late.
-    const attempts = new Map<Scope, Promise<LeaseAnswer>>();
+    const attempts = new Map<LightScope, Promise<LeaseAnswer>>();
     try {
       for (let resendMs = FIRST_RESEND_MS; ; ) {
         const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
         if (reason !== null) throw shared.interrupted(reason);
-        const scope = new Scope(this.leadership.signal);
+        const scope = new LightScope(this.leadership.signal);
         const attempt = this.attempt({ type: 'lease', id, renews }, scope.signal).then((answer) => {
           if (answer.type === 'retry') attempts.delete(scope);
           scope.abort();
@@ -66,7 +66,7 @@ export class LeaseRequests {
         });
         attempts.set(scope, attempt);
         const atMs = Math.min(deadline.atMs, clock.now() + resendMs);
-        const answer = await shared.withSignal(clock, { atMs, signal: deadline.signal }, (over) =>
+        const answer = await shared.withRequestSignal(clock, { atMs, signal: deadline.signal }, (over) =>
           Promise.race([...attempts.values(), retryOnAbort(over)]),
         );
         if (answer.type !== 'retry') return answer;

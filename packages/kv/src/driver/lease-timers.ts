@@ -139,8 +139,8 @@ export class LeaseTimers {
     }
   }
 
-  private current(): Leadership | null {
-    if (this.leadership?.term !== this.context.leadingTerm()) this.endLeadership();
+  private current(term = this.context.leadingTerm()): Leadership | null {
+    if (this.leadership?.term !== term) this.endLeadership();
     // Installing a snapshot replaces the store.
     if (this.leadership?.schedule.leases !== this.context.store().leases) this.endLeadership();
     return this.leadership;
@@ -156,7 +156,7 @@ export class LeaseTimers {
     const { clock, store, leadingTerm, sync } = this.context;
     const term = leadingTerm();
     if (term === 0 || !(await sync()) || leadingTerm() !== term) return null;
-    this.leadership = this.current() ?? {
+    this.leadership = this.current(term) ?? {
       term,
       schedule: new LeaseSchedule(store().leases, clock),
       checkpoints: new LeaseCheckpoints(this.context, term),

@@ -1,5 +1,5 @@
 import { type Context, retry } from '../api/context.js';
-import { Scope } from '../api/scope.js';
+import { LightScope } from '../api/scope.js';
 import { openStream } from '../api/watch.js';
 import type { KeyValue } from '../model.js';
 
@@ -25,7 +25,7 @@ export function untilGone(
       checkedAt = response.revision;
     }
     isFirstAttempt = false;
-    const scope = new Scope(signal);
+    const scope = new LightScope(signal);
     try {
       const stream = await openStream(context, { key, fromRevision: checkedAt + 1 }, scope.signal);
       for (let batch = await stream.next(); batch !== null; batch = await stream.next())

@@ -5,7 +5,7 @@ import { CALL_NAMES, callOptionsOf, checkFunction } from '../api/arguments.js';
 import { textOf } from '../api/bytes.js';
 import { type Context, isClosed, retry } from '../api/context.js';
 import { type LeaseTiming, TIMING_NAMES, timingOf } from '../api/lease.js';
-import { Scope, wakeAt } from '../api/scope.js';
+import { LightScope, wakeAt } from '../api/scope.js';
 import type { Condition } from '../api/transaction-types.js';
 import { checkName } from './layout.js';
 import { type Admit, contend, instanceOf, isRecoverable, type Ticket } from './queue.js';
@@ -97,7 +97,7 @@ export async function acquire(
   const { waits, holder } = CALLERS[caller];
   const startMs = clock.now();
   const failed = `${caller} did not acquire ${JSON.stringify(name)}`;
-  const scope = new Scope(closing, signal);
+  const scope = new LightScope(closing, signal);
   const timeOut = (): void => scope.abort(new NotApplied('timeout', `${failed} within ${timeoutMs} ms.`));
   const cancelTimeout = timeoutMs === undefined ? undefined : wakeAt(clock, startMs + timeoutMs, timeOut);
   try {
