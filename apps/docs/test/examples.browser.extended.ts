@@ -28,7 +28,7 @@ describeWith([CHROMIUM], 'links to files of the repository', () => {
   });
 
   test.each([
-    ['an example', 'kv', 'examples/', /Run it/],
+    ['an example', 'pbft', 'examples/', /Run it/],
     ['a decision record', 'wal', 'source/docs/decisions/', /docs\/decisions\/.* in the repository/],
     ['a test', 'wal', 'source/packages/wal/test/', /^import /m],
   ])('a package page opens %s, and the back button restores the page', async (_, name, folder, text) => {
