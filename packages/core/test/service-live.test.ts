@@ -33,6 +33,19 @@ test("a member's subscription has one read barrier, and continues when another s
   expect(clock.pending.wakers).toBe(0);
 });
 
+test('subscribers that resume with a digest share one evaluation while the state is unchanged', async () => {
+  const { clock, advance } = manualTime();
+  const evaluator = new LiveEvaluator(clock, never());
+  const run = vi.fn(() => RESULT);
+  const { digest } = (await evaluator.next(QUERY, () => RESULT, '', never()))!;
+  void evaluator.next(QUERY, run, digest, never());
+  await advance(5);
+  const behind = observed(evaluator.next(QUERY, run, 'older', never()));
+  await advance(5);
+  expect(behind()).toMatchObject({ result: RESULT, digest });
+  expect(run).toHaveBeenCalledTimes(1);
+});
+
 test('evaluation pauses after 10 ms of work, and skips a query whose subscriber has left meanwhile', async () => {
   const { clock, advance } = manualTime();
   const evaluator = new LiveEvaluator(clock, never());

@@ -105,6 +105,22 @@ test.each([
   expect([await stateVersion(s), await balances(s)]).toEqual([1, [-7, -7, -7]]);
 });
 
+test('each member logs different results once, after the last report', async () => {
+  const s = await deployment('Raft', { ...LEVEL_5, ...MANUAL });
+  const logged = () => s.logs.filter((line) => line.includes('different results'));
+  await s.deposit(7);
+  await s.deploy(currencies);
+  await s.deploy(withFactor(2), [s.followers()[0]!]);
+  const { activated, resume } = await pausedAttempt(s);
+  const failure = activated.catch(String);
+  await s.advance(200);
+  expect(logged()).toEqual([]);
+  resume();
+  expect(await s.run(failure)).toContain('different results');
+  await s.advance(200);
+  expect(logged()).toHaveLength(3);
+});
+
 test('a call that overtakes an attempt cancels it, and is part of the next one', async () => {
   const s = await deployment('Raft', { ...LEVEL_5, ...MANUAL });
   await s.deploy(withFactor(10));

@@ -107,7 +107,8 @@ describe('deploying a type', () => {
     const callers = [s.member('n1').as(typed), (await s.connect()).as(typed)];
     for (const { call } of callers) {
       await expect(s.run(call.keep(visitorsOf()))).rejects.toMatchObject(rejected('The type "hll" is not'));
-      await expect(s.run(call.sketch())).rejects.toThrow('an instance of HyperLogLog');
+      // The bundler of the generated mutants renames the class.
+      await expect(s.run(call.sketch())).rejects.toThrow(/an instance of _?HyperLogLog/);
     }
     expect(s.member('n1').status().release!.waitingFor).toEqual([{ id: 'n3', reason: 'lacks the type "hll"' }]);
 
