@@ -56,7 +56,7 @@ export interface Rounds<State, Message, V extends Value = Value> {
   lies?(place: SendContext<Message, V>): readonly (readonly (Message | null)[])[];
   /**
    * Returns the signatures in a message. A traitor can reuse signatures that any traitor has received, but cannot forge
-   * a loyal general's.
+   * a loyal general's. The function must accept arbitrary input, because a traitor can send anything.
    */
   signatures?(message: Message): readonly Signature[];
 }

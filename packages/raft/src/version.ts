@@ -27,7 +27,10 @@ import type { RaftTypes } from './types.js';
 export interface Version {
   /** The version in which nodes write messages and records. */
   readonly spoken: number;
-  /** The version that every node must be able to read. It is at least the write version. */
+  /**
+   * The version that every node must be able to read. It is at least the write version: it is raised first and lowered
+   * last, so that no node receives data that it cannot read.
+   */
   readonly readable: number;
 }
 

@@ -31,8 +31,8 @@ export interface PaxosOptions {
    */
   readonly learnIntervalMs?: number;
   /**
-   * Maximum size in bytes of a value proposed on this node, up to 16 MiB. `PaxosNode` lowers it to fit the transport's
-   * frames and the storage's records.
+   * Maximum size in bytes of a value proposed on this node, up to 16 MiB. `PaxosNode` lowers it, if necessary, to
+   * 1,000 bytes below the transport's `maxFrameBytes` and the storage's `maxRecordBytes`.
    *
    * @defaultValue 1 MiB
    */

@@ -148,7 +148,8 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
   }
 
   /**
-   * Starts a node from its existing storage, which holds its membership, term and log.
+   * Starts a node from its existing storage, which holds its membership, term and log. It uses the transport's peer
+   * addresses until the log has newer ones.
    *
    * @throws {@link NotInitialized} if the storage is empty.
    * @throws WrongDisk if the storage belongs to another node or cluster.

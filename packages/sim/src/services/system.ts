@@ -62,7 +62,12 @@ export interface ServiceSystem<S, Op = unknown> {
   readonly limits?: TransportLimits;
 }
 
-/** The environment of one service process. A crash disables it, and the restarted service gets a new one. */
+/**
+ * The environment of one service process. A crash disables it, and the restarted service gets a new one.
+ *
+ * An uncaught error stops the node. Unless it is a storage failure, the run then fails with a violation whose `message`
+ * contains the error.
+ */
 export interface ServiceEnv {
   readonly id: NodeId;
   /** Number of starts on this disk, including this one. */

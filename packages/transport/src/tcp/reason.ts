@@ -1,6 +1,14 @@
 /**
  * Reasons why a TCP connection was rejected or closed. A reason is sent to the peer as its index in this list, so that
  * both sides report the same one. The list is append-only.
+ *
+ * These reasons usually indicate a mistake in the set-up:
+ *
+ * - `certificate`: The certificate is missing, expired, revoked or not signed by a CA in `ca`.
+ * - `certificate-name`: The certificate is valid, but names a different node than the handshake does.
+ * - `wrong-node`: A different node is listening at that address. Check `peers`.
+ * - `not-dsys`: One side uses no TLS, an older TLS version or another protocol.
+ * - `hello-timeout`: The handshake took longer than `handshakeTimeoutMs`.
  */
 export const REASONS = [
   /** The transport was closed, on either side. */

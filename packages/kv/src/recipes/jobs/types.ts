@@ -3,7 +3,22 @@ import type { LeaseTiming } from '../../api/lease.js';
 import type { BackgroundOptions } from '../background.js';
 import type { Ownership } from '../lock.js';
 
-/** Options of {@link Kv.every} and {@link cron}. */
+/**
+ * Options of {@link Kv.every} and {@link cron}.
+ *
+ * A job writes these messages to the store's `log`:
+ *
+ * | Message | Level | Main fields |
+ * | --- | --- | --- |
+ * | `job run failed` | error | `job`, `outcome`, `attempt`, `maxAttempts`, `token`, `instance`, `error`, `stack` |
+ * | `job run is overdue` | error | `job`, `durationMs` |
+ * | `background task failed` | error | `recipe`, `key`, `error` |
+ * | `job skipped late ticks` | warn | `job`, `firstSkippedMs`, `maxLatenessMs` |
+ * | `restored the deleted keys of a job` | warn | `job` |
+ * | `job run was stopped` | info | `job`, `attempt` |
+ * | `job skipped ticks` | info | `job`, `firstSkippedMs`, `scheduledMs` |
+ * | `job run succeeded` | debug | `job`, `durationMs` |
+ */
 export interface EveryOptions extends LeaseTiming, BackgroundOptions {
   /**
    * Maximum number of runs per tick. With 1, a tick runs at most once. With more, it runs at least once: a run that
