@@ -1,0 +1,92 @@
+/**
+ * Measures how long a writer on a follower waits after `kill -9` of the leader, with default options. It then repeats
+ * this with an application that blocks every member's event loop half of the time, and counts the elections that such
+ * an application causes by itself. Another built checkout takes a turn in every second round.
+ *
+ *     npm run bench:failover -- [--baseline FOLDER] [--rounds 20] [--busy-rounds 5] [--busy-seconds 4] [kv|raft|paxos …]
+ */
+import { resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { median } from '@dsys/bench-kit';
+import { FailoverCluster, IDS } from '../src/failover-cluster.js';
+import { sleep } from '../src/waiting.js';
+
+/** The default minimum election timeout, and the target for the median wait as a share of it. */
+const SERVICES = {
+  kv: { timeoutMs: 1_000, target: 0.1 },
+  raft: { timeoutMs: 300, target: 0.33 },
+  paxos: { timeoutMs: 300, target: 0.33 },
+};
+type Service = keyof typeof SERVICES;
+
+const SHORT_BLOCK_MS = 50;
+/** Longer than the minimum election timeout of `replicate()`, and shorter than that of kv. */
+const LONG_BLOCK_MS = 500;
+const SIDES = ['this checkout', 'baseline'];
+
+const { values, positionals } = parseArgs({
+  options: {
+    baseline: { type: 'string' },
+    rounds: { type: 'string', default: '20' },
+    'busy-rounds': { type: 'string', default: '5' },
+    'busy-seconds': { type: 'string', default: '4' },
+  },
+  allowPositionals: true,
+});
+
+const keepBusy = (cluster: FailoverCluster, blockMs: number) =>
+  Promise.all(IDS.map((id) => cluster.run(id, 'keepBusy', blockMs)));
+
+async function waitAfterKill(cluster: FailoverCluster, blockMs: number, turn: number): Promise<number> {
+  for (const id of IDS) await cluster.run(id, 'write');
+  await keepBusy(cluster, blockMs);
+  const leader = await cluster.leader();
+  const writer = IDS.filter((id) => id !== leader)[turn % 2]!;
+  const waitMs = await cluster.run(writer, 'writeThroughKill', cluster.pid(leader));
+  for (const id of IDS) if (id !== leader) await cluster.run(id, 'keepBusy', 0);
+  await cluster.start(leader);
+  return waitMs;
+}
+
+/** Prints the waits of each side, and returns the median of this checkout in election timeouts. */
+async function reportWaits(service: Service, clusters: FailoverCluster[], blockMs: number, rounds: number) {
+  const waits = clusters.map((): number[] => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [side, own] of waits.entries())
+      if (side === 0 || round % 2 === 0) own.push(await waitAfterKill(clusters[side]!, blockMs, own.length));
+  const ratios = waits.map((own) => median(own) / SERVICES[service].timeoutMs);
+  for (const [side, own] of waits.entries()) {
+    const [middle, min, max] = [median(own), Math.min(...own), Math.max(...own)].map(Math.round);
+    const title = `${service}, ${blockMs === 0 ? 'idle' : `blocks of ${blockMs} ms`}, ${SIDES[side]}`;
+    console.log(`${title}: ${ratios[side]!.toFixed(2)} timeouts, ${middle} ms (${min} to ${max}, ${own.length} kills)`);
+  }
+  return ratios[0]!;
+}
+
+async function spuriousElections(cluster: FailoverCluster, blockMs: number, seconds: number): Promise<number> {
+  const total = async () => (await cluster.statuses()).reduce((sum, { electionsWon }) => sum + electionsWon, 0);
+  const before = await total();
+  await keepBusy(cluster, blockMs);
+  await sleep(1_000 * seconds);
+  return (await total()) - before;
+}
+
+for (const service of (positionals.length > 0 ? positionals : Object.keys(SERVICES)) as Service[]) {
+  if (!(service in SERVICES)) throw new Error(`Unknown service "${service}". Use ${Object.keys(SERVICES).join(', ')}.`);
+  const clusters = [await FailoverCluster.create(service)];
+  if (values.baseline !== undefined) clusters.push(await FailoverCluster.create(service, resolve(values.baseline)));
+  try {
+    await Promise.all(clusters.flatMap((cluster) => IDS.map((id) => cluster.start(id))));
+    const ratio = await reportWaits(service, clusters, 0, Number(values.rounds));
+    if (ratio > SERVICES[service].target) process.exitCode = 1;
+    await reportWaits(service, clusters, SHORT_BLOCK_MS, Number(values['busy-rounds']));
+    for (const blockMs of [SHORT_BLOCK_MS, LONG_BLOCK_MS]) {
+      const seconds = Number(values['busy-seconds']);
+      const counts = await Promise.all(clusters.map((cluster) => spuriousElections(cluster, blockMs, seconds)));
+      const sides = counts.map((count, side) => `${SIDES[side]} ${count}`).join(', ');
+      console.log(`${service}, blocks of ${blockMs} ms, spurious elections in ${seconds} s: ${sides}`);
+    }
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.close()));
+  }
+}
