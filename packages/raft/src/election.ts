@@ -116,6 +116,9 @@ export function onPreVote(s: RaftState, from: NodeId, message: PreVote, now: num
   const granted = message.term > s.term && !hasOtherLeader && mayVote(s) && isUpToDate(s, message);
   const term = granted ? message.term : s.term;
   send(out, from, { type: 'preVoteResult', term, incarnation: s.identity.incarnation, granted });
+  // Leader-down hints can make two nodes campaign at once. The higher ID withdraws, or they would split the vote.
+  if (granted && s.role === 'preCandidate' && s.hintedTerm === s.term && from < s.id)
+    becomeFollower(s, s.term, null, 'another pre-candidate', now, out);
 }
 
 /** Counts a granted pre-vote, and starts the election on a quorum. */

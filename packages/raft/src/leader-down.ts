@@ -32,6 +32,7 @@ export function onLeaderDown(
     // The other voters may have rejected the pre-vote because their own hints came later.
     requestPreVotes(s, out);
   } else if (s.leader === leader) {
+    s.hintedTerm = s.term;
     s.heardAt = now - electionTimeoutMs.min;
     s.electionAt = Math.min(s.electionAt, now + campaignDelayMs(s.configuration.voters, s.id, leader));
   }

@@ -202,6 +202,7 @@ function stateFrom(
     isSuccessor: false,
     electionAt: now,
     heardAt: now,
+    hintedTerm: null,
     agreedIndex: 0,
     toldIndex: 0,
     heardRound: 0,

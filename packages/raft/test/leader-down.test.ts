@@ -59,6 +59,36 @@ test('a repeated hint retries a pre-vote that came before the hint of the other 
   expect(harness.state('n2').role).toBe('leader');
 });
 
+test('if two followers campaign at once after a hint, the lower ID wins without a split vote', () => {
+  const { harness, hint, pass } = cluster();
+  for (const id of FOLLOWERS) hint(id);
+  pass(40);
+  expect(harness.state('n2').role).toBe('leader');
+});
+
+test('if the lower ID has a shorter log, the higher ID does not withdraw', () => {
+  const { harness, hint, pass } = cluster();
+  harness.propose('n1', 'a');
+  harness.settle(['n1', 'n3']);
+  for (const id of FOLLOWERS) hint(id);
+  pass(40);
+  expect(harness.state('n3').role).toBe('leader');
+});
+
+test('a follower that grants a pre-vote after a hint keeps its leader', () => {
+  const { harness, hint } = cluster();
+  for (const id of FOLLOWERS) hint(id);
+  harness.wake('n2');
+  harness.deliver(harness.take('n2', 'n3', 'preVote'));
+  expect(harness.state('n3').leader).toBe('n1');
+});
+
+test('without a hint, no pre-candidate withdraws', () => {
+  const { harness, pass } = cluster();
+  pass(100);
+  expect(FOLLOWERS.map((id) => harness.state(id).role)).toEqual(['candidate', 'candidate']);
+});
+
 test.each([
   ['for an earlier term', {}, { leaseFreeTerm: 1 }],
   ['for a later term', {}, { leaseFreeTerm: 9 }],
