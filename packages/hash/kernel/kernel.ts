@@ -11,3 +11,12 @@ export const murmurKernel: Kernel = new Kernel({
   memoryPages: 1,
   isFixed: true,
 });
+
+/** XXH32 of one key. It has a separate module, so that the ring does not bundle XXH64. */
+export const xxh32Kernel: Kernel = new Kernel({
+  url: import.meta.url,
+  name: 'xxh32',
+  file: 'xxh32.bytes.ts',
+  memoryPages: 1,
+  isFixed: true,
+});

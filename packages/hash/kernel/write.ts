@@ -1,5 +1,6 @@
 /** `pnpm kernel`. */
-import { kernel, murmurKernel } from './kernel.js';
+import { kernel, murmurKernel, xxh32Kernel } from './kernel.js';
 
 kernel.write();
 murmurKernel.write();
+xxh32Kernel.write();

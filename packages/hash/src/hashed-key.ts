@@ -7,9 +7,9 @@
  */
 import { isUint8Array } from './is-uint8-array.js';
 import { xxh64Kernel } from './kernel.js';
-import { byteCount, encodedBytes, type Key } from './key.js';
+import type { Key } from './key.js';
 import { checkOut } from './lanes.js';
-import { ofRange, xxh64Lanes } from './xxh64.js';
+import { ofString, xxh64Lanes } from './xxh64.js';
 
 /** XXH64 with seed 0 of some key, as plain data: it can be cloned, stored, and sent to a worker. */
 export interface HashedKey {
@@ -70,8 +70,9 @@ export function isHashedKey(value: unknown): value is HashedKey {
  * ```
  */
 export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
-  if (typeof key === 'string' && key.length <= 16 && out?.length >= 2) {
-    ofShortString(key, out);
+  if (typeof key === 'string' && out?.length >= 2) {
+    if (key.length <= 16) ofShortString(key, out);
+    else ofString(key, out, 0, 0);
   } else if (typeof key !== 'object' || isUint8Array(key)) {
     xxh64Lanes(key, out);
   } else if (isHashedKey(key)) {
@@ -147,10 +148,7 @@ function ofShortString(key: string, out: Uint32Array): void {
     else if (length < 12) c = rest;
     else d = rest;
   }
-  if (seen >= 0x80) {
-    const bytes = encodedBytes(key);
-    return ofRange(bytes, 0, byteCount, out, 0, 0);
-  }
+  if (seen >= 0x80) return ofString(key, out, 0, 0);
   const kernel = xxh64Kernel();
   kernel.ofWords(length, a, b, c, d);
   out[0] = kernel.result[0]!;

@@ -1,5 +1,5 @@
 /**
- * Computes XXH64 in a WebAssembly module, the *kernel* (`kernel/assembly/xxh64.ts`, 1.8 kB). Its 128 KiB of memory are
+ * Computes XXH64 in a WebAssembly module, the *kernel* (`kernel/assembly/xxh64.ts`, 2.4 kB). Its 128 KiB of memory are
  * laid out as follows:
  *
  *     lanes    16 KiB    one u64 slot per key of a batch: an integer key on input, the hash on output
@@ -39,6 +39,8 @@ export interface Xxh64Kernel {
    * buffer, which must be a multiple of 4.
    */
   end(at: number, totalLow: number, totalHigh: number, seedLow: number, seedHigh: number): void;
+  /** Hashes the first `count` bytes of the input buffer: `start`, `consume` and `end` in one call. */
+  ofInput(count: number, seedLow: number, seedHigh: number): void;
   /** Hashes up to 16 bytes with seed 0. The bytes are passed as four little-endian words, padded with zeros. */
   ofWords(length: number, a: number, b: number, c: number, d: number): void;
 }
@@ -142,7 +144,7 @@ function wasmKernel(): WasmKernel | null {
 function instance(): WasmKernel | null {
   const module = wasmExports<Exports>(KERNEL);
   if (module === null) return null;
-  const { start, consume, end, ofWords, hashWords, hashRanges } = module;
+  const { start, consume, end, ofInput, ofWords, hashWords, hashRanges } = module;
   const { buffer } = module.memory;
   return {
     words: new Int32Array(buffer, PART, PART_BYTES / 4),
@@ -151,6 +153,7 @@ function instance(): WasmKernel | null {
     start,
     consume,
     end,
+    ofInput,
     ofWords,
     buffer,
     hashWords,

@@ -51,8 +51,8 @@ export function checkSeed(seed: number): void {
 
 /**
  * Maximum string lengths for which `charCodeAt` is faster than one `encodeInto` call: 48 characters if they are hashed
- * directly, and 24 if they are copied first. The thresholds are the same on Node 20, 22 and 24. The last comparisons in
- * `bench/hash.ts` reproduce the measurement.
+ * directly, and 24 if they are copied first. The thresholds are the same on Node 20, 22 and 24. XXH32 and XXH64
+ * have lower thresholds, because they hash the encoded string in WebAssembly.
  */
 export const SHORT_STRING = 48;
 const COPIED_STRING = 24;
@@ -64,6 +64,9 @@ const COPIED_STRING = 24;
 let scratch: Uint8Array | undefined;
 let scratchView: DataView | undefined;
 let encoder: InstanceType<typeof TextEncoder> | undefined;
+
+/** Returns the shared encoder. */
+export const textEncoder = (): InstanceType<typeof TextEncoder> => (encoder ??= new TextEncoder());
 
 /** The number of valid bytes at the start of the array that `encodedBytes` or `bytesOf` last returned. */
 export let byteCount = 0;
@@ -121,14 +124,13 @@ export function keyBytes(key: Key): Uint8Array {
 }
 
 function bytesOfString(key: string): Uint8Array {
-  encoder ??= new TextEncoder();
   if (3 * key.length > 65_536) {
-    const bytes = encoder.encode(key);
+    const bytes = textEncoder().encode(key);
     byteCount = bytes.length;
     return bytes;
   }
   const bytes = scratchBytes();
-  byteCount = encoder.encodeInto(key, bytes).written;
+  byteCount = textEncoder().encodeInto(key, bytes).written;
   return bytes;
 }
 

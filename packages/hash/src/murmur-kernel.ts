@@ -8,7 +8,7 @@
  */
 import { byteCount, encodedBytes, highOfInteger, type Key } from './key.js';
 import { KERNEL } from './murmur.bytes.js';
-import { readShort } from './short-string.js';
+import { putAscii } from './utf8.js';
 import { isForbidden, wasmExports } from './wasm.js';
 
 /** Maximum key length in bytes. */
@@ -52,7 +52,7 @@ function instance(): MurmurKernel | null {
 
 /** Copies a key into the module's input buffer. Returns its length in bytes, or -1 if the key is too long. */
 export function putKey({ words }: MurmurKernel, key: Key): number {
-  if (typeof key === 'string' && key.length < 32 && readShort(key, words)) return key.length;
+  if (typeof key === 'string' && key.length < 32 && putAscii(key, words)) return key.length;
   if (typeof key === 'number' && Number.isSafeInteger(key)) {
     words[0] = key;
     words[1] = highOfInteger(key);

@@ -26,8 +26,10 @@ export function wasmExports<Exports>(base64: string): Exports | null {
   }
 }
 
+let bigEndian: boolean | undefined;
+
 /** Returns whether typed arrays are big-endian on this machine. */
-export const isBigEndian = (): boolean => new Uint8Array(Uint32Array.of(1).buffer)[0] !== 1;
+export const isBigEndian = (): boolean => (bigEndian ??= new Uint8Array(Uint32Array.of(1).buffer)[0] !== 1);
 
 /** Whether a test is currently forcing the TypeScript fallback. */
 export let isForbidden = false;

@@ -7,12 +7,9 @@
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH32 algorithm description", whose steps
  * are named below; its primes are PRIME32_1 to PRIME32_5. XXH32 of the empty input with seed 0 is 0x02cc5d05.
  */
-import { byteCount, checkRange, checkSeed, encodedBytes, type Key, SHORT_STRING } from './key.js';
-
-/**
- * Sentinel that `ofShortString` returns for a non-ASCII string. It is outside the int32 range, so no hash equals it.
- */
-const NOT_ASCII = 2 ** 32;
+import { byteCount, checkRange, checkSeed, encodedBytes, type Key } from './key.js';
+import { putUtf8 } from './utf8.js';
+import { xxh32Kernel } from './xxh32-kernel.js';
 
 /**
  * Returns the XXH32 of a key, as an unsigned 32-bit integer. Only the lowest 32 bits of the seed are used. Throws
@@ -27,12 +24,9 @@ const NOT_ASCII = 2 ** 32;
  */
 export function xxh32(key: Key, seed = 0): number {
   checkSeed(seed);
-  if (typeof key === 'string' && key.length <= SHORT_STRING) {
-    const hash = ofShortString(key, key.length, seed | 0);
-    if (hash !== NOT_ASCII) return hash >>> 0;
-  }
-  const bytes = encodedBytes(key);
-  return ofRange(bytes, 0, byteCount, seed | 0) >>> 0;
+  if (typeof key !== 'string') return ofKey(key, seed | 0) >>> 0;
+  // Up to this length, `charCodeAt` is faster than `encodeInto`. The last comparison in `bench/hash.ts` shows it.
+  return (key.length <= 28 ? ofShortString(key, key.length, seed | 0) : ofString(key, seed | 0)) >>> 0;
 }
 
 /**
@@ -50,6 +44,19 @@ export function xxh32Bytes(bytes: Uint8Array, start: number, end: number, seed =
   checkSeed(seed);
   checkRange(bytes, start, end);
   return ofRange(bytes, start, end, seed | 0) >>> 0;
+}
+
+function ofKey(key: Key, seed: number): number {
+  const bytes = encodedBytes(key);
+  return ofRange(bytes, 0, byteCount, seed);
+}
+
+/** Hashes a string in WebAssembly, if that is available and the string fits into its memory. */
+function ofString(key: string, seed: number): number {
+  const kernel = xxh32Kernel();
+  if (kernel === null) return ofKey(key, seed);
+  const length = putUtf8(key, kernel.bytes);
+  return length < 0 ? ofKey(key, seed) : kernel.hash(length, seed);
 }
 
 /**
@@ -103,9 +110,9 @@ function ofRange(bytes: Uint8Array, start: number, end: number, seed: number): n
 }
 
 /**
- * Hashes a string directly from its char codes, which equal its UTF-8 bytes if the string is ASCII. `seen` is the
- * bitwise OR of all codes, and the hash is discarded if any code is 128 or higher. Reading the characters dominates the
- * cost (22 of 30 ns for 16 characters), so each is read once and never copied.
+ * Hashes a string directly from its char codes, which equal its UTF-8 bytes if the string is ASCII. It switches to
+ * `ofString` as soon as it finds any other character. Reading the characters dominates the cost (22 of 30 ns for 16
+ * characters), so each is read once and never copied.
  */
 function ofShortString(key: string, length: number, seed: number): number {
   const PRIME1 = 0x9e3779b1;
@@ -114,7 +121,6 @@ function ofShortString(key: string, length: number, seed: number): number {
   const PRIME4 = 0x27d4eb2f;
   const PRIME5 = 0x165667b1;
   let i = 0;
-  let seen = 0;
   let hash = (seed + PRIME5) | 0;
   if (length >= 16) {
     let lane1 = (seed + PRIME1 + PRIME2) | 0;
@@ -126,28 +132,28 @@ function ofShortString(key: string, length: number, seed: number): number {
       let b = key.charCodeAt(i + 1);
       let c = key.charCodeAt(i + 2);
       let d = key.charCodeAt(i + 3);
-      seen |= a | b | c | d;
+      if ((a | b | c | d) >= 0x80) return ofString(key, seed);
       lane1 = (lane1 + Math.imul(a | (b << 8) | (c << 16) | (d << 24), PRIME2)) | 0;
       lane1 = Math.imul((lane1 << 13) | (lane1 >>> 19), PRIME1);
       a = key.charCodeAt(i + 4);
       b = key.charCodeAt(i + 5);
       c = key.charCodeAt(i + 6);
       d = key.charCodeAt(i + 7);
-      seen |= a | b | c | d;
+      if ((a | b | c | d) >= 0x80) return ofString(key, seed);
       lane2 = (lane2 + Math.imul(a | (b << 8) | (c << 16) | (d << 24), PRIME2)) | 0;
       lane2 = Math.imul((lane2 << 13) | (lane2 >>> 19), PRIME1);
       a = key.charCodeAt(i + 8);
       b = key.charCodeAt(i + 9);
       c = key.charCodeAt(i + 10);
       d = key.charCodeAt(i + 11);
-      seen |= a | b | c | d;
+      if ((a | b | c | d) >= 0x80) return ofString(key, seed);
       lane3 = (lane3 + Math.imul(a | (b << 8) | (c << 16) | (d << 24), PRIME2)) | 0;
       lane3 = Math.imul((lane3 << 13) | (lane3 >>> 19), PRIME1);
       a = key.charCodeAt(i + 12);
       b = key.charCodeAt(i + 13);
       c = key.charCodeAt(i + 14);
       d = key.charCodeAt(i + 15);
-      seen |= a | b | c | d;
+      if ((a | b | c | d) >= 0x80) return ofString(key, seed);
       lane4 = (lane4 + Math.imul(a | (b << 8) | (c << 16) | (d << 24), PRIME2)) | 0;
       lane4 = Math.imul((lane4 << 13) | (lane4 >>> 19), PRIME1);
     }
@@ -160,17 +166,17 @@ function ofShortString(key: string, length: number, seed: number): number {
     const b = key.charCodeAt(i + 1);
     const c = key.charCodeAt(i + 2);
     const d = key.charCodeAt(i + 3);
-    seen |= a | b | c | d;
+    if ((a | b | c | d) >= 0x80) return ofString(key, seed);
     hash = (hash + Math.imul(a | (b << 8) | (c << 16) | (d << 24), PRIME3)) | 0;
     hash = Math.imul((hash << 17) | (hash >>> 15), PRIME4);
   }
   for (; i < length; i++) {
     const code = key.charCodeAt(i);
-    seen |= code;
+    if (code >= 0x80) return ofString(key, seed);
     hash = (hash + Math.imul(code, PRIME5)) | 0;
     hash = Math.imul((hash << 11) | (hash >>> 21), PRIME1);
   }
-  return seen < 0x80 ? avalanche(hash) : NOT_ASCII;
+  return avalanche(hash);
 }
 
 /** Step 6, with PRIME2 and PRIME3. */

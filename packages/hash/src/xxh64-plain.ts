@@ -43,6 +43,13 @@ export function plainKernel(partBytes: number): Xxh64Kernel {
     start: (seedLow, seedHigh) => start(accumulators, seedLow, seedHigh),
     consume: (count) => consume(accumulators, words, count),
     end,
+    ofInput: (count, seedLow, seedHigh) => {
+      if (count >= 32) {
+        start(accumulators, seedLow, seedHigh);
+        consume(accumulators, words, count & ~31);
+      }
+      end(count & ~31, count, 0, seedLow, seedHigh);
+    },
     ofWords: (length, a, b, c, d) => {
       words[0] = a;
       words[1] = b;

@@ -13,14 +13,13 @@
 import { bytesToWords, PART_BYTES, type Xxh64Kernel, xxh64Kernel } from './kernel.js';
 import { byteCount, checkRange, checkSeed, encodedBytes, highOfInteger, type Key } from './key.js';
 import { checkOut, highOf, lowOf, result, toBigInt } from './lanes.js';
-import { readShort } from './short-string.js';
+import { putAscii, putUtf8 } from './utf8.js';
 
 /**
  * Inputs up to this length are packed into words byte by byte. Longer inputs are copied in bulk, which is faster even
- * though it allocates a view. Strings are not encoded directly into the kernel's input buffer, because `encodeInto`
- * takes 500 ns longer when it writes to WebAssembly memory.
+ * though it allocates a view.
  */
-const SHORT_BYTES = 1024;
+const SHORT_BYTES = 128;
 
 /**
  * Returns the XXH64 of a key, as an unsigned 64-bit integer. Only the lowest 64 bits of the seed are used. Throws
@@ -53,10 +52,9 @@ export function xxh64Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0
   checkSeed(seedLow);
   checkSeed(seedHigh);
   checkOut(out, 2);
+  if (typeof key === 'string') return ofString(key, out, seedLow | 0, seedHigh | 0);
   const kernel = xxh64Kernel();
-  if (typeof key === 'string' && key.length < 32 && readShort(key, kernel.words)) {
-    kernel.end(0, key.length, 0, seedLow | 0, seedHigh | 0);
-  } else if (typeof key === 'number' && Number.isSafeInteger(key)) {
+  if (typeof key === 'number' && Number.isSafeInteger(key)) {
     kernel.words[0] = key;
     kernel.words[1] = highOfInteger(key);
     kernel.end(0, 8, 0, seedLow | 0, seedHigh | 0);
@@ -95,6 +93,27 @@ export function xxh64Bytes(
   ofRange(bytes, start, end, out, seedLow, seedHigh);
 }
 
+/** Like `xxh64Lanes` for a string, but does not validate its arguments. */
+export function ofString(key: string, out: Uint32Array, seedLow: number, seedHigh: number): void {
+  const kernel = xxh64Kernel();
+  if (key.length < 32 && putAscii(key, kernel.words)) kernel.end(0, key.length, 0, seedLow, seedHigh);
+  else encodeAndHash(kernel, key, seedLow, seedHigh);
+  out[0] = kernel.result[0]!;
+  out[1] = kernel.result[1]!;
+}
+
+/** Hashes any string, and leaves the hash in `kernel.result`. */
+function encodeAndHash(kernel: Xxh64Kernel, key: string, seedLow: number, seedHigh: number): void {
+  const count = putUtf8(key, kernel.bytes);
+  if (count >= 0) {
+    bytesToWords(kernel, count);
+    kernel.ofInput(count, seedLow, seedHigh);
+  } else {
+    const bytes = encodedBytes(key);
+    ofBytes(kernel, bytes, 0, byteCount, seedLow, seedHigh);
+  }
+}
+
 /** Like `xxh64Bytes`, but does not validate its arguments. */
 export function ofRange(
   bytes: Uint8Array,
@@ -125,11 +144,7 @@ function ofBytes(
     for (let i = start, at = 0; i < end; i += 4, at++)
       // Bytes beyond the array count as zeros, and bytes beyond the range are ignored.
       words[at] = bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24);
-    if (count >= 32) {
-      kernel.start(seedLow, seedHigh);
-      kernel.consume(count & ~31);
-    }
-    kernel.end(count & ~31, count, 0, seedLow, seedHigh);
+    kernel.ofInput(count, seedLow, seedHigh);
     return;
   }
   // Creating a view is faster than `subarray`, which looks up the array's constructor. These properties may be getters,

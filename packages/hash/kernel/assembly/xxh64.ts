@@ -88,6 +88,15 @@ export function end(at: usize, totalLow: u32, totalHigh: u32, seedLow: u32, seed
   store<u64>(RESULT, avalanche(absorbTail(hash, at, length)));
 }
 
+/** Writes the hash of the first `count` bytes of the part. One call from JavaScript is cheaper than three. */
+export function ofInput(count: u32, seedLow: u32, seedHigh: u32): void {
+  if (count >= 32) {
+    start(seedLow, seedHigh);
+    consume(count & ~31);
+  }
+  end(count & ~31, count, 0, seedLow, seedHigh);
+}
+
 /**
  * Writes the hash of up to 16 bytes that come as words, with seed 0. Bytes after the last one are zeros. No memory is
  * read, so that nothing waits for a store.

@@ -13,7 +13,7 @@
 import { type HashedKey, hashedLanes } from '../hashed-key.js';
 import { isUint8Array } from '../is-uint8-array.js';
 import { BYTES, CAPACITY } from '../kernel.js';
-import { highOfInteger, type Key } from '../key.js';
+import { highOfInteger, type Key, textEncoder } from '../key.js';
 import type { Kernel, Scratch } from './scratch.js';
 
 type Keys = ArrayLike<Key | HashedKey>;
@@ -22,8 +22,6 @@ type Keys = ArrayLike<Key | HashedKey>;
 const MAX_TEXT: number = Math.floor(CAPACITY / 3);
 /** Minimum number of strings for which batch encoding is worthwhile. */
 export const FEW = 4;
-
-let encoder: InstanceType<typeof TextEncoder> | undefined;
 
 /**
  * Hashes `count` keys, starting at index `from`, and writes the hashes to the start of `scratch.lanes`. Returns
@@ -107,9 +105,8 @@ function packed({ ends, bytes, hashRanges }: Kernel, keys: Keys, start: number, 
  * offsets. Returns false if a surrogate pair spans two keys, because its halves were then encoded as one character.
  */
 export function encode({ ends, bytes }: Kernel, text: string, count: number): boolean {
-  encoder ??= new TextEncoder();
   // If the byte count equals the code unit count, the text is ASCII and the offsets are already correct.
-  if (encoder.encodeInto(text, bytes).written === text.length) return true;
+  if (textEncoder().encodeInto(text, bytes).written === text.length) return true;
   let at = 0;
   let units = 0;
   for (let i = 1; i <= count; i++) {

@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { kernel } from '../../kernel/kernel.js';
+import { kernel, xxh32Kernel } from '../../kernel/kernel.js';
 
-test('the embedded WebAssembly is what its source compiles to', () => {
-  const committed = readFileSync(new URL('../../src/kernel.bytes.ts', import.meta.url), 'utf8');
-  expect(kernel.file(), 'run `pnpm kernel` in packages/hash').toBe(committed);
+test.each([
+  ['kernel.bytes.ts', kernel],
+  ['xxh32.bytes.ts', xxh32Kernel],
+])('the WebAssembly in %s is what its source compiles to', (file, source) => {
+  const committed = readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8');
+  expect(source.file(), 'run `pnpm kernel` in packages/hash').toBe(committed);
 });

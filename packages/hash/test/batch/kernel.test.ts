@@ -17,7 +17,16 @@ describe('the embedded WebAssembly', () => {
     expect(binary.length).toBeLessThan(4096);
     expect(Module.imports(new Module(binary))).toEqual([]);
     const names = Module.exports(new Module(binary)).map(({ name }) => name);
-    expect(names.sort()).toEqual(['consume', 'end', 'hashRanges', 'hashWords', 'memory', 'ofWords', 'start']);
+    expect(names.sort()).toEqual([
+      'consume',
+      'end',
+      'hashRanges',
+      'hashWords',
+      'memory',
+      'ofInput',
+      'ofWords',
+      'start',
+    ]);
   });
 });
 

@@ -1,0 +1,75 @@
+/** XXH32 and XXH64 choose a code path by a string's length and characters. Every path must agree with `xxhash-wasm`. */
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import xxhash from 'xxhash-wasm';
+import { withHashKernel } from '../src/batch/index.js';
+import { hashedLanes, xxh32, xxh64 } from '../src/index.js';
+
+const reference = await xxhash();
+const lanes = new Uint32Array(2);
+const SEEDS = [0n, 0xfedc_ba98_8765_4321n];
+/** The first and last character of each UTF-8 length, the neighbours of the surrogates, and unpaired surrogates. */
+const CHARACTERS = [
+  ...'\0\x7f\x80\xff\u0100\u07ff\u0800\ud7ff\ue000\uffff\u{10000}\u{10ffff}',
+  ...['\ud800', '\udfff', '\udc00\ud800'],
+];
+
+const ascii = (length: number): string => ''.padEnd(length, 'https://shop.example/catalogue?page=4');
+const upTo = (last: number): number[] => Array.from({ length: last + 1 }, (_, i) => i);
+
+function isWrong(key: string): boolean {
+  const bytes = Buffer.from(key);
+  hashedLanes(key, lanes);
+  if (((BigInt(lanes[1]!) << 32n) | BigInt(lanes[0]!)) !== reference.h64Raw(bytes)) return true;
+  return SEEDS.some((seed) => {
+    const seed32 = Number(BigInt.asUintN(32, seed));
+    return xxh32(key, seed32) !== reference.h32Raw(bytes, seed32) || xxh64(key, seed) !== reference.h64Raw(bytes, seed);
+  });
+}
+
+describe.each(['wasm', 'typescript'] as const)('with the %s kernel, hashes match the reference', (kernel) => {
+  const firstWrong = (keys: string[]) => withHashKernel(kernel, () => keys.find(isWrong));
+
+  test('for ASCII strings of every length up to 300', () => {
+    expect(firstWrong(upTo(300).map(ascii))).toBeUndefined();
+  });
+
+  test('for each kind of character at every position of a short string', () => {
+    const keys = upTo(33).flatMap((length) => {
+      const text = ascii(length);
+      return upTo(length).flatMap((at) => CHARACTERS.map((other) => text.slice(0, at) + other + text.slice(at)));
+    });
+    expect(firstWrong(keys)).toBeUndefined();
+  });
+
+  test('for short strings that repeat one character', () => {
+    expect(firstWrong(upTo(50).flatMap((count) => CHARACTERS.map((other) => other.repeat(count))))).toBeUndefined();
+  });
+
+  test('for strings that just fit into an input buffer, or just exceed it', () => {
+    const lengths = [1365, 4096, 21_845, 65_536].flatMap((limit) => [limit - 1, limit, limit + 1]);
+    const keys = lengths.flatMap((length) => [ascii(length), '字'.repeat(length), `${ascii(length - 2)}😀`]);
+    expect(firstWrong(keys)?.length).toBeUndefined();
+  });
+});
+
+describe('if WebAssembly is forbidden', () => {
+  afterEach(() => {
+    vi.unstubAllGlobals();
+    vi.resetModules();
+  });
+
+  test('XXH32 tries to compile once, not for short ASCII keys, and returns the same hashes', async () => {
+    let attempts = 0;
+    function Module(): never {
+      attempts++;
+      throw new EvalError('refused by the Content Security Policy');
+    }
+    vi.resetModules();
+    const fresh = await import('../src/xxh32.js');
+    vi.stubGlobal('WebAssembly', { Module });
+    expect(fresh.xxh32('user:42')).toBe(reference.h32('user:42'));
+    expect(attempts).toBe(0);
+    for (const key of ['café', ascii(36)]) expect(fresh.xxh32(key)).toBe(reference.h32(key));
+    expect(attempts).toBe(1);
+  });
+});
