@@ -6,13 +6,14 @@
  */
 import { alternate, Bench, median, ratioSpread, spread } from '@dsys/bench-kit';
 import { startValkey, VALKEY_MISSING, valkeyVersion } from '@dsys/bench-kit/valkey';
-import type { ClientLoad, Contender } from './client-process.js';
+import type { ClientLoad, Contender, Wait } from './client-process.js';
 import type { Pace } from './closed-loop.js';
 import type { Load, Setting } from './node-process.js';
 import { type Nodes, runLoad, start, withNodes } from './processes.js';
 
 const bench = new Bench('quorum', { from: import.meta.url });
 const SETTINGS: readonly Setting[] = ['R = W = 1', 'R = W = 2', 'linearizable', 'Raft'];
+const WAITS: readonly Wait[] = ['WAIT', 'WAIT + WAITAOF'];
 
 const REMOTE = 'client in another process, three synced servers on one disk, writes of 256 bytes';
 if (!bench.skips(REMOTE)) {
@@ -21,7 +22,7 @@ if (!bench.skips(REMOTE)) {
   const rows = await withNodes({ logs: 'on one disk', hasRaft: false }, (nodes) =>
     remoteWrites(nodes, version !== null),
   );
-  bench.table(version === null ? REMOTE : `${REMOTE}; Valkey ${version} with appendfsync always and WAIT 1`, rows);
+  bench.table(version === null ? REMOTE : `${REMOTE}; Valkey ${version} with appendfsync always`, rows);
 }
 
 // In production each node has its own disk. Here three processes share one, so background flushes compete with those
@@ -32,24 +33,32 @@ for (const logs of ['in memory', 'on one disk'] as const) {
 }
 bench.end();
 
+function loadsOf(contender: Contender, wait: Wait | null): ClientLoad[] {
+  // A single caller has nothing to batch.
+  const counts = contender === 'Valkey, batched' ? [64, 640] : [1, 64, 640];
+  return counts.map((callers) => ({ contender, wait, callers, ms: callers === 1 ? 500 : 1_000 }));
+}
+
 async function remoteWrites(nodes: Nodes, hasValkey: boolean): Promise<Record<string, unknown>[]> {
   const rounds = bench.isQuick ? 1 : 5;
-  const contenders: Contender[] = hasValkey ? ['quorum store', 'Valkey', 'Valkey, shared WAIT'] : ['quorum store'];
-  const series = contenders.flatMap((contender) =>
-    // A single caller cannot share a WAIT.
-    (contender === 'Valkey, shared WAIT' ? [64, 640] : [1, 64, 640]).map((callers) => ({ contender, callers })),
-  );
+  const waits = hasValkey ? WAITS : [];
+  const series = [
+    ...loadsOf('quorum store', null),
+    ...waits.flatMap((wait) => [...loadsOf('Valkey', wait), ...loadsOf('Valkey, batched', wait)]),
+  ];
+  // `client-process.ts` explains why this is no baseline. It is also too slow to warm up.
+  if (hasValkey) series.push({ contender: 'Valkey', wait: 'WAITAOF', callers: 1, ms: 1_000 });
   const valkey = hasValkey ? await startValkey({ servers: 3 }) : null;
   const startClient = () => start('client-process.ts', [JSON.stringify(nodes.urls), `${valkey?.port}`]);
   const ours = { client: startClient(), servers: nodes.pids };
   const theirs = valkey && { client: startClient(), servers: valkey.pids };
-  const sides = series.map(({ contender, callers }) => {
+  const sides = series.map((load) => {
+    const { contender, wait, callers } = load;
     const { client, servers } = contender === 'quorum store' ? ours : theirs!;
     const run = async (round: number): Promise<Pace> => {
-      const load: ClientLoad = { contender, callers, ms: callers === 1 ? 500 : 1_000 };
       // The JIT compiler needs this many requests, in the store's nodes and in both clients.
       const warmUpRequests = callers === 1 ? 6_000 : 40_000;
-      if (round < 0 && !bench.isQuick)
+      if (round < 0 && !bench.isQuick && wait !== 'WAITAOF')
         for (let requests = 0; requests < warmUpRequests; ) requests += (await runLoad(client, load)).requests;
       return runLoad(client, load);
     };
@@ -61,15 +70,18 @@ async function remoteWrites(nodes: Nodes, hasValkey: boolean): Promise<Record<st
     return valkey?.close();
   });
   const rates = measured.map((paces) => paces.map(({ perSecond }) => perSecond));
-  return series.map(({ contender, callers }, i) => {
+  return series.map(({ contender, wait, callers }, i) => {
     const of = (field: keyof Pace): number => rounded(median(measured[i]!.map((pace) => pace[field])));
-    // The baseline is Valkey's fastest mode, which comes last.
-    const baseline = rates[series.findLastIndex((other) => other.callers === callers)]!;
+    const ratios = waits.map((baseline) => {
+      const modes = rates.filter((_, k) => series[k]!.wait === baseline && series[k]!.callers === callers);
+      const [fastest] = modes.sort((a, b) => median(b) - median(a));
+      return [`÷ fastest ${baseline}`, ratioSpread(rates[i]!, fastest!)];
+    });
     return {
-      contender,
+      contender: wait === null ? contender : `${contender}, ${wait}`,
       callers,
       'writes/s': spread(rates[i]!),
-      ...(hasValkey && { '÷ fastest Valkey': ratioSpread(rates[i]!, baseline) }),
+      ...Object.fromEntries(ratios),
       'p50, ms': of('p50Ms'),
       'p99, ms': of('p99Ms'),
       'client CPU, µs/write': of('cpuUs'),
