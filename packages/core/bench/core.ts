@@ -154,8 +154,15 @@ function writeRaw(writes: number, bytes: Uint8Array): Promise<void> {
 
 const log = await openLog(join(folder, 'log'));
 const onDisk = await startNode('on disk', log);
-const inMemory = await startNode('in memory');
+let inMemory = await startNode('in memory');
+let restarts = 0;
 const command = new Uint8Array(COMMAND_BYTES).fill(7);
+
+/** The protocol never compacts its log, which would otherwise fill the heap. */
+async function restartInMemory(): Promise<void> {
+  await inMemory.close();
+  inMemory = await startNode(`in memory ${++restarts}`);
+}
 
 async function propose(node: Driver<SoloTypes>, clients: number, each: number): Promise<void> {
   const client = async () => {
@@ -177,14 +184,16 @@ for (const [clients, each] of [
     title: `proposals of ${COMMAND_BYTES} B by ${clients} ${clients === 1 ? 'client' : 'clients'}`,
     unit: 'proposals',
     operations: clients * each,
-    rounds: 15,
+    rounds: 5,
+    warmup: 1,
+    minRoundSeconds: 2,
     contenders: [
       { name: 'driver over @dsys/wal/file', run: () => propose(onDisk, clients, each) },
       {
         name: `raw, ${clients} records per write`,
         run: () => writeRaw(each, new Uint8Array(clients * COMMAND_BYTES).fill(7)),
       },
-      { name: 'driver over memory', run: () => propose(inMemory, clients, each) },
+      { name: 'driver over memory', prepare: restartInMemory, run: () => propose(inMemory, clients, each) },
     ],
     baseline: `raw, ${clients} records per write`,
   });

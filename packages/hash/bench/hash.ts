@@ -4,7 +4,7 @@
  * - MD5: ketama needs one digest of a short string per lookup, at least 5 million a second, synchronously, in every
  *   runtime. `node:crypto` is there in Node alone, and crossing into it costs more than the digest; `@noble/hashes` is
  *   written to be audited, not for tiny inputs.
- * - XXH32 and XXH64: `xxhash-wasm` is the faster on long input, and serves `@dsys/hash/stream`. For short keys the way
+ * - XXH32 and XXH64: `xxhash-wasm` is faster on long byte arrays, and serves `@dsys/hash/stream`. For short keys the way
  *   into WebAssembly memory costs more than the hash, its 64 bits come back as a BigInt, and it starts asynchronously,
  *   which a constructor or `ring.owner(key)` can't wait for.
  */
@@ -27,9 +27,9 @@ const bench = new Bench('hash', {
 const out = new Uint32Array(4);
 const encoder = new TextEncoder();
 
-/** Distinct keys, other ones each round. Strings are flat, one byte a character, as they come from a socket. */
-function makeKeys(kind: Kind, length: number, round: number): unknown[] {
-  let state = 0x9e3779b9 ^ (round * 7919 + length);
+/** Distinct keys. Strings are flat, one byte a character, as they come from a socket. */
+function makeKeys(kind: Kind, length: number): unknown[] {
+  let state = 0x9e3779b9 ^ length;
   const next = (): number => {
     state ^= state << 13;
     state ^= state >>> 17;
@@ -58,8 +58,8 @@ function contender(name: string, hash: Hash, kind: Kind, length: number, share =
   return {
     name,
     operations: count * repeats,
-    prepare: (round: number) => {
-      keys = makeKeys(kind, length, round);
+    prepare: () => {
+      if (keys.length === 0) keys = makeKeys(kind, length);
     },
     run: () => {
       for (let i = 0; i < repeats; i++) loop(hash, keys, count);
@@ -166,6 +166,8 @@ for (const peer of peers) {
       unit: 'hashes',
       operations: KEYS,
       clock: 'cpu',
+      rounds: 5,
+      minRoundSeconds: 0.2,
       contenders: [
         contender('ours', everyHash[peer.ours]!, kind, length),
         ...peer[kind].map(([name, hash, share]) => contender(name, hash, kind, length, share)),
@@ -185,24 +187,13 @@ for (const [kind, length] of sizes) {
   });
 }
 
-const scratch = new Uint8Array(1024);
-for (const length of [16, 24, 32, 40, 48, 56, 64]) {
-  await bench.compare({
-    title: `reading ${length} characters, then XXH32: in place up to 48, else encodeInto`,
-    unit: 'hashes',
-    operations: KEYS,
-    clock: 'cpu',
-    contenders: [
-      contender('xxh32', everyHash['xxh32']!, 'strings', length),
-      contender(
-        'encodeInto',
-        (key) => ours.xxh32Bytes(scratch, 0, encoder.encodeInto(key, scratch).written),
-        'strings',
-        length,
-      ),
-    ],
-    baseline: 'encodeInto',
-  });
-}
+// If the threshold is right, the rate does not jump between 28 and 29 characters.
+await bench.compare({
+  title: 'XXH32 by length: charCodeAt up to 28 characters, then encodeInto',
+  unit: 'hashes',
+  operations: KEYS,
+  clock: 'cpu',
+  contenders: [20, 24, 28, 29, 32, 48].map((length) => contender(`${length}`, everyHash['xxh32']!, 'strings', length)),
+});
 
 bench.end();

@@ -106,7 +106,9 @@ for (const count of [10, 100, 1000]) {
         lookups('Ring, 512 points', (key) => byDefault.owner(key), repeated, LOOKUPS),
         lookups('Ring, libmemcached (MD5)', (key) => libmemcached.owner(key), repeated, LOOKUPS),
       ],
-      rounds: 15,
+      rounds: 5,
+      warmup: 1,
+      minRoundSeconds: 1.5,
       baseline: 'npm hashring (MD5)',
       ...(count === 100 && !repeated ? { atLeast: 50 } : {}),
     });

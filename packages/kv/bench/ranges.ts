@@ -8,8 +8,9 @@ import { type KeySelector, type Kv, openKv } from '@dsys/kv';
 const bench = new Bench('kv-ranges', { peers: [], from: import.meta.url });
 const WATCHES = bench.isQuick ? 1_000 : 20_000;
 const KEYS = bench.isQuick ? 5_000 : 200_000;
-const OPERATIONS = bench.isQuick ? 500 : 10_000;
+const OPERATIONS = bench.isQuick ? 500 : 2_000;
 const CALLERS = 100;
+const ROUNDS = { rounds: 5, warmup: 1, minRoundSeconds: 2, clock: 'cpu' } as const;
 
 async function repeat(count: number, call: (i: number) => Promise<unknown>): Promise<void> {
   for (let done = 0; done < count; done += CALLERS)
@@ -23,7 +24,7 @@ async function watchedStore(name: string, selectorOf: (key: string) => KeySelect
 }
 
 /** Returns a key that lies between two watched ranges, so that a search has to descend the whole index. */
-const unwatchedKey = (i: number): string => `tenants/${(2 * i) % WATCHES}-`;
+const unwatchedKey = (i: number): string => `tenants/${(10 * i) % WATCHES}-`;
 
 async function writeUnwatched(kv: Kv): Promise<void> {
   const last = kv.watch({ key: 'last' });
@@ -43,7 +44,7 @@ async function compareWatches(): Promise<void> {
     await watchedStore('prefixes', (prefix) => ({ prefix })),
     await watchedStore('keys', (key) => ({ key })),
   ];
-  const common = { operations: OPERATIONS, baseline: 'keys', clock: 'cpu' } as const;
+  const common = { ...ROUNDS, operations: OPERATIONS, baseline: 'keys' };
   await bench.compare({
     ...common,
     title: `${WATCHES} watches: write other keys`,
@@ -74,6 +75,7 @@ async function compareScans(): Promise<void> {
     if (count !== KEYS) throw new Error(`The scan returned ${count} keys, not ${KEYS}.`);
   }
   await bench.compare({
+    ...ROUNDS,
     title: `scan ${KEYS} keys`,
     unit: 'keys',
     operations: KEYS,
@@ -83,7 +85,6 @@ async function compareScans(): Promise<void> {
       { name: 'ascending', run: () => scan({}) },
     ],
     baseline: 'ascending',
-    clock: 'cpu',
   });
   await kv.close();
 }

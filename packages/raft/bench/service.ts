@@ -28,9 +28,11 @@ const contender = (name: string, child: ChildProcess, job: Job): Contender => ({
   },
 });
 
+const common = { unit: 'calls', rounds: 5, warmup: 1, pids: processes.map(({ pid }) => pid!) };
+
 try {
   await Promise.all(processes.map(replyOf));
-  const many = { callers: 64, calls: 1_280 };
+  const many = { callers: 64, calls: bench.isQuick ? 640 : 3_200 };
   for (const [argument, atLeast] of [
     ['256 bytes', 0.75],
     ['a small object', 0.6],
@@ -38,11 +40,9 @@ try {
     const load = { ...many, argument };
     await bench.compare({
       title: `64 callers, ${argument}`,
-      unit: 'calls',
+      ...common,
       operations: many.calls,
-      rounds: 41,
-      mostSeconds: 200,
-      warmup: 30,
+      minRoundSeconds: 6,
       contenders: [
         contender('replicate(), leader', leader, { api: 'replicate()', ...load }),
         contender('replicate(), follower', follower, { api: 'replicate()', ...load }),
@@ -55,11 +55,9 @@ try {
   }
   await bench.compare({
     title: '64 callers, with an OpenTelemetry meter',
-    unit: 'calls',
+    ...common,
     operations: many.calls,
-    rounds: 101,
-    mostSeconds: 200,
-    warmup: 10,
+    minRoundSeconds: 3,
     contenders: [
       contender('with a meter', leader, { api: 'metered', ...many }),
       contender('without', leader, { api: 'replicate()', ...many }),
@@ -67,14 +65,12 @@ try {
     baseline: 'without',
     atLeast: 0.95,
   });
-  const one = { callers: 1, calls: 20 };
+  const one = { callers: 1, calls: 50 };
   await bench.compare({
     title: 'one caller',
-    unit: 'calls',
+    ...common,
     operations: one.calls,
-    rounds: 41,
-    mostSeconds: 100,
-    warmup: 3,
+    minRoundSeconds: 2,
     contenders: [
       contender('replicate(), follower', follower, { api: 'replicate()', ...one }),
       contender('replicate(), leader', leader, { api: 'replicate()', ...one }),

@@ -53,6 +53,8 @@ for (const [perFlush, flushes, atLeast] of [
     fs.write(file, bytes, 0, bytes.length, at(), (error) => (error === null ? fs.fdatasync(file, done) : done(error)));
   const ours = {
     name: '@dsys/wal',
+    // As in a running node, segments are recycled. The baseline also overwrites its file.
+    prepare: () => log.compact(log.status().nextPosition, [record]),
     async run() {
       for (let i = 0; i < flushes; i++) await log.append(batch);
     },
@@ -94,16 +96,21 @@ for (const [perFlush, flushes, atLeast] of [
     },
   ];
   const title = `durable appends of ${RECORD_BYTES} B, ${perFlush} to a flush`;
-  const common = { unit: 'records', operations: perFlush * flushes, baseline: baseline.name };
-  await bench.compare({ ...common, title, rounds: 41, contenders: [ours, baseline, blocking], atLeast });
+  const common = { unit: 'records', operations: perFlush * flushes, baseline: baseline.name, rounds: 5, warmup: 1 };
+  await bench.compare({
+    ...common,
+    title: `${title}, beside raw writes`,
+    minRoundSeconds: 2,
+    contenders: [ours, baseline, blocking],
+    atLeast,
+  });
   // The other libraries leave background work for the file system, so they are measured separately.
   await bench.compare({
     ...common,
     title: `${title}, beside peers`,
-    rounds: 9,
+    minRoundSeconds: 1,
     contenders: [ours, baseline, ...peers],
   });
-  await log.compact(log.status().nextPosition, [record]);
 }
 
 await compareIoThreads(bench, folder, record);

@@ -59,7 +59,7 @@ export class Bench {
   async compare(comparison: Comparison): Promise<Measured | null> {
     if (this.skips(comparison.title)) return null;
     const measured = this.isQuick
-      ? withoutRatios(await measure({ ...comparison, rounds: 3, warmup: 1, mostSeconds: 1 }))
+      ? withoutRatios(await measure({ ...comparison, rounds: 3, warmup: 1, minRoundSeconds: 0, mostSeconds: 1 }))
       : await measure(comparison);
     this.#results.push(measured);
     if (!this.#json) print(measured);
@@ -114,7 +114,7 @@ function print({ title, unit, clock, figures, fastestPeer }: Measured): void {
     const range = f.ratioRange?.map((limit) => limit.toFixed(2)).join(' to ');
     const ratio = f.ratio === null ? '' : `  ${f.ratio.toFixed(2)} x (${range})`;
     console.log(
-      `  ${f.name.padEnd(width)}  ${amount(f.perSecond).padStart(9)} ${unit}/s  (${spread})  ${f.cores.toFixed(2)} cores${ratio}`,
+      `  ${f.name.padEnd(width)}  ${amount(f.perSecond).padStart(9)} ${unit}/s  (${spread})  ${f.cores?.toFixed(2) ?? 'unknown'} cores${ratio}`,
     );
   }
 }

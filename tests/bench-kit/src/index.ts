@@ -22,3 +22,4 @@ export {
 } from './native.js';
 export { noOpMachine } from './no-op-machine.js';
 export { heapOf, median, quantile, ratioSpread, spread } from './numbers.js';
+export { compareOnRealKeys } from './real-keys.js';

@@ -1,12 +1,13 @@
+import { cpuUsOf } from './cpu-time.js';
 import { median, rangeOf, ratiosOf } from './numbers.js';
 
 /** One implementation in a comparison. */
 export interface Contender {
   readonly name: string;
   /** Performs `operations` operations. The result is retained to prevent dead code elimination. */
-  readonly run: (round: number) => unknown;
-  /** Untimed setup for one run, such as fresh keys or an empty sketch. */
-  readonly prepare?: (round: number) => void;
+  readonly run: (turn: number) => unknown;
+  /** Untimed setup for one run, such as fresh keys or an empty sketch. It may be asynchronous. */
+  readonly prepare?: (turn: number) => unknown;
   /** Overrides the comparison's operation count, for example for a slow peer. */
   readonly operations?: number;
 }
@@ -17,8 +18,16 @@ export interface Comparison {
   readonly unit: string;
   readonly operations: number;
   readonly contenders: readonly Contender[];
-  /** Number of measured rounds. Each contender runs once per round, so drift affects all equally. Default 7. */
+  /** Number of measured rounds. The contenders take turns in each, so drift affects all equally. Default 7. */
   readonly rounds?: number;
+  /**
+   * Minimum measured time of a round, summed over the contenders, which take turns until it is reached. A round must be
+   * much longer than a garbage collection, a snapshot or a slow flush. Otherwise the range shows only which rounds had
+   * such a pause, and the median leaves out its cost. Default 0, which is one turn per round.
+   */
+  readonly minRoundSeconds?: number;
+  /** Other processes that do the contenders' work. Their processor time counts towards `cores`. */
+  readonly pids?: readonly number[];
   /** Number of warm-up rounds. Default 2. */
   readonly warmup?: number;
   /** `cpu` (user and system time of this process) excludes time used by other programs. Default `wall`. */
@@ -38,8 +47,11 @@ export interface Figure {
   readonly perSecond: number;
   readonly slowest: number;
   readonly fastest: number;
-  /** Median processor time of this process per second. It drops if other programs compete for the cores. */
-  readonly cores: number;
+  /**
+   * Median processor time per second of this process and of `pids`, or `null` if unknown. It drops if other programs
+   * compete for the cores.
+   */
+  readonly cores: number | null;
   /** Median over rounds of (ours / baseline) within the round; `null` without a baseline. */
   readonly ratio: number | null;
   /** The lowest and the highest of those ratios. */
@@ -73,19 +85,21 @@ const CLOCKS: Record<'wall' | 'cpu', Clock> = {
 
 /** Runs a comparison. Contenders may be asynchronous. `read` overrides the comparison's clock. */
 export async function measure(comparison: Comparison, read?: Clock): Promise<Measured> {
-  const { contenders, rounds = 7, warmup = 2, clock = 'wall', mostSeconds = Infinity, signal } = comparison;
+  const { contenders, rounds = 7, warmup = 2, clock = 'wall', mostSeconds = Infinity } = comparison;
   const end = CLOCKS.wall() + mostSeconds;
   const rates = new Map<string, number[]>(contenders.map((c) => [c.name, []]));
   const cores = new Map<string, number[]>(contenders.map((c) => [c.name, []]));
   if (rates.size !== contenders.length) throw new TypeError('two contenders have the same name');
+  let nextTurn = 0;
   for (let round = -warmup; round < rounds; round++) {
     if (round > 0 && CLOCKS.wall() > end) break;
-    for (const contender of contenders) {
-      signal?.throwIfAborted();
-      const run = await timed(contender, round + warmup, read ?? CLOCKS[clock]);
-      if (round < 0) continue;
-      rates.get(contender.name)!.push((contender.operations ?? comparison.operations) / run.seconds);
-      cores.get(contender.name)!.push(run.cores);
+    const { turns, totals } = await runRound(comparison, nextTurn, read ?? CLOCKS[clock]);
+    nextTurn += turns;
+    if (round < 0) continue;
+    for (const [i, { name, operations = comparison.operations }] of contenders.entries()) {
+      const { seconds, wallSeconds, cpuSeconds } = totals[i]!;
+      rates.get(name)!.push((turns * operations) / seconds);
+      cores.get(name)!.push(cpuSeconds / wallSeconds);
     }
   }
 
@@ -101,7 +115,7 @@ export async function measure(comparison: Comparison, read?: Clock): Promise<Mea
       perSecond: median(own),
       slowest,
       fastest,
-      cores: median(cores.get(name)!),
+      cores: cores.get(name)!.some(Number.isNaN) ? null : median(cores.get(name)!),
       ratio: ratios && median(ratios),
       ratioRange: ratios && rangeOf(ratios),
     };
@@ -119,12 +133,26 @@ export async function measure(comparison: Comparison, read?: Clock): Promise<Mea
   return { title: comparison.title, unit: comparison.unit, clock, figures, target, fastestPeer };
 }
 
-async function timed(contender: Contender, round: number, read: Clock): Promise<{ seconds: number; cores: number }> {
-  contender.prepare?.(round);
-  const [wall, cpu] = [CLOCKS.wall(), CLOCKS.cpu()];
-  const began = read();
-  const result = contender.run(round);
-  sink = result instanceof Promise ? await result : result;
-  const seconds = Math.max(read() - began, 1e-9);
-  return { seconds, cores: (CLOCKS.cpu() - cpu) / (CLOCKS.wall() - wall) };
+/** Runs one round. Returns the number of turns, and each contender's total times. An unknown processor time is NaN. */
+async function runRound(comparison: Comparison, firstTurn: number, read: Clock) {
+  const { contenders, minRoundSeconds = 0, pids = [], signal } = comparison;
+  const readCpu = (): number => CLOCKS.cpu() + (cpuUsOf(pids) ?? Number.NaN) / 1e6;
+  const totals = contenders.map(() => ({ seconds: 0, wallSeconds: 0, cpuSeconds: 0 }));
+  let turns = 0;
+  do {
+    for (const [i, contender] of contenders.entries()) {
+      signal?.throwIfAborted();
+      await contender.prepare?.(firstTurn + turns);
+      const total = totals[i]!;
+      const [wall, cpu] = [CLOCKS.wall(), readCpu()];
+      const began = read();
+      const result = contender.run(firstTurn + turns);
+      sink = result instanceof Promise ? await result : result;
+      total.seconds += Math.max(read() - began, 1e-9);
+      total.cpuSeconds += readCpu() - cpu;
+      total.wallSeconds += CLOCKS.wall() - wall;
+    }
+    turns++;
+  } while (totals.reduce((sum, { seconds }) => sum + seconds, 0) < minRoundSeconds);
+  return { turns, totals };
 }

@@ -74,6 +74,33 @@ test('a ratio comes with the range of its rounds', async () => {
   expect(figures[0]).toMatchObject({ ratio: 2, ratioRange: [0.5, 4] });
 });
 
+test('in long rounds, a periodic pause lowers the rate and does not widen the range', async () => {
+  const clock = handClock();
+  const contenders = [
+    { name: 'pauses', run: (turn: number) => clock.takes(turn % 4 === 0 ? 5 : 1)() },
+    { name: 'steady', run: clock.takes(1) },
+  ];
+  const comparison = { title: 't', unit: 'loops', operations: 10, warmup: 0, contenders, baseline: 'steady' };
+  const short = await measure(comparison, clock.read);
+  expect(short.figures[0]).toMatchObject({ perSecond: 10, ratioRange: [0.2, 1] });
+  const long = await measure({ ...comparison, minRoundSeconds: 12 }, clock.read);
+  expect(long.figures[0]).toMatchObject({ perSecond: 5, ratioRange: [0.5, 0.5] });
+});
+
+test('asynchronous setup completes before the run is timed', async () => {
+  const clock = handClock();
+  const takesLater = (seconds: number) => () => Promise.resolve().then(clock.takes(seconds));
+  const contenders = [{ name: 'a', prepare: takesLater(9), run: takesLater(1) }];
+  const { figures } = await measure({ title: 't', unit: 'runs', operations: 1, contenders }, clock.read);
+  expect(figures[0]!.perSecond).toBe(1);
+});
+
+test("cores are unknown if another process's processor time cannot be read", async () => {
+  const contenders = [{ name: 'a', run: () => 0 }];
+  const { figures } = await measure({ title: 't', unit: 'runs', operations: 1, contenders, pids: [-1] });
+  expect(figures[0]!.cores).toBeNull();
+});
+
 test('the fastest npm peer is reported regardless of the baseline', async () => {
   const clock = handClock();
   const contenders = [
