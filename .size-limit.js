@@ -19,15 +19,16 @@ function nodeRow(names, from, limit) {
 }
 
 export default [
-  row('{ xxh32 }', '@dsys/hash', '1.4 kB'),
-  // XXH64 for strings, bytes and numbers is 3.9 kB of it, of which its WebAssembly is 1.4 kB.
-  row('{ hashBatches }', '@dsys/hash/batch', '5.9 kB'),
+  // 0.8 kB of it encode long and non-ASCII strings, and hash them in WebAssembly (decision 0111).
+  row('{ xxh32 }', '@dsys/hash', '2.2 kB'),
+  // XXH64 for strings, bytes and numbers is 4.1 kB of it, of which its WebAssembly is 1.4 kB.
+  row('{ hashBatches }', '@dsys/hash/batch', '6.1 kB'),
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
-  row('{ openMemory }', '@dsys/wal', '9 kB'),
+  row('{ openMemory }', '@dsys/wal', '9.1 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
-  row('{ Ring }', '@dsys/hashring/lean', '5.6 kB'),
+  row('{ Ring }', '@dsys/hashring/lean', '6.4 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '15.1 kB'),
+  row('{ Ring }', '@dsys/hashring', '15.7 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.1 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '10.6 kB'),
@@ -35,32 +36,32 @@ export default [
   // Includes the executor.
   row('{ Driver }', '@dsys/core/driver', '19.4 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
-  row('{ BloomFilter }', '@dsys/bloom/lean', '6.8 kB'),
+  row('{ BloomFilter }', '@dsys/bloom/lean', '7.1 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '14 kB'),
-  row('{ CountMinSketch }', '@dsys/cms/lean', '6.8 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '14.2 kB'),
+  row('{ CountMinSketch }', '@dsys/cms/lean', '7 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
   row('{ CountMinSketch }', '@dsys/cms', '14.5 kB'),
-  // XXH64 and the rules of keys are 3.7 kB of it.
-  row('{ HyperLogLog }', '@dsys/hll/lean', '8 kB'),
+  // XXH64 and the rules of keys are 3.9 kB of it.
+  row('{ HyperLogLog }', '@dsys/hll/lean', '8.3 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '15.7 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '15.9 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.6 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
-  row('{ World }', '@dsys/sim', '21.5 kB'),
+  row('{ World }', '@dsys/sim', '21.6 kB'),
   // With the random schedule and the guard, and without the executor.
   row('{ simulateService }', '@dsys/sim', '32.6 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
-  row('{ raft }', '@dsys/raft', '32.5 kB'),
+  row('{ raft }', '@dsys/raft', '32.6 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '60.7 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '60.9 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '14.7 kB'),
   row('{ PaxosNode }', '@dsys/paxos/driver', '34.7 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '57.7 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '58 kB'),
   // Members that change are 4 kB of it.
   row('{ casPaxos }', '@dsys/paxos', '24.4 kB'),
   // The checksums of backups are 3.9 kB of it.
@@ -72,10 +73,10 @@ export default [
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
-  row('{ quorum }', '@dsys/quorum', '50 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '74.8 kB'),
+  row('{ quorum }', '@dsys/quorum', '50.8 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '75.6 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '181 kB'),
+  row('{ openKv }', '@dsys/kv', '181.7 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '38.5 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50 kB'),
