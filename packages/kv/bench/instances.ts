@@ -107,18 +107,8 @@ async function measure({ instances }: Application, { call, callers }: Load, ms: 
 }
 
 const embedded = await startEmbedded();
-
-const queue: Load = { title: `a queue of ${plan.waiters} waiters`, call: 'lock', callers: plan.waiters };
-if (!bench.skips(queue.title)) {
-  const side = { pids: embedded.pids, run: () => measure(embedded, queue, 0) };
-  const { seconds, cores } = (await alternate([side], { warmup: 0, rounds: 1 }))[0]![0]!;
-  bench.table(queue.title, [
-    { seconds: seconds.toFixed(1), 'processor seconds': cores && (cores * seconds).toFixed(1) },
-  ]);
-}
-
 const loads = LOADS.filter(({ title }) => !bench.skips(title));
-const clients = flags['without-etcd'] ? [] : await startEtcdClients();
+const clients = flags['without-etcd'] || loads.length === 0 ? [] : await startEtcdClients();
 const sides = [embedded, ...clients]
   .flatMap((app) => loads.map((load) => ({ app, load, pids: app.pids, run: () => measure(app, load, plan.ms) })))
   // The lock of `etcd3` has no queue: it fails if the lock is held.
@@ -151,5 +141,18 @@ if (puts && free && handovers)
     { name: 'time of a free lock', ratio: ratioSpread(puts, free) },
     { name: 'rate of handovers', ratio: ratioSpread(handovers, puts) },
   ]);
+
+const queue: Load = { title: `a queue of ${plan.waiters} waiters`, call: 'lock', callers: plan.waiters };
+if (!bench.skips(queue.title)) {
+  // On an overloaded machine, the waiters lose their leases and keep joining again.
+  setTimeout(() => {
+    throw new Error('The queue has not drained in a minute. Run the benchmark on an idle machine.');
+  }, 60_000);
+  const side = { pids: embedded.pids, run: () => measure(embedded, queue, 0) };
+  const { seconds, cores } = (await alternate([side], { warmup: 0, rounds: 1 }))[0]![0]!;
+  bench.table(queue.title, [
+    { seconds: seconds.toFixed(1), 'processor seconds': cores && (cores * seconds).toFixed(1) },
+  ]);
+}
 bench.end();
 process.exit();

@@ -21,6 +21,15 @@ test.each([0, 9])('a put of 1 MB with gzip level %i is stored', async (level) =>
   expect([(await put.status()).code, (await member.getText('k')) === value]).toEqual([0, true]);
 });
 
+test.each([
+  [GZIP, 'gzip'],
+  [{}, undefined],
+])('the response to a call with the headers %j accepts the encoding %s', async (given, accepted) => {
+  const { stream } = (await serve()).open('Put', given);
+  const [headers] = await once(stream.end(frame('PutRequest', { key: bytes('k') })), 'response');
+  expect(headers['grpc-accept-encoding']).toBe(accepted);
+});
+
 test('a stream can mix compressed and plain messages', async () => {
   const { stream, next } = (await serve()).open('LeaseKeepAlive', GZIP);
   const compressed = compressedFrame(gzipSync(encode('LeaseKeepAliveRequest', { ID: 1n })));

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { decodeCommand, decodeResults, encodeCommand } from '../src/store/commands.js';
 import { execute } from '../src/store/execution.js';
 import { KvMachine } from '../src/store/machine.js';
-import { arrange, select } from '../src/store/range.js';
+import { arrange, lookUp, select } from '../src/store/range.js';
 import { oldestRevisionOf, ResponseBuilder } from '../src/store/responses.js';
 import { isReadOnly, validate } from '../src/store/validation.js';
 import { bytes, del, finish, Machine, put, range, text, txn } from './store-harness.js';
@@ -134,6 +134,18 @@ describe('a range', () => {
     const read = (limit: number) => machine.run(range('a', 'z', { sortBy: 'value', descending, limit }));
     for (let limit = 1; limit <= 12; limit++)
       expect(read(limit)).toMatchObject({ entries: read(0).entries.slice(0, limit), more: limit < 12 });
+  });
+
+  test('of one small entry has a shortcut with the same response, which no other range takes', () => {
+    const machine = new Machine();
+    for (const request of [put('a', 'x'.repeat(3_999)), put('b', 'x'.repeat(4_000)), put('c'), del('c')])
+      machine.run(request);
+    const single = (key: string, options = {}) => ({ type: 'range', key: bytes(key), ...options }) as const;
+    for (const request of [single('a'), single('a', { keysOnly: true, limit: 1 }), single('c'), single('d')])
+      expect(lookUp(machine.store, request)).toEqual(machine.run(request));
+    expect(lookUp(machine.store, single('b'))).toBeNull();
+    for (const options of [{ end: bytes('z') }, { revision: 1 }, { countOnly: true }, { minModRevision: 3 }])
+      expect(lookUp(machine.store, single('a', options))).toBeNull();
   });
 
   test('counts whole leaves beyond its limit, and empty leaves, in one step each', () => {

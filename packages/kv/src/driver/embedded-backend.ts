@@ -6,8 +6,17 @@ import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, PriorityOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
-import type { KvRequest, KvResponse, LeaseStatus, ResponseTo, WatchRequest } from '../model.js';
+import type {
+  KvRequest,
+  KvResponse,
+  LeaseStatus,
+  RangeRequest,
+  RangeResponse,
+  ResponseTo,
+  WatchRequest,
+} from '../model.js';
 import { type NewLease, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
+import { lookUp } from '../store/range.js';
 import { hashOf } from '../store/snapshot.js';
 import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
 import { withLease } from '../with-lease.js';
@@ -68,6 +77,11 @@ export class EmbeddedBackend implements LocalBackend {
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  lookUp(request: RangeRequest): RangeResponse | null {
+    checkRequest(request, this.parts.settings.maxRequestBytes);
+    return lookUp(this.parts.local.store, request);
   }
 
   async compact(revision: number, options: CallOptions = {}): Promise<void> {

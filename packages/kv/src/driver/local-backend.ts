@@ -1,6 +1,6 @@
 /** The additions of an embedded member to {@link KvBackend}. The etcd server and the operations build on them. */
 import type { CallOptions, ChangeStream, KvBackend } from '../backend.js';
-import type { WatchRequest } from '../model.js';
+import type { RangeRequest, RangeResponse, WatchRequest } from '../model.js';
 
 /** The size and position of a member's copy of the store. */
 export interface StoreStatus {
@@ -53,6 +53,13 @@ export interface LocalBackend extends KvBackend {
    * @internal
    */
   watchShared(request: WatchRequest): Promise<ChangeStream>;
+  /**
+   * Reads the current version of a single key from this member's copy, without queueing. Call it right after `sync`.
+   * Returns `null` for any other request, and if the entry is large.
+   *
+   * @internal
+   */
+  lookUp(request: RangeRequest): RangeResponse | null;
   /** Resolves once this member has applied every write that completed before the call. */
   sync(options?: CallOptions): Promise<void>;
   /**

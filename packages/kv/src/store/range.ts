@@ -1,6 +1,6 @@
 /** Range reads. `select` finds the versions without copying them, and `arrange` filters and sorts them in slices. */
-import { compareBytes } from '../keys.js';
-import type { RangeRequest } from '../model.js';
+import { compareBytes, isSingleKey } from '../keys.js';
+import type { RangeRequest, RangeResponse } from '../model.js';
 import type { Leaf, LeafVisitor } from './key-index.js';
 import { SLICE_ITEMS, type Sliced } from './slices.js';
 import type { Store } from './store.js';
@@ -20,10 +20,22 @@ export interface Selection {
 
 /** Up to this limit, a partial sort makes no more comparisons than a full sort of a few hundred keys. */
 const MAX_PARTIAL_SORT = 8;
+/** Thousands of entries of this size can be copied in one turn of the event loop. */
+const MAX_LOOKUP_BYTES = 4_096;
 
 const isFiltered = (request: RangeRequest): boolean =>
   !!(request.minModRevision || request.maxModRevision || request.minCreateRevision || request.maxCreateRevision);
 const isByKey = ({ sortBy = 'key' }: RangeRequest): boolean => sortBy === 'key';
+
+/** A shortcut for the most common read: the current version of one small entry. Returns `null` for any other. */
+export function lookUp(store: Store, request: RangeRequest): RangeResponse | null {
+  if (!isSingleKey(request) || request.revision || request.countOnly || isFiltered(request)) return null;
+  const { versions, revision } = store;
+  const slot = store.get(request.key);
+  if (slot === NO_SLOT) return { type: 'range', revision, entries: [], count: 0, more: false };
+  if (versions.size(slot) > MAX_LOOKUP_BYTES) return null;
+  return { type: 'range', revision, entries: [versions.read(slot, request.keysOnly)], count: 1, more: false };
+}
 
 /** Returns the number of keys that a leaf had at a revision, or `null` if they have to be counted. */
 function knownCount({ changedAt, live, pastCount }: Leaf, revision: number): number | null {

@@ -11,7 +11,9 @@ import type { Fields } from '../proto/schema.js';
 import type { Dispatcher, Route } from './dispatcher.js';
 import { Exchange, MAX_REQUEST_ITEMS, type Slices } from './exchange.js';
 
-const HEADERS = { ':status': 200, 'content-type': 'application/grpc', 'grpc-accept-encoding': ACCEPTED_ENCODINGS };
+const HEADERS = { ':status': 200, 'content-type': 'application/grpc' };
+/** Every header costs time on both sides, and only a client that compresses must get this one (doc/compression.md). */
+const HEADERS_WITH_ENCODINGS = { ...HEADERS, 'grpc-accept-encoding': ACCEPTED_ENCODINGS };
 const WITH_TRAILERS = { waitForTrailers: true, sendDate: false };
 const OK = { 'grpc-status': '0' };
 
@@ -74,14 +76,14 @@ class GrpcExchange extends Exchange {
 
   protected serialize(message: Fields, bytes: number): Slices {
     if (!isOpen(this.stream)) return [];
-    if (!this.stream.headersSent) this.stream.respond(HEADERS, WITH_TRAILERS);
+    if (!this.stream.headersSent) this.sendHeaders();
     const { response } = this.route;
     return bytes <= SLICE_BYTES ? [frame(response, message)] : frameInSlices(response, message, bytes);
   }
 
   protected reply(message: Fields): void {
     if (!isOpen(this.stream)) return;
-    this.stream.respond(HEADERS, WITH_TRAILERS);
+    this.sendHeaders();
     this.stream.on('wantTrailers', sendOk);
     this.stream.end(frame(this.route.response, message));
   }
@@ -102,6 +104,10 @@ class GrpcExchange extends Exchange {
     this.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
     this.stream.destroy();
   }
+
+  private sendHeaders(): void {
+    this.stream.respond(this.encoding === undefined ? HEADERS : HEADERS_WITH_ENCODINGS, WITH_TRAILERS);
+  }
 }
 
 const isOpen = (stream: ServerHttp2Stream): boolean => !stream.destroyed && !stream.closed;
@@ -116,7 +122,7 @@ const trailersOf = (error: GrpcError | null): Record<string, string> =>
 /** Sends a "Trailers-Only" response. */
 function sendOnlyStatus(stream: ServerHttp2Stream, error: GrpcError | null): void {
   if (!isOpen(stream)) return;
-  stream.respond({ ...HEADERS, ...trailersOf(error) }, { endStream: true });
+  stream.respond({ ...HEADERS_WITH_ENCODINGS, ...trailersOf(error) }, { endStream: true });
   stopClient(stream);
 }
 

@@ -42,6 +42,8 @@ export function kvHandlers({ member, header }: ServerContext, buffers: BufferBud
     }
     // The wait for the leader comes first, outside the queue. A local read after it is linearizable.
     if (!stale) await backend.sync(optionsOf(call));
+    const found = !stale && request.type === 'range' ? backend.lookUp(request) : null;
+    if (found !== null) return found as ResponseTo<R>;
     return (isScan(request) ? scans : lookups).run(call, () => backend.execute(request, STALE));
   }
 
