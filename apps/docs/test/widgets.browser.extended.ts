@@ -22,7 +22,6 @@ const MANUALS = ['chaos', 'cli', 'dialects', 'load-balancer', 'pool', 'sketches'
 const OTHER_CONCEPTS = [
   'distributed-lock',
   'how-a-protocol-runs',
-  'membership',
   'overview',
   'quorum-store',
   'shards',
