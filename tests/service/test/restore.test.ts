@@ -95,3 +95,39 @@ test.each(PROTOCOL_NAMES)(
     expect(await s.run(s.member('n2').call.add(1))).toBe(2);
   },
 );
+
+describe.each(PROTOCOL_NAMES)('a backup that was restored on two members of %s', (protocol) => {
+  async function restoredTwice() {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    return { s, options: await s.restore(await s.backUp('n1'), 'second', ['n1', 'n2']) };
+  }
+
+  test('the second is refused, also while the first is down, and joins once it is emptied', async () => {
+    const { s, options } = await restoredTwice();
+    await s.run(s.start('n1', options));
+    await expect(s.run(s.start('n2', options))).rejects.toThrow(/found on n1\. Restore only one member/);
+    await s.run(s.crash('n1'));
+    await expect(s.run(s.start('n2', options))).rejects.toMatchObject({ code: 'wrong-cluster' });
+    await s.wipe('n2');
+    await s.run(s.start('n1', options));
+    await s.run(s.member('n1').members.add('n2', 'n2'));
+    await s.run(s.start('n2', options));
+    expect(await tokenFrom(s, 'n1')).toBeLessThan(await tokenFrom(s, 'n2'));
+  });
+
+  test('at most one serves if they start together', async () => {
+    const { s, options } = await restoredTwice();
+    const starts = await s.run(Promise.allSettled([s.start('n1', options), s.start('n2', options)]));
+    expect(starts).toContainEqual({ status: 'rejected', reason: expect.objectContaining({ code: 'wrong-cluster' }) });
+  });
+
+  test('an empty disk that waits to be added is no second cluster', async () => {
+    const { s, options } = await restoredTwice();
+    await s.wipe('n2');
+    const joined = s.start('n2', options);
+    await s.advance(200);
+    await s.run(s.start('n1', options));
+    await s.run(s.member('n1').members.add('n2', 'n2'));
+    expect((await s.run(joined)).leader).toBe('n1');
+  });
+});
