@@ -56,6 +56,8 @@ async function compareWatches(): Promise<void> {
     ...common,
     title: `${WATCHES} watches: open and close another`,
     unit: 'watches',
+    // Watches leave much garbage, and a round must include several major collections.
+    minRoundSeconds: 5,
     contenders: stores.map(({ name, kv, selectorOf }) => ({
       name,
       run: () => repeat(OPERATIONS, (i) => openAndClose(kv, selectorOf(unwatchedKey(i)))),
