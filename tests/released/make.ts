@@ -23,9 +23,11 @@ import { EXPORTS_FILE, type Release, VECTORS } from './test/releases.js';
 type Part = 'node' | 'clients' | 'pbft' | 'data' | 'programs' | 'exports';
 
 interface Recipe {
+  /** The commit that writes the vectors, unless it is the release's name. */
+  readonly commit?: string;
   readonly parts: readonly Part[];
   /** The entry point of the `node` bundle: a program of the release, or a module in `test/`. */
-  readonly node: { readonly program: string } | { readonly module: string };
+  readonly node?: { readonly program: string } | { readonly module: string };
   /** The program in `test/` that writes the data directories, followed by the local modules that it imports. */
   readonly dataWriter: readonly [string, ...string[]];
   /** Releases whose programs are not stored a second time. */
@@ -61,6 +63,7 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     node: { module: 'service-api-64404c1f.ts' },
     dataWriter: [
       'write-data-64404c1f.ts',
+      'data-writer.ts',
       'clusters-64404c1f.ts',
       'sketches-64404c1f.ts',
       'clusters-0ece5630.ts',
@@ -68,6 +71,21 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
       'service-api.ts',
     ],
     earlier: ['35d365c', '89dfd511', '0ece5630'],
+    compiledSnippets: true,
+  },
+  '0.5.0': {
+    commit: '2719a84a',
+    parts: ['data'],
+    dataWriter: [
+      'write-data-0.5.0.ts',
+      'data-writer.ts',
+      'clusters-0.5.0.ts',
+      'clusters-64404c1f.ts',
+      'clusters-0ece5630.ts',
+      'clusters-89dfd511.ts',
+      'service-api.ts',
+    ],
+    earlier: ['35d365c', '89dfd511', '0ece5630', '64404c1f'],
     compiledSnippets: true,
   },
 };
@@ -81,6 +99,7 @@ const release = positionals[0] as Release;
 if (!Object.hasOwn(RECIPES, release))
   throw new Error(`The release must be one of ${Object.keys(RECIPES).join(', ')}; got ${release}.`);
 const recipe = RECIPES[release];
+const commit = recipe.commit ?? release;
 const vectors = VECTORS[release];
 const parts = (values.only ?? recipe.parts) as readonly Part[];
 for (const part of parts)
@@ -88,11 +107,11 @@ for (const part of parts)
 
 const tree = values.checkout === undefined ? mkdtempSync(join(tmpdir(), 'release-')) : resolve(values.checkout);
 if (values.checkout !== undefined) {
-  if (!git('rev-parse', 'HEAD').startsWith(release) || git('status', '--porcelain', '--untracked-files=no') !== '')
-    throw new Error(`${tree} is not an unmodified checkout of ${release}.`);
+  if (!git('rev-parse', 'HEAD').startsWith(commit) || git('status', '--porcelain', '--untracked-files=no') !== '')
+    throw new Error(`${tree} is not an unmodified checkout of ${commit}.`);
   await writeParts();
 } else {
-  run('git', ['worktree', 'add', '--force', '--detach', tree, release], here);
+  run('git', ['worktree', 'add', '--force', '--detach', tree, commit], here);
   try {
     // Listing the checks installs the dependencies, which only the parts that run the release's code need.
     if (parts.some((part) => part !== 'programs' && part !== 'exports'))
@@ -119,7 +138,7 @@ async function writeParts(): Promise<void> {
 /** Bundles the recipe's entry point with the release's packages. */
 async function writeNode(): Promise<void> {
   const folder = cleared('node');
-  const { node } = recipe;
+  const node = recipe.node!;
   const entry = 'program' in node ? { entryPoints: [join(tree, node.program)] } : entryOf(node.module);
   await bundle({ ...entry, outfile: join(folder, 'node.mjs'), minify: true });
   await pack(folder);

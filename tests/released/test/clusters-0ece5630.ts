@@ -35,6 +35,9 @@ const FIRST_PORTS = {
   'raft-migrations': 7720,
   'paxos-migrations': 7730,
   shards: 7740,
+  // Since release 0.5.0:
+  pbft: 7750,
+  'pbft-unused': 7760,
 };
 export type ClusterName = keyof typeof FIRST_PORTS;
 

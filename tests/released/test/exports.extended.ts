@@ -12,7 +12,10 @@ beforeAll(() => {
   current = new Set(listExports(ROOT));
 });
 
-test.each(Object.entries(VECTORS))('every export of %s still exists, with all its members', (_, vectors) => {
+/** Only the data of 0.5.0 is frozen. */
+const RELEASES = Object.entries(VECTORS).filter(([release]) => release !== '0.5.0');
+
+test.each(RELEASES)('every export of %s still exists, with all its members', (_, vectors) => {
   const released = `${gunzipSync(readFileSync(join(vectors, EXPORTS_FILE)))}`.trimEnd().split('\n');
   expect(released).toEqual(
     expect.arrayContaining([

@@ -3,7 +3,6 @@
  * members. `make.ts` runs this program in a checkout of that release. The README describes the output.
  */
 import assert from 'node:assert/strict';
-import { cpSync, rmSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,12 +11,10 @@ import { defineService } from '@dsys/raft/service';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import {
   addressesOf,
-  type ClusterName,
   type Ledger,
   PROTOCOLS,
   type Protocol,
   REPLICATE,
-  SEGMENT_BYTES,
   toJson,
   valueOfEveryType,
 } from './clusters-0ece5630.js';
@@ -36,10 +33,9 @@ import {
   SHARDS,
   TTL_SECONDS,
 } from './clusters-64404c1f.js';
-import { openKv, openLog } from './service-api.js';
+import { copySample, folder, optionsOf, record } from './data-writer.js';
+import { openKv } from './service-api.js';
 import { answersOf, filled, SKETCHES } from './sketches-64404c1f.js';
-
-const folder = process.argv[2]!;
 
 await writeShards();
 await writeSketches();
@@ -77,9 +73,7 @@ async function writeMigrations(protocol: Protocol): Promise<void> {
   }
   /** The real migration overwrites the copy of its dry run. */
   function copyAndMigrate(old: Ledger): Ledger {
-    const copy = join(folder, `${name}-interrupted`, 'n1');
-    rmSync(copy, { recursive: true, force: true });
-    cpSync(options.dir, copy, { recursive: true, filter: (path) => !statSync(path).isSocket() });
+    copySample(name, `${name}-interrupted`);
     return migrate(old);
   }
 
@@ -175,15 +169,4 @@ async function writeRecipes(kv: KvMember, prefix: string): Promise<void> {
   const outcomes = async () => (await kv.listJobs({ prefix })).map(({ lastRun }) => lastRun?.outcome).join();
   await until(async () => (await outcomes()) === 'running,succeeded');
   await succeeded.close();
-}
-
-/** Returns the options of a member. Its log is created first, because only `openLog` takes a segment size. */
-async function optionsOf(name: ClusterName, id: string) {
-  const dir = join(folder, name, id);
-  await (await openLog(dir, { segmentBytes: SEGMENT_BYTES })).close();
-  return { name, id, dir };
-}
-
-function record(name: string, contents: unknown): Promise<void> {
-  return writeFile(join(folder, `${name}.json`), JSON.stringify(contents));
 }
