@@ -114,6 +114,16 @@ describe('the schedule', () => {
     expect(proposed.map(({ leases }) => leases.length)).toEqual([4_096, 4_096, 4_096, 4]);
   });
 
+  test('a renewal is not confirmed if an expiry was proposed while it cleared its checkpoint', async () => {
+    const { leader, timers, apply, tickAfter, timingOut } = await setUp(10);
+    await tickAfter(5_000);
+    leader.commit = async (command) => {
+      await timingOut(() => tickAfter(10_000));
+      return apply(command);
+    };
+    expect(await timers.answer(1n, true)).toEqual({ type: 'retry' });
+  });
+
   test('a grant and an expiry visit no other lease', async () => {
     const { machine, tickAfter } = await setUp(900);
     const scans = vi.spyOn(machine.store.leases, 'values');

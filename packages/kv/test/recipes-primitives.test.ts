@@ -303,3 +303,9 @@ test('a semaphore can be removed only while it has no holder or waiter', async (
   expect(await finish(semaphore.remove())).toBe(true);
   expect(await finish(store.count({ prefix: '' }))).toBe(0);
 });
+
+test('listServices lists registered instances, and no key without a lease', async () => {
+  const { store, finish } = await virtualInstances();
+  await finish(Promise.all([store.register('api', 'a', ''), store.put('config/limit', '1')]));
+  expect(await finish(store.listServices())).toMatchObject([{ name: 'api', instances: [{ id: 'a' }] }]);
+});

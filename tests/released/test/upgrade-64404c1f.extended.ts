@@ -1,6 +1,6 @@
 /** Rolling upgrades from release 64404c1f, and rollbacks to it, which must work below format level 5. */
 import { newFolder } from '@dsys/machine-kit';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { until } from './clusters-89dfd511.js';
 import { type Deployment, freeAddresses, NO_TIMEOUT_MS, type Plan, type Version } from './rolling-upgrade.js';
 import { checkDivergence } from './upgrade-tests.js';
@@ -49,5 +49,7 @@ test('the release reads a new directory without help from peers, and refuses it 
   expect(await incrementTwice('released')).toBe(4);
   expect(await incrementTwice('current')).toBe(6);
   await expect(incrementTwice('released')).rejects.toThrow(/format level|newer/);
+  // A node that fails does not wait until its log is unlocked.
+  await (await vi.waitFor(() => apis.current.openLog(dir), { timeout: 60_000 })).close();
   expect(await incrementTwice('current')).toBe(8);
 });
