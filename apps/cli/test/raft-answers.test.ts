@@ -190,3 +190,16 @@ test('a concurrent backup to the same path does not alter a finished file', asyn
   expect((await slow).code).toBe(3);
   for await (const _ of (await openBackup(createReadStream(file))).bytes) void _;
 });
+
+test('restore: gives the argument order if the folder is a file', async () => {
+  const { err } = await dsys([
+    'raft',
+    'restore',
+    'data',
+    import.meta.filename,
+    '--cluster=b',
+    '--id=n1',
+    '--address=n1:7000',
+  ]);
+  expect(err).toContain('restore <file> <folder>');
+});

@@ -79,7 +79,9 @@ export class CoreBloomFilter implements BloomParameters {
    * Creates a filter that uses the given parts without copying them. Throws `TypeError` or `RangeError` for invalid
    * parts.
    */
-  constructor({ layout, hashCount, words }: BloomFilterParts) {
+  constructor(parts: BloomFilterParts) {
+    if (!parts?.words) throw wrongType('parts', 'from toParts() (or use BloomFilter.forItems())', parts);
+    const { layout, hashCount, words } = parts;
     if (Object.prototype.toString.call(words) !== '[object Uint32Array]')
       throw wrongType('words', 'a Uint32Array', words);
     checkParameters({ layout, hashCount, bitCount: 32 * words.length } as BloomParameters);

@@ -71,3 +71,8 @@ test('an invalid key is rejected, alone or in a batch', () => {
   expect(() => filter.addMany('abc' as never)).toThrow(TypeError);
   expect(() => filter.addMany(7 as never)).toThrow(TypeError);
 });
+
+test('calling the constructor by mistake names forItems()', () => {
+  for (const args of [[], [items]])
+    expect(() => Reflect.construct(BloomFilter, args)).toThrow('BloomFilter.forItems()');
+});

@@ -77,6 +77,7 @@ export abstract class BaseCountMin {
 
   /** @internal */
   constructor(table: Table, rule: typeof addPlain) {
+    if (!table?.cells) throw new TypeError('Use CountMinSketch.create(), not new');
     this.table = table;
     this.rule = rule;
   }

@@ -265,3 +265,8 @@ test('invalid transfer messages are rejected', () => {
 test('invalid bytes throw a DecodeError', () => {
   expect(() => TopK.fromBytes(new Uint8Array(3))).toThrow(DecodeError);
 });
+
+test('calling the constructor by mistake names create()', () => {
+  for (const args of [[], [{ width: 8, depth: 2 }]])
+    expect(() => Reflect.construct(CountMinSketch, args)).toThrow('CountMinSketch.create()');
+});

@@ -96,7 +96,9 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   readonly roster: Roster<N>;
 
   /** @internal */
-  protected constructor({ roster, table, dialect, pointsPerNode, weightUnit }: RingParts<N>) {
+  protected constructor(parts: RingParts<N>) {
+    if (!parts?.roster) throw new TypeError('Use Ring.of(), not new');
+    const { roster, table, dialect, pointsPerNode, weightUnit } = parts;
     this.nodes = roster.nodes;
     this.members = roster.members;
     this.dialect = dialect;

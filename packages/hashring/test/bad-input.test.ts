@@ -320,3 +320,7 @@ test.each<[string, (json: PlanJson) => unknown, string]>([
     }),
   );
 });
+
+test('calling the constructor by mistake names of()', () => {
+  for (const args of [[], [['a']]]) expect(() => Reflect.construct(Ring, args)).toThrow('Ring.of()');
+});

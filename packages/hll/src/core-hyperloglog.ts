@@ -49,6 +49,7 @@ export class CoreHyperLogLog {
 
   /** @internal */
   constructor(parts: Parts) {
+    if (parts?.registers === undefined) throw new TypeError('Use HyperLogLog.create(), not new');
     this.#parts = parts;
   }
 

@@ -94,8 +94,23 @@ function inOrder({ lanes, count }: Hashes): Uint32Array[] {
   return pairs.sort((a, b) => a[1]! - b[1]! || a[0]! - b[0]!);
 }
 
+/** The bytes "HYLL", read as a little-endian integer. */
+const REDIS_MAGIC = 0x4c4c5948;
+
+function refuseRedis(bytes: Uint8Array): void {
+  const reader = new ByteReader(bytes);
+  if (readU32(reader, 'magic') === REDIS_MAGIC)
+    throw reader.invalid(
+      'magic',
+      'e4 73 79 73',
+      '48 59 4c 4c: for Redis data, use RedisHyperLogLog from @dsys/hll/redis',
+      'decode-not-an-envelope',
+    );
+}
+
 /** Reads a sketch. With `asView`, the registers are used in place until the sketch changes. Throws `DecodeError`. */
 export function decodeParts(bytes: Uint8Array, asView: boolean): Parts {
+  refuseRedis(bytes);
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });
   const reader = new ByteReader(payload);
   const hash = readHead(reader);

@@ -261,3 +261,8 @@ test('the first register that rises counts one item, not a little more (Ting 201
   registers.raise(0, 1);
   expect(registers.martingale).toBe(1);
 });
+
+test('calling the constructor by mistake names create()', () => {
+  for (const args of [[], [{ precision: 14 }]])
+    expect(() => Reflect.construct(HyperLogLog, args)).toThrow('HyperLogLog.create()');
+});

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { HyperLogLog } from '../src/index.js';
 import { RedisHyperLogLog } from '../src/redis/index.js';
 import { keys, vector, vectorJson } from './support.js';
 
@@ -109,4 +110,10 @@ test.each([
   ],
 ])('%s is rejected', (_, code, bytes) => {
   expect(() => RedisHyperLogLog.fromBytes(bytes)).toThrow(expect.objectContaining({ code }));
+});
+
+test('HyperLogLog.fromBytes names RedisHyperLogLog for data from Redis', () => {
+  const read = () => HyperLogLog.fromBytes(RedisHyperLogLog.create().toBytes());
+  expect(read).toThrow('use RedisHyperLogLog');
+  expect(read).toThrow(expect.objectContaining({ name: 'DecodeError', code: 'decode-not-an-envelope' }));
 });

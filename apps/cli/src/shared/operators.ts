@@ -147,11 +147,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       text += chunk as string;
       if (text.length > MAX_ANSWER_BYTES) throw new Error('the response is too large');
     }
-    try {
-      return { ...(JSON.parse(text) as A), httpStatus: response.statusCode! };
-    } catch {
-      throw new Error(`another program answers there (HTTP ${response.statusCode})`);
-    }
+    return { ...(parseAnswer(text, response.statusCode!) as A), httpStatus: response.statusCode! };
   }
 
   private faultOf(url: string, { subjectaltname = '' }: PeerCertificate): Error | undefined {
@@ -198,6 +194,22 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       request.end(body === undefined ? undefined : JSON.stringify(body));
     });
   }
+}
+
+/** Throws unless the response is JSON from a node that has finished starting. */
+function parseAnswer(text: string, httpStatus: number): unknown {
+  let answer: { readonly outcome?: string; readonly reasons?: readonly { readonly detail?: string }[] } | null;
+  try {
+    answer = JSON.parse(text);
+  } catch {
+    // The member port serves only the probes.
+    if (httpStatus === 404)
+      throw new Error('no admin API there (HTTP 404): if this is the member port, use the admin port');
+    throw new Error(`another program answers there (HTTP ${httpStatus})`);
+  }
+  if (answer?.outcome !== 'starting') return answer;
+  const reason = answer.reasons?.[0]?.detail;
+  throw new Error(typeof reason === 'string' ? `starting: ${reason.replace(/\p{C}/gu, ' ')}` : 'starting');
 }
 
 /** Kinds of node whose command family has a different name. */

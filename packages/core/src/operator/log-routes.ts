@@ -10,6 +10,8 @@
  *     POST transfer     { to }                          200 once the target is leader
  *     POST reset-clock  {}                              200 once `this.now` is reset; only under `replicate()`
  *     POST activate     {}                              200 once the pending release is active; only under `replicate()`
+ *     GET  roster       `members.list()`                200; only under `replicate()`
+ *     POST roster       { id, address, learner? }       200 once `members.add()` resolves; only under `replicate()`
  *
  * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the node's `outcome`.
  */
@@ -33,6 +35,8 @@ export interface ServiceRoutes {
   /** Returns the `service` field of the status. */
   status(): object;
   metricsText(): string;
+  listMembers(options: { readonly signal: AbortSignal }): Result;
+  addMember(id: string, address: string, options: { readonly learner: boolean; readonly signal: AbortSignal }): Result;
   resetClock(options: { readonly signal: AbortSignal }): Result;
   activate(options: { readonly signal: AbortSignal }): Result;
 }
@@ -88,6 +92,7 @@ export function logRoutes<Target>(
     },
     ...(service && {
       ...metricsRoute(() => service.metricsText()),
+      roster: rosterRoute(service),
       activate: {
         async POST(request) {
           await jsonOf(request);
@@ -101,5 +106,17 @@ export function logRoutes<Target>(
         },
       },
     }),
+  };
+}
+
+function rosterRoute(service: ServiceRoutes): Routes[string] {
+  return {
+    GET: async ({ signal }) => outcomeReply(await service.listMembers({ signal }), ['listed']),
+    async POST(request) {
+      const { id, address, learner = false } = await jsonOf(request);
+      if (typeof id !== 'string' || typeof address !== 'string' || typeof learner !== 'boolean')
+        throw new BadRequest(400, 'id and address must be strings, and learner must be a boolean');
+      return outcomeReply(await service.addMember(id, address, { learner, signal: request.signal }), ['invited']);
+    },
   };
 }

@@ -6,12 +6,14 @@ import { confirm, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
+import type { Reached } from '../../shared/log-nodes.js';
 import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
 import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
-import type { LogFamily } from './family.js';
+import type { Answered, LogFamily, NodeStatus } from './family.js';
+import { inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
 import { membershipLines, namesOf } from './members-text.js';
-import { askOrThrow, refusalText, sameAgain } from './requests.js';
+import { type Asking, askOrThrow, refusalText, sameAgain } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
 
 interface ChangeOptions extends OperatorOptions {
@@ -24,6 +26,8 @@ interface AddOptions extends ChangeOptions {
   readonly incarnation?: number;
 }
 
+type TargetOf = (members: Change, status: NodeStatus) => Members;
+
 const jsonHelp = ({ kind }: LogFamily): string =>
   `one JSON object: kind "dsys-${kind}-change", with "outcome" and "members"`;
 
@@ -32,13 +36,19 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
   name: 'add',
   summary: 'add nodes that were started on an empty disk; they catch up, then vote',
   description:
-    `Start each node with ${family.node}.join first. The leader replicates the log to it, and the node becomes a voter once it has caught up; ` +
+    `Start each node with replicate() or ${family.node}.join first. The leader replicates the log to it, and the node becomes a voter once it has caught up; ` +
     `until then it does not count toward a quorum. The command returns when the change is ${family.decided}. A node that can’t keep up ` +
-    `${family.late} (exit code 1): repeat the command.`,
+    `${family.late} (exit code 1): repeat the command. With replicate(), the command calls members.add() and waits for ` +
+    `${JOIN_TIMEOUT_MS / 1000} s. A node that takes longer stays invited (exit code 1), and joins by itself.`,
   operands: [['<members...>', 'ID=ADDRESS, the address at which the other nodes reach it']],
   options: [
     new Option('--learner', 'add them as learners (non-voting replicas)'),
-    integerOption('--incarnation <number>', 'incarnation that the nodes were started with (default: 1)', 1, 2 ** 31),
+    integerOption(
+      '--incarnation <number>',
+      'incarnation that the nodes were started with (default: 1; replicate() assigns its own)',
+      1,
+      2 ** 31,
+    ),
     ...optionsToAsk(family.name),
   ],
   deprecatedFlags: { '--disk': '--incarnation' },
@@ -51,9 +61,9 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
     ],
   ],
   run: (context, options, specs) =>
-    change(context, family, options, (members) =>
+    change(context, family, options, (members, status) =>
       members.add(
-        specs.map((spec) => memberOf(spec, options.incarnation ?? 1)),
+        specs.map((spec) => withAssignedDisk(memberOf(spec, options.incarnation ?? 1), status)),
         options.learner ? 'learners' : 'voters',
       ),
     ),
@@ -121,7 +131,7 @@ async function change(
   context: Context,
   family: LogFamily,
   options: ChangeOptions,
-  targetOf: (members: Change) => Members,
+  targetOf: TargetOf,
   question?: string,
 ): Promise<number> {
   const { json = false, yes = false } = options;
@@ -129,18 +139,17 @@ async function change(
   const found = await operators.leader();
   const { members, cluster, id: leader } = found.status;
   const from = members!; // A leader always knows the members.
-  const target = targetOf(new Change(from, family.name));
+  const target = targetOf(new Change(from, family.name), found.status);
   const rest = family.restOf?.(from, target) ?? {};
   if (!json) await context.write(planText(context, { cluster, leader, from, target, hasQuorums: 'quorums' in rest }));
   const trouble = checkAddresses([...target.voters, ...target.learners]);
   if (trouble !== null) context.note(`warning: ${trouble.replace('dsys raft', `dsys ${family.name}`)}`);
   if (question !== undefined && !(await confirm(context, question, yes))) return EXIT.finding;
   const again = againText(family, from, target);
-  const answer = await askOrThrow(context, { family, operators, again }, found, 'members', {
-    ...target,
-    ...rest,
-    from,
-  });
+  const asking = { family, operators, again };
+  const isAddition = question === undefined;
+  const joined = isAddition ? await inviteNewMembers(context, asking, found, target) : [];
+  const answer = Array.isArray(joined) ? await commit(context, asking, found, targetOf, joined) : joined;
   const isDone = answer.outcome === 'changed';
   if (json) {
     const { httpStatus: _, configuration, ...said } = answer;
@@ -152,6 +161,21 @@ async function change(
     await context.write(`  done, and ${family.decided}${place}\n`);
   } else context.note(refusalText(family, answer, again));
   return isDone ? EXIT.ok : EXIT.finding;
+}
+
+/** Requests the part of the change that invitations have not made. If nothing is left, the leader confirms the members. */
+async function commit(
+  context: Context,
+  asking: Asking,
+  found: Reached<NodeStatus>,
+  targetOf: TargetOf,
+  joined: readonly string[],
+): Promise<Answered> {
+  const { family, operators } = asking;
+  const leader = joined.length === 0 ? found : await operators.leader();
+  const from = leader.status.members!;
+  const target = targetOf(new Change(from, family.name), leader.status);
+  return askOrThrow(context, asking, leader, 'members', { ...target, ...family.restOf?.(from, target), from });
 }
 
 /**

@@ -21,6 +21,8 @@ export interface Answered {
   readonly members?: Members | readonly string[];
   /** The reasons why members cannot catch up, as far as the leader knows. */
   readonly reasons?: Readonly<Record<string, string>>;
+  /** A service's members, including the invited ones. */
+  readonly roster?: readonly { readonly id: string; readonly state: string }[];
   readonly leader?: string | null;
   readonly hint?: string | null;
   readonly to?: string;

@@ -73,11 +73,13 @@ export function refuseSameName(old: string, name: string): void {
     );
 }
 
+export const RESTORE_ORDER = 'The backup comes first, then the new data folder: restore <file> <folder>.';
+
 /** Rejects a non-empty folder before the command reads or prompts for anything. */
-export async function refuseFull(folder: string): Promise<void> {
+export async function refuseFull(folder: string, hintIfFile?: string): Promise<void> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
-    throw error.code === 'ENOTDIR' ? inputError(`${folder} is a file`) : cannotRead(folder, error);
+    throw error.code === 'ENOTDIR' ? inputError(`${folder} is a file`, hintIfFile) : cannotRead(folder, error);
   });
   if (names.length > 0)
     throw inputError(`the folder ${folder} is not empty`, 'Choose a folder that is empty or does not exist.');

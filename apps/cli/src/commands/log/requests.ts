@@ -5,7 +5,7 @@ import type { LogOperators, Reached } from '../../shared/log-nodes.js';
 import { reasonOf } from '../../shared/operators.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
 
-interface Asking {
+export interface Asking {
   readonly family: LogFamily;
   readonly operators: LogOperators<NodeStatus, Answered>;
   /** What the operator should do if there is no response. */
@@ -20,7 +20,7 @@ export async function askOrThrow(
   { family, operators, again = sameAgain }: Asking,
   { url, status }: Reached<NodeStatus>,
   what: string,
-  body: object,
+  body?: object,
 ): Promise<Answered> {
   try {
     return await operators.ask(url, what, body, { isSlow: true });
@@ -52,6 +52,11 @@ export function refusalText(
         `${why === '' ? 'is the node started, and can the others reach that address?' : `${why}.`} Then ${again}`
       );
     }
+    case 'invited':
+      return (
+        `still waiting for ${(members as readonly string[]).join(', ')}. An invited node joins by itself once it is ` +
+        `started on an empty directory and has caught up: see dsys ${name} status`
+      );
     case 'not-leader':
       return `leadership has moved to ${hint ?? 'another node'}: retry the command`;
     case 'transferring':

@@ -7,7 +7,7 @@ import { byteSize, count } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { LogFamily } from './family.js';
 import { namesOf } from './members-text.js';
-import { type Disk, refuseFull, segmentOption } from './new-folder.js';
+import { type Disk, RESTORE_ORDER, refuseFull, segmentOption } from './new-folder.js';
 import type { Member } from './target.js';
 
 interface RestoreOptions {
@@ -78,7 +78,7 @@ export const restoreCommandOf = (
     ],
   ],
   async run(context, { cluster, id, address, segmentBytes, json = false }, [file, folder]) {
-    await refuseFull(folder!);
+    await refuseFull(folder!, RESTORE_ORDER);
     const founder = { cluster, member: { id, incarnation: 1, address } };
     const restored = await fromBackup(context, { file: file!, wrong }, (chunks) =>
       restore(chunks, folder!, founder, { segmentBytes, signal: context.signal }),
@@ -97,6 +97,7 @@ export const restoreCommandOf = (
     await context.write(facts(context, lines));
     const start = node === undefined ? `replicate() or ${family.node}.restart` : `${node}.restart`;
     await context.write(`\n  Start the node with ${start}, then add the other members.\n`);
+    await context.write('  Restore only this member: start the others on empty directories.\n');
     return EXIT.ok;
   },
 });

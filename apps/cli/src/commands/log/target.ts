@@ -101,7 +101,7 @@ export class Change {
 /** How many of the voters may fail. */
 export const spare = (voters: number): number => Math.floor((voters - 1) / 2);
 
-const allOf = ({ voters, learners }: Members): readonly Member[] => [...voters, ...learners];
+export const allOf = ({ voters, learners }: Members): readonly Member[] => [...voters, ...learners];
 
 const withoutIds = ({ voters, learners }: Members, ids: readonly string[]): Members => ({
   voters: voters.filter(({ id }) => !ids.includes(id)),

@@ -6,7 +6,7 @@ import { type CommandSpec, grouped } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
-import { refuseFull, refuseSameName, segmentOption, writeNodeDisk } from '../log/new-folder.js';
+import { RESTORE_ORDER, refuseFull, refuseSameName, segmentOption, writeNodeDisk } from '../log/new-folder.js';
 
 interface RestoreOptions {
   readonly cluster: string;
@@ -42,7 +42,7 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
     ],
   ],
   async run(context, { cluster, id, zone, segmentBytes, json = false }, [file, folder]) {
-    await refuseFull(folder!);
+    await refuseFull(folder!, RESTORE_ORDER);
     const member = { id, ...(zone !== undefined && { zone }) };
     const backup = await fromBackup(context, { file: file!, wrong: 'quorum-wrong-backup' }, async (chunks) => {
       const read = await openStoreBackup(chunks);

@@ -54,11 +54,16 @@ export function checkAccepted(name: string, answers: ReadonlyMap<NodeId, Answer>
     answer.type === 'failed'
       ? answer.error.code === 'unauthorized'
       : answer.type === 'refused' && answer.reason === 'unauthorized';
-  if (all.every(isUnauthorized))
+  if (all.every(isUnauthorized)) {
+    const problems = problemsIn(answers);
+    const hint = /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(problems)
+      ? ' That port does not use TLS: if it is the admin port, use the member port instead.'
+      : '';
     throw new StartupFailed(
       'wrong-secret',
-      `No member accepts this process's credentials (${problemsIn(answers)}). Use the same secret, or certificates from the same CA, as the other members.`,
+      `No member accepts this process's credentials (${problems}).${hint} Use the same secret, or certificates from the same CA, as the other members.`,
     );
+  }
   if (all.every((answer) => answer.type === 'refused' && answer.reason === 'wrong-cluster'))
     throw new StartupFailed(
       'wrong-cluster',

@@ -1,0 +1,65 @@
+import { newFolder } from '@dsys/machine-kit';
+import { freePort } from '@dsys/machine-kit/ports';
+import * as paxos from '@dsys/paxos/service';
+import * as raft from '@dsys/raft/service';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { dsys } from './dsys.js';
+
+const folder = newFolder('dsys-service-members-');
+const cluster = { name: 'shop', secret: '0123456789abcdef'.repeat(4), log() {} };
+const freeAddress = async () => `127.0.0.1:${await freePort()}`;
+
+describe.each([
+  ['raft', raft.replicate],
+  ['paxos', paxos.replicate as unknown as typeof raft.replicate],
+])('a %s service', (family, replicate) => {
+  let disks = 0;
+  async function start(id: string, others = {}) {
+    const [address, admin] = [await freeAddress(), await freeAddress()];
+    const stop = new AbortController();
+    const started = replicate({
+      ...cluster,
+      id,
+      dir: `${folder}/${family}-${disks++}`,
+      members: { ...others, [id]: address },
+      create: id === 'n1' ? 'if-all-empty' : 'never',
+      admin,
+      signal: stop.signal,
+      state: {},
+      commands: { touch() {} },
+    });
+    onTestFinished(async () => {
+      stop.abort();
+      await (await started.catch(() => null))?.close();
+    });
+    return { started, address, admin, run: (call: string) => dsys(`${family} ${call} --url http://${admin}`) };
+  }
+
+  test('status shows what a new node waits for, and add returns once it has joined', async () => {
+    const n1 = await start('n1');
+    const db = await n1.started;
+    const join = (id: string) => start(id, { n1: n1.address });
+    const [n2, n3, n4] = [await join('n2'), await join('n3'), await join('n4')];
+    await expect
+      .poll(async () => JSON.stringify(await n2.run('status')), { timeout: 20_000 })
+      .toMatch(/starting: .*members\.add/);
+    expect(await n1.run('add n2=nowhere')).toMatchObject({ code: 1, err: expect.stringContaining('refused') });
+    expect(await n1.run(`add n2=${n2.address} n3=${n3.address}`)).toMatchObject({ code: 0, err: '' });
+    expect(await n1.run(`add n4=${n4.address} --learner`)).toMatchObject({ code: 0, err: '' });
+    expect(await n1.run(`add n2=${n2.address}`)).toMatchObject({ code: 0, err: '' });
+    expect((await db.members.list()).map(({ state }) => state)).toEqual(['voter', 'voter', 'voter', 'learner']);
+  });
+
+  test('a wrong port or command name gets a hint', async () => {
+    const { started, address, admin } = await start('n1');
+    await started;
+    expect((await dsys(`${family} backup ${folder}/never --url http://${address}`)).err).toContain(
+      'use the admin port',
+    );
+    const connect = (n1: string) => raft.connect<{ commands: { tuch(): void } }>({ ...cluster, members: { n1 } });
+    await expect(connect(admin)).rejects.toThrow('use the member port');
+    const client = await connect(address);
+    onTestFinished(() => client.close());
+    await expect(client.call.tuch()).rejects.toThrow(/by n1\. Check the name.*`query`/);
+  });
+});
