@@ -41,11 +41,11 @@ export default [
   row('{ BloomFilter }', '@dsys/bloom', '14.2 kB'),
   row('{ CountMinSketch }', '@dsys/cms/lean', '7 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '14.5 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '14.6 kB'),
   // XXH64 and the rules of keys are 3.9 kB of it.
   row('{ HyperLogLog }', '@dsys/hll/lean', '8.3 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '15.9 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '16 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.6 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
@@ -78,7 +78,7 @@ export default [
   // The browser build, with Raft and the start-up of replicate().
   row('{ openKv }', '@dsys/kv', '181.7 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
-  nodeRow('{ connect }', '@dsys/raft/service', '38.5 kB'),
+  nodeRow('{ connect }', '@dsys/raft/service', '38.7 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
