@@ -43,7 +43,7 @@ describeWith([OPENSSL], 'deploying, backing up and restoring a service', () => {
   beforeAll(async () => {
     writeGuideFiles(programs, 'deploying');
     await build({
-      entryPoints: ['member.mjs', 'add.mjs'].map((name) => join(programs, name)),
+      entryPoints: ['member.mjs', 'client.mjs'].map((name) => join(programs, name)),
       nodePaths: [fileURLToPath(new URL('../node_modules', import.meta.url))],
       outdir: folder,
       outExtension: { '.js': '.mjs' },
