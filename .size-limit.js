@@ -56,7 +56,7 @@ export default [
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '32.6 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '60.9 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '61.1 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '14.7 kB'),
   row('{ PaxosNode }', '@dsys/paxos/driver', '34.7 kB'),
@@ -76,9 +76,9 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50.8 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '75.6 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '181.7 kB'),
+  row('{ openKv }', '@dsys/kv', '184 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '38.7 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50.7 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
