@@ -83,12 +83,15 @@ export const shortLeaderships: Episode<KvMember, never> = {
     await operator.until('checkpoints', () => cluster.members.every((id) => hasCheckpoints(cluster.member(id)!)));
     const lease = await operator.call('a lease', grant);
     const isAlive = async () => (await operator.call('the leases', (kv) => kv.backend.listLeases())).includes(lease);
+    const term = (): number => Math.max(...cluster.members.map((id) => cluster.member(id)!.status().term));
     const changes: string[] = [];
     let idleMs = 0;
     while (await isAlive()) {
-      const startMs = cluster.nowMs();
+      const [startMs, startTerm] = [cluster.nowMs(), term()];
       await operator.sleep(0.3 * TTL_MS, 0.7 * TTL_MS);
-      const ledMs = cluster.nowMs() - startMs - TAKEOVER_MS;
+      // False hints at a majority can replace the leader without a handover, which counts like a crash.
+      const lostMs = (term() - startTerm) * (CHECKPOINT_INTERVAL_MS + TAKEOVER_MS);
+      const ledMs = Math.max(0, cluster.nowMs() - startMs - TAKEOVER_MS - lostMs);
       if (!(await isAlive())) break;
       if (idleMs + ledMs > TTL_MS + GRACE_MS + TAKEOVER_MS)
         throw new Error(`A lease of ${TTL_MS} ms is alive after ${idleMs + ledMs} ms under leaders (${changes}).`);
