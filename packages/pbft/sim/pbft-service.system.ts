@@ -79,7 +79,7 @@ function arbitraryBytes(random: Random): number[] {
   const mixed = new Map<unknown, unknown>([[Number.NaN, new Set([-0, '\ud800', new Date(0), Uint8Array.of(1)])]]);
   const value = pick<unknown>(random, [cycle, deep, mixed, 1n, null, JSON.parse('{"__proto__":[1]}')]);
   const call = below(random, 4) === 0 ? encodeCall('write', [below(random, 16), 99]) : encodeCall('note', [value]);
-  const bytes = [1, 1, ...call];
+  const bytes = [1, 1, 0, 0, 0, 0, ...call]; // Version, kind, nonce and call.
   for (let left = pick(random, [0, 0, 1, 2]); left > 0; left--) bytes[below(random, bytes.length)] = below(random, 256);
   return bytes;
 }
