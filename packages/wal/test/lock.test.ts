@@ -2,10 +2,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LINUX, testWith } from '@dsys/machine-kit';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
+import { openLog } from '../src/file/open.js';
 import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.js';
 import { CrashFiles } from './crash-files.js';
 
@@ -165,4 +166,38 @@ test('an invalid lock file is left in place and reported', async () => {
     code: 'log-in-use',
     message: expect.stringContaining('remove it'),
   });
+});
+
+test('a log opens directly after it was abandoned', async () => {
+  for (let i = 0; i < 5; i++) {
+    const log = await openLog(join(root, 'abandoned'), { segmentBytes: 1 << 20 });
+    expect(log.boot).toBe(i + 1);
+    await log.close({ abandon: i < 4 });
+  }
+});
+
+test('the next owner waits for an expected release, and is refused if it does not come', async () => {
+  const folder = mkdtempSync(join(root, 'closing-'));
+  const acquire = () => acquireLock(nodeFiles, folder, { takeOver: false });
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => timers.mockRestore());
+  /** Returns the callback of the timeout, once it is set. */
+  function untilWaiting() {
+    timers.mockClear();
+    return vi.waitUntil(() => timers.mock.calls.find(([, ms]) => ms === 5_000)?.[0], 60_000);
+  }
+  const lock = await acquire();
+  let finishWrite = () => {};
+  lock.expectRelease!(new Promise<void>((resolve) => (finishWrite = resolve)).then(lock.release));
+
+  const refused = acquire();
+  const timeOut = await untilWaiting();
+  timeOut();
+  await expect(refused).rejects.toMatchObject({ code: 'log-in-use' });
+
+  const next = acquire();
+  await untilWaiting();
+  finishWrite();
+  await (await next).release();
+  expect(readdirSync(folder)).not.toContain('lock');
 });

@@ -25,7 +25,8 @@ async function afterTwoCalls(code = {}) {
   await db.call.add();
   const executed = () => new Set(members.map(({ node }) => node.status().executed));
   await expect.poll(() => executed().size, EVENTUALLY).toBe(1);
-  return { members, db, startAll, path, startOne: (more: object) => start('n1', { cluster, ...more }) };
+  await expect.poll(() => members.every(({ node }) => node.status().lag.entries === 0), EVENTUALLY).toBe(true);
+  return { members, db, startAll, path, startOne: (more: object, id = 'n1') => start(id, { cluster, ...more }) };
 }
 
 describeWith([OPENSSL], 'a restart of all members', () => {
@@ -36,12 +37,14 @@ describeWith([OPENSSL], 'a restart of all members', () => {
       await expect(startOne(edit)).rejects.toMatchObject({ name: 'StartupFailed', code: 'replay-mismatch' });
     // This edit changes only the last call, which a member executes once a quorum is back.
     const add = (state: { count: number }) => (state.count = 2 * state.count + 1);
-    const edited = await startAll({ commands: { add } });
+    const starts = MEMBERS.map((id) => startOne({ commands: { add } }, id));
+    // A member fails during its start if the others are back already, and otherwise afterwards.
     const error = await new Promise((resolve) => {
-      for (const member of edited) member.on('closed', (event) => resolve(event.error));
+      for (const start of starts)
+        start.then((member) => member.on('closed', (event) => resolve(event.error?.cause)), resolve);
     });
-    expect(error).toMatchObject({ cause: { code: 'replay-mismatch' } });
-    await closeAll(edited);
+    expect(error).toMatchObject({ code: 'replay-mismatch' });
+    await Promise.allSettled(starts.map(async (start) => (await start).close()));
     await startAll();
     expect(await db.call.add()).toBe(3);
   });

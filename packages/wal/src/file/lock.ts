@@ -29,10 +29,17 @@ import { listenAsOwner, probeOwner, probePipe, socketName } from './owner-livene
 export interface Lock {
   /** Releases the lock. Does nothing if another process has taken it over. */
   release(): Promise<void>;
+  /** Makes the next owner in this process wait for `closed`, which releases the lock and never rejects. */
+  expectRelease?(closed: Promise<void>): void;
 }
 
 const LOCK = 'lock';
 const TRIES = 8;
+/** Maximum wait for an abandoned log to release its lock. It never does so if its disk hangs. */
+const RELEASE_TIMEOUT_MS = 5_000;
+
+/** The logs of this process that are closing in the background, by the token of their lock. */
+const pendingReleases = new Map<string, Promise<void>>();
 
 /** Acquires a directory's lock. Rejects with `log-in-use`, or with `log-full` if there is no space for the lock. */
 export async function acquireLock(
@@ -64,7 +71,7 @@ async function tryToAcquire(
   try {
     await claim(LOCK);
     await sweep(files, folder, own.token);
-    return { release };
+    return { release, expectRelease };
   } catch (error) {
     await release().catch(() => undefined);
     throw error;
@@ -129,6 +136,11 @@ async function tryToAcquire(
     }
   }
 
+  function expectRelease(closed: Promise<void>): void {
+    pendingReleases.set(own.token, closed);
+    void closed.then(() => pendingReleases.delete(own.token));
+  }
+
   /** Removes the lock file before closing the socket, so that the owner is reachable while the file exists. */
   async function release(): Promise<void> {
     try {
@@ -141,8 +153,23 @@ async function tryToAcquire(
 
 /** Rejects with `log-in-use` when a process has the log in this folder open. Takes no lock, and writes nothing. */
 export async function refuseInUse(files: FileSystem, folder: string, takeOver = false): Promise<void> {
+  // A release may finish, and leave the map, while the file is being read.
+  const pending = new Map(pendingReleases);
   const holder = await readHolder(files, join(folder, LOCK));
-  if (holder !== null) await refuseAlive(folder, holder, thisProcess(), takeOver);
+  if (holder === null) return;
+  const release = pending.get(holder.token);
+  if (release !== undefined && (await finishesInTime(release))) return;
+  await refuseAlive(folder, holder, thisProcess(), takeOver);
+}
+
+function finishesInTime(release: Promise<void>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), RELEASE_TIMEOUT_MS);
+    void release.then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
 }
 
 /**

@@ -176,7 +176,8 @@ export class FileLog implements Storage {
       this.writer.abandon();
       this.closing ??= Promise.resolve();
       // Ignore errors: the disk may be failing, and with `abandon` no caller waits for the result.
-      this.releaseFiles().catch(() => undefined);
+      const released = this.releaseFiles().catch(() => undefined);
+      this.parts.lock.expectRelease?.(released);
     }
     this.closing ??= this.closeCleanly();
     return abandon ? Promise.resolve() : this.closing;

@@ -7,6 +7,7 @@
  * failed `fdatasync`, they may exist only in the page cache, marked clean, where no sync would write them.
  * 3. A mark with a new boot count terminates the old log, so that any data after it is permanently ignored.
  */
+
 import { dirname, join } from 'node:path';
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { integerWithin, WalError } from '../errors.js';
@@ -30,6 +31,7 @@ import {
   readFolder,
   SNAPSHOTS,
 } from './folder.js';
+import type { Lock } from './lock.js';
 import { FileLog } from './log.js';
 import { type Machine, thisMachine } from './machine.js';
 import { durably, SegmentPool } from './pool.js';
@@ -169,7 +171,7 @@ export interface Site {
     readonly idleMs: number;
     readonly maxSpareSegments: number;
   };
-  readonly lock: { release(): Promise<void> };
+  readonly lock: Lock;
 }
 
 /**
