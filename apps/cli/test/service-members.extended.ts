@@ -24,6 +24,8 @@ describe.each([
       members: { ...others, [id]: address },
       create: id === 'n1' ? 'if-all-empty' : 'never',
       admin,
+      // A busy machine must not move the leadership during a command.
+      nodeOptions: { electionTimeoutMs: { min: 1_500, max: 3_000 } },
       signal: stop.signal,
       state: {},
       commands: { touch() {} },
@@ -48,6 +50,21 @@ describe.each([
     expect(await n1.run(`add n4=${n4.address} --learner`)).toMatchObject({ code: 0, err: '' });
     expect(await n1.run(`add n2=${n2.address}`)).toMatchObject({ code: 0, err: '' });
     expect((await db.members.list()).map(({ state }) => state)).toEqual(['voter', 'voter', 'voter', 'learner']);
+  });
+
+  test('replace exchanges a dead member, and leaves the disk of a running member alone', async () => {
+    const n1 = await start('n1');
+    const db = await n1.started;
+    const join = (id: string) => start(id, { n1: n1.address });
+    const [n2, n3, n4] = [await join('n2'), await join('n3'), await join('n4')];
+    expect(await n1.run(`add n2=${n2.address} n3=${n3.address}`)).toMatchObject({ code: 0 });
+    await (await n3.started).close();
+    const run = (call: string) =>
+      dsys(`${family} ${call} --yes --url ${[n1, n2, n4].map(({ admin }) => `http://${admin}`)}`);
+    expect(await run(`replace n3 n4=${n4.address}`)).toMatchObject({ code: 0 });
+    expect((await run(`replace n2 n2=${n2.address}`)).err).toContain('n2 is running with its current disk');
+    const members = async () => (await db.members.list()).map(({ id, state }) => `${id} ${state}`);
+    await expect.poll(members, { timeout: 20_000 }).toEqual(['n1 voter', 'n2 voter', 'n4 voter']);
   });
 
   test('a wrong port or command name gets a hint', async () => {

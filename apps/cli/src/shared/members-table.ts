@@ -41,5 +41,5 @@ export function membersTable(
 }
 
 /** Longer than any reasonable election timeout within one data centre. */
-const SILENT_MS = 5000;
+export const SILENT_MS = 5000;
 const seconds = (ms: number): string => `${count(Math.round(ms / 1000))} s`;

@@ -11,7 +11,7 @@ import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
 import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
-import { inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
+import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
 import { membershipLines, namesOf } from './members-text.js';
 import { type Asking, askOrThrow, refusalText, sameAgain } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
@@ -26,7 +26,8 @@ interface AddOptions extends ChangeOptions {
   readonly incarnation?: number;
 }
 
-type TargetOf = (members: Change, status: NodeStatus) => Members;
+/** `joined` lists the nodes that this command has already added by invitation. */
+type TargetOf = (members: Change, status: NodeStatus, joined: readonly string[]) => Members;
 
 const jsonHelp = ({ kind }: LogFamily): string =>
   `one JSON object: kind "dsys-${kind}-change", with "outcome" and "members"`;
@@ -102,6 +103,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
   description:
     `Start the new node with ${family.node}.join first. It catches up as a learner, then replaces the old voter in one step. To replace only the disk, ` +
     `keep the id and start the node with the next incarnation, which dsys ${family.name} members shows as “disk”. ` +
+    'With replicate(), the command adds the new node and removes the old one only if the new one has joined; a new disk needs no command. ' +
     'Prompts for confirmation, because the old disk can’t be used afterwards.',
   operands: [
     ['<id>', 'the node to replace'],
@@ -118,7 +120,10 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
       context,
       family,
       options,
-      (members) => members.replace(id!, spec!),
+      (members, status, joined) => {
+        if (memberOf(spec!, 1).id === id) checkDiskIsGone(id, status);
+        return joined.length > 0 ? members.remove([id!]) : members.replace(id!, spec!);
+      },
       `Replace ${showText(id!)} by ${showText(spec!)}?`,
     ),
 });
@@ -139,7 +144,7 @@ async function change(
   const found = await operators.leader();
   const { members, cluster, id: leader } = found.status;
   const from = members!; // A leader always knows the members.
-  const target = targetOf(new Change(from, family.name), found.status);
+  const target = targetOf(new Change(from, family.name), found.status, []);
   const rest = family.restOf?.(from, target) ?? {};
   if (!json) await context.write(planText(context, { cluster, leader, from, target, hasQuorums: 'quorums' in rest }));
   const trouble = checkAddresses([...target.voters, ...target.learners]);
@@ -147,8 +152,7 @@ async function change(
   if (question !== undefined && !(await confirm(context, question, yes))) return EXIT.finding;
   const again = againText(family, from, target);
   const asking = { family, operators, again };
-  const isAddition = question === undefined;
-  const joined = isAddition ? await inviteNewMembers(context, asking, found, target) : [];
+  const joined = await inviteNewMembers(context, asking, found, target);
   const answer = Array.isArray(joined) ? await commit(context, asking, found, targetOf, joined) : joined;
   const isDone = answer.outcome === 'changed';
   if (json) {
@@ -174,7 +178,7 @@ async function commit(
   const { family, operators } = asking;
   const leader = joined.length === 0 ? found : await operators.leader();
   const from = leader.status.members!;
-  const target = targetOf(new Change(from, family.name), leader.status);
+  const target = targetOf(new Change(from, family.name), leader.status, joined);
   return askOrThrow(context, asking, leader, 'members', { ...target, ...family.restOf?.(from, target), from });
 }
 

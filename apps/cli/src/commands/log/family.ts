@@ -10,6 +10,7 @@ import type { Members } from './target.js';
 export interface NodeStatus extends LogStatus, Pick<OperatorStatus, 'service'> {
   readonly cluster: string;
   readonly members: Members | null;
+  readonly followers: readonly { readonly id: string; readonly matchIndex: number; readonly silentMs: number }[];
 }
 
 /** A node's response. */

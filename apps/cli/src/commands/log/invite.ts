@@ -2,9 +2,13 @@
  * Adds nodes to a `replicate()` service. They need an invitation: if they were put directly into the protocol's
  * configuration, the service would treat them as members that have lost their disks.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '../../shared/context.js';
+import { usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
 import type { Reached } from '../../shared/log-nodes.js';
+import { SILENT_MS } from '../../shared/members-table.js';
 import type { Answered, NodeStatus } from './family.js';
 import { type Asking, askOrThrow } from './requests.js';
 import { allOf, type Member, type Members } from './target.js';
@@ -48,4 +52,15 @@ export async function inviteNewMembers(
 export function withAssignedDisk(member: Member, { service, members }: NodeStatus): Member {
   const known = service && allOf(members!).find(({ id }) => id === member.id);
   return { ...member, incarnation: (known ?? member).incarnation };
+}
+
+/** Throws if a service's member works. The service may have replaced its disk already, and no further disk would come. */
+export function checkDiskIsGone(id: string, { service, leader, followers }: NodeStatus): void {
+  if (service === undefined) return;
+  const responds = followers.some((each) => each.id === id && each.matchIndex > 0 && each.silentMs < SILENT_MS);
+  if (id === leader || responds)
+    throw usageError(
+      `${showText(id)} is running with its current disk`,
+      'A member of a service needs no command for a new disk: stop it, and start it on the empty directory.',
+    );
 }
