@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
 
 const tokenFrom = async (s: Scenario, id = 'n1') => (await s.run(s.member(id).call.context()))[0]!;
 
@@ -119,6 +119,38 @@ describe.each(PROTOCOL_NAMES)('a backup that was restored on two members of %s',
     const { s, options } = await restoredTwice();
     const starts = await s.run(Promise.allSettled([s.start('n1', options), s.start('n2', options)]));
     expect(starts).toContainEqual({ status: 'rejected', reason: expect.objectContaining({ code: 'wrong-cluster' }) });
+  });
+
+  async function startedApart() {
+    const { s, options } = await restoredTwice();
+    let isApart = true;
+    s.faults.intercept = ({ from, to }, deliver) =>
+      isApart && [from, to].includes('n1') ? Promise.reject(new RequestFailed('unreachable', 'no route')) : deliver();
+    for (const id of ['n1', 'n2']) await s.run(s.start(id, options));
+    async function liveAfterMeeting() {
+      isApart = false;
+      await s.advance(3_000);
+      return ['n1', 'n2'].filter((id) => s.health(id).ready);
+    }
+    return { s, options, liveAfterMeeting };
+  }
+
+  test('if they meet later, the higher ID stops, and its data can still be read', async () => {
+    const { s, options, liveAfterMeeting } = await startedApart();
+    await s.run(s.member('n2').call.add(7));
+    expect(await liveAfterMeeting()).toEqual(['n1']);
+    expect(s.logs.join()).toContain('"n1" serves a separate cluster');
+    await expect(s.run(s.start('n2', options))).rejects.toMatchObject({ code: 'wrong-cluster' });
+    await s.run(s.start('n2', { ...options, members: { n2: 'n2' } }));
+    expect(await s.run(s.member('n2').query.count())).toBe(7);
+    await expect(s.run(s.start('n1', options))).rejects.toMatchObject({ code: 'wrong-cluster' });
+  });
+
+  test('if they meet later, a cluster that has added a member continues', async () => {
+    const { s, options, liveAfterMeeting } = await startedApart();
+    await s.run(s.member('n2').members.add('n3', 'n3'));
+    await s.run(s.start('n3', { ...options, members: { n2: 'n2', n3: 'n3' } }));
+    expect(await liveAfterMeeting()).toEqual(['n2']);
   });
 
   test('an empty disk that waits to be added is no second cluster', async () => {

@@ -1,0 +1,46 @@
+/**
+ * Finds a second restore of a backup that the first start has missed, because the members could not reach each other.
+ *
+ * A restored member keeps asking the members that it lists for as long as it is alone. Nothing is recorded, because both
+ * clusters may have served calls: the member that stops must be able to start in isolation, so that its data can be read.
+ */
+import { StartupFailed } from '../../replicated/errors.js';
+import type { Settings } from '../options.js';
+import { configuredMembers, type ServiceNode } from '../protocol.js';
+import type { DiskRecord } from './disk-record.js';
+import { askAll, mergePeers, type Sender } from './peer-queries.js';
+
+/** A restored cluster takes its ID from its first disk. */
+export const isRestoredDisk = ({ diskId, clusterId, initialMembers }: DiskRecord): boolean =>
+  initialMembers.length === 0 && clusterId === diskId;
+
+interface RestoredMember {
+  readonly settings: Pick<Settings, 'id' | 'members' | 'log'>;
+  readonly clusterId: string;
+  readonly node: ServiceNode;
+}
+
+/**
+ * Throws if this member must give way to another cluster that serves calls. A member that is starting always does. Of
+ * two that serve, the one with further members continues, or else the one with the lower ID.
+ */
+export async function checkOnlyRestore(
+  { settings: { id, members, log }, clusterId, node }: RestoredMember,
+  sender: Sender,
+  stage: 'starting' | 'serving',
+): Promise<void> {
+  if (configuredMembers(node).length > 1) return;
+  for (const [other, answer] of await askAll(sender, mergePeers(id, members), { type: 'describe' })) {
+    if (answer.type !== 'view' || !answer.isReady || answer.clusterId === clusterId) continue;
+    if (stage === 'serving' && answer.members.length === 1 && id < other) continue;
+    const error = secondRestore(id, other);
+    log('error', error.message, { node: id });
+    throw error;
+  }
+}
+
+const secondRestore = (id: string, other: string): StartupFailed =>
+  new StartupFailed(
+    'wrong-cluster',
+    `"${id}" was restored as a new cluster, but "${other}" serves a separate cluster of the same name. If "${id}" has served calls, start it with only itself in the members option, and copy the data that you need. Then start it on an empty directory, and add it to the other cluster.`,
+  );
