@@ -149,6 +149,12 @@ function forgetOldModules() {
   for (const folder of byAge.slice(3)) rmSync(folder, { recursive: true, force: true });
 }
 
+/** The first line of a failed test's error, for the summary. A CI service may keep only the end of the log. */
+function causeOf({ failureMessages }) {
+  const line = failureMessages?.[0]?.split('\n')[0];
+  return line ? ` (${line.slice(0, 300)})` : '';
+}
+
 /**
  * Sums the vitest results of all workspaces, including results that turbo restored from its cache. With
  * `DSYS_DEMAND=1`, a skipped test fails the run.
@@ -172,7 +178,7 @@ function totals(prefix, status, began) {
         for (const one of suite.assertionResults) {
           const kind = one.status === 'passed' || one.status === 'failed' ? one.status : 'skipped';
           sum[kind]++;
-          if (kind === 'failed') failed.push(`${file}: ${one.fullName}`);
+          if (kind === 'failed') failed.push(`${file}: ${one.fullName}${causeOf(one)}`);
           if (kind === 'skipped') skipped.push(`${file}: ${one.fullName}`);
         }
       }
