@@ -153,6 +153,19 @@ describe.each(PROTOCOL_NAMES)('a backup that was restored on two members of %s',
     expect(await liveAfterMeeting()).toEqual(['n2']);
   });
 
+  test.each([
+    ['a member that has not learned of its removal', {}],
+    ['a restored member that is about to be refused', { clusterId: 'other', isReady: false }],
+  ])('%s is no second cluster', async (_, differences) => {
+    const { s, options } = await restoredTwice();
+    await s.run(s.start('n1', options));
+    const members = ['n1', 'n2'].map((id) => ({ id, address: id }));
+    const view = { type: 'view', clusterId: s.replica('n1').clusterId, lastIndex: 1, members, isReady: true } as const;
+    s.faults.intercept = () => ({ ...view, ...differences });
+    await s.advance(3_000);
+    expect(s.health('n1').ready).toBe(true);
+  });
+
   test('an empty disk that waits to be added is no second cluster', async () => {
     const { s, options } = await restoredTwice();
     await s.wipe('n2');
