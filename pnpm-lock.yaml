@@ -333,7 +333,7 @@ importers:
         version: link:../drawing
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
@@ -400,7 +400,7 @@ importers:
     devDependencies:
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@fontsource-variable/source-code-pro':
         specifier: 'catalog:'
         version: 5.3.0
@@ -533,7 +533,7 @@ importers:
     devDependencies:
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../tests/machine-kit
+        version: link:../tests/kits/machine-kit
       '@opentelemetry/exporter-prometheus':
         specifier: 'catalog:'
         version: 0.223.2(@opentelemetry/api@1.9.1)
@@ -567,13 +567,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/kernel-kit':
         specifier: workspace:^
-        version: link:../../tests/kernel-kit
+        version: link:../../tests/kits/kernel-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       bloom-filters:
         specifier: 3.0.4
         version: 3.0.4
@@ -595,7 +595,7 @@ importers:
     devDependencies:
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
 
   packages/check:
     dependencies:
@@ -608,13 +608,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/core':
         specifier: workspace:^
         version: link:../core
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
 
   packages/cms:
     dependencies:
@@ -627,13 +627,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:*
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/kernel-kit':
         specifier: workspace:^
-        version: link:../../tests/kernel-kit
+        version: link:../../tests/kits/kernel-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       count-min-sketch:
         specifier: 0.1.1
         version: 0.1.1
@@ -649,7 +649,7 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:*
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -677,13 +677,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
@@ -711,7 +711,7 @@ importers:
     devDependencies:
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../paxos
@@ -730,13 +730,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:*
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/kernel-kit':
         specifier: workspace:^
-        version: link:../../tests/kernel-kit
+        version: link:../../tests/kits/kernel-kit
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.4.0
@@ -758,10 +758,10 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:*
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       consistent-hash:
         specifier: 1.2.2
         version: 1.2.2
@@ -789,13 +789,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:*
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/kernel-kit':
         specifier: workspace:^
-        version: link:../../tests/kernel-kit
+        version: link:../../tests/kits/kernel-kit
       '@dsys/mutation-kit':
         specifier: workspace:*
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -832,19 +832,19 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/scenario-kit':
         specifier: workspace:^
-        version: link:../../tests/scenario-kit
+        version: link:../../tests/kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -872,22 +872,22 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/raft':
         specifier: workspace:^
         version: link:../raft
       '@dsys/scenario-kit':
         specifier: workspace:^
-        version: link:../../tests/scenario-kit
+        version: link:../../tests/kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -921,19 +921,19 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/scenario-kit':
         specifier: workspace:^
-        version: link:../../tests/scenario-kit
+        version: link:../../tests/kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -964,22 +964,22 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/raft':
         specifier: workspace:^
         version: link:../raft
       '@dsys/scenario-kit':
         specifier: workspace:^
-        version: link:../../tests/scenario-kit
+        version: link:../../tests/kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -1004,19 +1004,19 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@dsys/scenario-kit':
         specifier: workspace:^
-        version: link:../../tests/scenario-kit
+        version: link:../../tests/kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -1047,16 +1047,16 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
 
   packages/theorems:
     dependencies:
@@ -1088,13 +1088,13 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
@@ -1116,18 +1116,18 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../../tests/bench-kit
+        version: link:../../tests/kits/bench-kit
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../../tests/machine-kit
+        version: link:../../tests/kits/machine-kit
       '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/mutation-kit
+        version: link:../../tests/kits/mutation-kit
       lmdb:
         specifier: 'catalog:'
         version: 3.5.6
 
-  tests/bench-kit:
+  tests/kits/bench-kit:
     dependencies:
       '@dsys/machine-kit':
         specifier: workspace:^
@@ -1140,7 +1140,7 @@ importers:
     devDependencies:
       '@dsys/bench-kit':
         specifier: workspace:^
-        version: link:../bench-kit
+        version: link:../kits/bench-kit
       '@dsys/chaos':
         specifier: workspace:^
         version: link:../../packages/chaos
@@ -1155,7 +1155,7 @@ importers:
         version: link:../../packages/kv
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../../packages/paxos
@@ -1203,7 +1203,7 @@ importers:
         version: link:../../packages/core
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../../packages/sim
@@ -1214,7 +1214,7 @@ importers:
         specifier: workspace:^
         version: link:../../packages/wal
 
-  tests/kernel-kit:
+  tests/kits/kernel-kit:
     dependencies:
       assemblyscript:
         specifier: 'catalog:'
@@ -1233,7 +1233,7 @@ importers:
         version: link:../../packages/hll
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@duckdb/node-api':
         specifier: 'catalog:'
         version: 1.5.6-r.1
@@ -1241,7 +1241,7 @@ importers:
         specifier: 'catalog:'
         version: 0.4.0(supports-color@7.2.0)
 
-  tests/machine-kit:
+  tests/kits/machine-kit:
     dependencies:
       esbuild:
         specifier: 'catalog:'
@@ -1253,7 +1253,7 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(patch_hash=d16d86b4408a40ace5cb55ce66864ad8d10529178664a05769413b84c7854d8e)(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
 
-  tests/mutation-kit:
+  tests/kits/mutation-kit:
     dependencies:
       esbuild:
         specifier: 'catalog:'
@@ -1302,7 +1302,7 @@ importers:
         version: link:../../packages/kv
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../../packages/paxos
@@ -1368,7 +1368,7 @@ importers:
         version: link:../../packages/kv
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../../packages/paxos
@@ -1412,20 +1412,20 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
 
-  tests/scenario-kit:
+  tests/kits/scenario-kit:
     dependencies:
       '@dsys/codec':
         specifier: workspace:^
-        version: link:../../packages/codec
+        version: link:../../../packages/codec
       '@dsys/core':
         specifier: workspace:^
-        version: link:../../packages/core
+        version: link:../../../packages/core
       '@dsys/sim':
         specifier: workspace:^
-        version: link:../../packages/sim
+        version: link:../../../packages/sim
       '@dsys/wal':
         specifier: workspace:^
-        version: link:../../packages/wal
+        version: link:../../../packages/wal
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(patch_hash=d16d86b4408a40ace5cb55ce66864ad8d10529178664a05769413b84c7854d8e)(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
@@ -1449,7 +1449,7 @@ importers:
         version: link:../../packages/hll
       '@dsys/machine-kit':
         specifier: workspace:^
-        version: link:../machine-kit
+        version: link:../kits/machine-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../../packages/paxos
@@ -1466,11 +1466,11 @@ importers:
         specifier: workspace:^
         version: link:../../packages/wal
 
-  tests/sim-kit:
+  tests/kits/sim-kit:
     dependencies:
       '@dsys/sim':
         specifier: workspace:^
-        version: link:../../packages/sim
+        version: link:../../../packages/sim
       cli-progress:
         specifier: 'catalog:'
         version: 3.12.0

@@ -3,6 +3,7 @@ packages:
   - apps/*
   - examples
   - tests/*
+  - tests/kits/*
   - tools
   - tools/build
 

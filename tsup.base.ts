@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { defineConfig, type Options } from 'tsup';
@@ -48,11 +49,24 @@ function namespacesOfEntries(entry: Record<string, string>): Plugin {
   };
 }
 
+/** Maps each file in `dist` that the package's manifest exports, without its extension, to its source. */
+function exportedEntries(): Record<string, string> {
+  const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
+    exports: Record<string, string | { '@dsys/source': string; default: string }>;
+  };
+  const modules = Object.values(exports).filter((target) => typeof target !== 'string');
+  return Object.fromEntries(
+    modules.map((module) => [module.default.slice('./dist/'.length, -'.js'.length), module['@dsys/source']]),
+  );
+}
+
 /**
  * How every library here is built: ESM for any runtime, one file per public entry point, no minifying
  * (people read what they debug). Declarations come from `tsc`, which runs next to this in the `build` script.
+ * The entry points are the manifest's `exports`, and `moreEntries`.
  */
-export function library(entry: Record<string, string>): ReturnType<typeof defineConfig> {
+export function library(moreEntries: Record<string, string> = {}): ReturnType<typeof defineConfig> {
+  const entry = { ...exportedEntries(), ...moreEntries };
   return defineConfig({
     entry,
     format: 'esm',

@@ -1,18 +1,49 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { configDefaults, defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
 
 /** The files of each part of `npm run test:long`, which sets `DSYS_PART` from its flags. */
 const EXTENDED = 'test/**/*.extended.ts';
+const UPGRADES = 'test/*-94422cc9.extended.ts'; // The tests against the latest release.
 const MUTANTS = 'test/mutants*.long.ts';
 const LONG = 'test/**/*.long.ts';
 const PARTS: Record<string, { include: string[]; exclude: string[] }> = {
   extended: { include: [EXTENDED], exclude: [] },
+  upgrades: { include: [UPGRADES], exclude: [] },
   mutants: { include: [MUTANTS], exclude: [] },
   soak: { include: [LONG], exclude: [MUTANTS] },
   all: { include: [EXTENDED, LONG], exclude: [] },
 };
+
+/**
+ * Returns the extended test files of a share such as `3/4`: the workspace's third file, its seventh and so on. Each
+ * workspace starts counting at another offset, so that the shares are even. The upgrade tests are in no share, because
+ * CI always runs them.
+ */
+function extendedShare(share: string): { include: string[]; exclude: string[] } {
+  const [part = 0, parts = 0] = share.split('/').map(Number);
+  if (!(Number.isInteger(part) && Number.isInteger(parts) && part >= 1 && part <= parts))
+    throw new RangeError(`DSYS_SHARE must be such as 3/4, got ${share}`);
+  const offset = createHash('sha1').update(basename(process.cwd())).digest()[0]!;
+  const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.extended.ts'))
+    .map((name) => `test/${name.replaceAll('\\', '/')}`)
+    .sort();
+  return { include: files.filter((_, i) => (i + offset) % parts === part - 1), exclude: [UPGRADES] };
+}
+
+function longFiles(part = 'all', share?: string): { include: string[]; exclude: string[] } {
+  return part === 'extended' && share !== undefined ? extendedShare(share) : PARTS[part]!;
+}
+
+/**
+ * Short tests end before most optimized code pays off, and V8's background threads took half of a worker's time. These
+ * flags make it optimize later and collect garbage less often. Later versions of Node.js reject the first one.
+ */
+const SHORT_TEST_FLAGS = process.versions.node.startsWith('20.')
+  ? ['--interrupt-budget=600000', '--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc']
+  : [];
 
 /**
  * Runs at the end of a module. It turns the exported functions and objects into data properties, and then uses the
@@ -45,7 +76,7 @@ const plainExports: Plugin = {
  *
  *     test         *.test.ts        short tests
  *     test:built   *.built.ts       short tests that need `dist`
- *     test:long    *.extended.ts    too slow for `npm test`; CI runs them, but only a quarter of the demos
+ *     test:long    *.extended.ts    too slow for `npm test`; CI runs a share
  *                  *.long.ts        minutes each; CI runs a selection
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
@@ -53,7 +84,9 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const built = process.env['npm_lifecycle_event'] === 'test:built';
   const results = long ? 'long' : built ? 'test-built' : 'test';
   const short = { include: [`test/**/*.${built ? 'built' : 'test'}.ts`], exclude: [] };
-  const { include, exclude } = long ? PARTS[process.env['DSYS_PART'] ?? 'all']! : short;
+  const { include, exclude } = long ? longFiles(process.env['DSYS_PART'], process.env['DSYS_SHARE']) : short;
+  // This only stops hung tests. No test comes near it, even on a busy machine.
+  const timeoutMs = long ? 600_000 : 60_000;
   return defineConfig({
     // All workspaces share one root, because it is part of the `fsModuleCache` key. Watch mode uses the workspace
     // instead, to watch fewer files.
@@ -68,9 +101,9 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
       passWithNoTests: long,
       reporters: ['default', 'json'],
       outputFile: { json: join(process.cwd(), `.results/${results}.json`) },
-      // These limits only stop hung tests. No test comes near them, even on a busy machine.
-      testTimeout: 600_000,
-      hookTimeout: 600_000,
+      testTimeout: timeoutMs,
+      hookTimeout: timeoutMs,
+      execArgv: long ? [] : SHORT_TEST_FLAGS,
       // Files share a worker's modules: to load and compile them for each file took a third of the time.
       isolate: false,
       // Packages load the sources of each other: each is compiled once, and kept below `node_modules` of the root.

@@ -1,6 +1,6 @@
-/** `npm run mutants -- --generate PACKAGE`: runs generated mutants. It is implemented in `tests/mutation-kit`. */
+/** `npm run mutants -- --generate PACKAGE`: runs generated mutants. It is implemented in `tests/kits/mutation-kit`. */
 import { join } from 'node:path';
-import { generateCommand } from '../tests/mutation-kit/src/generated/command.js';
+import { generateCommand } from '../tests/kits/mutation-kit/src/generated/command.js';
 import { ROOT } from './check/program.js';
 
 try {

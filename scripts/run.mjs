@@ -39,7 +39,7 @@ const COMMANDS = {
         : run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'mutants', ...rest]),
   ],
   'test:long': [
-    'more seeds, more keys, crash loops; minutes (-- NAME … for some packages; --extended, --mutants or --soak for a part)',
+    'more seeds, more keys, crash loops; minutes (-- NAME … for some packages; --extended, --upgrades, --mutants or --soak for a part)',
     () => long('1'),
   ],
   soak: ['the same at full length; an hour or more', () => long('20')],
@@ -55,6 +55,7 @@ const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new']);
 /** Flags of `test:long` and the part that each selects. */
 const LONG_PARTS = new Map([
   ['--extended', 'extended'],
+  ['--upgrades', 'upgrades'],
   ['--mutants', 'mutants'],
   ['--soak', 'soak'],
   ['--more', 'extended'], // deprecated
@@ -220,7 +221,7 @@ function resultsIn(folder, prefix) {
 
 function workspaces() {
   const folders = [join(root, 'examples')];
-  for (const parent of ['packages', 'apps', 'tests']) {
+  for (const parent of ['packages', 'apps', 'tests', 'tests/kits']) {
     const path = join(root, parent);
     if (existsSync(path)) for (const name of readdirSync(path)) folders.push(join(path, name));
   }
@@ -302,7 +303,7 @@ function hasFullInstall() {
  * builds for them. The test kits are left out, because they have no build and most of the large dependencies.
  */
 function buildFilters(names) {
-  return filters(['dsys', '@dsys/build-tools', ...names.map((name) => `${fullName(name)}...`), '!./tests/*']);
+  return filters(['dsys', '@dsys/build-tools', ...names.map((name) => `${fullName(name)}...`), '!./tests/**']);
 }
 
 function installWorkspace(byLockfile, only = []) {

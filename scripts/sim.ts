@@ -1,13 +1,13 @@
 /**
  * `npm run sim`: seeded simulations of a protocol. `npm run mutants`: the same with injected bugs.
- * Both are implemented in `tests/sim-kit`.
+ * Both are implemented in `tests/kits/sim-kit`.
  *
  *     npm run sim -- --list
  *     npm run sim -- ping-counter --seeds 100
  *     npm run mutants -- raft --only R3
  *     npm run sim -- --help
  */
-import { main, mutantsCommand } from '../tests/sim-kit/src/index.js';
+import { main, mutantsCommand } from '../tests/kits/sim-kit/src/index.js';
 import { ROOT } from './check/program.js';
 
 const interrupted = new AbortController();

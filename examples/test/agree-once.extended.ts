@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('agree-once: three processes agree on one configuration across crashes', async () => {
-  const lines = await run('agree-once/main.ts');
+  const lines = await run('advanced/agree-once/main.ts');
   const [, chosen] = /^n1 hears (\{"shards":(?:4|8|16)\}), and is killed/.exec(lines[0]!)!;
   expect(lines).toEqual([
     `n1 hears ${chosen}, and is killed; n2 and n3 hear ${chosen} and ${chosen}`,

@@ -12,7 +12,7 @@ import { PrometheusExporter } from '@opentelemetry/exporter-prometheus';
 import { MeterProvider } from '@opentelemetry/sdk-metrics';
 import { expect, onTestFinished } from 'vitest';
 
-const RULES = readFileSync(new URL('../monitoring/alerts.yml', import.meta.url), 'utf8');
+const RULES = readFileSync(new URL('../services/monitoring/alerts.yml', import.meta.url), 'utf8');
 const TOKENS = { token: 'token-of-the-admin', metricsToken: 'token-of-the-scraper' };
 const folder = newFolder('alerts-');
 const newAddress = async () => `127.0.0.1:${await freePort()}`;

@@ -22,5 +22,5 @@ describeWith([REDIS], 'bullmq-jobs without /proc', async () => {
     syncBuiltinESMExports();
     expect(refused).toContain('readFileSync');
   });
-  await import(`${import.meta.dirname}/../bullmq-jobs/jobs.test.mjs`);
+  await import(`${import.meta.dirname}/../testing/bullmq-jobs/jobs.test.mjs`);
 });

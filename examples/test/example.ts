@@ -9,11 +9,13 @@ import { Bundles } from '@dsys/machine-kit';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The entry points of the examples, and the programs that they spawn. */
-const PROGRAMS = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-  if (!entry.isDirectory()) return /^[\w-]+\.ts$/.test(entry.name) ? [entry.name] : [];
-  const names = ['main', 'node', 'worker', 'migrate'].map((name) => join(entry.name, `${name}.ts`));
-  return names.filter((name) => existsSync(join(folder, name)));
-});
+const PROGRAMS = ['hash-ring', 'sketches', 'services', 'key-value', 'testing', 'advanced'].flatMap((group) =>
+  readdirSync(join(folder, group)).flatMap((entry) => {
+    if (entry.endsWith('.ts')) return [join(group, entry)];
+    const names = ['main', 'node', 'worker', 'migrate'].map((name) => join(group, entry, `${name}.ts`));
+    return names.filter((name) => existsSync(join(folder, name)));
+  }),
+);
 
 let programs: Bundles | undefined;
 

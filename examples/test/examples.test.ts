@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('same-placement: placement matches libmemcached and Redis', async () => {
-  const lines = await run('same-placement.ts');
+  const lines = await run('hash-ring/same-placement.ts');
   const answers = lines.filter((line) => line.includes('→'));
   expect(answers).toHaveLength(7);
   for (const line of answers) expect(line).toMatch(/, as (libmemcached|Redis) has it/);

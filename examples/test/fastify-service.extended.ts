@@ -23,7 +23,7 @@ const request = async (id: string, path: string, method = 'GET') =>
   (await fetch(`http://${system.nodes[id]!.address}${path}`, { method })).text();
 
 beforeAll(async () => {
-  const bundles = new Bundles(fileURLToPath(new URL('../fastify-service', import.meta.url)), ['server.ts']);
+  const bundles = new Bundles(fileURLToPath(new URL('../key-value/fastify-service', import.meta.url)), ['server.ts']);
   const program = join(bundles.folder, 'server.mjs'); // It starts faster without the loader for `.ts` files.
   renameSync(bundles.path('server.ts'), program);
   const billingUrl = await billing.listen();

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { freePorts } from '../http-kv/free-ports.js';
+import { freePorts } from '../advanced/http-kv/free-ports.js';
 import { ended, run, start } from './example.js';
 
 test('feature-flags: three processes agree on a flag and stay available when one is killed', async () => {
-  expect(await run('feature-flags/main.ts')).toEqual([
+  expect(await run('advanced/feature-flags/main.ts')).toEqual([
     'n1 sets new-checkout to 10%: 200 10%',
     'n2 and n3 raise it at once, and 1 of them does',
     'n1 is killed, and n2 goes on: 200 100%',
@@ -18,7 +18,7 @@ test('feature-flags: three processes agree on a flag and stay available when one
 test('feature-flags: DELETE and POST are rejected instead of being treated as reads', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'feature-flags-methods-'));
   const [port] = await freePorts(1);
-  const child = start('feature-flags/node.ts', 'bootstrap', 'n1', folder, `${port! + 1000}`, `n1=${port}`);
+  const child = start('advanced/feature-flags/node.ts', 'bootstrap', 'n1', folder, `${port! + 1000}`, `n1=${port}`);
   const ending = ended(child);
   try {
     await Promise.race([once(child.stdout, 'data'), ending]);

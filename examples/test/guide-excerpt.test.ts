@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 test('the protocol guide’s excerpt of the ping counter matches its source', () => {
-  const worked = read('../ping-counter/core.ts');
+  const worked = read('../advanced/ping-counter/core.ts');
   const guide = read('../../apps/docs/guide/how-a-protocol-runs.md');
   const fragments = [...guide.matchAll(/^```ts fragment: .* in core\.ts\n([\s\S]*?)^```/gm)];
   expect(fragments.length).toBe(1);
@@ -13,9 +13,9 @@ test('the protocol guide’s excerpt of the ping counter matches its source', ()
 });
 
 test.each([
-  ['shard-a-cache', 'shard-a-cache/cache.ts'],
-  ['load-balancer', 'load-balancer/router.ts'],
-  ['sketches', 'shared-sketches/shared-sketch.ts'],
+  ['shard-a-cache', 'hash-ring/shard-a-cache/cache.ts'],
+  ['load-balancer', 'hash-ring/load-balancer/router.ts'],
+  ['sketches', 'sketches/shared-sketches/shared-sketch.ts'],
 ])('the %s guide shows the code that its example runs', (name, file) => {
   const source = read(`../${file}`);
   expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));

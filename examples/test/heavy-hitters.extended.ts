@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('heavy-hitters: merged estimates are within their error bounds', async () => {
-  const lines = await run('heavy-hitters.ts');
+  const lines = await run('sketches/heavy-hitters.ts');
   expect(lines[0]).toMatch(/^240000 requests of \d+ addresses; the servers sent \d+ KiB$/);
   const hour = lines.filter((line) => line.includes(' to '));
   expect(hour).toHaveLength(5);

@@ -4,17 +4,17 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Client } from '../http-kv/client.js';
-import { freePorts } from '../http-kv/free-ports.js';
-import type { Node } from '../http-kv/protocols.js';
-import { clientUrl } from '../http-kv/reached-at.js';
-import { decode, encode, Store } from '../http-kv/store.js';
+import { Client } from '../advanced/http-kv/client.js';
+import { freePorts } from '../advanced/http-kv/free-ports.js';
+import type { Node } from '../advanced/http-kv/protocols.js';
+import { clientUrl } from '../advanced/http-kv/reached-at.js';
+import { decode, encode, Store } from '../advanced/http-kv/store.js';
 import { ended, run, start } from './example.js';
 
 test.concurrent.each(['raft', 'paxos'])(
   'http-kv with %s: requests are applied once across a graceful shutdown and a crash',
   async (protocol) => {
-    expect(await run('http-kv/main.ts', '--protocol', protocol)).toEqual([
+    expect(await run('advanced/http-kv/main.ts', '--protocol', protocol)).toEqual([
       'put: 10',
       'the leader got SIGTERM, and transferred leadership: true',
       'added one: 11',
@@ -54,7 +54,7 @@ test('http-kv: concurrent HTTP requests and the client use the same non-ASCII ke
     ['bootstrap', 33],
     ['restart', 66],
   ] as const) {
-    const child = start('http-kv/node.ts', how, 'n1', folder, `n1=127.0.0.1:${port}`);
+    const child = start('advanced/http-kv/node.ts', how, 'n1', folder, `n1=127.0.0.1:${port}`);
     const ending = ended(child);
     try {
       await Promise.race([once(child.stdout, 'data'), ending]);
@@ -74,7 +74,7 @@ test('http-kv: concurrent HTTP requests and the client use the same non-ASCII ke
 test('http-kv: shutdown completes while an idle client is connected', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'http-kv-silent-'));
   const [port] = await freePorts(1);
-  const child = start('http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
   const ending = ended(child);
   await once(child.stdout, 'data');
   const silent = connect(port! + 1000, '127.0.0.1');

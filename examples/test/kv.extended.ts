@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('cron-job: the job continues after kill -9 during a run, and no tick runs twice', async () => {
-  expect(await run('cron-job/main.ts')).toEqual([
+  expect(await run('key-value/cron-job/main.ts')).toEqual([
     'three instances finished 3 runs',
     'killed the instance that was running the job',
     'the other two finished 3 more runs',
@@ -11,7 +11,7 @@ test('cron-job: the job continues after kill -9 during a run, and no tick runs t
 });
 
 test('discover-caches: the ring follows a join, a departure and a crash, and no request fails', async () => {
-  const lines = await run('discover-caches.ts');
+  const lines = await run('hash-ring/discover-caches.ts');
   expect(lines.map((line) => line.replace(/, and .*/, ''))).toEqual([
     'started: the ring has c1 c2',
     'c3 joined: the ring has c1 c2 c3',
@@ -24,7 +24,7 @@ test('discover-caches: the ring follows a join, a departure and a crash, and no 
 });
 
 test('live-config: an instance sees each transaction as a whole, and a leased setting reverts', async () => {
-  expect(await run('live-config.ts')).toEqual([
+  expect(await run('key-value/live-config.ts')).toEqual([
     '{"db.host":"db1","db.port":"5432"}',
     '{"db.host":"db2","db.port":"6432"}',
     'first edit: true',

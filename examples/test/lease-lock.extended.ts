@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('lease-lock: simulation finds and shrinks a write after lease expiry, and fencing fixes it', async () => {
-  const lines = await run('lease-lock/main.ts', '--seeds', '12');
+  const lines = await run('testing/lease-lock/main.ts', '--seeds', '12');
   expect(lines[0]).toMatch(/^seed \d+: token \d+ wrote when \d+ had the lock, after \d+ actions$/);
   const length = Number(/^shrunk to (\d+):$/.exec(lines[1]!)![1]);
   expect(length).toBeLessThanOrEqual(7);

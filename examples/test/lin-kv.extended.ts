@@ -1,9 +1,9 @@
 import { ClientSession, decodeCommand } from '@dsys/core/sessions';
 import { OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { Client } from '../lin-kv/client.js';
-import { answerOf, applyOnce, type Command, valueIn } from '../lin-kv/register.js';
-import { encodeOperation } from '../lin-kv/store.js';
+import { Client } from '../advanced/lin-kv/client.js';
+import { answerOf, applyOnce, type Command, valueIn } from '../advanced/lin-kv/register.js';
+import { encodeOperation } from '../advanced/lin-kv/store.js';
 import { Trio } from './lin-kv.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { certify } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Credentials } from '../lin-kv/port.js';
+import type { Credentials } from '../advanced/lin-kv/port.js';
 import { type Running, start } from './example.js';
 
 export class Trio {
@@ -36,7 +36,7 @@ export class Trio {
   async start(id: string): Promise<void> {
     const file = (name: string) => join(this.folder, name);
     const child = start(
-      'lin-kv/main.ts',
+      'advanced/lin-kv/main.ts',
       ...['--id', id, '--members', this.members.join(), '--clients', this.nodes[id]!, '--data', file(id)],
       ...(this.isTls ? ['--cert', file(`${id}.crt`), '--key', file(`${id}.key`), '--ca', file('ca.crt')] : []),
     );

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diff, MigrationPlan, Ring } from '@dsys/hashring';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { FolderNode } from '../migrate/folder-node.js';
-import { MigratingClient } from '../migrate/migrating-client.js';
-import { ProgressFile } from '../migrate/progress-file.js';
-import { type DoneMoves, type Move, movesOf, runPlan } from '../migrate/run-plan.js';
+import { FolderNode } from '../hash-ring/migrate/folder-node.js';
+import { MigratingClient } from '../hash-ring/migrate/migrating-client.js';
+import { ProgressFile } from '../hash-ring/migrate/progress-file.js';
+import { type DoneMoves, type Move, movesOf, runPlan } from '../hash-ring/migrate/run-plan.js';
 import { ended, run, start } from './example.js';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-example-'));
@@ -31,7 +31,7 @@ function doneMoves(...done: number[]): DoneMoves & { readonly all: Set<number> }
 }
 
 test('an uninterrupted migration serves correct reads and places every value', async () => {
-  const lines = await run('migrate/migrate.ts', folder);
+  const lines = await run('hash-ring/migrate/migrate.ts', folder);
   expect(lines.at(-2)).toBe(NO_WRONG);
   expect(lines.at(-1)).toBe(RIGHT);
   // No stale copies or tombstones remain.
@@ -42,13 +42,13 @@ test('an uninterrupted migration serves correct reads and places every value', a
 });
 
 test('a killed migration resumes where it stopped', async () => {
-  const killed = start('migrate/migrate.ts', folder);
+  const killed = start('hash-ring/migrate/migrate.ts', folder);
   const end = ended(killed);
   let out = '';
   while (!/^100 of/m.test(out)) out += (await once(killed.stdout, 'data'))[0];
   killed.kill('SIGKILL');
   await end;
-  const lines = await run('migrate/migrate.ts', folder);
+  const lines = await run('hash-ring/migrate/migrate.ts', folder);
   const [, resumed] = /going on after (\d+) moves/.exec(lines.join('\n'))!;
   expect(Number(resumed)).toBeGreaterThanOrEqual(99);
   expect(Number(resumed)).toBeLessThan(moves.length);
@@ -57,7 +57,7 @@ test('a killed migration resumes where it stopped', async () => {
 });
 
 test('Ctrl-C exits with 130 without incorrect reads, and the next run completes the migration', async () => {
-  const child = start('migrate/migrate.ts', folder);
+  const child = start('hash-ring/migrate/migrate.ts', folder);
   const end = ended(child);
   let out = '';
   while (!/^100 of/m.test(out)) out += (await once(child.stdout, 'data'))[0];
@@ -65,15 +65,17 @@ test('Ctrl-C exits with 130 without incorrect reads, and the next run completes 
   const { code, lines } = await end;
   expect(code).toBe(130);
   expect(lines.at(-1)).toBe(NO_WRONG);
-  expect((await run('migrate/migrate.ts', folder)).at(-1)).toBe(RIGHT);
+  expect((await run('hash-ring/migrate/migrate.ts', folder)).at(-1)).toBe(RIGHT);
 });
 
 test('a plan file is executed, and a plan for other rings is rejected', async () => {
   const path = join(folder, 'plan.json');
   writeFileSync(path, JSON.stringify(plan));
-  expect((await run('migrate/migrate.ts', join(folder, 'data'), path)).at(-1)).toBe(RIGHT);
+  expect((await run('hash-ring/migrate/migrate.ts', join(folder, 'data'), path)).at(-1)).toBe(RIGHT);
   writeFileSync(path, JSON.stringify(diff(before, before.with('e'))));
-  await expect(run('migrate/migrate.ts', join(folder, 'other'), path)).rejects.toThrow('is a plan for other rings');
+  await expect(run('hash-ring/migrate/migrate.ts', join(folder, 'other'), path)).rejects.toThrow(
+    'is a plan for other rings',
+  );
 });
 
 /** Sets up real nodes, two clients and a key that moves. */

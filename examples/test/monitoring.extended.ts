@@ -7,7 +7,7 @@ import { describeWith, newFolder, PROMTOOL, pathOf } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
 
-const RULES = fileURLToPath(new URL('../monitoring/alerts.yml', import.meta.url));
+const RULES = fileURLToPath(new URL('../services/monitoring/alerts.yml', import.meta.url));
 const GUIDE = new URL('../../apps/docs/guide/monitoring.md', import.meta.url);
 
 describeWith([PROMTOOL], 'monitoring', () => {

@@ -15,7 +15,7 @@ const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
 const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
-/** Provides `dsys` and `npx tsx http-kv/node.ts` as bundles of the sources, because they are started often. */
+/** Provides `dsys` and `npx tsx advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
 const setup = `
 dsys() { '${process.execPath}' '${programs}/dist/cli.js' "$@"; }
 npx() { shift 2; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
@@ -23,7 +23,7 @@ npx() { shift 2; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
 beforeAll(async () => {
   writeFileSync(join(programs, 'package.json'), '{ "type": "module", "version": "0.0.0" }');
   await build({
-    entryPoints: ['../../apps/cli/src/cli.ts', '../http-kv/node.ts'].map((path) =>
+    entryPoints: ['../../apps/cli/src/cli.ts', '../advanced/http-kv/node.ts'].map((path) =>
       fileURLToPath(new URL(path, import.meta.url)),
     ),
     outdir: join(programs, 'dist'),

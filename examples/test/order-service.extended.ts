@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('order-service: three releases and a rollback under load fail no call', { timeout: 300_000 }, async () => {
-  expect(await run('order-service/main.ts')).toEqual([
+  expect(await run('services/order-service/main.ts')).toEqual([
     'before the activation, n1 can return to release 1',
     'release 2 is active: {"stateVersion":2,"commands":{"place":1}}',
     expect.stringMatching(/^release 1 is now refused: .*state version 2, which this member does not implement/),

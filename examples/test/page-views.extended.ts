@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { analytics, emptySketches, mergeInto } from '../page-views/analytics.js';
-import { PAGES, SUBSCRIBERS, Traffic } from '../page-views/traffic.js';
+import { analytics, emptySketches, mergeInto } from '../services/page-views/analytics.js';
+import { PAGES, SUBSCRIBERS, Traffic } from '../services/page-views/traffic.js';
 import { run } from './example.js';
 
 /** The figures of one process that sees all views. */
@@ -22,7 +22,7 @@ test.each(['raft', 'paxos', 'pbft'])(
   'page-views on %s: after two kills, the estimates equal those of a single process',
   { timeout: 300_000 },
   async (protocol) => {
-    const lines = await run('page-views/main.ts', '--protocol', protocol);
+    const lines = await run('services/page-views/main.ts', '--protocol', protocol);
     expect(lines[0]).toMatch(/^merged 10000 views: \d{4} from c1, \d{4} from c2, \d{4} from c3$/);
     expect(lines[3]).toBe('All views: 30000 (count-min total), exactly 30000');
     expect(lines.slice(3)).toEqual(undistributed());

@@ -4,7 +4,7 @@ import { run } from './example.js';
 test.each([['memory'], ['TCP', '--tcp']])(
   'ping-counter over %s: no number is issued twice when the leader stops',
   async (carrier, ...flags) => {
-    const lines = await run('ping-counter/main.ts', ...flags);
+    const lines = await run('advanced/ping-counter/main.ts', ...flags);
     expect(lines[0]).toBe(`three nodes over ${carrier}`);
     const [together, another, back] = lines.slice(1).map((line) => line.match(/\d+/g)!.map(Number));
     expect(lines[1]).toMatch(/^together: /);

@@ -14,7 +14,7 @@ for (const [example, flags, outcome, failed] of [
     example === 'shard-a-cache' ? [REDIS] : [],
     `${example}: while servers fail and change, ${outcome}`,
     async () => {
-      const lines = await run(`${example}/main.ts`, ...flags);
+      const lines = await run(`hash-ring/${example}/main.ts`, ...flags);
       expect(lines.pop()).toMatch(new RegExp(`^\\d+ requests: 0 wrong, ${failed} failed, 0 of those`));
       expect(lines.map((line) => line.split(':')[0])).toEqual(STEPS);
     },
@@ -22,7 +22,7 @@ for (const [example, flags, outcome, failed] of [
   );
 
 testWith([REDIS], 'shared-sketches: repeated syncs and a restart neither lose nor repeat an event', async () => {
-  expect(await run('shared-sketches/main.ts')).toEqual([
+  expect(await run('sketches/shared-sketches/main.ts')).toEqual([
     'after ten syncs: 300 views, 100 visitors, 100 recognized',
     'after a restart: 300 views, 100 visitors, 100 recognized',
     'after more visits: 600 views, 100 visitors, 100 recognized',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('sharded-bank: transfers keep the total when a whole shard crashes', { timeout: 300_000 }, async () => {
-  expect(await run('sharded-bank/main.ts')).toEqual([
+  expect(await run('services/sharded-bank/main.ts')).toEqual([
     'ada is on shard 0, and bob on shard 1',
     'transfer failed: insufficient funds',
     'balances: 70 and 30',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test('shared-ledger: four replicas tolerate the failure of one', async () => {
-  expect(await run('shared-ledger/main.ts')).toEqual([
+  expect(await run('services/shared-ledger/main.ts')).toEqual([
     'acme pays bolt 30, and has 70',
     'acme pays bolt 80: pay failed: acme has 70',
     'acme pays bolt -50: NotApplied',

@@ -4,7 +4,7 @@ import { run } from './example.js';
 const numbers = (line: string): number[] => [...line.matchAll(/\d+(\.\d+)?/g)].map(([text]) => Number(text));
 
 test('skip-disk-reads: every existing key is found, with few false positives', async () => {
-  const [filters, lookups] = await run('skip-disk-reads.ts');
+  const [filters, lookups] = await run('sketches/skip-disk-reads.ts');
   expect(filters).toMatch(/^20 files of 1000 keys, \d+ kB of filters in memory$/);
   const [asked, found, reads, all, needless] = numbers(lookups!);
   expect([asked, found, all]).toEqual([200, 100, 4_000]);
@@ -15,7 +15,7 @@ test('skip-disk-reads: every existing key is found, with few false positives', a
 });
 
 test('unique-visitors: merged sketches are accurate in both formats, unlike summed counts', async () => {
-  const lines = await run('unique-visitors.ts');
+  const lines = await run('sketches/unique-visitors.ts');
   expect(lines.map((line) => line.split(':')[0])).toEqual(['/', '/cart', '/help']);
   for (const line of lines) {
     const [estimate, lower, upper, exact, sum, , pfcount] = numbers(line);

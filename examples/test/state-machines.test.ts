@@ -4,9 +4,9 @@ import { buffer } from 'node:stream/consumers';
 import { type StateMachine, withBufferedSnapshots } from '@dsys/core';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
-import { encode, Store as NumberStore } from '../http-kv/store.js';
-import { Store as ByteStore, encodeOperation } from '../lin-kv/store.js';
-import { Ledger } from '../shared-ledger/low-level/ledger.js';
+import { encode, Store as NumberStore } from '../advanced/http-kv/store.js';
+import { Store as ByteStore, encodeOperation } from '../advanced/lin-kv/store.js';
+import { Ledger } from '../services/shared-ledger/low-level/ledger.js';
 
 const ROOT = new URL('../../', import.meta.url);
 const read = (file: string): string => readFileSync(new URL(file, ROOT), 'utf8');
@@ -29,8 +29,8 @@ const perKey = (command: (key: string) => Uint8Array): Workload => ({
 /** State machines inside programs: the start of each declaration, and an expression for the state machine. */
 const EXCERPTS: readonly (readonly [file: string, start: string, expression: string, workload: Workload])[] = [
   ['apps/docs/guide/raft-node.md', 'let text =', 'stateMachine', TEXT],
-  ['packages/core/src/buffered-snapshots.ts', 'const [encoder,', 'stateMachine', TEXT],
-  ['examples/two-data-centres.ts', 'class Notice', 'withBufferedSnapshots(new Notice())', TEXT],
+  ['packages/core/src/protocol/buffered-snapshots.ts', 'const [encoder,', 'stateMachine', TEXT],
+  ['examples/advanced/two-data-centres.ts', 'class Notice', 'withBufferedSnapshots(new Notice())', TEXT],
 ];
 
 /** A `restore` method or property that has a parameter, outside inline code. */

@@ -1,12 +1,3 @@
 import { library } from '../../tsup.base.js';
 
-export default library({
-  index: 'src/index.ts',
-  clients: 'src/clients/index.ts',
-  driver: 'src/driver/index.ts',
-  operator: 'src/operator/index.ts',
-  'upgrade-testing': 'src/upgrade-testing.ts',
-  rehearsal: 'src/rehearsal.ts',
-  service: 'src/service.ts',
-  'service-testing': 'src/service-testing.ts',
-});
+export default library();

@@ -77,7 +77,7 @@ export const NODE_ENTRIES: readonly string[] = [
 
 /** Whether a file, given by its path below a library's `src/`, may do I/O. */
 export function mayDoIo(fileInSrc: string): boolean {
-  const parts = fileInSrc.split('/');
+  const parts = fileInSrc.replace(/^entry-points\//, '').split('/');
   const first = parts[0]!.replace(/\.[cm]?ts$/, '');
   return IO_ENTRIES.includes(first) || first === 'driver' || parts.slice(0, -1).some((p) => IO_FOLDERS.includes(p));
 }

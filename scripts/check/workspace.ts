@@ -83,7 +83,7 @@ export function readRepository(root: string): Repository {
 /** Returns all workspaces. The folders searched here must match those in `pnpm-workspace.yaml`. */
 export function readMembers(root: string): Member[] {
   const folders = ['examples'];
-  for (const parent of ['packages', 'apps', 'tests']) {
+  for (const parent of ['packages', 'apps', 'tests', 'tests/kits']) {
     if (existsSync(join(root, parent))) {
       for (const name of readdirSync(join(root, parent)).sort()) folders.push(`${parent}/${name}`);
     }

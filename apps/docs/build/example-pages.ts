@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import { demoted, moved } from './manual.js';
 import { listing, readText, WIDE_LAYOUT } from './page-files.js';
-import { anchorOf, entriesOf, isExample, isFolder, LANGUAGES, pageOf } from './repository-files.js';
+import { anchorOf, entriesOf, exampleEntries, isFolder, LANGUAGES, pageOf } from './repository-files.js';
 
 interface Row {
   readonly title: string;
@@ -17,7 +17,9 @@ interface Row {
   readonly command: string;
 }
 
-const urlOf = (file: string): string => `/examples/${posix.basename(file.split('/')[0]!, '.ts')}.html`;
+/** Returns the example that a file belongs to: its group, and its name in that group. */
+const entryOf = (file: string): string => file.split('/').slice(0, 2).join('/');
+const urlOf = (file: string): string => `/examples/${posix.basename(entryOf(file), '.ts')}.html`;
 
 /** Returns the sections of the README that list examples. */
 export function exampleGroups(readme: string = readText('examples/README.md')): { name: string; rows: Row[] }[] {
@@ -34,10 +36,10 @@ export function exampleGroups(readme: string = readText('examples/README.md')): 
 export function examplePages(readme: string = readText('examples/README.md')): Map<string, string> {
   const rows = exampleGroups(readme).flatMap((group) => group.rows);
   const pages = new Map([['examples/index.md', overviewPage(readme)]]);
-  for (const entry of entriesOf('examples').filter(isExample)) {
+  for (const entry of exampleEntries()) {
     const files = filesOf(`examples/${entry}`);
     // A folder without sources holds data that an example has written.
-    const row = rows.find(({ mainFile }) => mainFile.split('/')[0] === entry) ?? defaultRow(entry, files);
+    const row = rows.find(({ mainFile }) => entryOf(mainFile) === entry) ?? defaultRow(entry, files);
     if (row) pages.set(pageOf(`examples/${entry}`)!, examplePage(entry, row, files));
   }
   return pages;
@@ -45,7 +47,7 @@ export function examplePages(readme: string = readText('examples/README.md')): M
 
 /** The README's list, with links to the top of each page. It leaves the commands to those pages. */
 function overviewPage(readme: string): string {
-  const fileInFolderLink = /(?<=^\| \[[^`\]]+\]\([\w-]+)\/[^)]*/gm;
+  const fileInFolderLink = /(?<=^\| \[[^`\]]+\]\([\w-]+\/[\w-]+)\/[^)]*/gm;
   const thirdColumn = /(?<=^\| .+ \| .+ \|) .+ \|$/gm;
   const list = readme.slice(readme.search(/^## /m)).replace(fileInFolderLink, '').replace(thirdColumn, '');
   return [
@@ -63,7 +65,7 @@ function defaultRow(entry: string, files: readonly string[]): Row | undefined {
   // A folder without `main.ts` holds code that other examples import.
   const isProgram = mainFile === entry || mainFile.endsWith('/main.ts');
   const command = isProgram ? `\`npx tsx ${mainFile}\`` : '';
-  return { title: entry, url: urlOf(entry), mainFile, description: '', command };
+  return { title: posix.basename(entry), url: urlOf(entry), mainFile, description: '', command };
 }
 
 function examplePage(entry: string, { title, mainFile, description, command }: Row, files: readonly string[]): string {
@@ -71,7 +73,7 @@ function examplePage(entry: string, { title, mainFile, description, command }: R
   const readme = files.find((file) => file === `${path}/README.md`);
   const isMain = (file: string): number => Number(file === `examples/${mainFile}`);
   const sources = files.filter((file) => file !== readme).sort((a, b) => isMain(b) - isMain(a));
-  const names = sources.map((file) => posix.relative(path, file) || entry);
+  const names = sources.map((file) => posix.relative(path, file) || posix.basename(entry));
   return [
     `---\n${WIDE_LAYOUT}\n---`,
     `# Example: ${title}`,

@@ -31,8 +31,9 @@ export function pageOf(path: string): string | undefined {
   const fixed = PAGES.find(([file]) => file.test(path));
   if (fixed) return path.replace(...fixed).replace(/\/$/, '/index.md');
   if (!existsSync(join(ROOT, path))) return undefined;
-  const [, entry, file] = /^examples\/([^/]+)\/?(.*)$/.exec(path) ?? [];
-  if (entry !== undefined && isExample(entry)) {
+  const entry = exampleEntries().find((each) => `${path}/`.startsWith(`examples/${each}/`));
+  if (entry !== undefined) {
+    const file = path.slice(`examples/${entry}/`.length);
     const page = `examples/${posix.basename(entry, '.ts')}.md`;
     const standsForExample = !file || file === 'README.md' || file === 'main.ts';
     return standsForExample ? page : `${page}#${anchorOf(file)}`;
@@ -43,9 +44,16 @@ export function pageOf(path: string): string | undefined {
   return posix.extname(path) in LANGUAGES ? `source/${name}.md` : undefined;
 }
 
-/** Returns whether a file or folder directly in `examples/` is an example, rather than a test or configuration. */
-export function isExample(entry: string): boolean {
-  return /^[\w-]+(\.ts)?$/.test(entry) && entry !== 'test' && entry !== 'node_modules';
+let examples: readonly string[] | undefined;
+
+/** Returns the file or folder of each example, such as `hash-ring/migrate`, and the folder of their shared servers. */
+export function exampleEntries(): readonly string[] {
+  examples ??= entriesOf('examples')
+    .filter((name) => name !== 'test' && isFolder(`examples/${name}`))
+    .flatMap((group) =>
+      group === 'servers' ? group : entriesOf(`examples/${group}`).map((name) => `${group}/${name}`),
+    );
+  return examples;
 }
 
 /** Returns the ID of a file's heading on the page of its example. */

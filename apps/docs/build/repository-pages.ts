@@ -5,7 +5,7 @@ import { examplePages } from './example-pages.js';
 import { benchmarksPage, glossaryPage } from './manual.js';
 import { readText, writePage } from './page-files.js';
 import { DOCS, DOCS_FOLDER, ROOT } from './paths.js';
-import { entriesOf } from './repository-files.js';
+import { entriesOf, exampleEntries } from './repository-files.js';
 import { sourcePages } from './source-pages.js';
 
 /** Copies the benchmarks and the glossary from `docs/` to the guides. */
@@ -30,6 +30,6 @@ function documents(): string[] {
     ...each(`${DOCS_FOLDER}/demos`, '/index.md'),
     ...each('packages', '/README.md'),
     ...each('examples'),
-    ...each('examples', '/README.md'),
+    ...exampleEntries().map((entry) => `examples/${entry}/README.md`),
   ].filter((path) => path.endsWith('.md') && existsSync(join(ROOT, path)));
 }

@@ -1,4 +1,4 @@
-import { quorumStore, raftStore } from '@dsys/examples/classify/stores.js';
+import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import { runStoreScenario, type StoreTrial } from '@dsys/theorems';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/cap/code.js';

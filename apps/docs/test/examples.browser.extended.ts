@@ -16,13 +16,13 @@ describeWith([CHROMIUM], 'links to files of the repository', () => {
     await page.click('.vp-doc a[href$="agree-once.html#node-ts"]');
     await page.waitForSelector('#node-ts:focus');
     const source = page.locator('#node-ts + div code');
-    expect(await source.textContent()).toBe(readText('examples/agree-once/node.ts').trimEnd());
+    expect(await source.textContent()).toBe(readText('examples/advanced/agree-once/node.ts').trimEnd());
     const colours = await source.locator('span').evaluateAll((all) => all.map((span) => getComputedStyle(span).color));
     expect(new Set(colours).size).toBeGreaterThan(4);
     await page.click('.language-sh .copy');
     await page.waitForSelector('.copy.copied');
     expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(
-      'npx tsx --conditions=@dsys/source agree-once/main.ts',
+      'npx tsx --conditions=@dsys/source advanced/agree-once/main.ts',
     );
     await close();
   });

@@ -61,10 +61,10 @@ describe('links from a guide', () => {
     ['../demos/raft/system.ts', { href: '../source/apps/docs/demos/raft/system-ts.md' }],
     ['../../../tests/cluster/', { href: '../source/tests/cluster/index.md' }],
     ['../../../tests/cluster/README.md#limits', { href: '../source/tests/cluster/index.md#limits' }],
-    ['../../../examples/live-config.ts', { href: '../examples/live-config.md' }],
-    ['../../../examples/migrate/run-plan.ts', { href: '../examples/migrate.md#run-plan-ts' }],
+    ['../../../examples/key-value/live-config.ts', { href: '../examples/live-config.md' }],
+    ['../../../examples/hash-ring/migrate/run-plan.ts', { href: '../examples/migrate.md#run-plan-ts' }],
     ['../../../docs/failover.gif', { path: 'docs/failover.gif' }],
-    ['https://github.com/dsys/dsys/tree/main/examples/migrate', { href: '../examples/migrate.md' }],
+    ['https://github.com/dsys/dsys/tree/main/examples/hash-ring/migrate', { href: '../examples/migrate.md' }],
   ])('%s resolves to %o', (href, expected) => {
     expect(resolveLink(href, 'guide/raft.md')).toEqual(expected);
   });

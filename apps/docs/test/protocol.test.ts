@@ -1,5 +1,5 @@
-import { PING_DEFAULTS, type PingWords } from '@dsys/examples/ping-counter/protocol.js';
-import { forgetful, pingSystem } from '@dsys/examples/ping-counter/system.js';
+import { PING_DEFAULTS, type PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
+import { forgetful, pingSystem } from '@dsys/examples/advanced/ping-counter/system.js';
 import { replay } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
 import { emptyHistory, line, record } from '../demos/kit/history.js';

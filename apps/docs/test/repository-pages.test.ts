@@ -25,20 +25,20 @@ describe('pages of examples', () => {
   test('a folder shows its files unchanged, starting with the one that the README links to', () => {
     const page = pages.get('examples/cron-job.md')!;
     expect(page.match(/(?<=^### )\S+/gm)).toEqual(['worker.ts', 'main.ts']);
-    expect(page).toContain(readText('examples/cron-job/worker.ts'));
+    expect(page).toContain(readText('examples/key-value/cron-job/worker.ts'));
   });
 
   test('optional flags stay out of the command, so that it can be pasted', () => {
-    expect(pages.get('examples/ping-counter.md')).toMatch(/`--tcp`:\n\n```sh\n.* ping-counter\/main\.ts\n/);
+    expect(pages.get('examples/ping-counter.md')).toMatch(/`--tcp`:\n\n```sh\n.* advanced\/ping-counter\/main\.ts\n/);
   });
 
   test('an example without a row in the README still gets a page and a command', () => {
-    expect(examplePages('# Examples\n').get('examples/cron-job.md')).toContain('source cron-job/main.ts\n');
+    expect(examplePages('# Examples\n').get('examples/cron-job.md')).toContain('source key-value/cron-job/main.ts\n');
   });
 });
 
 test('a linked file outside the examples gets a page with its source', () => {
-  const pages = sourcePages(['examples/fastify-service/README.md']);
+  const pages = sourcePages(['examples/key-value/fastify-service/README.md']);
   expect(pages.get('source/examples/test/fastify-service-extended-ts.md')).toContain(
     readText('examples/test/fastify-service.extended.ts'),
   );
@@ -51,5 +51,5 @@ test('the index of decision records lists each record once, with its title', () 
 });
 
 test('a code block inside a file does not end its listing', () => {
-  expect(listing('packages/hashring/src/ring.ts')).toMatch(/^````ts\n.*\n````$/s);
+  expect(listing('packages/hashring/src/ring/ring.ts')).toMatch(/^````ts\n.*\n````$/s);
 });

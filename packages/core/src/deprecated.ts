@@ -1,9 +1,9 @@
 /** Deprecated names of `@dsys/core`. */
 
-import { incrementalRecovery, type RecoveryGenerator, runToCompletion } from './incremental-recovery.js';
-import { WrongProtocolLog } from './other-log.js';
-import type { ProtocolTypes } from './protocol-types.js';
-import type { PositionMismatch } from './storage-out-of-order.js';
+import type { PositionMismatch } from './executor/storage-out-of-order.js';
+import { incrementalRecovery, type RecoveryGenerator, runToCompletion } from './protocol/incremental-recovery.js';
+import { WrongProtocolLog } from './protocol/other-log.js';
+import type { ProtocolTypes } from './protocol/protocol-types.js';
 
 /** @deprecated Use {@link ProtocolTypes}. */
 export type Vocabulary = ProtocolTypes;

@@ -19,22 +19,31 @@ export {
   split,
   unit,
 } from '@dsys/codec/random';
-export type { ApplyWork } from './apply-queue.js';
-export { type BufferedStateMachine, withBufferedSnapshots } from './buffered-snapshots.js';
-export { campaignDelayMs } from './campaign-delay.js';
-export type { Core, CoreOf, Rename } from './core.js';
+export { campaignDelayMs } from './algorithms/campaign-delay.js';
+export {
+  type DiskBackoffState,
+  electionTimeoutOf,
+  hungDiskMsOf,
+  nextBackoffMs,
+  recordFlush,
+} from './algorithms/timeout-backoff.js';
 export { type BeginsRecovery, inOneGo, inPieces, type Misplaced, OtherLog, type Vocabulary } from './deprecated.js';
-export { Executor, type ExecutorOptions } from './executor.js';
-export type { ExecutorLimits, Host } from './host.js';
-export { type Identity, isSameIdentity, readIdentity, WrongDisk, writeIdentity } from './identity.js';
+export type { ApplyWork } from './executor/apply-queue.js';
+export { Executor, type ExecutorOptions } from './executor/executor.js';
+export type { ExecutorLimits, Host } from './executor/host.js';
+export type { Flush } from './executor/persist-queue.js';
+export { type PositionMismatch, StorageOutOfOrder } from './executor/storage-out-of-order.js';
+export { type BufferedStateMachine, withBufferedSnapshots } from './protocol/buffered-snapshots.js';
+export type { Core, CoreOf, Rename } from './protocol/core.js';
+export { type Identity, isSameIdentity, readIdentity, WrongDisk, writeIdentity } from './protocol/identity.js';
 export {
   incrementalRecovery,
   type Recovering,
   type RecoveryGenerator,
   runToCompletion,
-} from './incremental-recovery.js';
-export type { Command, CommonInput, Input, Ref } from './input.js';
-export { WrongProtocolLog } from './other-log.js';
+} from './protocol/incremental-recovery.js';
+export type { Command, CommonInput, Input, Ref } from './protocol/input.js';
+export { WrongProtocolLog } from './protocol/other-log.js';
 export type {
   Answer,
   Answered,
@@ -53,18 +62,9 @@ export type {
   TakeSnapshot,
   Unknown,
   WriteSnapshot,
-} from './output.js';
-export type { Flush } from './persist-queue.js';
-export type { Protocol, Recovered, Recovery } from './protocol.js';
-export type { ProtocolTypes } from './protocol-types.js';
-export type { StateMachine } from './state-machine.js';
-export { type PositionMismatch, StorageOutOfOrder } from './storage-out-of-order.js';
-export { suspendResumeHooks, suspendResumeInput } from './suspend-resume.js';
-export {
-  type DiskBackoffState,
-  electionTimeoutOf,
-  hungDiskMsOf,
-  nextBackoffMs,
-  recordFlush,
-} from './timeout-backoff.js';
-export type { Action, Violation, World } from './world.js';
+} from './protocol/output.js';
+export type { Protocol, Recovered, Recovery } from './protocol/protocol.js';
+export type { ProtocolTypes } from './protocol/protocol-types.js';
+export type { StateMachine } from './protocol/state-machine.js';
+export { suspendResumeHooks, suspendResumeInput } from './protocol/suspend-resume.js';
+export type { Action, Violation, World } from './protocol/world.js';

@@ -1,6 +1,6 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
-const WORKED = '../../examples/ping-counter/core.ts';
+const WORKED = '../../examples/advanced/ping-counter/core.ts';
 const PROTOCOL = ['test/ping-counter.test.ts'];
 const SEEDS = ['test/seeds.extended.ts'];
 const ORDER = ['test/order.test.ts'];
@@ -27,7 +27,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R5',
     sentence: 'A vote is lost on restart.',
-    file: '../../examples/ping-counter/protocol.ts',
+    file: '../../examples/advanced/ping-counter/protocol.ts',
     find: 'const saved = latest(records);',
     replace: 'const saved = { ...latest(records), votedFor: null };',
     killedBy: SEEDS,
@@ -35,7 +35,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C1',
     sentence: 'The executor steps `persisted` when the write is issued.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'if (flush !== null) this.host.flush(flush);',
     replace:
       "if (flush !== null) { this.host.flush(flush); this.stepCore({ type: 'persisted', id: flush.lastId, position: 0 }, this.lastNow); }",
@@ -44,7 +44,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R18',
     sentence: 'Records reach the log out of order.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'for (let i = 0; i < count; i++) for (const record',
     replace: 'for (let i = count - 1; i >= 0; i--) for (const record',
     killedBy: QUEUES,
@@ -52,7 +52,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C2',
     sentence: 'A write that a full disk rejected counts as durable.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: "this.stepCore({ type: 'refused', id: this.persists.refused() }, now)",
     replace: "this.stepCore({ type: 'persisted', id: this.persists.refused(), position: 0 }, now)",
     killedBy: ORDER,
@@ -60,7 +60,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C3',
     sentence: 'Entries are applied across a snapshot that is installed.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: "this.waiting = [{ type: 'install', index, name }, ...kept];",
     replace: "this.waiting = [...this.waiting, { type: 'install', index, name }];",
     killedBy: QUEUES,
@@ -68,7 +68,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C4',
     sentence: 'Refs that an install drops never get a response.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'for (const ref of dropped.refs)',
     replace: 'for (const ref of [] as number[])',
     killedBy: APPLY,
@@ -76,7 +76,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R21',
     sentence: 'A split batch reports an index beyond its last entry.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: 'index: Math.max(index, entries.at(-1)!.index), entries, refs',
     replace: 'index: work.index, entries, refs',
     killedBy: QUEUES,
@@ -101,7 +101,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C6',
     sentence: 'An essential write shares a flush with other writes, and is rejected with them.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: ' || essential !== this.waiting[0]!.essential',
     replace: '',
     killedBy: QUEUES,
@@ -109,7 +109,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C7',
     sentence: 'An install rolls back the state machine.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: "assert(index >= this.handedIndex, 'an installed snapshot must not roll back the state machine');",
     replace: '',
     killedBy: APPLY,
@@ -117,7 +117,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C8',
     sentence: 'A local snapshot that finishes late replaces a newer one that was received.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'const isOvertaken = index <= this.applies.installedIndex;',
     replace: 'const isOvertaken = false as boolean;',
     killedBy: APPLY,
@@ -125,7 +125,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C9',
     sentence: 'A snapshot is removed while it is read (R37).',
-    file: 'src/snapshot-pins.ts',
+    file: 'src/executor/snapshot-pins.ts',
     find: 'if (pin === undefined) return true;',
     replace: 'if (pin === undefined || pin.count > 0) return true;',
     killedBy: APPLY,
@@ -133,7 +133,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R4',
     sentence: 'A step starts inside another step.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: "assert(this.dead === null, 'a node that has failed must not be called again');\n    assert(!this.isBusy, INSIDE);",
     replace: "assert(this.dead === null, 'a node that has failed must not be called again');",
     killedBy: LIFE,
@@ -173,7 +173,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C13',
     sentence: 'Persists are written in LIFO order.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'for (let i = 0; i < count; i++) for (const record',
     replace: 'for (let i = count - 1; i >= 0; i--) for (const record',
     killedBy: QUEUES,
@@ -181,7 +181,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C14',
     sentence: 'Persists queued after a rejected flush are written anyway.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: '    this.waiting = [];\n    return firstId;',
     replace: '    return firstId;',
     killedBy: ORDER,
@@ -189,7 +189,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C15',
     sentence: 'A compaction shares its flush with other persists.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'if (this.waiting[0]!.compactTo !== null) return 1;',
     replace: '',
     killedBy: QUEUES,
@@ -197,7 +197,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C16',
     sentence: '`persisted` reports the first ID of a flush, and never the others.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'return { id: flush.lastId, position: last };',
     replace: 'return { id: flush.firstId, position: last };',
     killedBy: ORDER,
@@ -205,7 +205,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C17',
     sentence: 'Two flushes are in flight.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'if (this.inFlight !== null || this.waiting.length === 0) return null;',
     replace: 'if (this.waiting.length === 0) return null;',
     killedBy: ORDER,
@@ -213,7 +213,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C18',
     sentence: 'Wrong positions from the storage are accepted.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'if (first !== this.nextPosition || last !== expectedLast)',
     replace: 'if (first > last + 1)',
     killedBy: ORDER,
@@ -221,7 +221,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C19',
     sentence: 'Many tiny records form a flush that exceeds the storage limit.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'bytes += RECORD_OVERHEAD_BYTES + record.length;',
     replace: 'bytes += record.length;',
     killedBy: QUEUES,
@@ -229,7 +229,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C20',
     sentence: 'An install drops an entry too many.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: 'work.entries.findIndex((entry) => entry.index > index)',
     replace: 'work.entries.findIndex((entry) => entry.index > index + 1)',
     killedBy: QUEUES,
@@ -237,7 +237,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C21',
     sentence: 'Two batches are in flight in the state machine.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: 'if (this.inFlight !== null || this.waiting.length === 0) return null;',
     replace: 'if (this.waiting.length === 0) return null;',
     killedBy: APPLY,
@@ -245,7 +245,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C22',
     sentence: 'A snapshot is removed before it is installed.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: '    this.pins.pin(name);\n  }',
     replace: '  }',
     killedBy: APPLY,
@@ -253,7 +253,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C23',
     sentence: 'A deferred snapshot removal never happens after the last read.',
-    file: 'src/snapshot-pins.ts',
+    file: 'src/executor/snapshot-pins.ts',
     find: 'return pin.count === 1 && pin.isDoomed;',
     replace: 'return false;',
     killedBy: APPLY,
@@ -261,7 +261,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C24',
     sentence: 'A core that threw is stepped again.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'this.failed(String(error));',
     replace: '',
     killedBy: LIFE,
@@ -269,7 +269,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C25',
     sentence: 'Time is allowed to decrease.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'Number.isSafeInteger(now) && now >= this.lastNow',
     replace: 'Number.isSafeInteger(now)',
     killedBy: LIFE,
@@ -277,7 +277,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C26',
     sentence: 'A timeout comes a millisecond early.',
-    file: 'src/executor.ts',
+    file: 'src/executor/executor.ts',
     find: 'deadline !== null && now >= deadline',
     replace: 'deadline !== null && now >= deadline - 1',
     killedBy: LIFE,
@@ -285,7 +285,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C27',
     sentence: 'A clone shares the persist queue with its original.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'copy.waiting = [...this.waiting];',
     replace: 'copy.waiting = this.waiting;',
     killedBy: LIFE,
@@ -293,7 +293,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C28',
     sentence: 'A clone shares the apply queue with its original.',
-    file: 'src/apply-queue.ts',
+    file: 'src/executor/apply-queue.ts',
     find: 'copy.waiting = [...this.waiting];',
     replace: 'copy.waiting = this.waiting;',
     killedBy: LIFE,
@@ -301,7 +301,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C29',
     sentence: 'A clone loses the work in flight.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'copy.inFlight = this.inFlight;',
     replace: '',
     killedBy: LIFE,
@@ -309,7 +309,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C30',
     sentence: 'The fingerprint omits pending writes.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'const flying = this.inFlight === null ?',
     replace: 'const flying = true ?',
     killedBy: LIFE,
@@ -317,7 +317,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C31',
     sentence: 'The fingerprint depends on the number of earlier writes.',
-    file: 'src/persist-queue.ts',
+    file: 'src/executor/persist-queue.ts',
     find: 'first - this.lastId}..',
     replace: 'first}..',
     killedBy: LIFE,

@@ -1,8 +1,13 @@
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { decodeMessage, decodeSaved, encodeMessage, encodeSaved } from '../../../examples/ping-counter/bytes.js';
-import type { PingMessage, Saved } from '../../../examples/ping-counter/core.js';
-import { PING_DEFAULTS, pingCounter } from '../../../examples/ping-counter/protocol.js';
+import {
+  decodeMessage,
+  decodeSaved,
+  encodeMessage,
+  encodeSaved,
+} from '../../../examples/advanced/ping-counter/bytes.js';
+import type { PingMessage, Saved } from '../../../examples/advanced/ping-counter/core.js';
+import { PING_DEFAULTS, pingCounter } from '../../../examples/advanced/ping-counter/protocol.js';
 
 const options = { ...PING_DEFAULTS, timeoutMs: 100, spreadMs: 0 };
 const recovery = { boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };

@@ -1,12 +1,12 @@
 /** The ping counter passes the conformance tests, and each test detects protocols with typical bugs. */
 import { describe, expect, test } from 'vitest';
-import { PingCounter } from '../../../examples/ping-counter/core.js';
+import { PingCounter } from '../../../examples/advanced/ping-counter/core.js';
 import {
   type PingMessage,
   type PingOptions,
   type PingWords,
   pingCounter,
-} from '../../../examples/ping-counter/protocol.js';
+} from '../../../examples/advanced/ping-counter/protocol.js';
 import type { Output, Protocol } from '../src/index.js';
 import {
   type Interception,

@@ -1,6 +1,6 @@
 /** A member passes a leader-down hint to its node only with the leader's declaration that it serves no lease reads. */
 import { expect, test, vi } from 'vitest';
-import { campaignDelayMs } from '../src/campaign-delay.js';
+import { campaignDelayMs } from '../src/algorithms/campaign-delay.js';
 import { runFailover } from '../src/service/member/failover.js';
 import { manualTime } from './service-fakes.js';
 

@@ -9,7 +9,7 @@ import {
   type PingOptions,
   type PingWords,
   pingCounter,
-} from '../../../examples/ping-counter/protocol.js';
+} from '../../../examples/advanced/ping-counter/protocol.js';
 import type { Answer, ApplyWork, Flush, Host, Random } from '../src/index.js';
 import { below, between, chance, Executor, pick, seededRandom, split } from '../src/index.js';
 

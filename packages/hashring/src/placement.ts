@@ -1,6 +1,6 @@
-import type { Key } from './dialect.js';
 import { wrongType } from './errors.js';
 import type { RingNode } from './node.js';
+import type { Key } from './ring/dialect.js';
 
 /**
  * The common interface of all placement strategies. Every process with the same nodes assigns a key to the same node.

@@ -1,6 +1,6 @@
-import type { RingChange } from './change.js';
 import { RingError, requireOptions, wrongType } from './errors.js';
 import { checkedWeight, compareUtf8, type Member, memberOf, type RingNode } from './node.js';
+import type { RingChange } from './ring/change.js';
 
 /** An entry in a strategy's node list (`Roster`). */
 export interface Entry<N extends RingNode> {

@@ -6,7 +6,7 @@ import { xxh64 } from '@dsys/hash';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Member, Ring, type RingDialect, type RingError, type RingJson } from '../src/index.js';
-import { readRingBytes, ringBytes, type StoredRing } from '../src/ring-bytes.js';
+import { readRingBytes, ringBytes, type StoredRing } from '../src/ring/ring-bytes.js';
 import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const small = { pointsPerNode: 4 };

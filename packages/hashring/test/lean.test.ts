@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Ring } from '../src/index.js';
-import * as lean from '../src/lean.js';
+import * as lean from '../src/ring/lean.js';
 import { keysOf } from './properties.js';
 
 test('the lean ring places every key like the full ring, after every change', () => {

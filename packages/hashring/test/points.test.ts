@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Search, Ties } from '../src/dialect.js';
-import { mergedTable, type PointTable, runOf, tableOf } from '../src/points.js';
-import { Walk } from '../src/walk.js';
+import type { Search, Ties } from '../src/ring/dialect.js';
+import { mergedTable, type PointTable, runOf, tableOf } from '../src/ring/points.js';
+import { Walk } from '../src/ring/walk.js';
 import { holds } from './properties.js';
 
 /** Positions that collide, crowd and lie at both ends. */

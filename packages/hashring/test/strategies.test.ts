@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Maglev, Rendezvous, Ring, type RingNodeObject } from '../src/index.js';
-import { filledTable } from '../src/maglev-table.js';
-import { minusLog } from '../src/minus-log.js';
+import { filledTable } from '../src/strategies/maglev-table.js';
+import { minusLog } from '../src/strategies/minus-log.js';
 import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const keys = keysOf(300);

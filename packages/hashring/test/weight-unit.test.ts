@@ -37,7 +37,7 @@ test.each([
   [50, 0.02],
 ])('%d nodes of weight %d cause one warning, and balanced rings none', async (count, weight) => {
   vi.resetModules();
-  const fresh = (await import('../src/ring.js')).Ring;
+  const fresh = (await import('../src/ring/ring.js')).Ring;
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   fresh.of(servers(4, 20));
   fresh.of(servers(count, weight), { weightUnit: weight });

@@ -38,7 +38,7 @@ async function incrementInLoop(): Promise<void> {
 const tickRuns = { jobs: [] as number[], errors: 0, lastMs: 0 };
 
 const jobs = {
-  /** The same closed-loop load as that of etcd's Go client in `tests/bench-kit`. */
+  /** The same closed-loop load as that of etcd's Go client in `tests/kits/bench-kit`. */
   async load(what: 'put' | 'get', callers: number, seconds: number) {
     const took: number[] = [];
     const begin = performance.now();

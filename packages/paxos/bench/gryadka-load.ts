@@ -1,5 +1,5 @@
 /**
- * Load generator for one gryadka proposer, matching `examples/lin-kv/load.ts`: 256-byte values under 10,000 keys. It
+ * Load generator for one gryadka proposer, matching `examples/advanced/lin-kv/load.ts`: 256-byte values under 10,000 keys. It
  * warms up for the given duration, measures for the same duration, and prints one line of JSON.
  */
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Benchmarks three-process clusters over TCP with synced disks and one request in flight per client: `examples/lin-kv`
+ * Benchmarks three-process clusters over TCP with synced disks and one request in flight per client: `examples/advanced/lin-kv`
  * with Multi-Paxos, Raft and CASPaxos, and etcd and gryadka if they are installed.
  */
 import { Bench } from '@dsys/bench-kit';

@@ -10,7 +10,7 @@
  */
 import { below, pick, type Random } from '@dsys/core';
 import type { OutgoingFrame, Tamper } from '@dsys/sim';
-import { EMPTY_DIGEST } from '../src/digest.js';
+import { EMPTY_DIGEST } from '../src/authentication/digest.js';
 import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.js';
 
 type Attack = (message: PbftMessage, said: OutgoingFrame, random: Random) => readonly PbftMessage[];

@@ -11,7 +11,7 @@ import type {
   World,
 } from '@dsys/sim';
 import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
-import { viewChangeTimeout } from '../src/timeouts.js';
+import { viewChangeTimeout } from '../src/view-change/timeouts.js';
 import { coverage, oneOrder, persistBeforeSend, stateOf } from './monitors.js';
 import { atMostOnce, boundedMemory, boundedWaiting, justifiedViewChanges } from './request-monitors.js';
 import { store } from './store.js';

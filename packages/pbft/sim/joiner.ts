@@ -4,7 +4,7 @@
  */
 import type { CoreOf, Input, Protocol, Recovered } from '@dsys/core';
 import { type PbftCluster, type PbftCore, type PbftTypes, pbft, type Transition } from '../src/index.js';
-import { replay } from '../src/replay.js';
+import { replay } from '../src/storage/replay.js';
 import type { Outputs } from './layer.js';
 
 export function withJoiner(of: PbftCluster, id: string): Protocol<PbftTypes> {

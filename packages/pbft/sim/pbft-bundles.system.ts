@@ -1,7 +1,7 @@
 /** Four replicas, one of them Byzantine, and clients that send bundles. `npm run sim -- pbft-bundles` */
 import type { System } from '@dsys/sim';
-import type { BundleApplied } from '../src/callers.js';
 import { checkCluster, type PbftTypes } from '../src/index.js';
+import type { BundleApplied } from '../src/ordering/callers.js';
 import { anyAttack } from './byzantine.js';
 import { clusterOf, pbftSystem } from './cluster.js';
 import { stepMonitor } from './request-monitors.js';

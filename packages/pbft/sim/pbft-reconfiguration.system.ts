@@ -2,11 +2,11 @@
 import { below } from '@dsys/core';
 import type { Monitor, System, World, WorldGuard } from '@dsys/sim';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import { approvalText } from '../src/authentication/statement.js';
 import { decodeMessage } from '../src/codec/messages.js';
 import { type Cluster, checkCluster, encodeRequest, type PbftEntry, type PbftTypes } from '../src/index.js';
 import { checkChange, nextCluster } from '../src/reconfiguration/change.js';
 import { reconfigurationRequest } from '../src/reconfiguration/request.js';
-import { approvalText } from '../src/statement.js';
 import { checkRecovery, clusterOf, pbftSystem, SHOW } from './cluster.js';
 import { withJoiner } from './joiner.js';
 import { stateOf } from './monitors.js';

@@ -1,8 +1,8 @@
 /** Four replicas that restart as the current or the mock next release, in any order. `npm run sim -- pbft-upgrades` */
 import { randomRelease } from '@dsys/scenario-kit/systems';
 import type { Monitor, System } from '@dsys/sim';
+import { mockUpgrade, mockUpgradeAuthenticator, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import type { PbftTypes } from '../src/index.js';
-import { mockUpgrade, mockUpgradeAuthenticator, needsNewer } from '../src/upgrade-testing.js';
 import { clusterOf, pbftSystem } from './cluster.js';
 import type { Op } from './workload.js';
 

@@ -1,11 +1,11 @@
 /** The invariants of request handling, checked on the honest replicas. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import { representativeOf } from '../src/forwarding.js';
 import type { PbftState, PbftTypes, Request, Waiting } from '../src/index.js';
-import { bodyOf } from '../src/normal-case.js';
+import { representativeOf } from '../src/ordering/forwarding.js';
+import { bodyOf } from '../src/ordering/normal-case.js';
 import { decodeOutcome } from '../src/reply-cache/results.js';
 import { isPrimary, lowWatermark, takesPart } from '../src/state.js';
-import { viewChangeTimeout } from '../src/timeouts.js';
+import { viewChangeTimeout } from '../src/view-change/timeouts.js';
 import { stateOf } from './monitors.js';
 import { EXECUTED_TWICE } from './store.js';
 

@@ -4,6 +4,7 @@
  */
 import { isDecodeError } from '@dsys/codec';
 import type { WorldGuard } from '@dsys/sim';
+import { ObjectCache, placeOf } from '../src/authentication/object-cache.js';
 import { type Bundled, decodeRequests, encodeBundle } from '../src/codec/bundles.js';
 import { messageIn } from '../src/codec/messages.js';
 import {
@@ -15,7 +16,6 @@ import {
   signaturesIn,
   signFrame,
 } from '../src/index.js';
-import { ObjectCache, placeOf } from '../src/object-cache.js';
 
 /**
  * Hashes signer and payload to two 32-bit words. It reads four bytes at a time, because every message is signed and

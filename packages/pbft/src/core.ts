@@ -1,20 +1,20 @@
 /**
  * The replica's state machine. It dispatches inputs to these modules:
  *
- *     requests.ts        pending requests and batching
- *     forwarding.ts      retransmission of requests, and vouching
- *     timeouts.ts        the view change timer
- *     normal-case.ts     PRE-PREPARE, PREPARE, COMMIT
- *     executing.ts       execution of decided slots
- *     recent-results.ts  answers to requests that arrive after their execution
- *     view-change.ts     replacing the primary
- *     checkpoints.ts     stable checkpoints and log garbage collection
- *     state-transfer.ts  snapshots for lagging replicas
- *     catching-up.ts     retransmission of votes and decisions
- *     padding.ts         checkpoints on demand
- *     reconfiguration/   epoch changes
- *     bundles/           requests that share a signature
- *     durability.ts      log writes
+ *     ordering/requests.ts           pending requests and batching
+ *     ordering/forwarding.ts         retransmission of requests, and vouching
+ *     ordering/normal-case.ts        PRE-PREPARE, PREPARE, COMMIT
+ *     ordering/executing.ts          execution of decided slots
+ *     ordering/recent-results.ts     answers to requests that arrive after their execution
+ *     view-change/timeouts.ts        the view change timer
+ *     view-change/view-change.ts     replacing the primary
+ *     checkpoints/checkpoints.ts     stable checkpoints and log garbage collection
+ *     checkpoints/state-transfer.ts  snapshots for lagging replicas
+ *     checkpoints/catching-up.ts     retransmission of votes and decisions
+ *     checkpoints/padding.ts         checkpoints on demand
+ *     reconfiguration/               epoch changes
+ *     bundles/                       requests that share a signature
+ *     storage/durability.ts          log writes
  *
  * The core holds no keys. It only receives messages whose signatures have been verified.
  */
@@ -22,15 +22,23 @@ import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { hasSupportLapsed, onBundleQuery, onBundleReply } from './bundles/support.js';
-import { broadcastStatus, onBatch, onFetchBatch, onStatus } from './catching-up.js';
-import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints.js';
-import { onPersisted, onWriteRefused, write } from './durability.js';
-import { execute, onApplied } from './executing.js';
+import { broadcastStatus, onBatch, onFetchBatch, onStatus } from './checkpoints/catching-up.js';
+import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints/checkpoints.js';
+import { onRequestCheckpoint, padSlots, requestCheckpoint } from './checkpoints/padding.js';
+import {
+  onBaseDurable,
+  onFetchState,
+  onSnapshotWritten,
+  onStable,
+  onState,
+  sendChunk,
+} from './checkpoints/state-transfer.js';
 import { fingerprintState } from './fingerprint.js';
-import { needsVouches, onVouches, resendRequests, sendVouchedProposal } from './forwarding.js';
 import type { PbftMessage } from './message.js';
-import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sendProposal } from './normal-case.js';
-import { onRequestCheckpoint, padSlots, requestCheckpoint } from './padding.js';
+import { execute, onApplied } from './ordering/executing.js';
+import { needsVouches, onVouches, resendRequests, sendVouchedProposal } from './ordering/forwarding.js';
+import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sendProposal } from './ordering/normal-case.js';
+import { fillSlots, forgetBundled, onRequests, propose } from './ordering/requests.js';
 import {
   enterEpoch,
   onFinalCheckpoint,
@@ -40,11 +48,10 @@ import {
   withEpoch,
 } from './reconfiguration/epoch-change.js';
 import { onVersionQuery, onVersionReply, queryVersions } from './reconfiguration/upgrade-check.js';
-import { fillSlots, forgetBundled, onRequests, propose } from './requests.js';
 import { type Mark, othersOf, type PbftState } from './state.js';
-import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, sendChunk } from './state-transfer.js';
-import { armTimer, decayBackoff } from './timeouts.js';
+import { onPersisted, onWriteRefused, write } from './storage/durability.js';
 import type { Outputs, PbftTypes } from './types.js';
+import { armTimer, decayBackoff } from './view-change/timeouts.js';
 import {
   onNewView,
   onSuspicions,
@@ -53,7 +60,7 @@ import {
   sendNewView,
   sendViewChange,
   suspect,
-} from './view-change.js';
+} from './view-change/view-change.js';
 
 /**
  * The deterministic core of a PBFT replica, created by `recover` of the {@link pbft} protocol. It does no I/O and holds

@@ -1,6 +1,6 @@
 /** Deprecated names of the main entry point. */
-import { type EquivocationProof, findEquivocations, verifyEquivocation } from './evidence.js';
-import { type SignedPayload, signaturesIn } from './signing.js';
+import { type EquivocationProof, findEquivocations, verifyEquivocation } from './authentication/evidence.js';
+import { type SignedPayload, signaturesIn } from './authentication/signing.js';
 import type { PbftTypes } from './types.js';
 
 /** @deprecated Use {@link PbftTypes}. */

@@ -6,8 +6,8 @@ import { context, omit, structural, time } from '@dsys/core/fingerprint';
 import type { Digest } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
 import type { PbftMessage } from './message.js';
-import { replay } from './replay.js';
 import type { PbftState } from './state.js';
+import { replay } from './storage/replay.js';
 
 /** Omits signatures, log positions (`since`) and the configuration hash. */
 const value = structural({

@@ -9,7 +9,16 @@
  */
 
 export { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
-export { StateDiverged } from './checkpoints.js';
+export {
+  type EquivocationProof,
+  findEquivocations,
+  type Statement,
+  statementsOf,
+  verifyEquivocation,
+} from './authentication/evidence.js';
+export { type Sign, type SignedPayload, signaturesIn, signFrame } from './authentication/signing.js';
+export { bundleText, requestText } from './authentication/statement.js';
+export { StateDiverged } from './checkpoints/checkpoints.js';
 export {
   type Cluster,
   checkCluster,
@@ -21,14 +30,6 @@ export {
 export { decodeRequest, encodeRequest } from './codec/messages.js';
 export { PbftCore } from './core.js';
 export { type Accusation, type Claim, claimsIn, convicts, evidence, type PbftWords, type Told } from './deprecated.js';
-export { type DiskState, readDisk } from './disk.js';
-export {
-  type EquivocationProof,
-  findEquivocations,
-  type Statement,
-  statementsOf,
-  verifyEquivocation,
-} from './evidence.js';
 export type {
   Certificate,
   Checkpoint,
@@ -55,10 +56,6 @@ export type {
   ReconfigureResult,
   Transition,
 } from './reconfiguration/types.js';
-export type { PbftRecord } from './record.js';
-export { OtherCluster, type ReplicaContext } from './recover.js';
-export { NewerDisk } from './replay.js';
-export { type Sign, type SignedPayload, signaturesIn, signFrame } from './signing.js';
 export type {
   Base,
   Body,
@@ -73,5 +70,8 @@ export type {
   Transfer,
   Waiting,
 } from './state.js';
-export { bundleText, requestText } from './statement.js';
+export { type DiskState, readDisk } from './storage/disk.js';
+export type { PbftRecord } from './storage/record.js';
+export { OtherCluster, type ReplicaContext } from './storage/recover.js';
+export { NewerDisk } from './storage/replay.js';
 export type { PbftAnswer, PbftEntry, PbftEvent, PbftTypes, WaitingLimit } from './types.js';

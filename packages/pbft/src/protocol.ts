@@ -4,7 +4,7 @@ import { checkCluster, type PbftCluster } from './cluster.js';
 import { decodeMessage, encodeMessage } from './codec/messages.js';
 import { encodeRecords } from './codec/records.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { type ReplicaContext, recover } from './recover.js';
+import { type ReplicaContext, recover } from './storage/recover.js';
 import type { PbftTypes } from './types.js';
 
 /**

@@ -1,15 +1,15 @@
 /** The authenticator signs its own replica's statements, accepts valid frames and rejects all others. */
 import { describe, expect, test } from 'vitest';
+import { findEquivocations, verifyEquivocation } from '../src/authentication/evidence.js';
+import { requestText, voteText } from '../src/authentication/statement.js';
 import { checkCluster } from '../src/cluster.js';
 import { encodeMessage } from '../src/codec/messages.js';
 import { PbftAuthenticator } from '../src/driver/authenticator.js';
 import { ClientKeys } from '../src/driver/client-keys.js';
 import { SignatureCache } from '../src/driver/signature-cache.js';
 import type { Signed } from '../src/driver/verifiers.js';
-import { findEquivocations, verifyEquivocation } from '../src/evidence.js';
 import { verifyClaim } from '../src/keys/index.js';
 import { type PbftMessage, type Request, UNSIGNED } from '../src/message.js';
-import { requestText, voteText } from '../src/statement.js';
 import { bytes, clusterOf, keyOf } from './node-parts.js';
 
 const cluster = checkCluster(clusterOf(4));

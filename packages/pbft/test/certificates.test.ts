@@ -1,7 +1,7 @@
 /** The proposals of a new view (PBFT §4.4). */
 import { expect, test } from 'vitest';
-import { proposalsFrom } from '../src/certificates.js';
-import { EMPTY_DIGEST } from '../src/digest.js';
+import { proposalsFrom } from '../src/authentication/certificates.js';
+import { EMPTY_DIGEST } from '../src/authentication/digest.js';
 import { type StableCheckpoint, UNSIGNED, type ViewChange } from '../src/index.js';
 
 const stableAt = (sequence: number): StableCheckpoint => ({ sequence, bytes: 0, digest: '', signatures: [] });

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, type MockInstance, test, vi } from 'vitest';
 import * as clients from '../src/clients/index.js';
 import * as driver from '../src/driver/index.js';
+import * as rehearsal from '../src/entry-points/rehearsal.js';
+import * as upgradeTesting from '../src/entry-points/upgrade-testing.js';
 import * as main from '../src/index.js';
 import { withDefaults } from '../src/options.js';
-import * as rehearsal from '../src/rehearsal.js';
-import * as upgradeTesting from '../src/upgrade-testing.js';
 import { bytes, Cluster, clusterOf, keyOf } from './node-parts.js';
 
 let c: Cluster;

@@ -1,6 +1,6 @@
 /** Replicas whose snapshots differ. */
 import { expect, test } from 'vitest';
-import { divergenceOf } from '../src/checkpoints.js';
+import { divergenceOf } from '../src/checkpoints/checkpoints.js';
 import { healthOf } from '../src/driver/health.js';
 import { PbftCore, type PbftState, StateDiverged, UNSIGNED } from '../src/index.js';
 import { Harness } from './harness.js';

@@ -3,6 +3,7 @@ import { isDecodeError } from '@dsys/codec';
 import { bytesOf, type Envelope, Scenario } from '@dsys/scenario-kit';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { askedAs, isTrue, symbolic } from '../sim/symbolic.js';
+import { approvalText } from '../src/authentication/statement.js';
 import {
   type Cluster,
   type ConfigurationChange,
@@ -20,7 +21,6 @@ import {
 } from '../src/index.js';
 import { checkChange, nextCluster } from '../src/reconfiguration/change.js';
 import { reconfigurationRequest } from '../src/reconfiguration/request.js';
-import { approvalText } from '../src/statement.js';
 import { clusterOf } from './samples.js';
 
 /** Replica n1 starts with key 1, n2 with key 2, and so on. */

@@ -8,6 +8,7 @@ import { twoLiars } from '../sim/byzantine.systems.js';
 import { clusterOf, RUN } from '../sim/cluster.js';
 import { stateOf } from '../sim/monitors.js';
 import { isTrue, symbolic } from '../sim/symbolic.js';
+import { viewChangeText, voteText } from '../src/authentication/statement.js';
 import {
   checkCluster,
   type EquivocationProof,
@@ -17,7 +18,6 @@ import {
   UNSIGNED,
   verifyEquivocation,
 } from '../src/index.js';
-import { viewChangeText, voteText } from '../src/statement.js';
 import { Harness } from './harness.js';
 
 const cluster = checkCluster(clusterOf(4));

@@ -6,7 +6,8 @@ import { isDecodeError } from '@dsys/codec';
 import { bytesOf, duplicate, type Row, type Table, testInvalidMessages } from '@dsys/scenario-kit';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { guardOf, signBundle, signRequest, symbolic } from '../sim/symbolic.js';
-import { batchDigest, requestDigest } from '../src/digest.js';
+import { batchDigest, requestDigest } from '../src/authentication/digest.js';
+import { finalCheckpointText } from '../src/authentication/statement.js';
 import {
   type PbftMessage,
   type PbftTypes,
@@ -16,7 +17,6 @@ import {
   type ViewChange,
 } from '../src/index.js';
 import { checkChange } from '../src/reconfiguration/change.js';
-import { finalCheckpointText } from '../src/statement.js';
 import { Harness } from './harness.js';
 
 type Rows = Record<string, Row<PbftMessage, Harness>>;

@@ -1,8 +1,8 @@
 /** Liveness with a Byzantine replica or client. */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
-import { bodyOf } from '../src/normal-case.js';
-import { clearResults } from '../src/recent-results.js';
+import { bodyOf } from '../src/ordering/normal-case.js';
+import { clearResults } from '../src/ordering/recent-results.js';
 import { Harness } from './harness.js';
 import { leaveView } from './timeouts.js';
 

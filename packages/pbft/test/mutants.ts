@@ -27,7 +27,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B2',
     sentence: 'The clients’ signatures in a batch are not checked.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'this.requests(message.batch);',
     replace: '',
     killedBy: SLOTS,
@@ -37,7 +37,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B3',
     sentence: 'The signatures in the certificates of a VIEW-CHANGE are not checked.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'prepared: it.prepared.map((each) => this.prepared(each)),',
     replace: '',
     killedBy: SLOTS,
@@ -47,7 +47,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B4',
     sentence: 'Prepared slots are dropped at a view change.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: 'if (slot.sequence > low && slot.prepared !== null) prepared.push(slot.prepared);',
     replace: 'if (slot.sequence > low && slot.prepared !== null && low < 0) prepared.push(slot.prepared);',
     killedBy: VIEWS,
@@ -57,7 +57,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B4b',
     sentence: 'A new view proposes the batch from the lowest view in which a slot was prepared.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'if (view > (chosen.get(sequence)?.view ?? -1)) chosen.set(sequence, certificate);',
     replace: 'if (view < (chosen.get(sequence)?.view ?? 2 ** 52)) chosen.set(sequence, certificate);',
     killedBy: ['test/certificates.test.ts'],
@@ -67,7 +67,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B5',
     sentence: 'The signature of a PREPARE or COMMIT is not checked.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'const signature = visit(signerOf(cluster, it.replica), () => voteText(cluster, type, it, it.replica), it.signature);',
     replace: 'const signature = it.signature;',
     killedBy: SIGNING,
@@ -77,7 +77,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B6',
     sentence: 'PREPARE and COMMIT sign the same payload.',
-    file: 'src/statement.ts',
+    file: 'src/authentication/statement.ts',
     find: 'writeU8(writer, KINDS.indexOf(kind) + 1);',
     replace: "writeU8(writer, KINDS.indexOf(kind === 'commit' ? 'prepare' : kind) + 1);",
     killedBy: SIGNING,
@@ -88,7 +88,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B7',
     sentence: 'A delayed VIEW-CHANGE replaces one for a later view.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: 'if ((s.viewChanges[replica]?.view ?? -1) >= view) return;',
     replace: '',
     killedBy: VIEWS,
@@ -98,7 +98,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B7b',
     sentence: 'A NEW-VIEW is accepted without a quorum of view changes.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'if (senders.size < cluster.quorum) return false;',
     replace: '',
     killedBy: VIEWS,
@@ -108,7 +108,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B8',
     sentence: 'The proposals of a NEW-VIEW are not recomputed.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'sequence === expected[i]!.sequence && digest === expected[i]!.digest)',
     replace: 'sequence === expected[i]!.sequence && digest !== "")',
     killedBy: VIEWS,
@@ -118,7 +118,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B9',
     sentence: 'A slot is executed while an earlier one is missing.',
-    file: 'src/executing.ts',
+    file: 'src/ordering/executing.ts',
     find: 'const slot = s.slots.get(s.handed + 1);',
     replace:
       'const slot = [...s.slots.values()].find((each) => each.sequence > s.handed && each.decided !== null);\n    if (slot !== undefined) s.handed = slot.sequence - 1;',
@@ -129,7 +129,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B9b',
     sentence: 'A fetched snapshot is installed although the replica is already past it.',
-    file: 'src/state-transfer.ts',
+    file: 'src/checkpoints/state-transfer.ts',
     find: '  if (sequence <= s.handed) return;\n  s.handed = sequence;',
     replace: '  s.handed = sequence;',
     killedBy: SLOTS,
@@ -139,7 +139,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10',
     sentence: 'A replica joins a view change only after a quorum has requested it.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: '(a, b) => b - a)[s.cluster.f]!;',
     replace: '(a, b) => b - a)[s.cluster.quorum - 1]!;',
     killedBy: VIEWS,
@@ -150,7 +150,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10b',
     sentence: 'A replica keeps advancing views although no other replica has joined its view change.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: 'if (s.isActive || !hasQuorumJoined(s)) return;',
     replace: 'if (s.isActive) return;',
     killedBy: VIEWS,
@@ -160,7 +160,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10c',
     sentence: 'The view change timer counts only requests for exactly the same view.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: 'each.view >= view).length >= cluster.quorum;',
     replace: 'each.view === view).length >= cluster.quorum;',
     killedBy: VIEWS,
@@ -170,7 +170,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10d',
     sentence: 'The view change timeout never doubles.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: 'Math.max(0, s.attempts - 1) + s.overload;',
     replace: 's.overload;',
     killedBy: VIEWS,
@@ -180,7 +180,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10e',
     sentence: 'The view change timeout is never reset.',
-    file: 'src/executing.ts',
+    file: 'src/ordering/executing.ts',
     find: 's.attempts = 0;',
     replace: '',
     killedBy: VIEWS,
@@ -190,7 +190,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10f',
     sentence: 'Executing any request restarts the view change timer.',
-    file: 'src/executing.ts',
+    file: 'src/ordering/executing.ts',
     find: 's.movedAt = now;',
     replace: 's.movedAt = now;\n    s.enteredAt = now;',
     killedBy: VIEWS,
@@ -210,7 +210,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B11',
     sentence: 'A quorum counts signatures instead of distinct replicas.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'return members.size >= quorum;',
     replace: 'return signatures.length >= quorum;',
     killedBy: SLOTS,
@@ -250,7 +250,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B13',
     sentence: 'A checkpoint is accepted as stable without a quorum.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'sequence > (start?.sequence ?? 0) && sequence % cluster.checkpointSlots === 0 && isQuorum(cluster, signatures);',
     replace: 'sequence > (start?.sequence ?? 0) && sequence % cluster.checkpointSlots === 0 && signatures.length > 0;',
     killedBy: SLOTS,
@@ -260,7 +260,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B13b',
     sentence: 'The digest of a fetched snapshot is not checked.',
-    file: 'src/state-transfer.ts',
+    file: 'src/checkpoints/state-transfer.ts',
     find: '{ name, digest: sha256 }, out);',
     replace: '{ name }, out);',
     killedBy: SLOTS,
@@ -270,7 +270,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B13c',
     sentence: 'The snapshot of one checkpoint is mistaken for another’s.',
-    file: 'src/state-transfer.ts',
+    file: 'src/checkpoints/state-transfer.ts',
     find: ' || next.snapshot.index !== endOf(sequence)',
     replace: '',
     killedBy: ['test/transfer.test.ts'],
@@ -290,7 +290,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17',
     sentence: 'A PREPARE is sent before the proposal is durable.',
-    file: 'src/normal-case.ts',
+    file: 'src/ordering/normal-case.ts',
     find: 'if (slot.isProposalDurable) prepare(s, slot, proposal, out);',
     replace: 'prepare(s, slot, proposal, out);',
     killedBy: SLOTS,
@@ -300,7 +300,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17b',
     sentence: 'A COMMIT is sent before the prepared certificate is durable.',
-    file: 'src/normal-case.ts',
+    file: 'src/ordering/normal-case.ts',
     find: 'if (slot.isPreparedDurable) commit(s, slot, out);',
     replace: 'commit(s, slot, out);',
     killedBy: SLOTS,
@@ -310,7 +310,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17c',
     sentence: 'A VIEW-CHANGE is sent before the new view number is durable.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: "  s.toWrite.push({ type: 'view', view });",
     replace: "  s.toWrite.push({ type: 'view', view });\n  s.durableView = view;\n  sendViewChange(s, 0, out);",
     killedBy: SLOTS,
@@ -320,7 +320,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17d',
     sentence: 'A restarted primary loses track of the slots that it has proposed.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 's.nextSequence = Math.max(lowWatermark(s), s.handed, ...s.slots.keys()) + 1;',
     replace: 's.nextSequence = Math.max(lowWatermark(s), s.handed) + 1;',
     killedBy: SLOTS,
@@ -330,7 +330,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17e',
     sentence: 'A restarted primary loses the proposals of its NEW-VIEW.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'takeProposals(s, { ...past.newView, proposals: missing });',
     replace: 'takeProposals(s, { ...past.newView, proposals: missing.slice(0, 0) });',
     killedBy: VIEWS,
@@ -340,7 +340,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17f',
     sentence: 'A restarted replica loses the checkpoint at which its view started.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'stable: past.stable,',
     replace: 'stable: base?.stable ?? null,',
     killedBy: VIEWS,
@@ -350,7 +350,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B17g',
     sentence: 'A replica loses its stable checkpoint together with the snapshot.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'stable: past.stable,',
     replace: 'stable: base?.stable ?? null,',
     killedBy: ['test/disks.test.ts'],
@@ -391,7 +391,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B21',
     sentence: 'The batch of a PRE-PREPARE is not compared with the signed digest.',
-    file: 'src/normal-case.ts',
+    file: 'src/ordering/normal-case.ts',
     find: ' || batchDigest(cluster, batch) !== vote.digest) return;',
     replace: ') return;',
     killedBy: SLOTS,
@@ -401,7 +401,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B22',
     sentence: 'A forwarded decision is accepted without a quorum of signatures.',
-    file: 'src/normal-case.ts',
+    file: 'src/ordering/normal-case.ts',
     find: 'if (!isQuorum(s.cluster, certificate.signatures) || batchDigest',
     replace: 'if (batchDigest',
     killedBy: SLOTS,
@@ -411,7 +411,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23',
     sentence: 'A request’s deadline restarts whenever another request is executed.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: 'Math.max(arrivedAt, s.enteredAt) + timeoutMs',
     replace: 'Math.max(arrivedAt, s.executedAt ?? s.enteredAt) + timeoutMs',
     killedBy: TIMEOUTS,
@@ -421,7 +421,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23b',
     sentence: 'Backups queue replays of executed requests.',
-    file: 'src/requests.ts',
+    file: 'src/ordering/requests.ts',
     find: 'mayBeReplay(s, request) && !admitsReplay',
     replace: 'mayBeReplay(s, request) && isPrimary(s) && !admitsReplay',
     killedBy: TIMEOUTS,
@@ -431,7 +431,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23c',
     sentence: 'The primary orders any number of replays.',
-    file: 'src/requests.ts',
+    file: 'src/ordering/requests.ts',
     find: 's.replays[source]!++;',
     replace: '',
     killedBy: TIMEOUTS,
@@ -441,7 +441,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23d',
     sentence: 'Overload does not extend the timeout.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: 'if (s.isActive) backOffIfOverloaded(s, now);',
     replace: '',
     killedBy: TIMEOUTS,
@@ -452,7 +452,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23e',
     sentence: 'A timeout that was doubled for overload never shrinks.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: 'setOverload(s, s.overload - 1, now)',
     replace: 'setOverload(s, s.overload, now)',
     killedBy: TIMEOUTS,
@@ -463,7 +463,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23f',
     sentence: 'A slow disk does not extend the timeout.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: 'WRITES_PER_TIMEOUT * s.writeMs',
     replace: '0 * WRITES_PER_TIMEOUT',
     killedBy: TIMEOUTS,
@@ -473,7 +473,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B23g',
     sentence: 'A proposed slot has no deadline.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: '(s.proposedAt ?? Infinity) + timeoutMs',
     replace: 'Infinity',
     killedBy: SUSPICION,
@@ -483,7 +483,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B24',
     sentence: 'The timer runs for a request that at most f replicas vouch for.',
-    file: 'src/forwarding.ts',
+    file: 'src/ordering/forwarding.ts',
     find: 'waiting.relayedAt === null && vouches.length > s.cluster.f;',
     replace: 'waiting.relayedAt === null;',
     killedBy: VOUCHING,
@@ -493,7 +493,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B24b',
     sentence: 'f vouches replace a client’s signature.',
-    file: 'src/certificates.ts',
+    file: 'src/authentication/certificates.ts',
     find: 'if (replicas.size > f) vouched',
     replace: 'if (replicas.size >= f) vouched',
     killedBy: VOUCHING,
@@ -503,7 +503,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B24c',
     sentence: 'The signatures of vouches are not checked.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'return vouches.map((it) => this.statement(it, vouchText));',
     replace: 'return vouches;',
     killedBy: VOUCHING,
@@ -513,7 +513,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B24d',
     sentence: 'A request without enough vouches never expires.',
-    file: 'src/forwarding.ts',
+    file: 'src/ordering/forwarding.ts',
     find: '  expire(s, now, out);\n',
     replace: '',
     killedBy: VOUCHING,
@@ -523,7 +523,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B24e',
     sentence: 'A replica vouches for a request that it has not verified.',
-    file: 'src/requests.ts',
+    file: 'src/ordering/requests.ts',
     find: 'isVerified: !hasVouches',
     replace: 'isVerified: true',
     killedBy: VOUCHING,
@@ -533,7 +533,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B25',
     sentence: 'A replica leaves its view as soon as one replica suspects the primary.',
-    file: 'src/view-change.ts',
+    file: 'src/view-change/view-change.ts',
     find: '(a, b) => b - a)[s.cluster.f]!;',
     replace: '(a, b) => b - a)[0]!;',
     killedBy: SUSPICION,
@@ -553,7 +553,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B25c',
     sentence: 'The signatures of suspicions are not checked.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'message.suspicions.map((it) => this.statement(it, suspicionText))',
     replace: 'message.suspicions',
     killedBy: SUSPICION,
@@ -563,7 +563,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B26',
     sentence: 'Diverging snapshots are not reported.',
-    file: 'src/checkpoints.ts',
+    file: 'src/checkpoints/checkpoints.ts',
     find: 'return reportDivergence(s, out);',
     replace: 'return;',
     killedBy: DIVERGENCE,
@@ -573,7 +573,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B26b',
     sentence: 'A corrected replica cannot replace its checkpoint.',
-    file: 'src/checkpoints.ts',
+    file: 'src/checkpoints/checkpoints.ts',
     find: 'votes[replica] = checkpoint;',
     replace: 'votes[replica] ??= checkpoint;',
     killedBy: DIVERGENCE,
@@ -603,7 +603,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B28b',
     sentence: 'Slow verification postpones retransmissions beyond the view change timeout.',
-    file: 'src/timeouts.ts',
+    file: 'src/view-change/timeouts.ts',
     find: 's.verifyMs, viewChangeTimeout(s) / 2)',
     replace: 's.verifyMs)',
     killedBy: LOAD,
@@ -633,7 +633,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B29',
     sentence: 'A request is not checked to be in the bundle that its client has signed.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: 'bundle?.includes(requestDigest(cluster, request)) === false',
     replace: 'false',
     killedBy: BUNDLES,
@@ -643,7 +643,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B29b',
     sentence: 'The signature of a bundle does not cover its digests.',
-    file: 'src/statement.ts',
+    file: 'src/authentication/statement.ts',
     find: 'for (const digest of digests) writeDigest(writer, digest);',
     replace: '',
     killedBy: BUNDLES,
@@ -653,7 +653,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B29c',
     sentence: 'A request shares the signature of another client’s bundle.',
-    file: 'src/signing.ts',
+    file: 'src/authentication/signing.ts',
     find: '!continuesBundle(previous, request)',
     replace: 'bundle === undefined || previous?.bundle === undefined',
     killedBy: BUNDLES,
@@ -673,7 +673,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B29e',
     sentence: 'Forwarded bundles are admitted without confirmations.',
-    file: 'src/requests.ts',
+    file: 'src/ordering/requests.ts',
     find: 'if (refusesBundles && isBundled(request) && !hasVouches) continue;',
     replace: '',
     killedBy: BUNDLE_RULES,
@@ -734,7 +734,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B30c',
     sentence: 'Every overdue request of a bundle gets its own vouch.',
-    file: 'src/forwarding.ts',
+    file: 'src/ordering/forwarding.ts',
     find: ' && representativeOf(s, waiting) === waiting',
     replace: '',
     killedBy: LOAD,
@@ -744,7 +744,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B30d',
     sentence: 'Two requests can represent each other, so that neither has a deadline.',
-    file: 'src/forwarding.ts',
+    file: 'src/ordering/forwarding.ts',
     find: ' && firstOfBundle(first) === first.digest',
     replace: '',
     killedBy: LOAD,
@@ -754,7 +754,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B30e',
     sentence: 'Recent results survive a state transfer.',
-    file: 'src/requests.ts',
+    file: 'src/ordering/requests.ts',
     find: 'clearResults(s);',
     replace: '',
     killedBy: RECENT_RESULTS,

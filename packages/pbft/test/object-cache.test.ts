@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { requestDigest } from '../src/authentication/digest.js';
+import { isSmall } from '../src/authentication/object-cache.js';
 import { checkCluster } from '../src/cluster.js';
-import { requestDigest } from '../src/digest.js';
-import { isSmall } from '../src/object-cache.js';
 import { clusterOf } from './samples.js';
 
 test('requests that collide in the cache get their own digests, in any order', () => {

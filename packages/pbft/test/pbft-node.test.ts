@@ -2,12 +2,12 @@
 import { requestReply } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { requestText } from '../src/authentication/statement.js';
 import { decodeReply } from '../src/clients/wire-format.js';
 import { checkCluster } from '../src/cluster.js';
 import { encodeRequest } from '../src/codec/messages.js';
 import { PbftNode, type PbftNodeOptions } from '../src/driver/index.js';
 import { operatorHandler } from '../src/operator/index.js';
-import { requestText } from '../src/statement.js';
 import { bytes, Cluster, clusterOf, keyOf, Ledger, textOf } from './node-parts.js';
 
 const clusters: Cluster[] = [];

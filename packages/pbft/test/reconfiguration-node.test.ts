@@ -3,6 +3,7 @@ import { joinBytes } from '@dsys/codec';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { MemoryDisk, openMemory, SnapshotDigest } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
+import { checkpointText } from '../src/authentication/statement.js';
 import { PbftClient } from '../src/clients/index.js';
 import { encodeReply, watchedEpoch } from '../src/clients/wire-format.js';
 import { encodeAs, TRANSITION } from '../src/codec/reconfiguration.js';
@@ -21,7 +22,6 @@ import { requestFor } from '../src/keys/approvals.js';
 import { approveChange, verifyHistory } from '../src/keys/index.js';
 import { operatorHandler } from '../src/operator/index.js';
 import { encodeOutcome } from '../src/reply-cache/results.js';
-import { checkpointText } from '../src/statement.js';
 import { bytes, Cluster, clusterOf, keyOf } from './node-parts.js';
 
 const publicKeyOf = (n: number) => `${keyOf(n).publicKey}`;

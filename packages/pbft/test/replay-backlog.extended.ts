@@ -1,8 +1,8 @@
 /** Faulty clients fill the backup n2 with replays, and the Byzantine n4 vouches for them. */
 import { expect, test } from 'vitest';
 import { symbolic } from '../sim/symbolic.js';
+import { vouchText } from '../src/authentication/statement.js';
 import { UNSIGNED } from '../src/index.js';
-import { vouchText } from '../src/statement.js';
 import { Harness } from './harness.js';
 import { isolating, settleWith } from './timeouts.js';
 

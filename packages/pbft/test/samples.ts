@@ -1,15 +1,5 @@
 /** A sample of each message and record type, with variants for optional fields. Their encodings are frozen. */
-import type {
-  Certificate,
-  Cluster,
-  PbftCluster,
-  PbftMessage,
-  PbftRecord,
-  Request,
-  StableCheckpoint,
-} from '../src/index.js';
-import { nextCluster } from '../src/reconfiguration/change.js';
-import { reconfigurationRequest } from '../src/reconfiguration/request.js';
+
 import {
   approvalText,
   bundleText,
@@ -22,7 +12,18 @@ import {
   viewChangeText,
   voteText,
   vouchText,
-} from '../src/statement.js';
+} from '../src/authentication/statement.js';
+import type {
+  Certificate,
+  Cluster,
+  PbftCluster,
+  PbftMessage,
+  PbftRecord,
+  Request,
+  StableCheckpoint,
+} from '../src/index.js';
+import { nextCluster } from '../src/reconfiguration/change.js';
+import { reconfigurationRequest } from '../src/reconfiguration/request.js';
 
 export const clusterOf = (n: number, more: Partial<PbftCluster> = {}): PbftCluster => ({
   name: 'frozen',

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { signRequest } from '../sim/symbolic.js';
 import type { Request } from '../src/index.js';
-import { clearResults } from '../src/recent-results.js';
-import { MAX_FORWARDED } from '../src/requests.js';
-import { viewChangeTimeout } from '../src/timeouts.js';
+import { clearResults } from '../src/ordering/recent-results.js';
+import { MAX_FORWARDED } from '../src/ordering/requests.js';
+import { viewChangeTimeout } from '../src/view-change/timeouts.js';
 import { Harness } from './harness.js';
 import { isolating, type Loss, leaveView, runFor, viewsOf } from './timeouts.js';
 

@@ -3,8 +3,8 @@ import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
 import { clusterOf, RUN } from '../sim/cluster.js';
 import { system } from '../sim/pbft-upgrades.system.js';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import { NewerDisk, pbft, readDisk } from '../src/index.js';
-import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { RECORDS } from './samples.js';
 import { SETTINGS } from './seeds.js';
 

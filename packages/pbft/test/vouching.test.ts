@@ -1,9 +1,9 @@
 /** Requests that only some replicas accept. */
 import { expect, test } from 'vitest';
 import { guardOf, signRequest, symbolic } from '../sim/symbolic.js';
-import { batchDigest, requestDigest } from '../src/digest.js';
+import { batchDigest, requestDigest } from '../src/authentication/digest.js';
+import { vouchText } from '../src/authentication/statement.js';
 import { type PbftMessage, pbft, signaturesIn, UNSIGNED, type Vouch } from '../src/index.js';
-import { vouchText } from '../src/statement.js';
 import { Harness } from './harness.js';
 import { clusterOf } from './samples.js';
 import { isolating, type Loss, runFor, viewsOf } from './timeouts.js';

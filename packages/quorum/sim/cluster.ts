@@ -1,10 +1,10 @@
 /** A simulated cluster of five nodes with a replication factor of three. */
 import { below, type Ref, type Vocabulary } from '@dsys/core';
 import type { HistoryEvent, Monitor, SimulateOptions, System, TraceFormatters, Workload, World } from '@dsys/sim';
-import { homeOf } from '../src/cluster.js';
+import { homeOf } from '../src/configuration/cluster.js';
 import { type KeyRecord, type QuorumCluster, type QuorumOptions, quorum } from '../src/index.js';
-import { isSameRecord, valuesOf } from '../src/record.js';
-import { isAtRest } from '../src/ring-transition.js';
+import { isAtRest } from '../src/rebalancing/ring-transition.js';
+import { isSameRecord, valuesOf } from '../src/records/record.js';
 import { type ChangeWords, innerOf, type Move, namesIn, RINGS, withChanges } from './changes.js';
 
 /** A client's request. */

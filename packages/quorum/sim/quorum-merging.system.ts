@@ -4,9 +4,9 @@
  */
 import { below, type Vocabulary } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
-import { amountEntry, countIn, putting, removing } from '../src/crdt.js';
 import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
-import { entriesOf } from '../src/record.js';
+import { amountEntry, countIn, putting, removing } from '../src/records/crdt.js';
+import { entriesOf } from '../src/records/record.js';
 import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
 
 /** A CRDT operation: increment a counter, or add or remove a set element. */

@@ -1,7 +1,7 @@
 /** Nodes upgrade and roll back in any order during membership changes. `npm run sim -- quorum-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import { type ChangeWords, innerOf, RINGS, withChanges } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
 

@@ -1,42 +1,29 @@
 /**
  * The deterministic state machine of one node. It dispatches inputs to these modules:
  *
- *     coordinator.ts         runs quorum reads and writes for clients
- *     replica.ts             stores records
- *     tombstone-gc.ts        garbage-collects tombstones
- *     listing.ts             lists the keys of the whole store
- *     anti-entropy.ts        synchronizes replicas
- *     hinted-handoff.ts      delivers hints
- *     failure-detector.ts    tracks which peers are down
- *     store.ts               the keys and hints in memory, in the tables of record-table.ts
- *     durability.ts          tracks durable and pending writes
- *     compaction.ts          compacts the log
- *     topology/              agrees on the members and their disks
- *     rebalance.ts           transfers records to new replicas and new disks
+ *     replication/coordinator.ts       runs quorum reads and writes for clients
+ *     replication/replica.ts           stores records
+ *     replication/listing.ts           lists the keys of the whole store
+ *     replication/hinted-handoff.ts    delivers hints
+ *     replication/failure-detector.ts  tracks which peers are down
+ *     anti-entropy/tombstone-gc.ts     garbage-collects tombstones
+ *     anti-entropy/anti-entropy.ts     synchronizes replicas
+ *     storage/store.ts                 the keys and hints in memory, in the tables of record-table.ts
+ *     storage/durability.ts            tracks durable and pending writes
+ *     storage/compaction.ts            compacts the log
+ *     topology/                        agrees on the members and their disks
+ *     rebalancing/rebalance.ts         transfers records to new replicas and new disks
  *
  * A coordinator that is also a replica sends itself the same messages as its peers. They are delivered within the same step.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { isComparable, maybeStartAntiEntropy, onKeys, onSums, onWant } from './anti-entropy.js';
+import { isComparable, maybeStartAntiEntropy, onKeys, onSums, onWant } from './anti-entropy/anti-entropy.js';
+import { isBehindFence, maybeCollect, onCollect, onCollected } from './anti-entropy/tombstone-gc.js';
 import { VERSION } from './codec/limits.js';
-import {
-  endsHintBatch,
-  get,
-  onFound,
-  onRefused,
-  onRequestTimeouts,
-  onStored,
-  put,
-  renewRequestMap,
-} from './coordinator.js';
-import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
-import { isProbing, maybeProbe, onHeardFrom } from './failure-detector.js';
 import { fingerprintState } from './fingerprint.js';
 import { readsVersion2, recordPeerVersion, withHeader } from './format-version.js';
-import { maybeHandOff, sendHints } from './hinted-handoff.js';
-import { list, onList, onListed, onListingTimeouts } from './listing.js';
 import type { MessageBody, QuorumMessage } from './message.js';
 import {
   continueScan,
@@ -46,13 +33,26 @@ import {
   onMove,
   onOffer,
   transferDeadline,
-} from './rebalance.js';
-import type { KeyRecord } from './record.js';
-import { hintCountOf, isOfRule, isReserved, isUpdated, onRead, onStore, onUpdate } from './replica.js';
-import { isHeard, isHomeAt, isServing, placeOf, type RingPosition } from './ring-transition.js';
+} from './rebalancing/rebalance.js';
+import { isHeard, isHomeAt, isServing, placeOf, type RingPosition } from './rebalancing/ring-transition.js';
+import type { KeyRecord } from './records/record.js';
+import {
+  endsHintBatch,
+  get,
+  onFound,
+  onRefused,
+  onRequestTimeouts,
+  onStored,
+  put,
+  renewRequestMap,
+} from './replication/coordinator.js';
+import { isProbing, maybeProbe, onHeardFrom } from './replication/failure-detector.js';
+import { maybeHandOff, sendHints } from './replication/hinted-handoff.js';
+import { list, onList, onListed, onListingTimeouts } from './replication/listing.js';
+import { hintCountOf, isOfRule, isReserved, isUpdated, onRead, onStore, onUpdate } from './replication/replica.js';
 import { cloneState, type Outputs, type QuorumState } from './state.js';
-import { continueReindex } from './store.js';
-import { isBehindFence, maybeCollect, onCollect, onCollected } from './tombstone-gc.js';
+import { onPersisted, onWriteRefused, persistChanges } from './storage/durability.js';
+import { continueReindex } from './storage/store.js';
 import { maybeLeaveAlone, maybeRenewDisk, onMembershipPersisted } from './topology/adoption.js';
 import { isPolling, maybePoll, peersOf, sendProgress } from './topology/barrier.js';
 import { hold, release } from './topology/first-epoch.js';

@@ -1,12 +1,12 @@
 /** Deprecated names of the main entry point. */
 
-import { InvalidBackup } from './backup.js';
-import type { GcState, ReplicaHistory } from './disk-record.js';
+import type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './configuration/prefix-config.js';
 import type { GcPhase, MessageBody, TreeNodeHash } from './message.js';
-import type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './prefix-config.js';
-import type { RequestId, Timestamp } from './record.js';
-import { ClusterConfigMismatch } from './recover.js';
-import type { RingPosition } from './ring-transition.js';
+import type { RingPosition } from './rebalancing/ring-transition.js';
+import type { RequestId, Timestamp } from './records/record.js';
+import { InvalidBackup } from './storage/backup.js';
+import type { GcState, ReplicaHistory } from './storage/disk-record.js';
+import { ClusterConfigMismatch } from './storage/recover.js';
 import type { QuorumTypes } from './types.js';
 
 /** @deprecated Use {@link InvalidBackup}. */

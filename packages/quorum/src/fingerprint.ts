@@ -20,13 +20,13 @@ import {
   unordered,
 } from '@dsys/core/fingerprint';
 import type { StoredRecord } from '@dsys/wal';
-import type { RingPlan } from './cluster.js';
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
+import type { RingPlan } from './configuration/cluster.js';
 import type { QuorumMessage } from './message.js';
-import { type Past, replay } from './replay.js';
-import type { RingPosition } from './ring-transition.js';
+import type { RingPosition } from './rebalancing/ring-transition.js';
+import { renamed } from './records/version-vector.js';
 import type { QuorumState } from './state.js';
-import { renamed } from './version-vector.js';
+import { type Past, replay } from './storage/replay.js';
 
 const members = unordered(labeled({ id: node }));
 

@@ -13,7 +13,7 @@ import { commonVersion } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
 import { TOPOLOGY_VERSION, VERSION } from './codec/limits.js';
 import type { MessageBody, QuorumMessage } from './message.js';
-import { nodesOf, type RingPosition } from './ring-transition.js';
+import { nodesOf, type RingPosition } from './rebalancing/ring-transition.js';
 import type { QuorumState } from './state.js';
 
 /** The messages that version 1 does not have. */

@@ -5,8 +5,10 @@
  *
  * @module
  */
-export { InvalidBackup, openStoreBackup, type StoreBackup } from './backup.js';
-export type { QuorumCluster, QuorumMember, RingPlan } from './cluster.js';
+
+export type { QuorumCluster, QuorumMember, RingPlan } from './configuration/cluster.js';
+export type { QuorumOptions } from './configuration/options.js';
+export type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './configuration/prefix-config.js';
 export {
   type Collected,
   type CollectStep,
@@ -24,7 +26,6 @@ export {
   type Ticket,
   WrongStoreBackup,
 } from './deprecated.js';
-export type { GcState, QuorumRecord, ReplicaHistory } from './disk-record.js';
 export type {
   Fence,
   GcPhase,
@@ -35,15 +36,15 @@ export type {
   RefusalReason,
   TreeNodeHash,
 } from './message.js';
-export type { QuorumOptions } from './options.js';
 export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.js';
-export type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './prefix-config.js';
 export { quorum } from './protocol.js';
-export { type DiskState, readDisk } from './read-disk.js';
-export type { KeyRecord, Register, RequestId, Timestamp } from './record.js';
-export { ClusterConfigMismatch } from './recover.js';
-export { NewerDisk } from './replay.js';
-export type { RingPosition, RingStep, Rings } from './ring-transition.js';
+export type { RingPosition, RingStep, Rings } from './rebalancing/ring-transition.js';
+export type { KeyRecord, Register, RequestId, Timestamp } from './records/record.js';
+export type { Dot, Sibling, Versions } from './records/version-vector.js';
+export { InvalidBackup, openStoreBackup, type StoreBackup } from './storage/backup.js';
+export type { GcState, QuorumRecord, ReplicaHistory } from './storage/disk-record.js';
+export { type DiskState, readDisk } from './storage/read-disk.js';
+export { ClusterConfigMismatch } from './storage/recover.js';
+export { NewerDisk } from './storage/replay.js';
 export type { StoredTopology, TopologyMessage } from './topology/state.js';
 export type { FailureReason, LimitReason, QuorumAnswer, QuorumEvent, QuorumInput, QuorumTypes } from './types.js';
-export type { Dot, Sibling, Versions } from './version-vector.js';

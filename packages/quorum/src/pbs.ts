@@ -11,7 +11,7 @@
  */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, unit } from '@dsys/core';
-import { withOptions } from './option-names.js';
+import { withOptions } from './configuration/option-names.js';
 
 /**
  * One component of a mixture distribution of latencies, in milliseconds. `share` is its weight relative to the other

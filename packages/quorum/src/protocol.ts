@@ -1,9 +1,9 @@
 import { incrementalRecovery, type Protocol } from '@dsys/core';
-import { checkCluster, type QuorumCluster, resolveCluster } from './cluster.js';
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
+import { checkCluster, type QuorumCluster, resolveCluster } from './configuration/cluster.js';
 import type { QuorumCore } from './core.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { recovering } from './recover.js';
+import { recovering } from './storage/recover.js';
 import type { QuorumTypes } from './types.js';
 
 /**

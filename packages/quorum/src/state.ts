@@ -1,20 +1,20 @@
 import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { Placement } from './cluster.js';
-import type { GcState, ReplicaHistory } from './disk-record.js';
-import type { Listing } from './listing.js';
-import { cloneTree, type Tree } from './merkle-tree.js';
+import { cloneTree, type Tree } from './anti-entropy/merkle-tree.js';
+import type { Placement } from './configuration/cluster.js';
+import type { Settings } from './configuration/options.js';
 import type { GcPhase, KeyDigest, MessageBody } from './message.js';
-import type { Settings } from './options.js';
-import type { Moving } from './rebalance.js';
-import type { KeyRecord, RequestId } from './record.js';
-import type { RecordTable } from './record-table.js';
-import type { PlacedRings, RingPosition } from './ring-transition.js';
+import type { Moving } from './rebalancing/rebalance.js';
+import type { PlacedRings, RingPosition } from './rebalancing/ring-transition.js';
+import type { KeyRecord, RequestId } from './records/record.js';
+import { type Dot, versionName } from './records/version-vector.js';
+import type { Listing } from './replication/listing.js';
+import type { GcState, ReplicaHistory } from './storage/disk-record.js';
+import type { RecordTable } from './storage/record-table.js';
 import type { Refill } from './topology/legacy-refill.js';
 import { type Control, cloneControl, type StoredTopology } from './topology/state.js';
 import type { FailureReason, QuorumInput, QuorumTypes } from './types.js';
-import { type Dot, versionName } from './version-vector.js';
 
 /**
  * The outputs of one step, before the `RingPosition` is added to their messages. Frequent messages are created with

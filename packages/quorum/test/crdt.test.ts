@@ -3,6 +3,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { QuorumNode } from '../src/driver/index.js';
 import {
   amountEntry,
   countIn,
@@ -13,10 +14,9 @@ import {
   putting,
   removing,
   withChange,
-} from '../src/crdt.js';
-import { QuorumNode } from '../src/driver/index.js';
-import { entriesOf } from '../src/record.js';
-import { mergeVersions } from '../src/version-vector.js';
+} from '../src/records/crdt.js';
+import { entriesOf } from '../src/records/record.js';
+import { mergeVersions } from '../src/records/version-vector.js';
 import { Harness } from './harness.js';
 
 const PARTS = ['milk', 'bread', 'eggs'];

@@ -2,11 +2,11 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as clients from '../src/clients/index.js';
+import { withDefaults } from '../src/configuration/options.js';
 import * as driver from '../src/driver/index.js';
+import { twoReleases } from '../src/entry-points/rehearsal.js';
+import { mockUpgrade } from '../src/entry-points/upgrade-testing.js';
 import * as main from '../src/index.js';
-import { withDefaults } from '../src/options.js';
-import { twoReleases } from '../src/rehearsal.js';
-import { mockUpgrade } from '../src/upgrade-testing.js';
 
 const { QuorumNode } = driver;
 const VALUE = Uint8Array.of(1);

@@ -1,10 +1,10 @@
 /** The scenario harness for the quorum store. */
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
-import { homeOf } from '../src/cluster.js';
 import { FIRST_CODEC } from '../src/codec/versioned-codec.js';
+import { homeOf } from '../src/configuration/cluster.js';
 import { quorum } from '../src/index.js';
 import { quorumOf } from '../src/protocol.js';
-import { NEW, placeOf, REST } from '../src/ring-transition.js';
+import { NEW, placeOf, REST } from '../src/rebalancing/ring-transition.js';
 
 export { textOf as decode };
 

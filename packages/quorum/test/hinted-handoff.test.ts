@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { homeOf } from '../src/cluster.js';
-import { isEnough } from '../src/quorums.js';
-import { shardOf } from '../src/shards.js';
+import { homeOf } from '../src/configuration/cluster.js';
+import { isEnough } from '../src/replication/quorums.js';
+import { shardOf } from '../src/storage/shards.js';
 import { replacingAt } from './topology/faults.js';
 import { TWO } from './topology/fixtures.js';
 import { keysOf, Store } from './topology/store.js';

@@ -1,7 +1,7 @@
 /** For every message of the quorum store, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, testInvalidMessages } from '@dsys/scenario-kit';
-import { homeOf } from '../src/cluster.js';
-import { KNOWN, MOVING, stageOf } from '../src/ring-transition.js';
+import { homeOf } from '../src/configuration/cluster.js';
+import { KNOWN, MOVING, stageOf } from '../src/rebalancing/ring-transition.js';
 import { Harness, LegacyHarness } from './harness.js';
 
 const FOUR = ['n1', 'n2', 'n3', 'n4'];

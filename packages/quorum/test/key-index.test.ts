@@ -1,8 +1,8 @@
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { NO_SLOT } from '../src/hash-table.js';
-import { KeyIndex } from '../src/key-index.js';
-import { hashOf, SHARDS, shardOf } from '../src/shards.js';
+import { NO_SLOT } from '../src/storage/hash-table.js';
+import { KeyIndex } from '../src/storage/key-index.js';
+import { hashOf, SHARDS, shardOf } from '../src/storage/shards.js';
 import { keysOf } from './topology/store.js';
 
 /** Returns keys that have the same hash as the empty string. */

@@ -1,7 +1,7 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { shardOf } from '../src/shards.js';
-import { SCAN_RECORDS } from '../src/store.js';
+import { shardOf } from '../src/storage/shards.js';
+import { SCAN_RECORDS } from '../src/storage/store.js';
 import { REPLACED, replacingAt } from './topology/faults.js';
 import { FIVE, FOUR, THREE } from './topology/fixtures.js';
 import { Nodes } from './topology/nodes.js';

@@ -1,6 +1,6 @@
 /** An operator declares new replicas lost. Keys that other nodes still hold must survive. */
 import { describe, expect, test } from 'vitest';
-import { homeOf, ringAfter } from '../src/cluster.js';
+import { homeOf, ringAfter } from '../src/configuration/cluster.js';
 import { Harness, LegacyHarness, RELEASES } from './harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);

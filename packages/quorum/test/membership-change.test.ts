@@ -1,6 +1,6 @@
 /** Membership changes under client writes. */
 import { describe, expect, test } from 'vitest';
-import { homeOf } from '../src/cluster.js';
+import { homeOf } from '../src/configuration/cluster.js';
 import { Harness, LegacyHarness, RELEASES } from './harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);

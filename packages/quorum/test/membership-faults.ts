@@ -1,7 +1,7 @@
 /** Minimal scenarios for faults during membership changes, which both format versions must pass. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { fallbackNodesOf, homeOf, ringAfter } from '../src/cluster.js';
+import { fallbackNodesOf, homeOf, ringAfter } from '../src/configuration/cluster.js';
 import { Harness } from './harness.js';
 
 export const membersOf = (...ids) => ids.map((id) => ({ id }));

@@ -30,7 +30,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1b',
     sentence: 'A node on an old copy of its disk keeps its actor ID.',
-    file: 'src/replica.ts',
+    file: 'src/replication/replica.ts',
     find: 'losses++;',
     replace: 'break;',
     killedBy: SCENARIOS,
@@ -40,7 +40,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1c',
     sentence: 'A write is acknowledged before it is durable, so its dot is reused after a crash.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'if (pending === undefined) out.push(',
     replace: 'if (pending !== null) out.push(',
     killedBy: SCENARIOS,
@@ -50,7 +50,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2',
     sentence: 'A replica discards a tombstone while another replica has the old value.',
-    file: 'src/replay.ts',
+    file: 'src/storage/replay.ts',
     find: 'kept.get(record.home)!.set(record.key, record.record);',
     replace:
       "if (record.record.type !== 'versions' || record.record.siblings.some(({ value }) => value !== null)) kept.get(record.home)!.set(record.key, record.record);\n        else kept.get(record.home)!.delete(record.key);",
@@ -61,7 +61,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1d',
     sentence: 'After collecting a tombstone, a node counts its writes of that key from 1 again.',
-    file: 'src/tombstone-gc.ts',
+    file: 'src/anti-entropy/tombstone-gc.ts',
     find: 'floor = Math.max(floor, countOf(record.seen, nameOf(s)));',
     replace: 'floor = Math.max(floor, 0 * countOf(record.seen, nameOf(s)));',
     killedBy: DELETED,
@@ -71,7 +71,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2b',
     sentence: 'A replica collects a tombstone without checking whether another replica has the value.',
-    file: 'src/tombstone-gc.ts',
+    file: 'src/anti-entropy/tombstone-gc.ts',
     find: "if (keys.length > 0) ask(s, 'have', keys, [], now, out);",
     replace: "if (keys.length > 0 && ask !== null) ask(s, 'drop', keys, [], now, out);",
     killedBy: DELETED,
@@ -81,7 +81,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2c',
     sentence: 'A tombstone is collected while a node holds the value as a hint.',
-    file: 'src/tombstone-gc.ts',
+    file: 'src/anti-entropy/tombstone-gc.ts',
     find: '!inUse.has(key) && !isKeptForOthers(s, key)',
     replace: '!inUse.has(key) && isKeptForOthers !== null',
     killedBy: DELETED,
@@ -91,7 +91,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2d',
     sentence: 'A node accepts a record that was sent before the tombstone was collected.',
-    file: 'src/tombstone-gc.ts',
+    file: 'src/anti-entropy/tombstone-gc.ts',
     find: 'id === from && compareTickets(sentAt, upTo) <= 0',
     replace: 'id === from && compareTickets(sentAt, upTo) < -Infinity',
     killedBy: DELETED,
@@ -101,7 +101,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2e',
     sentence: 'After a restart, a node accepts a record that was sent before the tombstone was collected.',
-    file: 'src/replay.ts',
+    file: 'src/storage/replay.ts',
     find: '({ collected } = record);',
     replace: 'collected = { ...record.collected, fences: [] };',
     killedBy: DELETED,
@@ -121,7 +121,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q5b',
     sentence: 'Removing a set element also removes entries that the replica has not seen.',
-    file: 'src/crdt.ts',
+    file: 'src/records/crdt.ts',
     find: 'return other === null || !isSameValue(other, part);',
     replace: 'return other === null;',
     killedBy: ['test/crdt.test.ts'],
@@ -131,7 +131,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2g',
     sentence: 'A linearizable write gets a timestamp below a tombstone that a majority has collected.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'Math.max(countAfter(newest), request.above + 1)',
     replace: 'Math.max(countAfter(newest), 0 * request.above)',
     killedBy: DELETED,
@@ -141,7 +141,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q3',
     sentence: 'A fallback node counts toward the majority of a linearizable write.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'needed: 0, standIns: false }',
     replace: 'needed: 0 }',
     killedBy: SCENARIOS,
@@ -151,7 +151,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q3b',
     sentence: 'Fallback nodes count although the client did not request a sloppy quorum.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'if (!request.standIns ||',
     replace: 'if (request.standIns === null ||',
     killedBy: SCENARIOS,
@@ -161,7 +161,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q4',
     sentence: 'A linearizable read returns a value that no majority has stored.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'if (isLinearizable(s, key) && !isEnough(s, request, holders)) {',
     replace: 'if (isLinearizable(s, key) && holders === null) {',
     killedBy: SCENARIOS,
@@ -171,7 +171,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q5',
     sentence: 'A write replaces all siblings, including those that its client has not read.',
-    file: 'src/version-vector.ts',
+    file: 'src/records/version-vector.ts',
     find: '!isSeen(context, sibling)',
     replace: '!isSeen(before, sibling)',
     killedBy: SCENARIOS,
@@ -181,7 +181,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q6',
     sentence: 'Nodes with different rings accept messages from each other.',
-    file: 'src/ring-transition.ts',
+    file: 'src/rebalancing/ring-transition.ts',
     find: '.at(-1)!.mark !== mark) return false;',
     replace: '.at(-1)!.mark === -1n) return false;',
     killedBy: SCENARIOS,
@@ -191,7 +191,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q6b',
     sentence: 'A node restarts with rules that differ from those in its storage.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'if (past.mark !== founding.rules)',
     replace: 'if (past.mark === -1n)',
     killedBy: SCENARIOS,
@@ -211,7 +211,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q7',
     sentence: 'During a transfer, the old replicas alone acknowledge a write.',
-    file: 'src/quorums.ts',
+    file: 'src/replication/quorums.ts',
     find: 'for (const ring of rings) {',
     replace: 'for (const ring of rings.slice(0, 1)) {',
     killedBy: MOVED,
@@ -241,7 +241,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1e',
     sentence: 'A node that regains a key applies a write before it has its own earlier writes.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'const filled = homesOf(s, draft.key)[0];',
     replace: 'const filled = homesOf(s, draft.key).at(-1);',
     killedBy: MOVED,
@@ -261,7 +261,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1g',
     sentence: 'Nodes of a restored cluster reuse the dots of old nodes with the same IDs.',
-    file: 'src/backup.ts',
+    file: 'src/storage/backup.ts',
     find: 'versionName(id, 0, { life: 0, losses: MAX_NAMES + names.size })',
     replace: 'by',
     killedBy: ['test/backup.test.ts'],
@@ -271,7 +271,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2h',
     sentence: 'A tombstone is collected while the old value is in transit to a new replica.',
-    file: 'src/tombstone-gc.ts',
+    file: 'src/anti-entropy/tombstone-gc.ts',
     find: 'if (!isAtRest(s.rings)) return;',
     replace: 'if (isAtRest(s.rings) === null) return;',
     killedBy: MOVED,
@@ -281,7 +281,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q2i',
     sentence: 'A fallback node accepts a hint just as it starts its transfers, and never delivers it.',
-    file: 'src/ring-transition.ts',
+    file: 'src/rebalancing/ring-transition.ts',
     find: 'if (stage < stageOf(ringsWanted) - (',
     replace: 'if (stage < stageOf(ringsWanted) - 9 - (',
     killedBy: MOVED,
@@ -291,7 +291,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q8',
     sentence: 'Half of an even number of replicas counts as a majority.',
-    file: 'src/quorums.ts',
+    file: 'src/replication/quorums.ts',
     find: 'Math.floor(length / 2) + 1',
     replace: 'Math.ceil(length / 2)',
     killedBy: SCENARIOS,
@@ -301,7 +301,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q9',
     sentence: 'A response to a request from before a restart counts for a new request with the same number.',
-    file: 'src/coordinator.ts',
+    file: 'src/replication/coordinator.ts',
     find: 'if (boot !== s.boot || incarnation !== s.incarnation) return null;',
     replace: 'if (incarnation !== s.incarnation) return null;',
     killedBy: SCENARIOS,
@@ -321,7 +321,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q7e',
     sentence: 'Old copies are dropped before all new replicas have acknowledged the key.',
-    file: 'src/rebalance.ts',
+    file: 'src/rebalancing/rebalance.ts',
     find: 'if (moving.sent.size > 0 || moving.shard < SHARDS) return;',
     replace: 'if (moving.shard < SHARDS) return;',
     killedBy: MOVED,
@@ -331,7 +331,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1h',
     sentence: 'A node drops a transferred key without remembering its write count.',
-    file: 'src/rebalance.ts',
+    file: 'src/rebalancing/rebalance.ts',
     find: '  forget(s, keys);',
     replace: '  for (const key of keys) keep(s, { home: forget && s.id, key, record: null });',
     killedBy: MOVED,
@@ -341,7 +341,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q10',
     sentence: 'A node deletes an old copy although a new replica of its key is lost.',
-    file: 'src/transfer-plan.ts',
+    file: 'src/rebalancing/transfer-plan.ts',
     find: 'isSurplus(s, home, key) && !homeOf(s.placement, key).some((id) => lost.includes(id));',
     replace: 'isSurplus(s, home, key);',
     killedBy: TOPOLOGY,
@@ -361,7 +361,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q12',
     sentence: 'A replacement disk serves reads before it is refilled.',
-    file: 'src/replica.ts',
+    file: 'src/replication/replica.ts',
     find: 'if (isFilled(s)) return true;',
     replace: 'if (isFilled(s) || s.rings.topology !== undefined) return true;',
     killedBy: TOPOLOGY,
@@ -381,7 +381,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q14',
     sentence: 'A node accepts messages from a disk that has been replaced.',
-    file: 'src/ring-transition.ts',
+    file: 'src/rebalancing/ring-transition.ts',
     find: 'disk.id === from && disk.diskId === at.diskId',
     replace: 'disk.id === from',
     killedBy: TOPOLOGY,

@@ -1,6 +1,6 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { exceedsQuota } from '../src/quota.js';
+import { exceedsQuota } from '../src/storage/quota.js';
 import { THREE, TWO } from './topology/fixtures.js';
 import { Nodes } from './topology/nodes.js';
 import { keysOf, Store } from './topology/store.js';

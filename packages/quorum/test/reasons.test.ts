@@ -2,7 +2,7 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
 import { MAX_ENTRIES } from '../src/codec/limits.js';
-import { amountEntry, putting } from '../src/crdt.js';
+import { amountEntry, putting } from '../src/records/crdt.js';
 import { THREE } from './topology/fixtures.js';
 import { Nodes } from './topology/nodes.js';
 import { keysOf, Store } from './topology/store.js';

@@ -1,15 +1,15 @@
 /** The record table and the Merkle tree over its slots, compared with a plain `Map`. */
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { checkCluster, homeOf } from '../src/cluster.js';
+import { digestOf } from '../src/anti-entropy/digest.js';
+import { branchSums, cloneTree, digestsIn, emptyTree, leafOf, leafSum } from '../src/anti-entropy/merkle-tree.js';
 import { MAX_COUNT, MAX_NAMES } from '../src/codec/limits.js';
 import { encodeRecords } from '../src/codec/records.js';
-import { digestOf } from '../src/digest.js';
-import { branchSums, cloneTree, digestsIn, emptyTree, leafOf, leafSum } from '../src/merkle-tree.js';
-import { isDeleted } from '../src/record.js';
-import { RecordTable } from '../src/record-table.js';
-import { shardOf } from '../src/shards.js';
-import { bytesOf, shelve } from '../src/store.js';
+import { checkCluster, homeOf } from '../src/configuration/cluster.js';
+import { isDeleted } from '../src/records/record.js';
+import { RecordTable } from '../src/storage/record-table.js';
+import { shardOf } from '../src/storage/shards.js';
+import { bytesOf, shelve } from '../src/storage/store.js';
 import { durable, inject, membersOf, register, store, three, versions } from './rules/fixtures.js';
 import { keysOf } from './topology/store.js';
 

@@ -1,9 +1,9 @@
 /** A store in ordinary operation: missed changes, lost and failing disks, wrong clocks, and restores. */
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { openStoreBackup } from '../src/backup.js';
 import { restoreStore } from '../src/driver/restore.js';
 import type { QuorumStore } from '../src/service/types.js';
+import { openStoreBackup } from '../src/storage/backup.js';
 import { failure } from './service-cluster.js';
 import { scenario } from './service-scenario.js';
 

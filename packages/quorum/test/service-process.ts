@@ -1,6 +1,6 @@
 /** A node for `service-tcp.extended.ts`. It prints its log lines, and runs one call per line of its standard input. */
 import { createInterface } from 'node:readline';
-import { openQuorum } from '../src/service.js';
+import { openQuorum } from '../src/entry-points/service.js';
 
 const [id, dir, members] = process.argv.slice(2);
 const print = (line: object) => console.log(JSON.stringify(line));

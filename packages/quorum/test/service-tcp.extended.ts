@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { Bundles } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
-import { openQuorum } from '../src/service.js';
+import { openQuorum } from '../src/entry-points/service.js';
 import { failure } from './service-cluster.js';
 
 const secretOf = (name: string) => `${name}-0123456789abcdefghijklmnopqrstuvwxyz`;

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openQuorum } from '../src/service.js';
-import { testCluster } from '../src/service-testing.js';
+import { openQuorum } from '../src/entry-points/service.js';
+import { testCluster } from '../src/entry-points/service-testing.js';
 import { failure, virtualCluster } from './service-cluster.js';
 
 const prefixes = { 'n/': 'counter', 's/': 'set', 'm/': 'map', 'l/': 'linearizable', 'w/': 'last-write-wins' } as const;

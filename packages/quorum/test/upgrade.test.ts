@@ -3,8 +3,8 @@ import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
 import { RUN } from '../sim/cluster.js';
 import { system } from '../sim/quorum-upgrades.system.js';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import { readDisk } from '../src/index.js';
-import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { LegacyHarness } from './harness.js';
 
 const { older, newer } = mockUpgrade({ cluster: 'test', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });

@@ -2,7 +2,7 @@
  * Measures running nodes under closed-loop clients with 256-byte requests:
  *
  *     one process       three nodes with an in-memory network and storage
- *     three processes   `examples/lin-kv` with TCP and `fdatasync`, and clients in a separate process; alternates
+ *     three processes   `examples/advanced/lin-kv` with TCP and `fdatasync`, and clients in a separate process; alternates
  *                       with etcd, if installed, and with the raw rate of the same disk
  *     catch-up          three `node-process.ts` processes: throughput during a follower's catch-up and before it
  */

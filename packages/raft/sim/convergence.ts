@@ -1,7 +1,7 @@
 import type { SimNode, System, World } from '@dsys/sim';
 import type { RaftState, RaftTypes } from '../src/index.js';
-import { configurationAt } from '../src/membership.js';
-import { hasQuorum } from '../src/quorum.js';
+import { configurationAt } from '../src/membership/membership.js';
+import { hasQuorum } from '../src/membership/quorum.js';
 import { stateOf } from './variants.js';
 import type { Op } from './workload.js';
 

@@ -1,7 +1,7 @@
 /** Coverage assertions: events that some runs must reach, or the simulation proves nothing. */
 import type { Monitor, Report } from '@dsys/sim';
 import type { RaftEvent, RaftState, RaftTypes } from '../src/index.js';
-import { hasQuorum } from '../src/quorum.js';
+import { hasQuorum } from '../src/membership/quorum.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 

@@ -2,7 +2,7 @@
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, Report, System, Workload, World } from '@dsys/sim';
 import type { Configuration, Member, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
-import { majority } from '../src/quorum.js';
+import { majority } from '../src/membership/quorum.js';
 import { diskName, ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 import { judge, type Op, workload } from './workload.js';

@@ -4,8 +4,8 @@
  */
 import { hintCoverage, leasesEndFirst, ms, withLeaderDownHints } from '@dsys/scenario-kit/systems';
 import type { System } from '@dsys/sim';
+import { leaseFreeTermOf } from '../src/election/leader-down.js';
 import type { RaftTypes } from '../src/index.js';
-import { leaseFreeTermOf } from '../src/leader-down.js';
 import { type RUN, raftSystem, runOf } from './cluster.js';
 import { leaseCoverage } from './leases.js';
 import { stateOf } from './variants.js';

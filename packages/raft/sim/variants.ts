@@ -1,9 +1,9 @@
 /** Raft with injected bugs, which simulation and model checking must find. */
 import type { CoreOf, Output, Protocol } from '@dsys/core';
 import { intercept, unwrapCore } from '@dsys/core/testing';
-import { applyCommitted } from '../src/commit.js';
 import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.js';
-import { majority } from '../src/quorum.js';
+import { majority } from '../src/membership/quorum.js';
+import { applyCommitted } from '../src/replication/commit.js';
 
 /** Raft without an injected bug. */
 export const RAFT: Protocol<RaftTypes> = /* @__PURE__ */ raft({ cluster: 'sim' });

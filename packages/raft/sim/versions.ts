@@ -5,10 +5,10 @@
 import { below, type Input, seededRandom, split } from '@dsys/core';
 import { ms } from '@dsys/scenario-kit/systems';
 import type { Monitor, NodeStart, Profile, Report, SimNode, System } from '@dsys/sim';
+import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import type { RaftMessage, RaftOptions, RaftState, RaftTypes, Version } from '../src/index.js';
-import { allMembers } from '../src/quorum.js';
-import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { INITIAL_VERSION } from '../src/version.js';
+import { allMembers } from '../src/membership/quorum.js';
+import { INITIAL_VERSION } from '../src/upgrades/version.js';
 import { ofNode, withNode } from './by-node.js';
 import { amongAvailable } from './convergence.js';
 import { stateOf } from './variants.js';

@@ -4,7 +4,7 @@
  */
 import type { Monitor } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
-import { memberOf } from '../src/quorum.js';
+import { memberOf } from '../src/membership/quorum.js';
 import { stateOf } from './variants.js';
 
 const COVERAGE = {

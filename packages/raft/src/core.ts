@@ -1,24 +1,24 @@
 /**
  * The Raft state machine. It dispatches each input to the module that handles it:
  *
- *     election.ts              pre-vote and elections                          §5.2, §5.4.1, thesis §9.6
- *     leader.ts                becoming leader, proposals, stepping down
- *     leader-down.ts           early elections after the leader's process has died
- *     replication.ts           log replication on the leader                   §5.3
- *     append-entries.ts        log replication on a follower                   §5.3
- *     progress.ts              the leader's state per follower
- *     catch-up-throttle.ts     rate limit for lagging followers
- *     commit.ts                committing and applying entries                 §5.3, §5.4.2
- *     membership*.ts           membership changes                              §6, thesis §4
- *     leadership-transfer.ts   leadership transfer                             thesis §3.10
- *     upgrading.ts, version.ts format version negotiation
- *     reads.ts                 ReadIndex and lease reads                       thesis §6.4
- *     compaction.ts            taking snapshots                                §7
- *     snapshots.ts             sending snapshots                               §7
- *     install-snapshot.ts      receiving snapshots                             §7
- *     durability.ts            durable and in-flight writes
- *     after-persist.ts         messages that wait for a durable write
- *     corruption-recovery.ts   recovery from a corrupted log (the leader's side is in follower-repair.ts)
+ *     election/election.ts              pre-vote and elections                      §5.2, §5.4.1, thesis §9.6
+ *     election/leader.ts                becoming leader, proposals, stepping down
+ *     election/leader-down.ts           early elections after the leader's process has died
+ *     election/leadership-transfer.ts   leadership transfer                         thesis §3.10
+ *     replication/replication.ts        log replication on the leader               §5.3
+ *     replication/append-entries.ts     log replication on a follower               §5.3
+ *     replication/progress.ts           the leader's state per follower
+ *     replication/catch-up-throttle.ts  rate limit for lagging followers
+ *     replication/commit.ts             committing and applying entries             §5.3, §5.4.2
+ *     replication/reads.ts              ReadIndex and lease reads                   thesis §6.4
+ *     membership/                       membership changes                          §6, thesis §4
+ *     upgrades/                         format version negotiation
+ *     snapshots/compaction.ts           taking snapshots                            §7
+ *     snapshots/snapshots.ts            sending snapshots                           §7
+ *     snapshots/install-snapshot.ts     receiving snapshots                         §7
+ *     storage/durability.ts             durable and in-flight writes
+ *     storage/after-persist.ts          messages that wait for a durable write
+ *     storage/corruption-recovery.ts    recovery from a corrupted log, with replication/follower-repair.ts
  *
  * A step mutates the state in memory, and ends by requesting a write of all changes that are not yet persisted or in
  * flight.
@@ -26,13 +26,6 @@
 import { unreachable } from '@dsys/codec';
 import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { sendAfterPersist } from './after-persist.js';
-import { onAppendEntries } from './append-entries.js';
-import { isOfOtherCluster } from './cluster-uid.js';
-import { answerUnknown, applyBacklogOf, applyCommitted, learnCommit } from './commit.js';
-import { onSnapshotted, removeOutdated, takeSnapshot } from './compaction.js';
-import { maybeFinishRepair, onDoubtResult } from './corruption-recovery.js';
-import { onPersisted, onRefused, persistChanges, retryRefused } from './durability.js';
 import {
   backOffIfLate,
   isDisruptive,
@@ -42,17 +35,16 @@ import {
   onRequestVote,
   onTimeoutNow,
   onVote,
-} from './election.js';
-import { recordSizeLimit } from './entry-size-limit.js';
+} from './election/election.js';
+import { becomeFollower } from './election/follower.js';
+import { assignUid, onLeaderTimeout, propose } from './election/leader.js';
+import { onLeaderDown } from './election/leader-down.js';
+import { stateWith } from './election/leader-state.js';
+import { followTransfer, transfer } from './election/leadership-transfer.js';
 import { fingerprintState } from './fingerprint.js';
-import { becomeFollower } from './follower.js';
-import { onInDoubt } from './follower-repair.js';
-import { onInstallSnapshot, onSnapshotWritten } from './install-snapshot.js';
-import { assignUid, onLeaderTimeout, propose } from './leader.js';
-import { onLeaderDown } from './leader-down.js';
-import { stateWith } from './leader-state.js';
-import { followTransfer, transfer } from './leadership-transfer.js';
-import { cancelChange, changeMembers, settleMembership } from './membership-change.js';
+import { isOfOtherCluster } from './membership/cluster-uid.js';
+import { cancelChange, changeMembers, settleMembership } from './membership/membership-change.js';
+import { memberOf } from './membership/quorum.js';
 import type {
   AppendEntries,
   AppendEntriesResult,
@@ -62,8 +54,11 @@ import type {
   RaftMessage,
   TimeoutNow,
 } from './message.js';
-import { markRepaired, type Progress } from './progress.js';
-import { memberOf } from './quorum.js';
+import { onAppendEntries } from './replication/append-entries.js';
+import { answerUnknown, applyBacklogOf, applyCommitted, learnCommit } from './replication/commit.js';
+import { recordSizeLimit } from './replication/entry-size-limit.js';
+import { onInDoubt } from './replication/follower-repair.js';
+import { markRepaired, type Progress } from './replication/progress.js';
 import {
   answerReady,
   confirmReads,
@@ -76,14 +71,25 @@ import {
   refuseReadIndex,
   requestReadIndex,
   wantsRound,
-} from './reads.js';
-import { nextHeartbeatAt, onAppendResult, onPeerResponse, replicate, sendHeartbeats } from './replication.js';
+} from './replication/reads.js';
+import {
+  nextHeartbeatAt,
+  onAppendResult,
+  onPeerResponse,
+  replicate,
+  sendHeartbeats,
+} from './replication/replication.js';
 import { acknowledge, send } from './send.js';
-import { onInstallSnapshotResult, onSnapshotRead } from './snapshots.js';
+import { onSnapshotted, removeOutdated, takeSnapshot } from './snapshots/compaction.js';
+import { onInstallSnapshot, onSnapshotWritten } from './snapshots/install-snapshot.js';
+import { onInstallSnapshotResult, onSnapshotRead } from './snapshots/snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
+import { sendAfterPersist } from './storage/after-persist.js';
+import { maybeFinishRepair, onDoubtResult } from './storage/corruption-recovery.js';
+import { onPersisted, onRefused, persistChanges, retryRefused } from './storage/durability.js';
 import type { RaftTypes } from './types.js';
-import { recordVersion, settleVersion } from './upgrading.js';
-import { applyWriteVersion } from './version.js';
+import { recordVersion, settleVersion } from './upgrades/upgrading.js';
+import { applyWriteVersion } from './upgrades/version.js';
 
 /**
  * One Raft node as a deterministic state machine without I/O. Each step consumes an input and returns outputs for a

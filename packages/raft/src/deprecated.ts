@@ -1,6 +1,6 @@
 /** Deprecated names of the main entry point. */
-import { advertisedAddress, checkAddresses, isLocalAddress } from './addresses.js';
-import type { RecoveryResult } from './disaster-recovery.js';
+import { advertisedAddress, checkAddresses, isLocalAddress } from './membership/addresses.js';
+import type { RecoveryResult } from './storage/disaster-recovery.js';
 import type { RaftTypes } from './types.js';
 
 /** @deprecated Use {@link RaftTypes}. */

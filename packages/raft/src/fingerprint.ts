@@ -28,15 +28,15 @@ import {
   unordered,
 } from '@dsys/core/fingerprint';
 import type { StoredRecord } from '@dsys/wal';
-import { isPaceMoot } from './catch-up-throttle.js';
 import { decodeConfiguration } from './codec/configuration.js';
-import type { Configuration } from './configuration.js';
-import type { LogEntry } from './entry.js';
-import type { Leading } from './leader-state.js';
+import type { Leading } from './election/leader-state.js';
+import type { Configuration } from './membership/configuration.js';
 import type { RaftMessage } from './message.js';
-import type { Progress } from './progress.js';
-import { type ReadsRecords, replay, THIS_RELEASE } from './replay.js';
+import { isPaceMoot } from './replication/catch-up-throttle.js';
+import type { LogEntry } from './replication/entry.js';
+import type { Progress } from './replication/progress.js';
 import type { RaftState } from './state.js';
+import { type ReadsRecords, replay, THIS_RELEASE } from './storage/replay.js';
 
 /** Gives the rules for nested fields access to the whole state. */
 interface StateContext extends Context {

@@ -21,27 +21,15 @@ export {
   sessionMachine,
   withSessions,
 } from '@dsys/core/sessions';
-export { advertisedAddress, checkAddresses, isLocalAddress } from './addresses.js';
-export { type Backup, encodeBackupHead, openBackup, WrongBackup } from './backup.js';
-export type { Pace } from './catch-up-throttle.js';
 export { decodeConfiguration, encodeConfiguration } from './codec/configuration.js';
 export { decodeMessage, encodeMessage } from './codec/messages.js';
 export { decodeRecord, encodeRecords } from './codec/records.js';
-export type { Configuration, Member } from './configuration.js';
 export { RaftCore } from './core.js';
-export type { Doubt } from './corruption-recovery.js';
 export { addressTrouble, isOwnMachine, type RaftWords, type Survived, toldAddress } from './deprecated.js';
-export {
-  DamagedSurvivor,
-  type RecoveryResult,
-  recoverFromSurvivor,
-  type SurvivorOptions,
-} from './disaster-recovery.js';
-export { type DiskState, readDisk } from './disk.js';
-export type { EntryKind, LogEntry } from './entry.js';
-export type { Leading } from './leader-state.js';
-export type { LogBase, RaftLog } from './log.js';
-export type { Target } from './membership-plan.js';
+export type { Leading } from './election/leader-state.js';
+export { advertisedAddress, checkAddresses, isLocalAddress } from './membership/addresses.js';
+export type { Configuration, Member } from './membership/configuration.js';
+export type { Target } from './membership/membership-plan.js';
 export type {
   AppendEntries,
   AppendEntriesResult,
@@ -59,12 +47,13 @@ export type {
   Vote,
 } from './message.js';
 export type { RaftGroup, RaftOptions, Settings, TuningOptions } from './options.js';
-export type { Progress } from './progress.js';
 export { raft } from './protocol.js';
-export type { Identity, RaftRecord } from './record.js';
-export { MissingSnapshot, WrongDisk } from './recover.js';
-export { ImpossibleLog, type Mark, NewerDisk } from './replay.js';
-export type { SnapshotPoint } from './snapshot-point.js';
+export type { Pace } from './replication/catch-up-throttle.js';
+export type { EntryKind, LogEntry } from './replication/entry.js';
+export type { LogBase, RaftLog } from './replication/log.js';
+export type { Progress } from './replication/progress.js';
+export { type Backup, encodeBackupHead, openBackup, WrongBackup } from './snapshots/backup.js';
+export type { SnapshotPoint } from './snapshots/snapshot-point.js';
 export type {
   CatchUp,
   Change,
@@ -79,5 +68,16 @@ export type {
   Transfer,
   Waiting,
 } from './state.js';
+export type { Doubt } from './storage/corruption-recovery.js';
+export {
+  DamagedSurvivor,
+  type RecoveryResult,
+  recoverFromSurvivor,
+  type SurvivorOptions,
+} from './storage/disaster-recovery.js';
+export { type DiskState, readDisk } from './storage/disk.js';
+export type { Identity, RaftRecord } from './storage/record.js';
+export { MissingSnapshot, WrongDisk } from './storage/recover.js';
+export { ImpossibleLog, type Mark, NewerDisk } from './storage/replay.js';
 export type { RaftAnswer, RaftEvent, RaftInput, RaftTypes, Refused, Role } from './types.js';
-export type { Version, VersionAt } from './version.js';
+export type { Version, VersionAt } from './upgrades/version.js';

@@ -2,9 +2,9 @@ import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, 
 import { checkInteger } from '@dsys/codec/schema';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { checkNodeId } from '@dsys/transport';
-import { MAX_CLUSTER_UID } from './cluster-uid.js';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';
-import { type Configuration, configurationFault, type Member } from './configuration.js';
+import { MAX_CLUSTER_UID } from './membership/cluster-uid.js';
+import { type Configuration, configurationFault, type Member } from './membership/configuration.js';
 
 /** The maximum election timeout: one day. This keeps sums of times far below 2^53. */
 const MAX_TIMEOUT_MS = 86_400_000;

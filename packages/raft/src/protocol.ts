@@ -3,7 +3,7 @@ import { incrementalRecovery, type Protocol, suspendResumeHooks } from '@dsys/co
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup } from './options.js';
-import { recovering } from './recover.js';
+import { recovering } from './storage/recover.js';
 import type { RaftTypes } from './types.js';
 
 /**

@@ -6,16 +6,16 @@ import type { Output, Random, Ref } from '@dsys/core';
 import type { Receiving as ReceivingOf, Sending as SendingOf } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { Configuration } from './configuration.js';
-import type { Doubt } from './corruption-recovery.js';
-import type { Leading } from './leader-state.js';
-import type { RaftLog } from './log.js';
+import type { Leading } from './election/leader-state.js';
+import type { Configuration } from './membership/configuration.js';
 import type { Settings } from './options.js';
-import type { Identity } from './record.js';
-import type { Mark } from './replay.js';
-import type { SnapshotPoint } from './snapshot-point.js';
+import type { RaftLog } from './replication/log.js';
+import type { SnapshotPoint } from './snapshots/snapshot-point.js';
+import type { Doubt } from './storage/corruption-recovery.js';
+import type { Identity } from './storage/record.js';
+import type { Mark } from './storage/replay.js';
 import type { RaftTypes, Role } from './types.js';
-import type { VersionAt } from './version.js';
+import type { VersionAt } from './upgrades/version.js';
 
 /** The outputs of a step. */
 export type Outputs = Output<RaftTypes>[];

@@ -1,10 +1,10 @@
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Configuration } from './configuration.js';
-import type { Target } from './membership-plan.js';
+import type { Configuration } from './membership/configuration.js';
+import type { Target } from './membership/membership-plan.js';
 import type { RaftMessage } from './message.js';
 import type { RaftOptions } from './options.js';
-import type { RaftRecord } from './record.js';
+import type { RaftRecord } from './storage/record.js';
 
 /** The request is invalid and had no effect. */
 export interface Refused {

@@ -2,8 +2,8 @@
  * Two clusters with the same name (G2): how the UID distinguishes them, and how a node behaves before it knows the UID.
  */
 import { describe, expect, test } from 'vitest';
-import { roundBefore, uidInRound } from '../src/cluster-uid.js';
 import type { RaftOptions } from '../src/index.js';
+import { roundBefore, uidInRound } from '../src/membership/cluster-uid.js';
 import { Harness, members } from './harness.js';
 
 /** Nodes that are bootstrapped individually, each with its own member list and UID. */

@@ -3,10 +3,10 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as driver from '../src/driver/index.js';
+import * as rehearsal from '../src/entry-points/rehearsal.js';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import * as main from '../src/index.js';
 import { withDefaults } from '../src/options.js';
-import * as rehearsal from '../src/rehearsal.js';
-import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 
 afterEach(() => vi.restoreAllMocks());
 

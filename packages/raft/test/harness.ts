@@ -1,6 +1,7 @@
 /** The scenario harness for Raft. */
 import type { Output, Protocol } from '@dsys/core';
 import { type Envelope as AnyEnvelope, type Filter, Scenario } from '@dsys/scenario-kit';
+import { mockUpgrade } from '../src/entry-points/upgrade-testing.js';
 import {
   decodeRecord,
   type Member,
@@ -11,7 +12,6 @@ import {
   type RaftTypes,
   raft,
 } from '../src/index.js';
-import { mockUpgrade } from '../src/upgrade-testing.js';
 
 const GROUP = { cluster: 'test' };
 /** This release. */

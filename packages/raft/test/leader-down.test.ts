@@ -1,7 +1,7 @@
 /** The leader-down hint. n1 leads, and the election timeout is 100 ms. */
 import { expect, test } from 'vitest';
+import { leaseFreeTermOf } from '../src/election/leader-down.js';
 import type { RaftOptions } from '../src/index.js';
-import { leaseFreeTermOf } from '../src/leader-down.js';
 import { Harness } from './harness.js';
 
 const FOLLOWERS = ['n2', 'n3'];

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogEntry } from '../src/index.js';
-import { RaftLog, sizeOf } from '../src/log.js';
+import { RaftLog, sizeOf } from '../src/replication/log.js';
 
 /** A simple reference implementation: a list of entries after an index. */
 class Plain {

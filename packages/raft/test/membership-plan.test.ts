@@ -2,8 +2,8 @@
 import type { Configuration, Member } from '@dsys/raft';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { configurationFault } from '../src/configuration.js';
-import { checkTarget, leaveJoint, nextStep } from '../src/membership-plan.js';
+import { configurationFault } from '../src/membership/configuration.js';
+import { checkTarget, leaveJoint, nextStep } from '../src/membership/membership-plan.js';
 import { member } from './samples.js';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];

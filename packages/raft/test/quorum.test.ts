@@ -1,7 +1,7 @@
 import type { Configuration } from '@dsys/raft';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { allMembers, hasQuorum, isVoter, majority, memberOf, quorumIndex } from '../src/quorum.js';
+import { allMembers, hasQuorum, isVoter, majority, memberOf, quorumIndex } from '../src/membership/quorum.js';
 import { member } from './samples.js';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];

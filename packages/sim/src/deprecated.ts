@@ -4,14 +4,14 @@ import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceSer
 import type { ProfileInputs } from './batch/fault-kinds.js';
 import { type TestSourceOptions, toTestSource } from './batch/ready-test.js';
 import { MINIMUM_ACTIVITY, type MinimumActivity } from './batch/seed-report.js';
-import type { DiskFault } from './disk-faults.js';
-import type { PendingOperation } from './operations.js';
-import { NO_FAULTS } from './profile.js';
-import type { PendingWork } from './scheduled.js';
+import type { DiskFault } from './faults/disk-faults.js';
+import { NO_FAULTS } from './faults/profile.js';
+import type { OutgoingFrame } from './faults/tamper.js';
+import type { TraceFormatters } from './runs/trace.js';
+import type { PendingWork } from './scheduler/scheduled.js';
 import type { ServiceTraceFormatters } from './services/trace.js';
-import type { NodeCallbacks } from './sim-node.js';
-import type { OutgoingFrame } from './tamper.js';
-import type { TraceFormatters } from './trace.js';
+import type { PendingOperation } from './world/operations.js';
+import type { NodeCallbacks } from './world/sim-node.js';
 
 /** @deprecated Use {@link reproduceSeed}. */
 export const catchSeed: typeof reproduceSeed = reproduceSeed;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { named, parseAction, type SimAction } from './action.js';
+
 export { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './batch/catch-seed.js';
 export { faultKinds, hasKind, type ProfileInputs, profileAlone, profileNamed } from './batch/fault-kinds.js';
 export { type TestSourceOptions, toTestSource } from './batch/ready-test.js';
@@ -33,7 +33,9 @@ export {
   systemNamed,
   variantOfRun,
 } from './batch/system-module.js';
-export type { Budget } from './budget.js';
+export type { HistoryEvent } from './checking/history.js';
+export type { Monitor, Observer, Report, WorldEvent } from './checking/monitor.js';
+export { describeInvariant, JUDGED } from './checking/violation.js';
 export {
   type Asked,
   type CatchOptions,
@@ -53,17 +55,11 @@ export {
   type Show,
   type Surroundings,
 } from './deprecated.js';
-export { Digest, digestOf } from './digest.js';
-export type { DiskFault } from './disk-faults.js';
-export { garbled } from './garble.js';
-export type { WorldGuard } from './guard.js';
-export type { HistoryEvent } from './history.js';
-export { type Bandwidth, Links } from './links.js';
-export { type Machine, noMachine } from './machine.js';
-export type { Monitor, Observer, Report, WorldEvent } from './monitor.js';
-export { type Frame, Network, type NetworkKind } from './network.js';
-export type { PendingOperation } from './operations.js';
-export { drawProfile, NO_FAULTS, type Profile, type Range, type Recurring, type Tolerated } from './profile.js';
+export type { DiskFault } from './faults/disk-faults.js';
+export { garbled } from './faults/garble.js';
+export { drawProfile, NO_FAULTS, type Profile, type Range, type Recurring, type Tolerated } from './faults/profile.js';
+export type { OutgoingFrame, Tamper } from './faults/tamper.js';
+export { Digest, digestOf } from './runs/digest.js';
 export {
   parseRun,
   type Replayable,
@@ -74,8 +70,13 @@ export {
   type RunOptions,
   replay,
   runOf,
-} from './run.js';
-export type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduled.js';
+} from './runs/run.js';
+export { type Shrinkable, type ShrinkOptions, shrink } from './runs/shrink.js';
+export { type Traceable, type TraceEvent, type TraceFormatters, Tracer, traceOf } from './runs/trace.js';
+export { shiviz, type TranscriptOptions, transcript, transcriptOf } from './runs/transcript.js';
+export type { VectorClock } from './runs/vector-clocks.js';
+export { type Bandwidth, Links } from './scheduler/links.js';
+export type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduler/scheduled.js';
 export type { ServiceClock, SleepOptions, Timer } from './services/clock.js';
 export { ServiceNode } from './services/node.js';
 export type { RunRequest, ServiceRun } from './services/run-control.js';
@@ -97,17 +98,17 @@ export type {
 } from './services/system.js';
 export { type ServiceTraceFormatters, traceOfService } from './services/trace.js';
 export { type ServiceWatcher, ServiceWorld, type ServiceWorldOptions } from './services/world.js';
-export { type Shrinkable, type ShrinkOptions, shrink } from './shrink.js';
-export { type NodeCallbacks, SimNode } from './sim-node.js';
 export type { Settings, SimulateOptions } from './simulate-options.js';
 export { Simulation, simulate } from './simulation.js';
 export type { SimulationResult, TimedAction } from './simulation-result.js';
-export type { SnapshotJob } from './snapshot-jobs.js';
 export type { NodeStart, System, Workload } from './system.js';
-export type { OutgoingFrame, Tamper } from './tamper.js';
-export { type Traceable, type TraceEvent, type TraceFormatters, Tracer, traceOf } from './trace.js';
-export { shiviz, type TranscriptOptions, transcript, transcriptOf } from './transcript.js';
-export type { VectorClock } from './vector-clocks.js';
-export { describeInvariant, JUDGED } from './violation.js';
-export type { Watcher } from './watcher.js';
-export { World, type WorldOptions } from './world.js';
+export { named, parseAction, type SimAction } from './world/action.js';
+export type { Budget } from './world/budget.js';
+export type { WorldGuard } from './world/guard.js';
+export { type Machine, noMachine } from './world/machine.js';
+export { type Frame, Network, type NetworkKind } from './world/network.js';
+export type { PendingOperation } from './world/operations.js';
+export { type NodeCallbacks, SimNode } from './world/sim-node.js';
+export type { SnapshotJob } from './world/snapshot-jobs.js';
+export type { Watcher } from './world/watcher.js';
+export { World, type WorldOptions } from './world/world.js';

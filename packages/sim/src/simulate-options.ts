@@ -1,5 +1,5 @@
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { Profile, Tolerated } from './profile.js';
+import type { Profile, Tolerated } from './faults/profile.js';
 
 /** Options of {@link simulate}. Times are in microseconds of virtual time. */
 export interface SimulateOptions {

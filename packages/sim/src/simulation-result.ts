@@ -1,8 +1,8 @@
 import type { Violation } from '@dsys/core';
-import type { SimAction } from './action.js';
-import type { HistoryEvent } from './history.js';
-import type { Profile } from './profile.js';
-import type { RunOptions } from './run.js';
+import type { HistoryEvent } from './checking/history.js';
+import type { Profile } from './faults/profile.js';
+import type { RunOptions } from './runs/run.js';
+import type { SimAction } from './world/action.js';
 
 /** The result of one seed. */
 export interface SimulationResult {

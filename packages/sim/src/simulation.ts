@@ -1,11 +1,11 @@
 /** Synchronous simulation of protocol cores. */
 import type { ProtocolTypes } from '@dsys/core';
-import { Schedule } from './schedule.js';
-import type { SimNode } from './sim-node.js';
+import { Schedule } from './scheduler/schedule.js';
 import type { SimulateOptions } from './simulate-options.js';
 import type { SimulationResult } from './simulation-result.js';
 import type { System } from './system.js';
-import { World } from './world.js';
+import type { SimNode } from './world/sim-node.js';
+import { World } from './world/world.js';
 
 /**
  * Simulates a system with one seed. An invariant violation is returned in the result and is not thrown.

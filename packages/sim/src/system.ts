@@ -1,11 +1,11 @@
 import type { Answer, Input, Protocol, Random, Ref, Vocabulary } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import type { WorldGuard } from './guard.js';
-import type { Machine } from './machine.js';
-import type { Monitor } from './monitor.js';
-import type { Tamper } from './tamper.js';
-import type { World } from './world.js';
+import type { Monitor } from './checking/monitor.js';
+import type { Tamper } from './faults/tamper.js';
+import type { WorldGuard } from './world/guard.js';
+import type { Machine } from './world/machine.js';
+import type { World } from './world/world.js';
 
 /** Describes how to simulate a protocol: its nodes, client workload and invariants. */
 export interface System<V extends Vocabulary, Op = unknown> {

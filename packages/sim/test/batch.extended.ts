@@ -5,7 +5,7 @@ import {
   options as pingOptions,
   show,
   variants,
-} from '../../../examples/ping-counter/system.js';
+} from '../../../examples/advanced/ping-counter/system.js';
 import {
   faultKinds,
   hasKind,

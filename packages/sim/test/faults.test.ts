@@ -18,7 +18,7 @@ import {
   simulate,
   type Tamper,
 } from '../src/index.js';
-import { replayActions } from '../src/run.js';
+import { replayActions } from '../src/runs/run.js';
 import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
 import { scriptedSystem } from './scripted.js';
 

@@ -60,7 +60,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S36',
     sentence: 'Frames sent before a crash reach the restarted node.',
-    file: 'src/network.ts',
+    file: 'src/world/network.ts',
     find: 'if (frame.to === to) this.drop(frame.id);',
     replace: 'if (frame.to === "") this.drop(frame.id);',
     killedBy: SERVICE,
@@ -100,7 +100,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S41',
     sentence: 'A decoder may throw any error.',
-    file: 'src/sim-node.ts',
+    file: 'src/world/sim-node.ts',
     find: '      this.failed(unreadable(error));\n',
     replace: '',
     killedBy: FAULTS,
@@ -108,7 +108,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S42',
     sentence: 'The queue of a bandwidth-limited link is unbounded.',
-    file: 'src/links.ts',
+    file: 'src/scheduler/links.ts',
     find: '+ byteCount > queueBytes) return null;',
     replace: '+ byteCount > 1e9) return null;',
     killedBy: FAULTS,
@@ -116,7 +116,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S43',
     sentence: 'Any node may lose its disk.',
-    file: 'src/faults.ts',
+    file: 'src/faults/faults.ts',
     find: 'this.victims.slice(0, damage?.nodes ?? 0)',
     replace: 'this.victims.slice(damage === null ? 1 : 0)',
     killedBy: FAULTS,
@@ -124,7 +124,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S44',
     sentence: 'A paused node never crashes.',
-    file: 'src/faults.ts',
+    file: 'src/faults/faults.ts',
     find: "const node = this.some(random, ({ isUp, state }) => isUp || state === 'paused');\n    return node !== null && this.crashFor",
     replace: 'const node = this.someUp(random);\n    return node !== null && this.crashFor',
     killedBy: FAULTS,
@@ -132,7 +132,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S45',
     sentence: 'Frames are corrupted although corruption is not tolerated.',
-    file: 'src/profile.ts',
+    file: 'src/faults/profile.ts',
     find: 'return chance(draws, 0.3) && garbled ? often : 0;',
     replace: 'return chance(draws, 0.3) ? often : 0;',
     killedBy: FAULTS,
@@ -140,7 +140,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S46',
     sentence: 'Tampered frames are not counted.',
-    file: 'src/tamper.ts',
+    file: 'src/faults/tamper.ts',
     find: 'if (out.length !== 1 || out[0] !== said) this.count++;',
     replace: '',
     killedBy: FAULTS,

@@ -11,7 +11,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S1',
     sentence: 'A pending flush always survives a crash.',
-    file: 'src/sim-node.ts',
+    file: 'src/world/sim-node.ts',
     find: 'this.disk.crash({ survivors, snapshotsSurvive });',
     replace: 'this.disk.crash({ survivors: this.disk.inFlight, snapshotsSurvive });',
     killedBy: WORLD,
@@ -19,7 +19,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S2',
     sentence: 'A fork shares its nodes with its origin.',
-    file: 'src/world.ts',
+    file: 'src/world/world.ts',
     find: 'if (this.owned.size === this.nodes.size || this.owned.has(id)) return node;',
     replace: 'if (id !== "") return node;',
     killedBy: WORLD,
@@ -27,7 +27,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S3',
     sentence: 'The origin of a fork modifies shared nodes in place.',
-    file: 'src/world.ts',
+    file: 'src/world/world.ts',
     find: 'else this.owned.clear();',
     replace: '',
     killedBy: WORLD,
@@ -35,7 +35,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S4',
     sentence: 'A fork and its origin have one set of monitors.',
-    file: 'src/world.ts',
+    file: 'src/world/world.ts',
     find: 'this.verdict = from.verdict.clone();',
     replace: 'this.verdict = from.verdict;',
     killedBy: WORLD,
@@ -43,7 +43,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S5',
     sentence: 'The fingerprint omits the disk contents.',
-    file: 'src/sim-node.ts',
+    file: 'src/world/sim-node.ts',
     find: 'const disk = `${stored}${snapshots',
     replace: 'const disk = `${snapshots',
     killedBy: WORLD,
@@ -51,7 +51,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S6',
     sentence: 'Cached fingerprints are not invalidated.',
-    file: 'src/sim-node.ts',
+    file: 'src/world/sim-node.ts',
     find: '  changed(): void {\n    this.known = null;',
     replace: '  changed(): void {',
     killedBy: WORLD,
@@ -59,7 +59,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S7',
     sentence: 'Frames are not re-sorted after renaming.',
-    file: 'src/world.ts',
+    file: 'src/world/world.ts',
     find: 'for (const list of [nodes, frames, cuts]) list.sort();',
     replace: 'for (const list of [nodes, cuts]) list.sort();',
     killedBy: WORLD,
@@ -67,7 +67,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S8',
     sentence: 'Two frames with the same digest are merged.',
-    file: 'src/network.ts',
+    file: 'src/world/network.ts',
     find: 'if (isEqual(this.frames.get(id)!.bytes, bytes)) return null;',
     replace: 'return null;',
     killedBy: ['test/network.test.ts'],
@@ -75,7 +75,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S9',
     sentence: 'The event queue breaks ties arbitrarily.',
-    file: 'src/event-queue.ts',
+    file: 'src/scheduler/event-queue.ts',
     find: 'at < otherAt || (at === otherAt && order < otherOrder);',
     replace: 'at < otherAt || (at === otherAt && order > otherOrder);',
     killedBy: ['test/event-queue.test.ts'],
@@ -83,7 +83,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S10',
     sentence: 'Faults draw from the stream of the network.',
-    file: 'src/schedule.ts',
+    file: 'src/scheduler/schedule.ts',
     find: "random: split(root, 'faults'),",
     replace: "random: this.wire['random'],",
     killedBy: SIMULATION,
@@ -91,7 +91,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S11',
     sentence: 'Work started before a crash completes after the restart.',
-    file: 'src/node-lifecycle.ts',
+    file: 'src/scheduler/node-lifecycle.ts',
     find: 'life.crashes++;',
     replace: '',
     killedBy: SIMULATION,
@@ -99,7 +99,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S12',
     sentence: 'Faults continue in the recovery phase.',
-    file: 'src/schedule.ts',
+    file: 'src/scheduler/schedule.ts',
     find: 'if (!this.isPeaceful) due.run();',
     replace: 'due.run();',
     killedBy: SIMULATION,
@@ -107,7 +107,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S13',
     sentence: 'A disk failure in the recovery phase keeps the node down.',
-    file: 'src/faults.ts',
+    file: 'src/faults/faults.ts',
     find: 'repair(10_000,',
     replace: 'this.options.later(10_000,',
     killedBy: SIMULATION,
@@ -115,7 +115,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S14',
     sentence: 'A client that timed out reuses its process ID.',
-    file: 'src/client-pool.ts',
+    file: 'src/scheduler/client-pool.ts',
     find: 'client.at = null;\n    this.rename(place);\n    return true;',
     replace: 'client.at = null;\n    return true;',
     killedBy: SIMULATION,
@@ -123,7 +123,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S15',
     sentence: 'Shrinking accepts a run that violates a different invariant.',
-    file: 'src/shrink.ts',
+    file: 'src/runs/shrink.ts',
     find: 'if (violation?.invariant !== this.invariant) return false;',
     replace: 'if (violation === null) return false;',
     killedBy: SHRINK,
@@ -131,7 +131,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S16',
     sentence: 'Shrinking stops at pairs.',
-    file: 'src/shrink.ts',
+    file: 'src/runs/shrink.ts',
     find: 'while (size >= 1 &&',
     replace: 'while (size >= 2 &&',
     killedBy: SHRINK,
@@ -139,7 +139,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S17',
     sentence: 'A clock is woken a millisecond late.',
-    file: 'src/skew.ts',
+    file: 'src/faults/skew.ts',
     find: 'while (localUs(skew, us) < ms * 1000) us++;',
     replace: 'while (localUs(skew, us) < ms * 1000 + 1000) us++;',
     killedBy: WORLD,
@@ -147,7 +147,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S18',
     sentence: 'Computing a fingerprint detects corruption before the disk is opened.',
-    file: 'src/sim-node.ts',
+    file: 'src/world/sim-node.ts',
     find: 'this.disk.inspect()',
     replace: 'this.disk.load().records',
     killedBy: WORLD,
@@ -155,7 +155,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S19',
     sentence: 'A run of another version is read.',
-    file: 'src/run.ts',
+    file: 'src/runs/run.ts',
     find: 'if (version !== RUN_VERSION)',
     replace: 'if (version === undefined)',
     killedBy: ['test/run.test.ts'],
@@ -163,7 +163,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S20',
     sentence: 'A profile that is called harsh is mild.',
-    file: 'src/profile.ts',
+    file: 'src/faults/profile.ts',
     find: 'const isHarsh = below(random, 3) > 0;',
     replace: 'const isHarsh = below(random, 3) > 1;',
     killedBy: SIMULATION,
@@ -171,7 +171,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S21',
     sentence: 'The fingerprint omits pending operations.',
-    file: 'src/world.ts',
+    file: 'src/world/world.ts',
     find: '      this.ledger.fingerprint(name),\n',
     replace: '',
     killedBy: WORLD,
@@ -195,7 +195,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'S24',
     sentence: 'A message does not carry its vector clock.',
-    file: 'src/vector-clocks.ts',
+    file: 'src/runs/vector-clocks.ts',
     find: 'clock[id] = Math.max(count, clock[id] ?? 0);',
     replace: 'clock[id] = Math.max(0, clock[id] ?? 0);',
     killedBy: ['test/trace.test.ts'],

@@ -1,6 +1,6 @@
 /** Test helpers for the ping counter example. */
-import { PING_DEFAULTS, type PingWords } from '../../../examples/ping-counter/protocol.js';
-import { forgetful, hasty, pingSystem } from '../../../examples/ping-counter/system.js';
+import { PING_DEFAULTS, type PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
+import { forgetful, hasty, pingSystem } from '../../../examples/advanced/ping-counter/system.js';
 import { parseAction, World, type WorldOptions } from '../src/index.js';
 
 /** A version with fixed timeouts, for scripted tests. */

@@ -9,7 +9,7 @@ import {
   shrink,
   simulate,
 } from '../src/index.js';
-import { replayActions } from '../src/run.js';
+import { replayActions } from '../src/runs/run.js';
 import { randomPings } from './pings.js';
 import { OPTIONS } from './systems/all.js';
 import { paxosWithoutPromise } from './systems/paxos.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import type { PingWords } from '../../../examples/ping-counter/protocol.js';
+import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
 import {
   drawProfile,
   type Monitor,
@@ -13,7 +13,7 @@ import {
   Simulation,
   simulate,
 } from '../src/index.js';
-import { replayActions } from '../src/run.js';
+import { replayActions } from '../src/runs/run.js';
 import { hastyPings, randomPings } from './pings.js';
 import { allHold, seeds } from './seeds.js';
 import { hashes, TRACE_SEEDS } from './traces.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { PingWords } from '../../../examples/ping-counter/protocol.js';
-import { show } from '../../../examples/ping-counter/system.js';
+import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
+import { show } from '../../../examples/advanced/ping-counter/system.js';
 import {
   parseAction,
   type Run,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { multiPaxosStore, quorumStore, raftStore } from '../../../examples/classify/stores.js';
-import { systemOf } from '../../../examples/two-phase-commit/plain.js';
+import { multiPaxosStore, quorumStore, raftStore } from '../../../examples/testing/classify/stores.js';
+import { systemOf } from '../../../examples/testing/two-phase-commit/plain.js';
 import { classify, runStoreScenario } from '../src/index.js';
 import { hasty, lagging, losing, storeOf } from './odd-stores.js';
 

@@ -14,7 +14,7 @@ export const api: Check = {
     const built: Member[] = [];
     for (const member of readMembers(root).filter(({ kind }) => kind === 'library')) {
       const missing = missingDeclarations(member);
-      const todo = 'make `build` write it: the entry in tsup.config.ts and "types" in package.json must agree';
+      const todo = 'make "types" in package.json match the path of its source below src';
       for (const specifier of missing) {
         findings.push({ at: `${member.folder}/package.json`, what: `${specifier} has no declarations in dist`, todo });
       }

@@ -4,7 +4,7 @@
  */
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Mutant } from '../../../tests/mutation-kit/src/mutation-tests.js';
+import type { Mutant } from '../../../tests/kits/mutation-kit/src/mutation-tests.js';
 import type { Finding } from '../check.js';
 import type { Repository } from '../workspace.js';
 

@@ -1,13 +1,13 @@
-/** A cluster of `examples/lin-kv` processes, with helpers for startup, leader discovery and catch-up. */
+/** A cluster of `examples/advanced/lin-kv` processes, with helpers for startup, leader discovery and catch-up. */
 import { fileURLToPath } from 'node:url';
 import type { CasRegisterStatus, MultiPaxosStatus } from '@dsys/paxos/driver';
 import type { RaftStatus } from '@dsys/raft/driver';
-import { Client } from '../../../examples/lin-kv/client.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.js';
 import { Cluster, sleep, until } from '../src/index.js';
 
-export const PROGRAM: string = fileURLToPath(new URL('../../../examples/lin-kv/main.ts', import.meta.url));
+export const PROGRAM: string = fileURLToPath(new URL('../../../examples/advanced/lin-kv/main.ts', import.meta.url));
 
-/** A protocol of `examples/lin-kv`. */
+/** A protocol of `examples/advanced/lin-kv`. */
 export type Protocol = 'raft' | 'multi-paxos' | 'caspaxos';
 
 /** The status fields common to Raft and Multi-Paxos, plus the protocol-specific ones. */

@@ -1,4 +1,4 @@
-/** Runs `examples/lin-kv` processes under continuous load and a sequence of faults. */
+/** Runs `examples/advanced/lin-kv` processes under continuous load and a sequence of faults. */
 import type { Processes } from '@dsys/chaos/driver';
 import { below, seededRandom, split } from '@dsys/core';
 import { type Faults, judge, MaelstromNetwork, processesOf, RegisterClients, sleep } from '../src/index.js';

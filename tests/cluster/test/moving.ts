@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { certify } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { Client } from '../../../examples/lin-kv/client.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.js';
 import { processesOf } from '../src/index.js';
 import { PROGRAM } from './kv-cluster.js';
 

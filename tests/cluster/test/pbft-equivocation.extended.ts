@@ -1,4 +1,4 @@
-/** Runs `examples/shared-ledger/low-level` as four processes over mutual TLS, under faults. */
+/** Runs `examples/services/shared-ledger/low-level` as four processes over mutual TLS, under faults. */
 import { until } from '../src/index.js';
 import { clusterTest } from './kv-run.js';
 import { withLedger } from './pbft-ledger.js';

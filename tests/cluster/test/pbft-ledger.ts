@@ -1,10 +1,10 @@
-/** Four replicas of `examples/shared-ledger/low-level` in real processes, and two clients that pay each other. */
+/** Four replicas of `examples/services/shared-ledger/low-level` in real processes, and two clients that pay each other. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SigningKey } from '@dsys/pbft/keys';
 import { expect } from 'vitest';
-import { LedgerClient } from '../../../examples/shared-ledger/low-level/client.js';
+import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.js';
 import { Cluster } from '../src/index.js';
 import type { Told } from './pbft-replica.js';
 

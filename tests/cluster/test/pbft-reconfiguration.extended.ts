@@ -1,11 +1,11 @@
-/** Reconfigures `examples/shared-ledger/low-level` as processes over mutual TLS, while two clients keep paying. */
+/** Reconfigures `examples/services/shared-ledger/low-level` as processes over mutual TLS, while two clients keep paying. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ConfigurationChange, Transition } from '@dsys/pbft';
 import { approveChange, SigningKey, verifyHistory } from '@dsys/pbft/keys';
 import { expect } from 'vitest';
-import { LedgerClient } from '../../../examples/shared-ledger/low-level/client.js';
+import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.js';
 import { Cluster, until } from '../src/index.js';
 import { clusterTest } from './kv-run.js';
 import type { Told } from './pbft-replica.js';

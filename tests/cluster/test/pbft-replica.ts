@@ -1,8 +1,8 @@
-/** An `examples/shared-ledger/low-level` replica process. With `lies`, it equivocates whenever it is the primary. */
+/** An `examples/services/shared-ledger/low-level` replica process. With `lies`, it equivocates whenever it is the primary. */
 
 import { readFileSync } from 'node:fs';
 import { SigningKey } from '@dsys/pbft/keys';
-import { type Settings, startReplica } from '../../../examples/shared-ledger/low-level/replica.js';
+import { type Settings, startReplica } from '../../../examples/services/shared-ledger/low-level/replica.js';
 import { twoStories } from './equivocation.js';
 
 /** The settings that the process is given, as JSON. */

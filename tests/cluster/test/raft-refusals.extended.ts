@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Authority } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect } from 'vitest';
-import { Client } from '../../../examples/lin-kv/client.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.js';
 import { processesOf } from '../src/index.js';
 import { PROGRAM } from './kv-cluster.js';
 import { clusterTest } from './kv-run.js';

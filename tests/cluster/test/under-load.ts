@@ -1,4 +1,4 @@
-/** Long runs shared by all protocols of `examples/lin-kv`. */
+/** Long runs shared by all protocols of `examples/advanced/lin-kv`. */
 import { below, seededRandom, split } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { FAULTS } from './faults.js';

@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url';
 import { type Cluster, cluster, type FaultContext, type NodeOptions, type RecordResult } from '@dsys/chaos';
 import { Bundles, ETCD, POSTGRES, type Program, pathOf, testWith } from '@dsys/machine-kit';
 import { test } from 'vitest';
-import { isolateEach, testReads } from '../../../examples/kv-under-faults/reads.js';
-import { testLock } from '../../../examples/paused-lock/scenario.js';
-import { startPostgres, testIsolation } from '../../../examples/postgres-isolation/postgres.js';
+import { isolateEach, testReads } from '../../../examples/testing/kv-under-faults/reads.js';
+import { testLock } from '../../../examples/testing/paused-lock/scenario.js';
+import { startPostgres, testIsolation } from '../../../examples/testing/postgres-isolation/postgres.js';
 import { SERVER, testRedlock, testSentinel } from './chaos-valkey.js';
 
 type Case = readonly [name: string, needs: Program, run: () => Promise<RecordResult>];
@@ -58,7 +58,9 @@ async function crash(synchronousCommit: 'on' | 'off'): Promise<RecordResult> {
 let programs: Bundles | undefined;
 
 function lock(settings: { shouldPause?: boolean; ttlMs?: number }): Promise<RecordResult> {
-  programs ??= new Bundles(fileURLToPath(new URL('../../../examples/paused-lock', import.meta.url)), ['node.ts']);
+  programs ??= new Bundles(fileURLToPath(new URL('../../../examples/testing/paused-lock', import.meta.url)), [
+    'node.ts',
+  ]);
   const service = [process.execPath, ...programs.argv('node.ts')];
   return testLock({ service, mode: 'unfenced', server: pathOf(SERVER), ...settings });
 }

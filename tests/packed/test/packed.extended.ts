@@ -56,7 +56,7 @@ test('published packages are found', () => {
 test('a newer Node.js version is available', (context) => {
   // Without one, packages are still tested on the current version. DSYS_DEMAND=1 requires it.
   if (NEWER.length === 0 && process.env['DSYS_DEMAND'] !== '1')
-    context.skip('tests/machine-kit/src/nodes.ts says how to get one');
+    context.skip('tests/kits/machine-kit/src/nodes.ts says how to get one');
   expect(NEWER).not.toEqual([]);
 });
 

@@ -10,7 +10,7 @@ export const NEWEST: Node = NEWER.at(-1) ?? HERE;
 /** Whether those programs can run. With `DSYS_DEMAND=1`, the skipped test below fails the run. */
 export function hasRecentNode(): boolean {
   const isRecent = NEWEST !== HERE || Number.parseInt(process.versions.node, 10) >= 24;
-  if (!isRecent) test.skip('needs Node.js 24 or later'); // tests/machine-kit/src/nodes.ts says how to get it.
+  if (!isRecent) test.skip('needs Node.js 24 or later'); // tests/kits/machine-kit/src/nodes.ts says how to get it.
   return isRecent;
 }
 

@@ -11,7 +11,7 @@ import { PbftClient } from '@dsys/pbft/clients';
 import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { encode, Store } from '../../../examples/http-kv/store.js';
+import { encode, Store } from '../../../examples/advanced/http-kv/store.js';
 import {
   ADDED_CLIENT_KEY,
   addressesOf,

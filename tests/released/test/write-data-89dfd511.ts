@@ -12,7 +12,7 @@ import { answerClients, PbftNode } from '@dsys/pbft/driver';
 import { QuorumNode } from '@dsys/quorum/driver';
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { encode, Store } from '../../../examples/http-kv/store.js';
+import { encode, Store } from '../../../examples/advanced/http-kv/store.js';
 import {
   bytes,
   CLIENT_KEYS,

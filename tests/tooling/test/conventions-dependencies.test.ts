@@ -165,7 +165,7 @@ describe('imports', () => {
   });
 
   test('its tests may run on an example, its sources may not', () => {
-    const line = "import { pingCounter } from '../../../examples/ping-counter/protocol.js';";
+    const line = "import { pingCounter } from '../../../examples/advanced/ping-counter/protocol.js';";
     expect(importing('core', 'test/world.ts', line)).toEqual([]);
     expect(importing('core', 'src/world.ts', line)[0]).toContain('from outside packages/core');
   });

@@ -213,7 +213,7 @@ describe('npm run tarballs', () => {
 
   test('without a full install, installs only the build tools and the named packages', async () => {
     expect(await installOf(['tsx'], 'tarballs', 'out', 'hashring', '@dsys/cli')).toContain(
-      '--filter=dsys --filter=@dsys/build-tools --filter=@dsys/hashring... --filter=@dsys/cli... --filter=!./tests/* ',
+      '--filter=dsys --filter=@dsys/build-tools --filter=@dsys/hashring... --filter=@dsys/cli... --filter=!./tests/** ',
     );
   });
 

@@ -4,7 +4,7 @@ import type { State } from './state.js';
 export function codeFor({ r, w, steps }: State): string {
   return [
     "import { runStoreScenario } from '@dsys/theorems';",
-    '// One register in each store, 20 lines: examples/classify/stores.ts',
+    '// One register in each store, 20 lines: examples/testing/classify/stores.ts',
     "import { quorumStore, raftStore } from './stores.js';",
     '',
     `const steps = [${steps.length === 0 ? '' : '\n'}${steps.map((step) => `  ${lineOf(step)},\n`).join('')}];`,

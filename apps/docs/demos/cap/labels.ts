@@ -13,7 +13,7 @@ export interface Label {
 const request = (label: string): Label => ({ label, kind: 'request' });
 const response = (label: string): Label => ({ label, kind: 'response' });
 
-/** Decodes a number as `examples/classify/stores.ts` encodes it. */
+/** Decodes a number as `examples/testing/classify/stores.ts` encodes it. */
 export const numberIn = ([high, low = 0]: Iterable<number> = []): number | null =>
   high === undefined ? null : (high << 8) | low;
 

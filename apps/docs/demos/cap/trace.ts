@@ -1,6 +1,6 @@
 /** Runs a scenario on each store, and records the nodes' values and messages for the picture. */
 import type { CoreOf, Input, Output, ProtocolTypes } from '@dsys/core';
-import { quorumStore, raftStore } from '@dsys/examples/classify/stores.js';
+import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import type { QuorumTypes } from '@dsys/quorum';
 import type { RaftTypes } from '@dsys/raft';
 import type { Machine } from '@dsys/sim';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The states that can follow: counted, by depth, with the shortest way to a broken invariant. */
-import type { PlainWords } from '@dsys/examples/two-phase-commit/plain.js';
+import type { PlainWords } from '@dsys/examples/testing/two-phase-commit/plain.js';
 import { describeInvariant } from '@dsys/sim';
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
 import { counted, number } from '../kit/format.js';

@@ -1,7 +1,12 @@
 /** Two-phase commit in the player: small enough that everything that can happen can be looked at. */
 
-import { type PlainWords, stateOf } from '@dsys/examples/two-phase-commit/plain.js';
-import { type Message, type State, twoPhase, twoPhaseForgetful } from '@dsys/examples/two-phase-commit/two-phase.js';
+import { type PlainWords, stateOf } from '@dsys/examples/testing/two-phase-commit/plain.js';
+import {
+  type Message,
+  type State,
+  twoPhase,
+  twoPhaseForgetful,
+} from '@dsys/examples/testing/two-phase-commit/two-phase.js';
 import type { Scene, Stage } from '../player/scene.js';
 
 const TX = 't1';
@@ -27,7 +32,7 @@ const latest = (records: readonly { readonly bytes: Uint8Array }[]): State['know
 export const twoPhaseScene: Scene<PlainWords> = {
   name: 'explore-two-phase',
   version: 1,
-  from: '@dsys/examples/two-phase-commit/two-phase.js',
+  from: '@dsys/examples/testing/two-phase-commit/two-phase.js',
   variants: [
     { id: 'right', title: 'correct two-phase commit', fault: null, system: twoPhase, exported: 'twoPhase' },
     {

@@ -1,6 +1,6 @@
 /** Runs an exhaustive `@dsys/check` search incrementally, for a worker, and counts states by depth. */
 import { StateSpace, type TransitionSystem, worldSystem } from '@dsys/check';
-import type { PlainWords } from '@dsys/examples/two-phase-commit/plain.js';
+import type { PlainWords } from '@dsys/examples/testing/two-phase-commit/plain.js';
 import type { World } from '@dsys/sim';
 import { readAct, worldActions } from '../player/acts.js';
 import { worldOf } from '../player/scene.js';

@@ -13,7 +13,7 @@ export function codeFor({ delayMs, afterMs, points }: State): string {
   });
   return [
     "import { classify, runStoreScenario } from '@dsys/theorems';",
-    '// One register in each store, 20 lines: examples/classify/stores.ts',
+    '// One register in each store, 20 lines: examples/testing/classify/stores.ts',
     "import { quorumStore, raftStore } from './stores.js';",
     '',
     "const nodes = ['n1', 'n2', 'n3'];",

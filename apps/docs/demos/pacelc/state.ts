@@ -1,5 +1,5 @@
 /** The state of the demo: one network, and what each setting that was measured costs and gives in it. */
-import { quorumStore, raftStore } from '@dsys/examples/classify/stores.js';
+import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import { classify, runStoreScenario, type StoreStep, type StoreTrial } from '@dsys/theorems';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 

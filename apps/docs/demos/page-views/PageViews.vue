@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The page-views demo: choose a protocol, send views, crash members, and compare the estimates with the true counts. */
-import source from '@dsys/examples/page-views/analytics.ts?raw';
+import source from '@dsys/examples/services/page-views/analytics.ts?raw';
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
 import { number } from '../kit/format.js';
 import { BATCH_VIEWS, Pipeline } from './pipeline.js';

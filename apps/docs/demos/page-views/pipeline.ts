@@ -1,8 +1,8 @@
-/** The router, the collectors and the service of `examples/page-views`, in memory. Time passes only in `tick`. */
+/** The router, the collectors and the service of `examples/services/page-views`, in memory. Time passes only in `tick`. */
 import { ManualClock } from '@dsys/core/driver';
-import { type AnalyticsClient, COLLECTORS, startCollector } from '@dsys/examples/page-views/collector.js';
-import { Router } from '@dsys/examples/page-views/router.js';
-import { PAGES, type Report, SUBSCRIBERS, Traffic } from '@dsys/examples/page-views/traffic.js';
+import { type AnalyticsClient, COLLECTORS, startCollector } from '@dsys/examples/services/page-views/collector.js';
+import { Router } from '@dsys/examples/services/page-views/router.js';
+import { PAGES, type Report, SUBSCRIBERS, Traffic } from '@dsys/examples/services/page-views/traffic.js';
 import { memoryNetwork } from '@dsys/transport';
 import { number } from '../kit/format.js';
 import type { Cluster, Protocol } from './protocols.js';

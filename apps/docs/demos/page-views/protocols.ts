@@ -1,7 +1,7 @@
 /** An in-memory cluster of each protocol, with the same definition. A protocol's code loads when it is chosen. */
 import type { Clock } from '@dsys/core/driver';
-import { analytics } from '@dsys/examples/page-views/analytics.js';
-import { type AnalyticsClient, accept } from '@dsys/examples/page-views/collector.js';
+import { analytics } from '@dsys/examples/services/page-views/analytics.js';
+import { type AnalyticsClient, accept } from '@dsys/examples/services/page-views/collector.js';
 
 export interface Cluster {
   member(id: string): { readonly leader: string | null };

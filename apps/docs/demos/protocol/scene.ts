@@ -1,7 +1,7 @@
 /** The ping counter, core's worked protocol, in the player. */
 
-import type { PingWords } from '@dsys/examples/ping-counter/protocol.js';
-import { stateOf } from '@dsys/examples/ping-counter/system.js';
+import type { PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
+import { stateOf } from '@dsys/examples/advanced/ping-counter/system.js';
 import type { Scene, Stage } from '../player/scene.js';
 import { forgetfulPings, hastyPings, pings } from './system.js';
 

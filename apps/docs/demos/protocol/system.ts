@@ -1,6 +1,6 @@
 /** The ping counter to be run by hand: chance is taken out of its timeouts. And the two ways to get it wrong. */
-import { PING_DEFAULTS, type PingWords } from '@dsys/examples/ping-counter/protocol.js';
-import { forgetful, hasty, pingSystem } from '@dsys/examples/ping-counter/system.js';
+import { PING_DEFAULTS, type PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
+import { forgetful, hasty, pingSystem } from '@dsys/examples/advanced/ping-counter/system.js';
 import type { System } from '@dsys/sim';
 
 const options = { ...PING_DEFAULTS, spreadMs: 0 };

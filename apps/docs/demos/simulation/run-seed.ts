@@ -1,5 +1,5 @@
 /** A simulation of two-phase commit that is short enough to run on a key press. */
-import { twoPhase, twoPhaseForgetful } from '@dsys/examples/two-phase-commit/two-phase.js';
+import { twoPhase, twoPhaseForgetful } from '@dsys/examples/testing/two-phase-commit/two-phase.js';
 import { NO_FAULTS, type Profile, type SimulationResult, simulate } from '@dsys/sim';
 
 const profile: Profile = {

@@ -1,7 +1,12 @@
 /** One node of the ping counter. Tabs and workers differ only in what holds the message ports. */
 import { Driver } from '@dsys/core/driver';
-import type { PingCounter } from '@dsys/examples/ping-counter/core.js';
-import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from '@dsys/examples/ping-counter/protocol.js';
+import type { PingCounter } from '@dsys/examples/advanced/ping-counter/core.js';
+import {
+  PING_DEFAULTS,
+  type PingOptions,
+  type PingWords,
+  pingCounter,
+} from '@dsys/examples/advanced/ping-counter/protocol.js';
 import { multiplex, type RequestReply, requestReply } from '@dsys/transport';
 import { type MessagePortTransport, openMessagePorts } from '@dsys/transport/message-port';
 import { MemoryDisk, MemoryStorage } from '@dsys/wal';

@@ -89,14 +89,14 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Remove a server, and see that only its keys move.',
       link: 'demos/hashring/',
     },
-    program: 'shard-a-cache/main.ts',
+    program: 'hash-ring/shard-a-cache/main.ts',
   },
   sketch: {
     package: '@dsys/hll, cms, bloom',
     title: 'visitors, top lists, “seen before?”',
     settings: 'hll for cardinality, cms for frequencies, bloom for set membership',
     experiment: { text: 'Count a day of visitors in a few kB, and see the error of 1,000 trials.', link: 'demos/hll/' },
-    program: 'unique-visitors.ts',
+    program: 'sketches/unique-visitors.ts',
   },
   ledger: {
     package: '@dsys/pbft',
@@ -106,7 +106,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'One faulty replica does no harm. Two do, but their signatures prove it.',
       link: 'demos/pbft/#goal-two',
     },
-    program: 'shared-ledger/main.ts',
+    program: 'services/shared-ledger/main.ts',
   },
   leader: {
     package: '@dsys/kv',
@@ -152,7 +152,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Try to have two values chosen. An acceptor must lose its state.',
       link: 'demos/paxos/#goal-forget',
     },
-    program: 'agree-once/main.ts',
+    program: 'advanced/agree-once/main.ts',
   },
   log: {
     package: '@dsys/raft',
@@ -162,7 +162,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Partition the network. Raft returns no stale value, but one client must wait.',
       link: 'demos/cap/#goal-old',
     },
-    program: 'bank-balance.ts',
+    program: 'services/bank-balance.ts',
   },
   register: {
     package: '@dsys/paxos',
@@ -172,7 +172,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Measure the cost of linearizability. R = W = 2 is faster, but not linearizable.',
       link: 'demos/pacelc/',
     },
-    program: 'feature-flags/main.ts',
+    program: 'advanced/feature-flags/main.ts',
   },
   siblings: {
     package: '@dsys/quorum',
@@ -182,7 +182,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Let two clients write at once: the store keeps both values until a client merges them.',
       link: 'demos/quorum/#goal-resolve',
     },
-    program: 'profile.ts',
+    program: 'key-value/profile.ts',
   },
   merging: {
     package: '@dsys/quorum',
@@ -192,7 +192,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'With W = 1, both sides of a partition accept writes. A CRDT then merges them.',
       link: 'demos/cap/#goal-old',
     },
-    program: 'shopping-cart.ts',
+    program: 'key-value/shopping-cart.ts',
   },
 };
 

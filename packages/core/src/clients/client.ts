@@ -18,7 +18,7 @@ import {
 import { checkSignal } from '../driver/admission.js';
 import { type Clock, systemClock } from '../driver/clock.js';
 import type { Log } from '../driver/observe.js';
-import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import { CredentialMonitor } from '../service/credential-monitor.js';
 import type { Renewable } from '../service/operable.js';
 import { type Logger, logOf } from '../service/telemetry/logger.js';

@@ -3,7 +3,7 @@
  * `requestReply` from `@dsys/transport` serves it over WebSockets and message ports.
  */
 import { isDecodeError, isError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../options-or-index.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
 
 /** The methods that a node needs in order to serve clients. `RaftNode` and every other `LogNode` have them. */

@@ -1,7 +1,7 @@
 /** Deprecated names of `@dsys/core/driver`. */
 import { requireOptions } from '@dsys/codec';
-import type { CoreOf } from '../core.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { CoreOf } from '../protocol/core.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { CallOptions } from './admission.js';
 import type { FrameAuthenticator } from './authenticator.js';
 import type { Driver } from './driver.js';

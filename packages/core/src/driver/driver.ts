@@ -1,15 +1,15 @@
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
-import type { CoreOf } from '../core.js';
-import { Executor } from '../executor.js';
-import type { Host } from '../host.js';
-import { recoveryGeneratorOf } from '../incremental-recovery.js';
-import type { Ref } from '../input.js';
-import { optionsOrIndex } from '../options-or-index.js';
-import type { Answer } from '../output.js';
-import type { ProtocolTypes } from '../protocol-types.js';
-import { suspendResumeInput } from '../suspend-resume.js';
+import { Executor } from '../executor/executor.js';
+import type { Host } from '../executor/host.js';
+import type { CoreOf } from '../protocol/core.js';
+import { recoveryGeneratorOf } from '../protocol/incremental-recovery.js';
+import type { Ref } from '../protocol/input.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
+import type { Answer } from '../protocol/output.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import { suspendResumeInput } from '../protocol/suspend-resume.js';
 import {
   Admission,
   BUSY,

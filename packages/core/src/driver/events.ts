@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
 import type { NodeId, TransportWarning } from '@dsys/transport';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { NodeFailed } from './failure.js';
 import type { FrameFault } from './frames.js';
 import { callSafely } from './observe.js';

@@ -1,7 +1,7 @@
 import type { Appended, Storage } from '@dsys/wal';
-import type { Executor } from '../executor.js';
-import type { Flush } from '../persist-queue.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Executor } from '../executor/executor.js';
+import type { Flush } from '../executor/persist-queue.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 

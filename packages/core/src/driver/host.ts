@@ -1,6 +1,6 @@
 import type { NodeId } from '@dsys/transport';
-import type { Host } from '../host.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Host } from '../executor/host.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { ApplyWorker } from './apply-worker.js';
 import type { Flushes } from './flushes.js';
 import type { Observer } from './observer.js';

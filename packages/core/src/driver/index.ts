@@ -5,7 +5,7 @@
  *
  * @module
  */
-export type { StateMachine } from '../state-machine.js';
+export type { StateMachine } from '../protocol/state-machine.js';
 export type { Busy, CallOptions, InputOptions, Lag } from './admission.js';
 export type { FrameAuthenticator } from './authenticator.js';
 export { type BackupParts, backUpLog, type LogBackup } from './backup.js';

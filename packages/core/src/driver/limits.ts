@@ -1,7 +1,7 @@
 import { outOfRange } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
-import type { ExecutorLimits } from '../host.js';
-import { warnOfUnknownOptions } from '../options-or-index.js';
+import type { ExecutorLimits } from '../executor/host.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 
 /** Limits on a node's memory use and flush duration. All are positive integers. */
 export interface DriverLimits extends ExecutorLimits {

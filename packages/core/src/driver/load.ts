@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { DamagedLog, Storage, StoredRecord } from '@dsys/wal';
-import type { Recovery } from '../protocol.js';
-import type { StateMachine } from '../state-machine.js';
+import type { Recovery } from '../protocol/protocol.js';
+import type { StateMachine } from '../protocol/state-machine.js';
 import type { TimeSlicer } from './yield.js';
 
 /** The contents of a node's storage. */

@@ -8,10 +8,10 @@
  * one storage append are split into several inputs.
  */
 import { assert } from '@dsys/codec';
-import type { Executor } from '../executor.js';
-import type { Command, Input } from '../input.js';
-import { RECORD_OVERHEAD_BYTES } from '../persist-queue.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Executor } from '../executor/executor.js';
+import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.js';
+import type { Command, Input } from '../protocol/input.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
 import { SuspendDetector } from './suspend-detector.js';

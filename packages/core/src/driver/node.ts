@@ -2,8 +2,8 @@
 import { requireOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
-import { warnOfUnknownOptions } from '../options-or-index.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { Driver } from './driver.js';
 import type { DriverEvents } from './events.js';
 

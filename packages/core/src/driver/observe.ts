@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
-import type { Input } from '../input.js';
-import type { Output } from '../output.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Input } from '../protocol/input.js';
+import type { Output } from '../protocol/output.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 
 /** Severity of a log line. `error` needs immediate attention. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -1,7 +1,7 @@
 import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
-import type { Input } from '../input.js';
-import type { Output } from '../output.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Input } from '../protocol/input.js';
+import type { Output } from '../protocol/output.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { EventListeners } from './events.js';
 import { type FrameFault, faultDetail } from './frames.js';
 import { Counts, countOne, type Gauges, Metrics } from './metrics.js';

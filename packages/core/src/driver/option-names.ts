@@ -1,5 +1,5 @@
 /** The names of the options that all node classes share, as tables for `resolveOptions` from `@dsys/codec`. */
-import { warnOfUnknownOptions } from '../options-or-index.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { CallOptions } from './admission.js';
 
 /**

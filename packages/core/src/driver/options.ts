@@ -1,10 +1,10 @@
 import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { warnOfUnknownOptions } from '../options-or-index.js';
-import type { Protocol } from '../protocol.js';
-import type { ProtocolTypes } from '../protocol-types.js';
-import type { StateMachine } from '../state-machine.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { Protocol } from '../protocol/protocol.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import type { StateMachine } from '../protocol/state-machine.js';
 import { checkSignal } from './admission.js';
 import type { FrameAuthenticator } from './authenticator.js';
 import type { Clock } from './clock.js';

@@ -1,7 +1,7 @@
 import { assert } from '@dsys/codec';
-import type { Ref } from '../input.js';
-import type { Answer, Unknown } from '../output.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { Ref } from '../protocol/input.js';
+import type { Answer, Unknown } from '../protocol/output.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { RequestTable } from './request-table.js';
 
 /** The request may have taken effect, or may take effect later. */

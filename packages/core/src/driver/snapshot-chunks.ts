@@ -1,8 +1,8 @@
 /** Chunked snapshot I/O: reads for a lagging peer, and writes of a snapshot that a peer is sending. */
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
-import type { ReadSnapshot, WriteSnapshot } from '../output.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { ReadSnapshot, WriteSnapshot } from '../protocol/output.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 

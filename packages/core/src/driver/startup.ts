@@ -11,11 +11,11 @@
  */
 
 import { BrandedError, requireOptions } from '@dsys/codec';
-import type { CoreOf } from '../core.js';
-import { incrementalRecovery, recoveryGeneratorOf } from '../incremental-recovery.js';
-import { warnOfUnknownOptions } from '../options-or-index.js';
-import type { Protocol, Recovered } from '../protocol.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { CoreOf } from '../protocol/core.js';
+import { incrementalRecovery, recoveryGeneratorOf } from '../protocol/incremental-recovery.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { Protocol, Recovered } from '../protocol/protocol.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { FrameAuthenticator } from './authenticator.js';
 import { Driver } from './driver.js';
 import type { DriverOptions } from './options.js';

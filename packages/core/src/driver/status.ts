@@ -1,6 +1,6 @@
 import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
-import type { Peer } from '../output.js';
+import type { Peer } from '../protocol/output.js';
 import type { Lag } from './admission.js';
 import type { Counts } from './metrics.js';
 

@@ -13,7 +13,7 @@
  */
 import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Rename } from '../core.js';
+import type { Rename } from '../protocol/core.js';
 
 /** The point of view of a fingerprint. */
 export interface Context {

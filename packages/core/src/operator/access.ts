@@ -3,7 +3,7 @@
  * refused. A token makes that unnecessary, because a browser never adds it by itself. The probes are exempt.
  */
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../options-or-index.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import { createTokenCheck } from './bearer-token.js';
 import { type BrowserHeaders, isFromWebPage } from './cross-site.js';
 import { createHostCheck } from './host-check.js';

@@ -1,4 +1,4 @@
-import type { StateMachine } from '../state-machine.js';
+import type { StateMachine } from '../protocol/state-machine.js';
 import { ServiceMachine } from './service-machine.js';
 
 /**

@@ -6,7 +6,7 @@
  */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
-import type { Peer } from '../output.js';
+import type { Peer } from '../protocol/output.js';
 import { TICKET_BYTES } from './session-ticket.js';
 import type { InitialMember, StartupStatus } from './startup-rules.js';
 

@@ -3,8 +3,8 @@ import type { NodeId, Transport } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CallOptions } from '../driver/admission.js';
 import type { LogView } from '../driver/log-view.js';
-import type { Peer } from '../output.js';
-import type { StateMachine } from '../state-machine.js';
+import type { Peer } from '../protocol/output.js';
+import type { StateMachine } from '../protocol/state-machine.js';
 
 /** A member in a protocol's configuration. */
 export interface ConfiguredMember extends Peer {

@@ -1,6 +1,6 @@
 /** Deduplicates a batch in two phases: select the entries to apply, then build the results once they are applied. */
 import { assert } from '@dsys/codec';
-import type { Entry } from '../output.js';
+import type { Entry } from '../protocol/output.js';
 import { encodeResult } from './results.js';
 import type { SessionTable, Verdict } from './table.js';
 

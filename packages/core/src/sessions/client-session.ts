@@ -1,5 +1,5 @@
 import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
-import { warnOfUnknownOptions } from '../options-or-index.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import { encodeCommand } from './commands.js';
 
 /** Options of {@link ClientSession}. */

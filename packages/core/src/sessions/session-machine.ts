@@ -1,6 +1,6 @@
 /** Sessions for the synchronous, cloneable state machines that `@dsys/sim` runs. */
 import { wrongType } from '@dsys/codec';
-import type { Entry } from '../output.js';
+import type { Entry } from '../protocol/output.js';
 import { judgeAll, resultsOf } from './batch.js';
 import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.js';
 import { SessionTable } from './table.js';

@@ -22,7 +22,7 @@ import {
   writeBytes,
   writeVarint,
 } from '@dsys/codec';
-import type { Entry } from '../output.js';
+import type { Entry } from '../protocol/output.js';
 import { decodeCommand, type SessionCommand } from './commands.js';
 import { encodeResult } from './results.js';
 

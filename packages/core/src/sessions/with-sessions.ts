@@ -9,9 +9,9 @@
  * The cached results are part of the state, so every snapshot has them before the state machine's own bytes.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
-import type { Entry } from '../output.js';
-import type { StateMachine } from '../state-machine.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { Entry } from '../protocol/output.js';
+import type { StateMachine } from '../protocol/state-machine.js';
 import { judgeAll, resultsOf } from './batch.js';
 import { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 import { type SessionSettings, SessionTable } from './table.js';

@@ -1,6 +1,6 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { ProtocolLawBroken } from './law-broken.js';
 import { LAWS } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';

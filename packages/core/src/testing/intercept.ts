@@ -1,10 +1,10 @@
 import { requireOptions, wrongType } from '@dsys/codec';
-import type { CoreOf, Rename } from '../core.js';
-import type { Input } from '../input.js';
-import { warnOfUnknownOptions } from '../options-or-index.js';
-import type { Output } from '../output.js';
-import type { Protocol } from '../protocol.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { CoreOf, Rename } from '../protocol/core.js';
+import type { Input } from '../protocol/input.js';
+import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import type { Output } from '../protocol/output.js';
+import type { Protocol } from '../protocol/protocol.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 
 /** Overrides for a core's methods. Each receives the original core. Methods without an override are unchanged. */
 export interface Interception<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> {

@@ -1,7 +1,7 @@
 import { isError } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
-import type { CoreOf } from '../core.js';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { CoreOf } from '../protocol/core.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { withoutIo } from './forbid-io.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { freeze, notPlain, shown } from './shown.js';

@@ -6,7 +6,7 @@
 import { InvariantViolation } from '@dsys/codec';
 import { below, between, chance, pick, type Random, seededRandom, split } from '@dsys/codec/random';
 import type { NodeId } from '@dsys/transport';
-import type { ProtocolTypes } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';
 import { TrialNode } from './trial-node.js';

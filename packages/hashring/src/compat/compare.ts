@@ -1,11 +1,11 @@
 import { xxh64Lanes } from '@dsys/hash';
-import type { Key, RingDialect } from '../dialect.js';
+import type { Flow } from '../analysis/plan.js';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { idOf, type RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
-import type { Flow } from '../plan.js';
-import { CIRCLE } from '../points.js';
-import { Ring } from '../ring.js';
+import type { Key, RingDialect } from '../ring/dialect.js';
+import { CIRCLE } from '../ring/points.js';
+import { Ring } from '../ring/ring.js';
 import { sentenceOf } from './comparison-labels.js';
 import { type Difference, differencesOf, keyHashOf } from './differences.js';
 

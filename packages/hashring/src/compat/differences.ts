@@ -1,7 +1,7 @@
-import { defaultDialect } from '../default-dialect.js';
-import type { RingDialect } from '../dialect.js';
 import type { Member } from '../node.js';
-import type { Ring } from '../ring.js';
+import { defaultDialect } from '../ring/default-dialect.js';
+import type { RingDialect } from '../ring/dialect.js';
+import type { Ring } from '../ring/ring.js';
 import type { CompatDialect, DialectRules } from './rules.js';
 
 /** A rule in which two presets differ. `a` and `b` describe the rule of each. */

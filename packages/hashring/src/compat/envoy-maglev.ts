@@ -1,10 +1,10 @@
 import { xxh64Lanes } from '@dsys/hash';
-import type { RingChange } from '../change.js';
-import type { Key } from '../dialect.js';
 import { outOfRange, resolveOptions } from '../errors.js';
 import type { Member, RingNode } from '../node.js';
 import type { Removable, Weighted } from '../placement.js';
 import { checkLists } from '../placement.js';
+import type { RingChange } from '../ring/change.js';
+import type { Key } from '../ring/dialect.js';
 import { Roster } from '../roster.js';
 
 /** The options of Envoy's `MaglevLbConfig`. */

@@ -1,8 +1,8 @@
 import { murmur64aLanes, xxh64Lanes } from '@dsys/hash';
-import type { Key } from '../dialect.js';
 import { outOfRange, resolveOptions } from '../errors.js';
 import type { Member } from '../node.js';
-import { checkPointCount } from '../points.js';
+import type { Key } from '../ring/dialect.js';
+import { checkPointCount } from '../ring/points.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The options of Envoy's `RingHashLbConfig`. */

@@ -1,6 +1,6 @@
 import { crc32, djb2, haproxyAvalanche, sdbm, wt6, xxh64 } from '@dsys/hash';
-import type { Key } from '../dialect.js';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
+import type { Key } from '../ring/dialect.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The functions of `hash-type consistent FUNCTION`. */

@@ -13,8 +13,8 @@ import {
   murmur2,
   murmur3_x86_32,
 } from '@dsys/hash';
-import type { Key } from '../dialect.js';
 import { outOfRange } from '../errors.js';
+import type { Key } from '../ring/dialect.js';
 import { MD5_KEY, md5Position } from './ketama.js';
 
 /**

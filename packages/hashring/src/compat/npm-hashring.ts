@@ -1,5 +1,5 @@
 import { wrongType } from '../errors.js';
-import { checkPointCount, type PointTable, runOf, tableOf } from '../points.js';
+import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.js';
 import { RecentAnswers } from './npm-cache.js';
 import { type Digester, digesterOf, type NpmAlgorithm } from './npm-digest.js';
 import { countOption, type NpmHashringOptions, replicasOf } from './npm-options.js';

@@ -1,8 +1,8 @@
 import { crc16 } from '@dsys/hash';
-import type { Key } from '../dialect.js';
 import { outOfRange, wrongType } from '../errors.js';
 import type { RingNodeObject } from '../node.js';
 import type { Placement } from '../placement.js';
+import type { Key } from '../ring/dialect.js';
 import { Roster } from '../roster.js';
 import { taggedPart } from './hash-tag.js';
 

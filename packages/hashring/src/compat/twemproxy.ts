@@ -1,8 +1,8 @@
 import { isUint8Array } from '@dsys/codec';
 import { type ByteSign, keyBytes } from '@dsys/hash';
-import type { Key } from '../dialect.js';
 import { outOfRange, resolveOptions } from '../errors.js';
 import { compareUtf8, type Member } from '../node.js';
+import type { Key } from '../ring/dialect.js';
 import { taggedPart } from './hash-tag.js';
 import { MD5_POINTS } from './ketama.js';
 import { hashNamed, TWEMPROXY_HASHES, type TwemproxyHash } from './libhashkit.js';

@@ -1,9 +1,9 @@
 /** Follows a source of node lists, and compares one list with the next. */
 import { isUint8Array } from '@dsys/codec';
-import { diff } from '../diff.js';
+import { diff } from '../analysis/diff.js';
 import { idOf, type RingNode, weightOf } from '../node.js';
 import type { Placement } from '../placement.js';
-import { Ring } from '../ring.js';
+import { Ring } from '../ring/ring.js';
 import { Attempts } from './attempts.js';
 import type { NodeSource, Settings } from './options.js';
 

@@ -1,9 +1,9 @@
 import { checkInteger } from '@dsys/codec/schema';
-import { type BoundedOptions, epsilonOf } from '../bounded.js';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
-import { Ring } from '../ring.js';
+import { Ring } from '../ring/ring.js';
+import { type BoundedOptions, epsilonOf } from '../strategies/bounded.js';
 import { isConnectionError } from './errors.js';
 import type { CallContext } from './types.js';
 

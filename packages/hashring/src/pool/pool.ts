@@ -4,10 +4,11 @@
  * A call that is not idempotent is sent at most once. It is dispatched again only after the verdicts `reroute` and
  * `retry`, and an endpoint gives it those only if its callback has not run, or `isUnsent` accepts the error.
  */
-import type { Key } from '../dialect.js';
+
 import { wrongType } from '../errors.js';
 import { idOf, type RingNode, weightOf } from '../node.js';
 import type { Placement } from '../placement.js';
+import type { Key } from '../ring/dialect.js';
 import { listed, Roster } from '../roster.js';
 import { Attempts } from './attempts.js';
 import { type Emit, Endpoint, type OnVerdict, type Verdict } from './endpoint.js';

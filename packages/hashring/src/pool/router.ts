@@ -1,10 +1,11 @@
 /** Chooses the node for a call. A router belongs to one node list, and health never changes its placement. */
-import { boundedCapacity } from '../bounded.js';
+
 import { taggedPart } from '../compat/hash-tag.js';
-import type { Key } from '../dialect.js';
 import { outOfRange } from '../errors.js';
 import { idOf, type RingNode, weightOf } from '../node.js';
 import type { Placement, Ranked } from '../placement.js';
+import type { Key } from '../ring/dialect.js';
+import { boundedCapacity } from '../strategies/bounded.js';
 import type { Endpoint } from './endpoint.js';
 import { PoolError } from './errors.js';
 import type { Settings } from './options.js';

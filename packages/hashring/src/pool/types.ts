@@ -1,5 +1,5 @@
-import type { Key } from '../dialect.js';
 import type { RingNode } from '../node.js';
+import type { Key } from '../ring/dialect.js';
 import type { RunOptions } from './options.js';
 
 /** The last argument of a call, and of `open`, `probe` and `reset`. */

@@ -15,11 +15,11 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
+import { requestDigest } from '../authentication/digest.js';
+import { sha256Text } from '../authentication/sha256.js';
+import { bundleText, requestText } from '../authentication/statement.js';
 import type { Cluster } from '../cluster.js';
-import { requestDigest } from '../digest.js';
 import type { Request } from '../message.js';
-import { sha256Text } from '../sha256.js';
-import { bundleText, requestText } from '../statement.js';
 import { checkBundleClient, readOperation, SIGNATURE } from './fields.js';
 import { BUNDLE_VERSION, MAX_BUNDLE_REQUESTS, MAX_CLIENT_BYTES, MAX_REQUEST_BYTES } from './limits.js';
 import { decodeRequest } from './messages.js';

@@ -8,9 +8,9 @@
  */
 import { ByteReader, isUint8Array, readU32, writerPool, writeU32, wrongType } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
+import { isSmall, ObjectCache, placeOf } from '../authentication/object-cache.js';
 import type { Cluster } from '../cluster.js';
 import type { InEpoch, NewView, PbftMessage, Request, ViewChange } from '../message.js';
-import { isSmall, ObjectCache, placeOf } from '../object-cache.js';
 import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.js';
 import {
   BATCH,

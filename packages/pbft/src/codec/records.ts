@@ -4,7 +4,7 @@ import { ByteReader, writerPool } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
 import type { InEpoch } from '../message.js';
-import type { PbftRecord } from '../record.js';
+import type { PbftRecord } from '../storage/record.js';
 import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.js';
 import { BATCH, CERTIFICATE, CHECKSUM, NEW_VIEW, STABLE, VIEW, VOTE } from './fields.js';
 import { RECORD_VERSION } from './limits.js';

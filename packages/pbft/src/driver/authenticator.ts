@@ -6,12 +6,12 @@
  */
 import type { FrameAuthenticator } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
+import { EMPTY_DIGEST } from '../authentication/digest.js';
+import { sha256Text } from '../authentication/sha256.js';
+import { signaturesIn, signFrame } from '../authentication/signing.js';
 import type { Cluster } from '../cluster.js';
 import { decodeMessage, encodeMessage } from '../codec/messages.js';
-import { EMPTY_DIGEST } from '../digest.js';
 import type { SigningKey } from '../keys/index.js';
-import { sha256Text } from '../sha256.js';
-import { signaturesIn, signFrame } from '../signing.js';
 import type { LateVotes } from './late-votes.js';
 import { Recent } from './recent.js';
 import type { SignatureCache } from './signature-cache.js';

@@ -18,7 +18,8 @@ import {
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { isStable } from '../certificates.js';
+import { isStable } from '../authentication/certificates.js';
+import { checkpointText } from '../authentication/statement.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { CHECKSUM, STABLE } from '../codec/fields.js';
 import { MAX_CLUSTER_BYTES, MAX_EPOCH } from '../codec/limits.js';
@@ -26,9 +27,8 @@ import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.js';
 import { encodeRecords } from '../codec/records.js';
 import { checkHistory, InvalidHistory, isSignedBy } from '../keys/history.js';
 import type { StableCheckpoint } from '../message.js';
+import { endOf } from '../ordering/slots.js';
 import type { CheckpointId, Transition } from '../reconfiguration/types.js';
-import { endOf } from '../slots.js';
-import { checkpointText } from '../statement.js';
 
 /** A backup is corrupted or forged, or belongs to another cluster. */
 export class WrongBackup extends BrandedError {

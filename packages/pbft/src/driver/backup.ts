@@ -1,11 +1,11 @@
 /** Takes a backup of a running replica. */
 import { backUpLog, type CallOptions, type Clock, type Driver, systemClock } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
+import { checkpointText } from '../authentication/statement.js';
 import type { PbftCore } from '../core.js';
 import { isSigned } from '../message.js';
 import type { CheckpointId } from '../reconfiguration/types.js';
 import { servedCheckpoint } from '../state.js';
-import { checkpointText } from '../statement.js';
 import type { PbftTypes } from '../types.js';
 import { encodeBackupHead, snapshotOf } from './backup-file.js';
 import type { EpochAuthenticator } from './epoch-authenticator.js';

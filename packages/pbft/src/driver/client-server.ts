@@ -4,14 +4,14 @@
  */
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import { type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
-import type { BundleApplied } from '../callers.js';
+import { requestDigest } from '../authentication/digest.js';
 import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.js';
 import type { Cluster } from '../cluster.js';
 import { decodeRequests } from '../codec/bundles.js';
 import { encodeAs, TRANSITION } from '../codec/reconfiguration.js';
-import { requestDigest } from '../digest.js';
 import { isReconfiguration, type Request } from '../message.js';
 import { withCallerNames } from '../option-checks.js';
+import type { BundleApplied } from '../ordering/callers.js';
 import { LargeResults } from './large-results.js';
 import type { PbftNode, RequestResult } from './pbft-node.js';
 

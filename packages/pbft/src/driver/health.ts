@@ -1,7 +1,7 @@
 /** Status and health of a replica. */
 import type { DriverStatus, Health, HealthReason } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { divergenceOf } from '../checkpoints.js';
+import { divergenceOf } from '../checkpoints/checkpoints.js';
 import { primaryOf } from '../cluster.js';
 import type { PbftCore } from '../core.js';
 import { isMember } from '../reconfiguration/epoch-change.js';

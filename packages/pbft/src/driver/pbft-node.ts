@@ -11,13 +11,14 @@ import {
   ProtocolNode,
   startLogDriver,
 } from '@dsys/core/driver';
+import { type EquivocationProof, type Statement, statementsOf } from '../authentication/evidence.js';
+import { type SignedPayload, signaturesOfRequests } from '../authentication/signing.js';
 import { bytesOf } from '../bundles/bundle.js';
 import { isValidToken } from '../clients/auth-token.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeRequests } from '../codec/bundles.js';
 import { encodeRequest } from '../codec/messages.js';
 import type { PbftCore } from '../core.js';
-import { type EquivocationProof, type Statement, statementsOf } from '../evidence.js';
 import { approveChange, checkApprovals, outcomeIn, requestFor } from '../keys/approvals.js';
 import { checkHistory } from '../keys/history.js';
 import { SigningKey } from '../keys/index.js';
@@ -27,9 +28,8 @@ import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } f
 import { pbft } from '../protocol.js';
 import type { Approval, ConfigurationChange, ReconfigureResult, Transition } from '../reconfiguration/types.js';
 import { withClients } from '../reply-cache/with-clients.js';
-import { type SignedPayload, signaturesOfRequests } from '../signing.js';
-import { isSlowVerification } from '../timeouts.js';
 import type { PbftAnswer, PbftEvent, PbftTypes } from '../types.js';
+import { isSlowVerification } from '../view-change/timeouts.js';
 import { Admission, workOf } from './admission.js';
 import { type BackupParts, type BackupResult, backUp } from './backup.js';
 import { ClientKeys, type Clients } from './client-keys.js';

@@ -3,10 +3,10 @@
  * batch. A vote arrives alone and again in the certificates of a view change.
  */
 import type { NodeId } from '@dsys/transport';
+import type { SignedPayload } from '../authentication/signing.js';
 import type { Cluster } from '../cluster.js';
 import { PublicKey } from '../keys/index.js';
 import { isSigned } from '../message.js';
-import type { SignedPayload } from '../signing.js';
 import type { ClientKeys } from './client-keys.js';
 import { keyOf, Recent } from './recent.js';
 import type { Signed, Verifiers } from './verifiers.js';

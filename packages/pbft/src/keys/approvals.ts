@@ -1,12 +1,12 @@
 /** Signs and checks the approvals that authorize a configuration change. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { approvalText } from '../authentication/statement.js';
 import { type Cluster, mustBeCluster } from '../cluster.js';
 import type { Request } from '../message.js';
 import { checkChange, isSameChange, problemWith } from '../reconfiguration/change.js';
 import { reconfigurationRequest } from '../reconfiguration/request.js';
 import type { Approval, ConfigurationChange, ReconfigureResult, Transition } from '../reconfiguration/types.js';
-import { approvalText } from '../statement.js';
 import { isSignedBy } from './history.js';
 import { PublicKey, SigningKey } from './keys.js';
 

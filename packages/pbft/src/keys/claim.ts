@@ -1,5 +1,5 @@
 import { wrongType } from '@dsys/codec';
-import type { SignedPayload } from '../signing.js';
+import type { SignedPayload } from '../authentication/signing.js';
 import { PublicKey } from './keys.js';
 
 /**

@@ -1,11 +1,11 @@
 /** Verifies the chain of configurations, starting from the initial one, which the caller trusts. */
 import { BrandedError, wrongType } from '@dsys/codec';
 import { hexToBytes } from '@noble/hashes/utils.js';
+import { finalCheckpointText } from '../authentication/statement.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.js';
 import { endsEpoch, nextCluster } from '../reconfiguration/change.js';
 import type { Transition } from '../reconfiguration/types.js';
-import { finalCheckpointText } from '../statement.js';
 import { PublicKey } from './keys.js';
 
 /** A history is malformed or forged, or belongs to another cluster. */

@@ -1,11 +1,11 @@
 /** Validates configuration changes, and derives the next configuration. */
 import { joinBytes, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkNodeId } from '@dsys/transport';
-import { isQuorum } from '../certificates.js';
+import { isQuorum } from '../authentication/certificates.js';
+import { sha256Bytes } from '../authentication/sha256.js';
 import type { Cluster } from '../cluster.js';
 import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES } from '../codec/limits.js';
 import { CHANGE, encodeAs } from '../codec/reconfiguration.js';
-import { sha256Bytes } from '../sha256.js';
 import type { CheckedChange, ConfigurationChange, Transition } from './types.js';
 
 /** Checks the form of a change and fills in its defaults. Throws a `RangeError` or `TypeError` that names the field. */

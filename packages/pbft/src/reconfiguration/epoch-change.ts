@@ -13,11 +13,11 @@
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { mayAnswer } from '../catching-up.js';
-import { keepOwn } from '../checkpoints.js';
+import { mayAnswer } from '../checkpoints/catching-up.js';
+import { keepOwn } from '../checkpoints/checkpoints.js';
 import type { Cluster } from '../cluster.js';
 import { type Checkpoint, type PbftMessage, type StableCheckpoint, UNSIGNED } from '../message.js';
-import { forgetAll } from '../requests.js';
+import { forgetAll } from '../ordering/requests.js';
 import type { Base, FinalSnapshot, Mark, PbftState } from '../state.js';
 import type { Outputs } from '../types.js';
 import { endsEpoch, isSameChange, nextCluster } from './change.js';

@@ -3,7 +3,7 @@
  * client. Its timestamp is the epoch, and its operation holds the change and the signatures of a quorum.
  */
 import { isDecodeError } from '@dsys/codec';
-import { isQuorum } from '../certificates.js';
+import { isQuorum } from '../authentication/certificates.js';
 import type { Cluster } from '../cluster.js';
 import { APPROVED_CHANGE, type ApprovedChange, decodeAs, encodeAs } from '../codec/reconfiguration.js';
 import { type Request, UNSIGNED } from '../message.js';

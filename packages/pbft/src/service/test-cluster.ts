@@ -12,10 +12,10 @@ import {
   timeoutOf,
 } from '@dsys/core/service/internal';
 import { memoryNetwork, type NodeId } from '@dsys/transport';
+import { sha256Bytes } from '../authentication/sha256.js';
 import { PbftClient } from '../clients/client.js';
 import { checkCluster, type PbftCluster } from '../cluster.js';
 import { SigningKey } from '../keys/index.js';
-import { sha256Bytes } from '../sha256.js';
 import { serviceClientOf } from './client.js';
 import { startMember } from './member.js';
 import { MEMBER_OPTION_NAMES, memberSettingsOf } from './options.js';

@@ -1,7 +1,7 @@
 /** Regression tests for known PBFT bugs in slots, certificates and persistence. The IDs refer to `mutants.ts`. */
 import { snapshotInfo } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { isPrepared, isQuorum, isStable } from '../../src/certificates.js';
+import { isPrepared, isQuorum, isStable } from '../../src/authentication/certificates.js';
 import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
 import {
   checkCluster,

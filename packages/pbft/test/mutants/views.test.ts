@@ -1,6 +1,6 @@
 /** Regression tests for known PBFT bugs in view changes. The IDs refer to `mutants.ts`. */
 import { expect, test } from 'vitest';
-import { EMPTY_DIGEST } from '../../src/digest.js';
+import { EMPTY_DIGEST } from '../../src/authentication/digest.js';
 import { type NewView, UNSIGNED, type ViewChange } from '../../src/index.js';
 import { Harness } from '../harness.js';
 import { leaveView, runFor, viewsOf } from '../timeouts.js';

@@ -1,15 +1,15 @@
 /** PBFT rules at their boundaries. Where a state takes many steps to reach, the test edits a copy of one. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { requestDigest } from '../../src/digest.js';
-import { onPersisted, write } from '../../src/durability.js';
+import { requestDigest } from '../../src/authentication/digest.js';
 import type { PbftEntry, PbftRecord } from '../../src/index.js';
+import { fitting, onRequests } from '../../src/ordering/requests.js';
 import { enterEpoch } from '../../src/reconfiguration/epoch-change.js';
 import { ClientTable } from '../../src/reply-cache/table.js';
-import { fitting, onRequests } from '../../src/requests.js';
 import { type Mark, type PbftState, slotAt } from '../../src/state.js';
+import { onPersisted, write } from '../../src/storage/durability.js';
 import type { Outputs } from '../../src/types.js';
-import { onSuspicions } from '../../src/view-change.js';
+import { onSuspicions } from '../../src/view-change/view-change.js';
 import { Epochs, keyOf } from '../epochs.js';
 import { Harness } from '../harness.js';
 import { batchOf, requestOf, signature, stableOf } from './replica.js';

@@ -1,8 +1,8 @@
 /** Checkpoints (PBFT §4.3), log compaction and state transfer. */
 import { bytesOf, snapshotInfo } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { CHUNK_BYTES } from '../../src/checkpoints.js';
-import { batchDigest } from '../../src/digest.js';
+import { batchDigest } from '../../src/authentication/digest.js';
+import { CHUNK_BYTES } from '../../src/checkpoints/checkpoints.js';
 import { readDisk, StateDiverged } from '../../src/index.js';
 import { only, Replica, requestOf, stableOf } from './replica.js';
 

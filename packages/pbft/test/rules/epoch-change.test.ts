@@ -1,6 +1,6 @@
 /** The end of an epoch, as one replica sees it. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/digest.js';
+import { batchDigest } from '../../src/authentication/digest.js';
 import { type ConfigurationChange, pbft } from '../../src/index.js';
 import { checkChange } from '../../src/reconfiguration/change.js';
 import { isQuorumUpgraded } from '../../src/reconfiguration/upgrade-check.js';

@@ -1,10 +1,10 @@
 /** The rules that save work under load: the batch delay, the adaptive resend timeout and the limit on vouches. */
 import { expect, test } from 'vitest';
 import { signBundle } from '../../sim/symbolic.js';
-import { requestDigest } from '../../src/digest.js';
+import { requestDigest } from '../../src/authentication/digest.js';
 import type { Request } from '../../src/message.js';
 import { withDefaults } from '../../src/options.js';
-import { isSlowVerification, resendTimeout } from '../../src/timeouts.js';
+import { isSlowVerification, resendTimeout } from '../../src/view-change/timeouts.js';
 import { clusterOf } from '../samples.js';
 import { batchOf, only, Replica, requestOf } from './replica.js';
 

@@ -1,8 +1,16 @@
 /** The pure rules: quorum sizes, certificates, evidence and configuration changes. */
 import { expect, test } from 'vitest';
-import { isJustified, isProven, isQuorum, isStable, proposalsFrom, vouchedIn } from '../../src/certificates.js';
-import { requestDigest } from '../../src/digest.js';
-import { contradict, type Statement, statementsOf } from '../../src/evidence.js';
+import {
+  isJustified,
+  isProven,
+  isQuorum,
+  isStable,
+  proposalsFrom,
+  vouchedIn,
+} from '../../src/authentication/certificates.js';
+import { requestDigest } from '../../src/authentication/digest.js';
+import { contradict, type Statement, statementsOf } from '../../src/authentication/evidence.js';
+import { voteText } from '../../src/authentication/statement.js';
 import {
   type Certificate,
   type ConfigurationChange,
@@ -19,7 +27,6 @@ import { isReconfiguration } from '../../src/message.js';
 import { checkChange, endsEpoch, nextCluster, problemWith } from '../../src/reconfiguration/change.js';
 import { asBase } from '../../src/reconfiguration/epoch-change.js';
 import { approvedChangeIn } from '../../src/reconfiguration/request.js';
-import { voteText } from '../../src/statement.js';
 import { approved, keyOf } from '../epochs.js';
 import { clusterOf } from '../samples.js';
 import { Replica, requestOf, signature, signers, stableOf } from './replica.js';

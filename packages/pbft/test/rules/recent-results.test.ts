@@ -1,8 +1,8 @@
 /** Requests that reach a replica after it has executed them. */
 import { expect, test } from 'vitest';
-import { onApplied } from '../../src/executing.js';
-import { answerIfExecuted, MAX_RECENT, noteExecution } from '../../src/recent-results.js';
-import { forgetAll } from '../../src/requests.js';
+import { onApplied } from '../../src/ordering/executing.js';
+import { answerIfExecuted, MAX_RECENT, noteExecution } from '../../src/ordering/recent-results.js';
+import { forgetAll } from '../../src/ordering/requests.js';
 import type { Outputs } from '../../src/types.js';
 import { batchOf, Replica, requestOf } from './replica.js';
 

@@ -1,6 +1,6 @@
 /** STATUS, the responses to it, and the fetching of batches. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/digest.js';
+import { batchDigest } from '../../src/authentication/digest.js';
 import { batchOf, only, Replica, requestOf, stableOf } from './replica.js';
 
 test('an idle replica sends STATUS every ten intervals', () => {

@@ -1,6 +1,6 @@
 /** View changes (PBFT §4.4): their thresholds, records, retransmission and timer. */
 import { expect, test } from 'vitest';
-import { viewChangeTimeout } from '../../src/timeouts.js';
+import { viewChangeTimeout } from '../../src/view-change/timeouts.js';
 import { only, Replica, requestOf, stableOf } from './replica.js';
 
 /** Runs the timers up to this time, and returns the messages other than STATUS. */

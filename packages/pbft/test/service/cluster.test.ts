@@ -1,7 +1,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test } from 'vitest';
+import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
 import { defineService } from '../../src/service/replicated/definition.js';
-import { type PbftTestClusterOptions, testCluster } from '../../src/service-testing.js';
 
 const definition = defineService({
   state: { count: 0, seats: [] as boolean[] },

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import type { PbftMember } from '../../src/service.js';
-import { endOf } from '../../src/slots.js';
+import type { PbftMember } from '../../src/entry-points/service.js';
+import { endOf } from '../../src/ordering/slots.js';
 import { MEMBERS } from './directories.js';
 import { setUp } from './tcp-cluster.js';
 

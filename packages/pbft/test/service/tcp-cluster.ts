@@ -6,7 +6,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import type { WatchedTransport } from '@dsys/transport';
 import { PinnedCertificate, Port } from '@dsys/transport/port';
 import { onTestFinished } from 'vitest';
-import { checkClusterFile, connect, defineService, replicate } from '../../src/service.js';
+import { checkClusterFile, connect, defineService, replicate } from '../../src/entry-points/service.js';
 import { certificateFor, createCluster } from './directories.js';
 
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });

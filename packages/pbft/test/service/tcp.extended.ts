@@ -4,7 +4,7 @@ import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Timestamps } from '../../src/clients/timestamps.js';
-import type { PbftMember } from '../../src/service.js';
+import type { PbftMember } from '../../src/entry-points/service.js';
 import { certificateFor, createDirectory, MEMBERS } from './directories.js';
 import { setUp } from './tcp-cluster.js';
 

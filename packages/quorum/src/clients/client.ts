@@ -30,8 +30,10 @@ import {
 import { type Clock, systemClock } from '@dsys/core/driver';
 import type { ClientTelemetryOptions, MonitoredClient } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { checkText } from '../check-text.js';
 import { MAX_COPIES, MAX_KEY_BYTES, MAX_PAGE_KEYS, VERSION } from '../codec/limits.js';
+import { checkText } from '../configuration/check-text.js';
+import { withOptions } from '../configuration/option-names.js';
+import type { CrdtType } from '../configuration/prefix-config.js';
 import {
   counterOf,
   type Found,
@@ -52,8 +54,6 @@ import {
   type PutResult,
   WRITE_OPTION_NAMES,
 } from '../driver/requests.js';
-import { withOptions } from '../option-names.js';
-import type { CrdtType } from '../prefix-config.js';
 import type { ClientHandle, ClientResult } from './results.js';
 import {
   CLIENT_CODEC,

@@ -2,7 +2,7 @@ import { wrongType } from '@dsys/codec';
 import type { NodeForClients } from '@dsys/core/clients';
 import type { QuorumNode } from '../driver/quorum-node.js';
 import type { GetOptions, PutOptions } from '../driver/requests.js';
-import { isServing } from '../ring-transition.js';
+import { isServing } from '../rebalancing/ring-transition.js';
 import {
   CLIENT_CODEC,
   type ClientCodec,

@@ -22,7 +22,7 @@ import { ByteReader, type ByteWriter, readU8, writerPool, writeU8 } from '@dsys/
 import * as f from '@dsys/codec/schema';
 import { KEY } from '../codec/fields.js';
 import { MAX_KEY_BYTES, MAX_NODES, MAX_PAGE_KEYS, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.js';
-import type { CrdtType } from '../prefix-config.js';
+import type { CrdtType } from '../configuration/prefix-config.js';
 import type { FailureReason, LimitReason } from '../types.js';
 
 /** The version that introduced reasons and key listings. */

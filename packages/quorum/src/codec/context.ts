@@ -8,7 +8,7 @@
 import { ByteReader, ByteWriter, readU32, writeU8, writeU32 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { xxh32 } from '@dsys/hash';
-import type { Dot } from '../version-vector.js';
+import type { Dot } from '../records/version-vector.js';
 import { DOTS } from './fields.js';
 import { VERSION } from './limits.js';
 

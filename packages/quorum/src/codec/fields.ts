@@ -15,10 +15,10 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { MAX_WEIGHT, markOf, type QuorumMember, type RingPlan } from '../cluster.js';
+import { MAX_WEIGHT, markOf, type QuorumMember, type RingPlan } from '../configuration/cluster.js';
 import type { Fence } from '../message.js';
-import type { KeyRecord, RequestId } from '../record.js';
-import { compareDots, type Dot, isSeen, type Sibling } from '../version-vector.js';
+import type { KeyRecord, RequestId } from '../records/record.js';
+import { compareDots, type Dot, isSeen, type Sibling } from '../records/version-vector.js';
 import {
   MAX_COUNT,
   MAX_KEY_BYTES,

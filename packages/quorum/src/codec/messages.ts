@@ -19,10 +19,10 @@ import {
   writeU64,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import type { Placement } from '../cluster.js';
-import { FAN_OUT } from '../merkle-tree.js';
+import { FAN_OUT } from '../anti-entropy/merkle-tree.js';
+import type { Placement } from '../configuration/cluster.js';
 import type { KeyDigest, ListedKey, QuorumMessage, RefusalReason, TreeNodeHash } from '../message.js';
-import type { RingPosition } from '../ring-transition.js';
+import type { RingPosition } from '../rebalancing/ring-transition.js';
 import { COUNT, DOTS, FENCES, HOME, IDS, KEY, RECORD, RING, TICKET, VALUE } from './fields.js';
 import { MAX_CLUSTER_BYTES, MAX_KEYS, MAX_PAGE_KEYS, TOPOLOGY_VERSION, VERSION } from './limits.js';
 import { BALLOT, COUNTER, DISK, EPOCH, PREFIX, TOPOLOGY, VOTE } from './topology.js';

@@ -1,9 +1,9 @@
 /** Storage format of log records: `version │ kind │ fields`. */
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import type { RingPlan } from '../cluster.js';
-import type { GcState, QuorumRecord, ReplicaHistory } from '../disk-record.js';
-import { REST, type Rings, STEPS } from '../ring-transition.js';
+import type { RingPlan } from '../configuration/cluster.js';
+import { REST, type Rings, STEPS } from '../rebalancing/ring-transition.js';
+import type { GcState, QuorumRecord, ReplicaHistory } from '../storage/disk-record.js';
 import { COUNT, FENCES, HOME, ID, IDS, KEY, RECORD, RING } from './fields.js';
 import { TOPOLOGY_VERSION } from './limits.js';
 import { STORED_TOPOLOGY } from './topology.js';

@@ -1,9 +1,9 @@
 /** The fields of the topology and its agreement, which format version 2 introduced. */
 import * as f from '@dsys/codec/schema';
 import type { Ballot, Vote } from '@dsys/core/synod';
-import type { QuorumMember } from '../cluster.js';
-import type { ResolvedPrefixConfig, Rule } from '../prefix-config.js';
-import { NEW, REST, STEPS } from '../ring-transition.js';
+import type { QuorumMember } from '../configuration/cluster.js';
+import type { ResolvedPrefixConfig, Rule } from '../configuration/prefix-config.js';
+import { NEW, REST, STEPS } from '../rebalancing/ring-transition.js';
 import type { StoredTopology } from '../topology/state.js';
 import type { Disk, Epoch, Topology } from '../topology/topology.js';
 import { MAX_ADDED_PREFIXES } from '../topology/transition.js';

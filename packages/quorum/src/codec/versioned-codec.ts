@@ -1,7 +1,7 @@
 import type { Codec } from '@dsys/core/format';
-import type { Placement } from '../cluster.js';
-import type { QuorumRecord } from '../disk-record.js';
+import type { Placement } from '../configuration/cluster.js';
 import type { QuorumMessage } from '../message.js';
+import type { QuorumRecord } from '../storage/disk-record.js';
 import { TOPOLOGY_VERSION, VERSION } from './limits.js';
 import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';

@@ -1,8 +1,17 @@
 /** Client handles for the CRDTs: counters, sets and maps. */
 import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { checkText } from '../check-text.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
-import { amountEntry, countIn, elementsIn, fieldEntry, fieldName, fieldsIn, putting, removing } from '../crdt.js';
+import { checkText } from '../configuration/check-text.js';
+import {
+  amountEntry,
+  countIn,
+  elementsIn,
+  fieldEntry,
+  fieldName,
+  fieldsIn,
+  putting,
+  removing,
+} from '../records/crdt.js';
 import type { QuorumAnswer } from '../types.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
 

@@ -1,8 +1,8 @@
 /** Readiness and warnings of a store node, in addition to those of its driver. */
 import type { Health, HealthWarning } from '@dsys/core/driver';
-import { WARN_FACTOR } from '../quota.js';
-import { NEW } from '../ring-transition.js';
+import { NEW } from '../rebalancing/ring-transition.js';
 import type { QuorumState } from '../state.js';
+import { WARN_FACTOR } from '../storage/quota.js';
 import { blockedIn } from '../topology/barrier.js';
 import { describeRefill, isRefilling } from '../topology/legacy-refill.js';
 import { isFilled } from '../topology/own-disk.js';

@@ -7,14 +7,14 @@ import {
   type Health,
   ProtocolNode,
 } from '@dsys/core/driver';
-import { backUp } from '../backup.js';
-import { checkText } from '../check-text.js';
-import type { QuorumMember } from '../cluster.js';
 import { encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
+import { checkText } from '../configuration/check-text.js';
+import type { QuorumMember } from '../configuration/cluster.js';
+import type { ConflictPolicy, CrdtType, PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
-import type { ConflictPolicy, CrdtType, PrefixConfig } from '../prefix-config.js';
-import { isServing, REST } from '../ring-transition.js';
+import { isServing, REST } from '../rebalancing/ring-transition.js';
+import { backUp } from '../storage/backup.js';
 import type { QuorumEvent, QuorumTypes } from '../types.js';
 import {
   counterOf,

@@ -2,11 +2,11 @@
 import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { checkNodeId } from '@dsys/transport';
-import { checkText } from '../check-text.js';
-import { type QuorumMember, ringAfter } from '../cluster.js';
 import { decodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
-import { withOptions } from '../option-names.js';
+import { checkText } from '../configuration/check-text.js';
+import { type QuorumMember, ringAfter } from '../configuration/cluster.js';
+import { withOptions } from '../configuration/option-names.js';
 import {
   type ConflictPolicy,
   type CrdtType,
@@ -16,7 +16,7 @@ import {
   type ResolvedPrefixConfig,
   rangesOf,
   ruleOf,
-} from '../prefix-config.js';
+} from '../configuration/prefix-config.js';
 import type { QuorumState } from '../state.js';
 import { isSameRange, MAX_ADDED_PREFIXES } from '../topology/transition.js';
 import type { QuorumTypes } from '../types.js';

@@ -2,10 +2,10 @@
 import { isMap, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
-import { inNewStore, type StoreBackup } from '../backup.js';
-import { checkCluster, identityOf, planOf, type QuorumMember } from '../cluster.js';
 import { encodeRecords } from '../codec/records.js';
-import { firstRings } from '../ring-transition.js';
+import { checkCluster, identityOf, planOf, type QuorumMember } from '../configuration/cluster.js';
+import { firstRings } from '../rebalancing/ring-transition.js';
+import { inNewStore, type StoreBackup } from '../storage/backup.js';
 
 /** The single-node cluster that a restore creates. More nodes can join once it runs. */
 export interface RestoreTarget {

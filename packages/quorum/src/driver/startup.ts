@@ -2,13 +2,13 @@
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { CoreOf } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
-import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from '../cluster.js';
+import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from '../configuration/cluster.js';
+import { withOptions } from '../configuration/option-names.js';
+import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.js';
+import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
-import { withOptions } from '../option-names.js';
-import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../options.js';
-import { checkNodesSuffice } from '../prefix-config.js';
 import { quorumWithRefill } from '../protocol.js';
-import { mostRecordBytes } from '../record.js';
+import { mostRecordBytes } from '../records/record.js';
 import type { QuorumTypes } from '../types.js';
 import { defaultQuotaBytes, randomDiskId } from './runtime.js';
 

@@ -1,11 +1,11 @@
 import type { DriverStatus } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember } from '../cluster.js';
-import { receiversOf } from '../rebalance.js';
-import { hintCountOf } from '../replica.js';
-import { nodesOf, type RingStep, STEPS, stageOf } from '../ring-transition.js';
-import { SHARDS } from '../shards.js';
+import type { QuorumMember } from '../configuration/cluster.js';
+import { receiversOf } from '../rebalancing/rebalance.js';
+import { nodesOf, type RingStep, STEPS, stageOf } from '../rebalancing/ring-transition.js';
+import { hintCountOf } from '../replication/replica.js';
 import { nameOf, type QuorumState } from '../state.js';
+import { SHARDS } from '../storage/shards.js';
 import { missingFrom, votersOf } from '../topology/agreement.js';
 import { unfinishedIn } from '../topology/barrier.js';
 import { isFilled } from '../topology/own-disk.js';

@@ -28,11 +28,11 @@ import {
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
-import type { QuorumMember } from '../cluster.js';
+import type { QuorumMember } from '../configuration/cluster.js';
+import type { PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumNode } from '../driver/quorum-node.js';
 import type { ChangeNodesOptions } from '../driver/requests.js';
 import type { QuorumStatus } from '../driver/status.js';
-import type { PrefixConfig } from '../prefix-config.js';
 
 /** The JSON response of `GET status`. Later releases may add fields. */
 export interface OperatorStatus

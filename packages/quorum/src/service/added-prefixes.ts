@@ -5,7 +5,7 @@
  */
 import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
-import { checkCluster } from '../cluster.js';
+import { checkCluster } from '../configuration/cluster.js';
 import type { QuorumState } from '../state.js';
 import type { Settings } from './options.js';
 

@@ -12,7 +12,7 @@ import type { Peer } from '@dsys/core';
 import { StartupFailed } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { checkNodesSuffice } from '../prefix-config.js';
+import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import { idsOf } from '../topology/topology.js';
 import { type InitialSettings, initialSettingsFrom } from './added-prefixes.js';
 import type { Settings } from './options.js';

@@ -2,7 +2,7 @@
 import { wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { QuorumMember } from '../cluster.js';
+import type { QuorumMember } from '../configuration/cluster.js';
 import type { ChangeNodesResult } from '../driver/requests.js';
 import { idsOf } from '../topology/topology.js';
 import { Call } from './call.js';

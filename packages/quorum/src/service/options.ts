@@ -1,8 +1,8 @@
 /** Validates the options of a store before anything is opened. */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import { checkCluster, type QuorumCluster } from '../cluster.js';
-import { settingsOf as nodeSettingsOf } from '../options.js';
+import { checkCluster, type QuorumCluster } from '../configuration/cluster.js';
+import { settingsOf as nodeSettingsOf } from '../configuration/options.js';
 import type { QuorumTuningOptions, StoreDefinition } from './types.js';
 
 type StoreOptions<V> = shared.CommonOptions<QuorumTuningOptions> & StoreDefinition<V>;

@@ -1,8 +1,8 @@
 /** Builds the public object of a running node. */
 import { wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
-import { ruleOf } from '../prefix-config.js';
-import { isSameValue } from '../record.js';
+import { ruleOf } from '../configuration/prefix-config.js';
+import { isSameValue } from '../records/record.js';
 import { Call } from './call.js';
 import { counterOf, mapOf, READ_NAMES, readOptions, setOf, WRITE_NAMES, writeOptions } from './crdts.js';
 import type { Member } from './member.js';

@@ -1,7 +1,7 @@
 /** The acceptor role for the next epoch. It responds only once its promise or vote is durable. */
 import { afterAccept, afterPrepare, type Vote } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import { markOf } from '../cluster.js';
+import { markOf } from '../configuration/cluster.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { hasLostDisk } from './own-disk.js';
 import type { BallotMessage, StoredTopology } from './state.js';

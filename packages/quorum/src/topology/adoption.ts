@@ -1,14 +1,21 @@
 /** Stores a decided epoch, and puts it into effect once it is durable. */
 import { below } from '@dsys/core';
-import { markOf, type Placement, placementOf, type RingPlan, withAddresses, withPrefixes } from '../cluster.js';
-import { endAll, restartRequests } from '../coordinator.js';
-import { unansweredMs } from '../failure-detector.js';
-import { restartListings } from '../listing.js';
-import { beginMoving } from '../rebalance.js';
-import { BOTH, NEW, nodesOf, type PlacedRings, STEPS } from '../ring-transition.js';
+import {
+  markOf,
+  type Placement,
+  placementOf,
+  type RingPlan,
+  withAddresses,
+  withPrefixes,
+} from '../configuration/cluster.js';
+import { beginMoving } from '../rebalancing/rebalance.js';
+import { BOTH, NEW, nodesOf, type PlacedRings, STEPS } from '../rebalancing/ring-transition.js';
+import { hasWork } from '../rebalancing/transfer-plan.js';
+import { endAll, restartRequests } from '../replication/coordinator.js';
+import { unansweredMs } from '../replication/failure-detector.js';
+import { restartListings } from '../replication/listing.js';
 import type { Outputs, QuorumState } from '../state.js';
-import { recordCountOf, usePlacement } from '../store.js';
-import { hasWork } from '../transfer-plan.js';
+import { recordCountOf, usePlacement } from '../storage/store.js';
 import { sendDurableResponses } from './acceptor.js';
 import { peersOf, sendProgress } from './barrier.js';
 import { onRingsKept } from './legacy.js';

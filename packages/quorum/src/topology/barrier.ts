@@ -3,7 +3,7 @@
  * complete. The topology advances only after all have done so, which keeps any two nodes within one step of each other.
  */
 import type { NodeId } from '@dsys/transport';
-import { nodesOf } from '../ring-transition.js';
+import { nodesOf } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { votersOf } from './agreement.js';
 import { epochOf, type Progress } from './state.js';

@@ -7,7 +7,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { TOPOLOGY_VERSION } from '../codec/limits.js';
-import { isServing, REST } from '../ring-transition.js';
+import { isServing, REST } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { voteOf } from './acceptor.js';
 import { majorityOf, type Quorum } from './agreement.js';

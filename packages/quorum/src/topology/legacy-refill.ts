@@ -10,10 +10,10 @@
  * Progress is not stored. After a restart the node verifies all branches again, and transfers only the records that differ.
  */
 import type { NodeId } from '@dsys/transport';
-import { BRANCHES } from '../anti-entropy.js';
-import { branchSums, FAN_OUT, leafSum } from '../merkle-tree.js';
+import { BRANCHES } from '../anti-entropy/anti-entropy.js';
+import { branchSums, FAN_OUT, leafSum } from '../anti-entropy/merkle-tree.js';
 import type { MessageBody, TreeNodeHash } from '../message.js';
-import { isServing, ringsAt } from '../ring-transition.js';
+import { isServing, ringsAt } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 
 /** The unverified branches of one peer, each with the peer's hashes of the unverified leaves, or null until the peer has sent them. */

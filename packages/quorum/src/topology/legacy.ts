@@ -3,11 +3,18 @@
  * epoch: while a member runs an older release, and to finish a change that such a release started.
  */
 import type { NodeId } from '@dsys/transport';
-import { homeOf, markOf, type Placement, placementOf, planOf, type RingPlan, ringAfter } from '../cluster.js';
-import { endAll, restartRequests } from '../coordinator.js';
-import { restartListings } from '../listing.js';
+import { forget } from '../anti-entropy/tombstone-gc.js';
+import {
+  homeOf,
+  markOf,
+  type Placement,
+  placementOf,
+  planOf,
+  type RingPlan,
+  ringAfter,
+} from '../configuration/cluster.js';
 import type { MessageBody } from '../message.js';
-import { beginMoving } from '../rebalance.js';
+import { beginMoving } from '../rebalancing/rebalance.js';
 import {
   BOTH,
   firstRings,
@@ -22,10 +29,11 @@ import {
   type RingPosition,
   STEPS,
   stageOf,
-} from '../ring-transition.js';
+} from '../rebalancing/ring-transition.js';
+import { endAll, restartRequests } from '../replication/coordinator.js';
+import { restartListings } from '../replication/listing.js';
 import type { Outputs, QuorumState } from '../state.js';
-import { durableOf, keep, usePlacement } from '../store.js';
-import { forget } from '../tombstone-gc.js';
+import { durableOf, keep, usePlacement } from '../storage/store.js';
 import type { QuorumInput } from '../types.js';
 import { hasLostDisk } from './own-disk.js';
 import { reach } from './peers.js';

@@ -1,6 +1,6 @@
 /** Keeps the transport's peer list in step with the membership. */
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember } from '../cluster.js';
+import type { QuorumMember } from '../configuration/cluster.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { allMembersOf, type Topology } from './topology.js';
 

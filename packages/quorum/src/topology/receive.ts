@@ -1,9 +1,9 @@
 /** Validates the sender and the epoch of a topology message, and passes it to the role that handles it. */
 import type { NodeId } from '@dsys/transport';
-import { markOf } from '../cluster.js';
+import { markOf } from '../configuration/cluster.js';
 import type { MessageBody } from '../message.js';
-import { resendTo } from '../rebalance.js';
-import { nodesOf, placeOf, type RingPosition } from '../ring-transition.js';
+import { resendTo } from '../rebalancing/rebalance.js';
+import { nodesOf, placeOf, type RingPosition } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { onBallot } from './acceptor.js';
 import { learn } from './adoption.js';

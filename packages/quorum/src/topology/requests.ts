@@ -1,6 +1,6 @@
 /** Operator requests, from the call until the change has finished. */
-import { ringAfter } from '../cluster.js';
-import { isServing, NEW, REST } from '../ring-transition.js';
+import { ringAfter } from '../configuration/cluster.js';
+import { isServing, NEW, REST } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import type { QuorumAnswer, QuorumInput } from '../types.js';
 import { needsLegacy } from './first-epoch.js';

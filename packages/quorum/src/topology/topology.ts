@@ -13,9 +13,9 @@
  *     legacy.ts        membership changes in format version 1, while a member runs an older release
  */
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember, RingPlan } from '../cluster.js';
-import type { ResolvedPrefixConfig } from '../prefix-config.js';
-import { NEW, REST } from '../ring-transition.js';
+import type { QuorumMember, RingPlan } from '../configuration/cluster.js';
+import type { ResolvedPrefixConfig } from '../configuration/prefix-config.js';
+import { NEW, REST } from '../rebalancing/ring-transition.js';
 
 /** The disk that a node was admitted with. Messages from any other disk of that node are ignored. */
 export interface Disk {

@@ -10,9 +10,9 @@
  * the next ring, so the change finishes and another one follows.
  */
 import type { NodeId } from '@dsys/transport';
-import { markOf, type QuorumMember, type RingPlan } from '../cluster.js';
-import type { ResolvedPrefixConfig } from '../prefix-config.js';
-import { KNOWN, NEW, REST } from '../ring-transition.js';
+import { markOf, type QuorumMember, type RingPlan } from '../configuration/cluster.js';
+import type { ResolvedPrefixConfig } from '../configuration/prefix-config.js';
+import { KNOWN, NEW, REST } from '../rebalancing/ring-transition.js';
 import {
   allMembersOf,
   type Disk,

@@ -1,6 +1,6 @@
 /** Regression scenarios for bugs that resurrect deleted values or lose writes after a delete. */
 import { expect, test } from 'vitest';
-import { putting, removing } from '../../src/crdt.js';
+import { putting, removing } from '../../src/records/crdt.js';
 import { Harness } from '../harness.js';
 
 const QUICK = { tombstoneGcIntervalMs: 1_000 };

@@ -1,6 +1,6 @@
 /** Regression scenarios for bugs that lose writes or resurrect values during a membership change. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, homeOf, ringAfter } from '../../src/cluster.js';
+import { checkCluster, homeOf, ringAfter } from '../../src/configuration/cluster.js';
 import { RELEASES } from '../harness.js';
 
 const asNodes = (ids) => ids.map((id) => ({ id }));

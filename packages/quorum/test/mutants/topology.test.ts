@@ -1,7 +1,7 @@
 /** Regression scenarios for the safety rules of the topology. */
 import { expect, test } from 'vitest';
-import { checkCluster, homeOf, ringAfter } from '../../src/cluster.js';
-import { MOVING, NEW } from '../../src/ring-transition.js';
+import { checkCluster, homeOf, ringAfter } from '../../src/configuration/cluster.js';
+import { MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
 import { Harness } from '../harness.js';
 import { keyWhere, membersOf } from '../rules/fixtures.js';
 

@@ -1,8 +1,8 @@
 /** How a coordinator counts responses, retries and gives up. */
 import { describe, expect, test } from 'vitest';
-import { homeOf } from '../../src/cluster.js';
-import { isEnough } from '../../src/quorums.js';
-import { BOTH, KNOWN } from '../../src/ring-transition.js';
+import { homeOf } from '../../src/configuration/cluster.js';
+import { BOTH, KNOWN } from '../../src/rebalancing/ring-transition.js';
+import { isEnough } from '../../src/replication/quorums.js';
 import {
   advanceTo,
   durable,

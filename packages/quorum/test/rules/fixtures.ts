@@ -1,7 +1,7 @@
 /** Builders for tests that check one rule on one node, with handwritten messages. */
 import { bytesOf } from '@dsys/scenario-kit';
-import { checkCluster, planOf, ringAfter } from '../../src/cluster.js';
-import { KNOWN, placeOf, REST, STEPS } from '../../src/ring-transition.js';
+import { checkCluster, planOf, ringAfter } from '../../src/configuration/cluster.js';
+import { KNOWN, placeOf, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
 import { diskOf } from '../../src/topology/topology.js';
 import { transition } from '../../src/topology/transition.js';
 import { Harness, LegacyHarness } from '../harness.js';

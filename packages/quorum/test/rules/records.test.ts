@@ -2,8 +2,17 @@
 import { xxh64 } from '@dsys/hash';
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { inNewStore } from '../../src/backup.js';
-import { checkCluster, homeOf } from '../../src/cluster.js';
+import { digestOf } from '../../src/anti-entropy/digest.js';
+import {
+  branchSums,
+  count,
+  differing,
+  digestsIn,
+  emptyTree,
+  leafOf,
+  leafSum,
+} from '../../src/anti-entropy/merkle-tree.js';
+import { checkCluster, homeOf } from '../../src/configuration/cluster.js';
 import {
   amountEntry,
   countIn,
@@ -14,9 +23,7 @@ import {
   putting,
   removing,
   withChange,
-} from '../../src/crdt.js';
-import { digestOf } from '../../src/digest.js';
-import { branchSums, count, differing, digestsIn, emptyTree, leafOf, leafSum } from '../../src/merkle-tree.js';
+} from '../../src/records/crdt.js';
 import {
   compareStamps,
   entriesOf,
@@ -26,8 +33,9 @@ import {
   mergeRecords,
   metadataBytesOf,
   valuesOf,
-} from '../../src/record.js';
-import { compareDots, isSeen, mergeVersions, withWrite } from '../../src/version-vector.js';
+} from '../../src/records/record.js';
+import { compareDots, isSeen, mergeVersions, withWrite } from '../../src/records/version-vector.js';
+import { inNewStore } from '../../src/storage/backup.js';
 import { keyWhere, leafCount, membersOf, register, versions } from './fixtures.js';
 
 const write = (of, by, text, context = []) => withWrite(of, { by, context, value: text && bytesOf(text) });

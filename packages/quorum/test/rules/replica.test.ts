@@ -1,10 +1,10 @@
 /** What a replica accepts, and when it acknowledges. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { putting, removing } from '../../src/crdt.js';
-import { digestOf } from '../../src/digest.js';
+import { digestOf } from '../../src/anti-entropy/digest.js';
 import { readDisk } from '../../src/index.js';
-import { valuesOf } from '../../src/record.js';
+import { putting, removing } from '../../src/records/crdt.js';
+import { valuesOf } from '../../src/records/record.js';
 import { nameOf } from '../../src/state.js';
 import { Harness, LegacyHarness } from '../harness.js';
 import {

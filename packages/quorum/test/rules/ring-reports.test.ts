@@ -1,7 +1,7 @@
 /** How one node reacts to membership requests and to its peers' reports of their rings, in format version 1. */
 import { describe, expect, test } from 'vitest';
-import { homeOf, planOf, ringAfter } from '../../src/cluster.js';
-import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/ring-transition.js';
+import { homeOf, planOf, ringAfter } from '../../src/configuration/cluster.js';
+import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/rebalancing/ring-transition.js';
 import { firstRelease, LegacyHarness } from '../harness.js';
 import {
   advanceTo,

@@ -1,9 +1,9 @@
 /** Anti-entropy, rebalancing and the refill of a lost disk: which records are sent, and when the work is complete. */
 import { describe, expect, test } from 'vitest';
-import { homeOf } from '../../src/cluster.js';
-import { digestOf } from '../../src/digest.js';
-import { leafOf, leafSums } from '../../src/merkle-tree.js';
-import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/ring-transition.js';
+import { digestOf } from '../../src/anti-entropy/digest.js';
+import { leafOf, leafSums } from '../../src/anti-entropy/merkle-tree.js';
+import { homeOf } from '../../src/configuration/cluster.js';
+import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
 import { isRefilling } from '../../src/topology/legacy-refill.js';
 import { firstRelease, LegacyHarness } from '../harness.js';
 import {

@@ -1,6 +1,6 @@
 /** What a single node does when it learns an epoch. The epochs are built by hand, and no message is delivered. */
 import { describe, expect, test } from 'vitest';
-import { SHARDS } from '../../src/shards.js';
+import { SHARDS } from '../../src/storage/shards.js';
 import { voteOf } from '../../src/topology/acceptor.js';
 import { advanceCommandOf, candidatesOf, peersOf, unfinishedIn } from '../../src/topology/barrier.js';
 import { hasStableRing, needsLegacy } from '../../src/topology/first-epoch.js';

@@ -1,9 +1,9 @@
 /** The first epoch of a new or upgraded store. */
 import { describe, expect, test } from 'vitest';
 import { FIRST_CODEC } from '../../src/codec/versioned-codec.js';
+import { mockUpgrade } from '../../src/entry-points/upgrade-testing.js';
 import { quorumOf } from '../../src/protocol.js';
 import { idsOf } from '../../src/topology/topology.js';
-import { mockUpgrade } from '../../src/upgrade-testing.js';
 import { FIVE, FOUR, THREE, TWO } from './fixtures.js';
 import { CHANGED, keysOf, Store } from './store.js';
 

@@ -1,10 +1,10 @@
 /** Model checks with small bounds, and controls that show that each search finds a removed rule. See `models.long.ts`. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, homeOf } from '../../src/cluster.js';
-import { MOVED, MOVING } from '../../src/ring-transition.js';
+import { checkCluster, homeOf } from '../../src/configuration/cluster.js';
+import { MOVED, MOVING } from '../../src/rebalancing/ring-transition.js';
+import { mayRelease } from '../../src/rebalancing/transfer-plan.js';
 import { quorumAfter } from '../../src/topology/agreement.js';
 import { transition } from '../../src/topology/transition.js';
-import { mayRelease } from '../../src/transfer-plan.js';
 import { checkAgreement } from './agreement-model.js';
 import { firstTopology, membersOf, THREE, TWO } from './fixtures.js';
 import { keysOf } from './store.js';

@@ -1,13 +1,13 @@
 /** The placements, members and transfer targets that follow from an epoch. */
 import { expect, test } from 'vitest';
-import { checkCluster, isSameLayout, withPrefixes } from '../../src/cluster.js';
-import { ruleOf } from '../../src/prefix-config.js';
-import { nodesOf } from '../../src/ring-transition.js';
-import { usePlacement } from '../../src/store.js';
+import { checkCluster, isSameLayout, withPrefixes } from '../../src/configuration/cluster.js';
+import { ruleOf } from '../../src/configuration/prefix-config.js';
+import { nodesOf } from '../../src/rebalancing/ring-transition.js';
+import { hasWork, targetsOf } from '../../src/rebalancing/transfer-plan.js';
+import { usePlacement } from '../../src/storage/store.js';
 import { ringsOf } from '../../src/topology/adoption.js';
 import { isPolling, peersOf } from '../../src/topology/barrier.js';
 import { isSettled } from '../../src/topology/topology.js';
-import { hasWork, targetsOf } from '../../src/transfer-plan.js';
 import { admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.js';
 
 const founding = checkCluster({ cluster: 'test', nodes: membersOf(THREE) });

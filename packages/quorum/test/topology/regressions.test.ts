@@ -1,6 +1,6 @@
 /** Scenarios in which the membership changes of format version 1 lost writes, hung, or misled the operator. */
 import { expect, test } from 'vitest';
-import { SCAN_RECORDS } from '../../src/store.js';
+import { SCAN_RECORDS } from '../../src/storage/store.js';
 import { FIVE, FOUR, THREE, TWO } from './fixtures.js';
 import { CHANGED, keysOf, Store } from './store.js';
 

@@ -5,10 +5,10 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import { MemoryDisk } from '@dsys/wal';
-import { homeOf } from '../../src/cluster.js';
+import { homeOf } from '../../src/configuration/cluster.js';
 import { quorumWithRefill } from '../../src/protocol.js';
-import { isSameRecord, valuesOf } from '../../src/record.js';
-import { NEW, STEPS } from '../../src/ring-transition.js';
+import { NEW, STEPS } from '../../src/rebalancing/ring-transition.js';
+import { isSameRecord, valuesOf } from '../../src/records/record.js';
 import { isFilled } from '../../src/topology/own-disk.js';
 import { compareEpochs, idsOf, isSettled, participantsOf } from '../../src/topology/topology.js';
 

@@ -1,9 +1,9 @@
 /** The scenario harness, with the faults and the views that the tests of the topology need. */
-import { homeOf } from '../../src/cluster.js';
+import { homeOf } from '../../src/configuration/cluster.js';
 import { healthOf } from '../../src/driver/health.js';
 import { statusOf } from '../../src/driver/status.js';
 import { quorumWithRefill } from '../../src/protocol.js';
-import { STEPS } from '../../src/ring-transition.js';
+import { STEPS } from '../../src/rebalancing/ring-transition.js';
 import { diskOf, idsOf, isSettled } from '../../src/topology/topology.js';
 import { Harness } from '../harness.js';
 import { membersOf, THREE } from './fixtures.js';

@@ -1,12 +1,12 @@
 /** The transfers of one epoch: their targets, window, retries and scans. */
 import { expect, test } from 'vitest';
-import { homeOf, ringAfter } from '../../src/cluster.js';
+import { homeOf, ringAfter } from '../../src/configuration/cluster.js';
 import { readDisk } from '../../src/index.js';
-import { transferDeadline } from '../../src/rebalance.js';
-import { nodesOf } from '../../src/ring-transition.js';
-import { SHARDS } from '../../src/shards.js';
-import { usePlacement } from '../../src/store.js';
-import { mayRelease, targetsOf } from '../../src/transfer-plan.js';
+import { transferDeadline } from '../../src/rebalancing/rebalance.js';
+import { nodesOf } from '../../src/rebalancing/ring-transition.js';
+import { mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.js';
+import { SHARDS } from '../../src/storage/shards.js';
+import { usePlacement } from '../../src/storage/store.js';
 import { REPLACED, replacingAt } from './faults.js';
 import { FOUR, THREE, TWO } from './fixtures.js';
 import { keysOf, Store } from './store.js';

@@ -4,12 +4,12 @@
  * an old epoch. The agreement is taken for granted here: see `agreement-model.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { checkCluster, homeOf, placementOf } from '../../src/cluster.js';
 import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { homesOf, joined, NEW } from '../../src/ring-transition.js';
+import { checkCluster, homeOf, placementOf } from '../../src/configuration/cluster.js';
+import { homesOf, joined, NEW } from '../../src/rebalancing/ring-transition.js';
+import { hasWork, mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.js';
 import { awaitedIn, completeRingOf, diskOf, idsOf, isSettled, participantsOf } from '../../src/topology/topology.js';
 import { transition } from '../../src/topology/transition.js';
-import { hasWork, mayRelease, targetsOf } from '../../src/transfer-plan.js';
 import { firstTopology, membersOf } from './fixtures.js';
 import { cached, search } from './search.js';
 

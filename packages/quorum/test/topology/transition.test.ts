@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { markOf } from '../../src/cluster.js';
-import { KNOWN, NEW, REST, STEPS } from '../../src/ring-transition.js';
+import { markOf } from '../../src/configuration/cluster.js';
+import { KNOWN, NEW, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
 import {
   awaitedIn,
   compareEpochs,

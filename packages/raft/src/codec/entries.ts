@@ -21,7 +21,7 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import type { EntryKind, LogEntry } from '../entry.js';
+import type { EntryKind, LogEntry } from '../replication/entry.js';
 import { decodeConfiguration } from './configuration.js';
 import { MAX_ENTRIES, MAX_ENTRY_BYTES } from './limits.js';
 import { decodeVersion } from './version.js';

@@ -7,7 +7,7 @@
 import { assert, type ByteReader, type ByteWriter, readVarint, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import type { RaftRecord } from '../record.js';
+import type { RaftRecord } from '../storage/record.js';
 import { ID } from './configuration.js';
 import { readEntries, writeEntries } from './entries.js';
 import { MAX_ENTRIES, VERSION } from './limits.js';

@@ -1,7 +1,7 @@
 /** Encoding of snapshot metadata, as used in snapshot records and InstallSnapshot messages. */
 import * as f from '@dsys/codec/schema';
 import { snapshotNameField } from '@dsys/core/format';
-import type { SnapshotPoint } from '../snapshot-point.js';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
 import { CONFIGURATION } from './configuration.js';
 import { MAX_NAME_BYTES } from './limits.js';
 import { VERSIONS } from './version.js';

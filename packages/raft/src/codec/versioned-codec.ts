@@ -1,7 +1,7 @@
 import type { Codec } from '@dsys/core/format';
 import type { RaftMessage } from '../message.js';
 import type { RaftGroup } from '../options.js';
-import type { RaftRecord } from '../record.js';
+import type { RaftRecord } from '../storage/record.js';
 import { VERSION } from './limits.js';
 import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';

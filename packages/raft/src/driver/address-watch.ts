@@ -1,7 +1,7 @@
 import type { Driver, Log } from '@dsys/core/driver';
-import { checkAddresses } from '../addresses.js';
-import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
+import { checkAddresses } from '../membership/addresses.js';
+import type { Configuration } from '../membership/configuration.js';
 import type { RaftTypes } from '../types.js';
 
 /**

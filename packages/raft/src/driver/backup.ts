@@ -1,9 +1,9 @@
 /** Online backup: a file with everything that was committed before the request. */
 import { backUpLog, type CallOptions, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
-import { encodeBackupHead } from '../backup.js';
-import type { Configuration } from '../configuration.js';
-import type { SnapshotPoint } from '../snapshot-point.js';
+import type { Configuration } from '../membership/configuration.js';
+import { encodeBackupHead } from '../snapshots/backup.js';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
 import type { RaftState } from '../state.js';
 import type { RaftNode } from './raft-node.js';
 

@@ -1,5 +1,5 @@
 import { below, seededRandom, split } from '@dsys/core';
-import { MAX_CLUSTER_UID } from '../cluster-uid.js';
+import { MAX_CLUSTER_UID } from '../membership/cluster-uid.js';
 import type { RestartOptions } from './options.js';
 
 /**

@@ -1,11 +1,11 @@
 /** A node's status and health, for operators and probes. */
 import type { DriverStatus, Health, HealthReason, HealthWarning } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { checkAddresses } from '../addresses.js';
-import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
+import { checkAddresses } from '../membership/addresses.js';
+import type { Configuration } from '../membership/configuration.js';
 import type { Role } from '../types.js';
-import type { Version } from '../version.js';
+import type { Version } from '../upgrades/version.js';
 
 /** The current status of a node, including the driver's status. */
 export interface RaftStatus extends DriverStatus {

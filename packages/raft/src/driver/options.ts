@@ -1,9 +1,9 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { LOG_NODE_OPTION_NAMES, type LogNodeOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { advertisedAddress } from '../addresses.js';
-import type { Configuration, Member } from '../configuration.js';
-import type { Target } from '../membership-plan.js';
+import { advertisedAddress } from '../membership/addresses.js';
+import type { Configuration, Member } from '../membership/configuration.js';
+import type { Target } from '../membership/membership-plan.js';
 import {
   GROUP_OPTION_NAMES,
   RAFT_SUGGESTIONS,

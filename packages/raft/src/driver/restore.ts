@@ -3,8 +3,8 @@ import { BrandedError, outOfRange, wrongType } from '@dsys/codec';
 import { appendAll } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { encodeRecords } from '../codec/records.js';
-import type { RecoveryResult } from '../disaster-recovery.js';
-import type { RaftRecord } from '../record.js';
+import type { RecoveryResult } from '../storage/disaster-recovery.js';
+import type { RaftRecord } from '../storage/record.js';
 
 /** Thrown when the copied snapshot does not match the size or checksum in its record. */
 export class WrongSnapshot extends BrandedError {

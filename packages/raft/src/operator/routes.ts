@@ -10,7 +10,7 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { RaftNode } from '../driver/raft-node.js';
-import type { Target } from '../membership-plan.js';
+import type { Target } from '../membership/membership-plan.js';
 import { operatorStatus } from './status.js';
 
 /**

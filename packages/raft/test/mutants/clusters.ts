@@ -7,7 +7,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2',
     sentence: 'A node with a settled UID follows the leader of another cluster.',
-    file: 'src/cluster-uid.ts',
+    file: 'src/membership/cluster-uid.ts',
     find: '      : isSettled || (message',
     replace: '      : (message',
     killedBy: CLUSTERS,
@@ -16,7 +16,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2a',
     sentence: 'A restart loses the cluster UID.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: '  s.settledNumber !== 0 && !last.hasNumber &&',
     replace: '  s.settledNumber < 0 && !last.hasNumber &&',
     killedBy: CLUSTERS,
@@ -25,7 +25,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2b',
     sentence: 'A snapshot loses the cluster UID.',
-    file: 'src/cluster-uid.ts',
+    file: 'src/membership/cluster-uid.ts',
     find: "(clusterNumber === 0 ? ''",
     replace: "(clusterNumber >= 0 ? ''",
     killedBy: CLUSTERS,
@@ -34,7 +34,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2c',
     sentence: 'First entries are assumed equal, even if the initial members had different member lists.',
-    file: 'src/cluster-uid.ts',
+    file: 'src/membership/cluster-uid.ts',
     find: '  if (index !== 1 || !isFirstUnproven(s)) return false;',
     replace: '  if (index !== 0 || !isFirstUnproven(s)) return false;',
     killedBy: CLUSTERS,
@@ -43,7 +43,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2d',
     sentence: 'A node switches between two leaders in the same term.',
-    file: 'src/cluster-uid.ts',
+    file: 'src/membership/cluster-uid.ts',
     find: '  return heard !== 0 && heard !== number;',
     replace: '  return heard < 0;',
     killedBy: CLUSTERS,
@@ -52,7 +52,7 @@ export const clusters: readonly Row[] = [
   {
     id: 'G2e',
     sentence: 'A leader that has lost the cluster UID assigns a new one, which the other members reject.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: '  if (known != null) adoptUid(s, known);\n  else if',
     replace: '  if',
     killedBy: CLUSTERS,
@@ -66,7 +66,7 @@ export const capacities: readonly Row[] = [
   {
     id: 'R46',
     sentence: 'A leader accepts a command that other members cannot store, and never commits again.',
-    file: 'src/entry-size-limit.ts',
+    file: 'src/replication/entry-size-limit.ts',
     find: 'if (entryBytes < most) most = entryBytes;',
     replace: 'if (entryBytes < 0) most = entryBytes;',
     killedBy: ['test/capacity.test.ts'],

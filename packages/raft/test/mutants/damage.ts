@@ -8,7 +8,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42',
     sentence: 'Corruption in the middle of the log is treated as a torn tail.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'const isRecovering = (damage !== null || isInDoubt) && !settings.acceptLoss;',
     replace: 'const isRecovering = false;',
     killedBy: DAMAGE,
@@ -17,7 +17,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42a',
     sentence: 'A node that may have forgotten its vote votes.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 's.doubt === null && s.configuration.voters.length > 0',
     replace: 's.configuration.voters.length > 0',
     killedBy: DAMAGE,
@@ -26,7 +26,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42b',
     sentence: 'A recovering node campaigns.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'isNeededToLead(s) && s.doubt === null && ',
     replace: 'isNeededToLead(s) && ',
     killedBy: DAMAGE,
@@ -35,7 +35,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42c',
     sentence: 'A recovering node counts toward the commit quorum.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 'progress === undefined || progress.doubt !== null ? 0',
     replace: 'progress === undefined ? 0',
     killedBy: DAMAGE,
@@ -45,7 +45,7 @@ export const damage: readonly Row[] = [
     id: 'R42d',
     sentence:
       'A node ends recovery once its log matches the leader’s, although nothing was committed since its request.',
-    file: 'src/follower-repair.ts',
+    file: 'src/replication/follower-repair.ts',
     find: '  appendNoop(s, now, out);\n',
     replace: '',
     killedBy: DAMAGE,
@@ -54,7 +54,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42e',
     sentence: 'A restart loses the recovery state.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'const isInDoubt = past.doubtIndex !== null;',
     replace: 'const isInDoubt = false;',
     killedBy: DAMAGE,
@@ -63,7 +63,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42f',
     sentence: 'A compaction frees the recovery record.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: '  if (s.doubt !== null || last.isInDoubt) writes.push(doubtRecord(s));\n',
     replace: '',
     killedBy: DAMAGE,
@@ -72,7 +72,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42g',
     sentence: 'A repair point for an earlier boot is accepted.',
-    file: 'src/corruption-recovery.ts',
+    file: 'src/storage/corruption-recovery.ts',
     find: '!isToThisBoot(s, message) || ',
     replace: '',
     killedBy: DAMAGE,
@@ -90,7 +90,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42i',
     sentence: 'A repaired node votes in a term in which it may already have voted.',
-    file: 'src/corruption-recovery.ts',
+    file: 'src/storage/corruption-recovery.ts',
     find: 's.votedFor = point.leader;',
     replace: 's.votedFor = null;',
     killedBy: DAMAGE,
@@ -99,7 +99,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42j',
     sentence: 'A leader that reaches only a recovering node does not step down.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: 'progress !== undefined && progress.doubt === null && now',
     replace: 'progress !== undefined && now',
     killedBy: DAMAGE,
@@ -110,7 +110,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42k',
     sentence: 'The match index is not reset, so the lost entries are never resent.',
-    file: 'src/progress.ts',
+    file: 'src/replication/progress.ts',
     find: '  progress.matchIndex = 0;\n',
     replace: '',
     killedBy: DAMAGE,
@@ -119,7 +119,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42l',
     sentence: 'A late inDoubt message restarts recovery, and the node never counts again.',
-    file: 'src/follower-repair.ts',
+    file: 'src/replication/follower-repair.ts',
     find: 'boot <= progress.soundBoot || ',
     replace: '',
     killedBy: DAMAGE,
@@ -129,7 +129,7 @@ export const damage: readonly Row[] = [
     id: 'R42m',
     sentence:
       'A node ends recovery with the previous leader’s repair point, and the new leader ignores its acknowledgements.',
-    file: 'src/corruption-recovery.ts',
+    file: 'src/storage/corruption-recovery.ts',
     find: 'point.term !== s.term || ',
     replace: '',
     killedBy: DAMAGE,
@@ -138,7 +138,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42n',
     sentence: 'A snapshot acknowledgement from before the corruption still counts, so nothing is resent.',
-    file: 'src/progress.ts',
+    file: 'src/replication/progress.ts',
     find: 'if (progress.doubt === null) raiseMatch(progress, index);',
     replace: 'raiseMatch(progress, index);',
     killedBy: RESTARTS,
@@ -147,7 +147,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42o',
     sentence: 'A recovering node fails to start because its state machine is ahead of its log.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'if (appliedIndex > lastIndex && !isRecovering)',
     replace: 'if (appliedIndex > lastIndex && damage === null)',
     killedBy: RESTARTS,
@@ -157,7 +157,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42p',
     sentence: 'The remainder of a corrupted log is treated as committed up to the applied index.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'commitIndex: isRecovering ? covered : Math.max(covered, appliedIndex),',
     replace: 'commitIndex: Math.max(covered, Math.min(appliedIndex, lastIndex)),',
     killedBy: RESTARTS,
@@ -167,7 +167,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42q',
     sentence: 'The remainder of a corrupted log is written after a newer snapshot that covers part of it.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'const from = Math.max(snapshotIndex, log.baseIndex) + 1;',
     replace: 'const from = log.firstIndex;',
     killedBy: RESTARTS,
@@ -177,7 +177,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42r',
     sentence: 'A node that accepted the loss of all entries bootstraps the cluster again.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: ' &&\n  last.term <= log.termAt(1);',
     replace: ';',
     killedBy: RESTARTS,
@@ -187,7 +187,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R36c',
     sentence: 'A snapshot includes possibly uncommitted entries, because the state machine has applied them.',
-    file: 'src/compaction.ts',
+    file: 'src/snapshots/compaction.ts',
     find: 'index > s.commitIndex) return;',
     replace: 'index > log.lastIndex) return;',
     killedBy: RESTARTS,
@@ -197,7 +197,7 @@ export const damage: readonly Row[] = [
   {
     id: 'R42s',
     sentence: 'A repaired node’s entries count toward the quorum only after another node reports progress.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: 'if (matchIndex > s.commitIndex) maybeCommit(s, now, out);',
     replace: 'if (matchIndex > s.commitIndex && progress.soundBoot === 0) maybeCommit(s, now, out);',
     killedBy: RESTARTS,

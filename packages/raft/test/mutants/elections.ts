@@ -10,7 +10,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R3',
     sentence: 'A vote is sent before it is durable.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'if (s.durable.term === s.term && s.durable.votedFor === from) sendVote(s, from, out);',
     replace: "send(out, from, { type: 'vote', term: s.term, incarnation: s.identity.incarnation, granted: true });",
     killedBy: DISKS,
@@ -19,7 +19,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R3b',
     sentence: 'A candidate requests votes before its own vote is durable.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: '  s.votes = [];\n  emitRole(s, reason, out);\n}',
     replace:
       "  s.votes = [];\n  emitRole(s, reason, out);\n  sendToVoters(s, { type: 'requestVote', term: s.term, incarnation: s.identity.incarnation, lastIndex: s.log.lastIndex, lastTerm: s.log.lastTerm, transfer: false }, out);\n}",
@@ -29,7 +29,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R3c',
     sentence: 'A vote in an already stored term is never written.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'const isSaved = last.term === s.term && last.votedFor === s.votedFor && last.hasIdentity;',
     replace: 'const isSaved = last.term === s.term && last.hasIdentity;',
     killedBy: DISKS,
@@ -39,7 +39,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R4',
     sentence: 'The check for an existing vote reads the durable state and misses an in-flight vote.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'const isFree = s.votedFor === null || s.votedFor === from;',
     replace: 'const isFree = s.durable.term !== s.term || s.durable.votedFor === null || s.durable.votedFor === from;',
     killedBy: DISKS,
@@ -48,7 +48,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R5',
     sentence: 'A restart loses the vote.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'const { term, votedFor, snapshot } = past;',
     replace: 'const { term, snapshot } = past; const votedFor = null;',
     killedBy: ELECTION,
@@ -57,7 +57,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R5b',
     sentence: 'A vote is kept when the term rises.',
-    file: 'src/follower.ts',
+    file: 'src/election/follower.ts',
     find: '  s.votedFor = null;\n',
     replace: '',
     killedBy: ELECTION,
@@ -66,7 +66,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R6',
     sentence: 'A log counts as up-to-date only if both its last term and its length are.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'lastTerm > s.log.lastTerm || (lastTerm === s.log.lastTerm && lastIndex >= s.log.lastIndex);',
     replace: 'lastTerm >= s.log.lastTerm && lastIndex >= s.log.lastIndex;',
     killedBy: ELECTION,
@@ -75,7 +75,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R6b',
     sentence: 'The longer log counts as more up-to-date, regardless of its last term.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'lastTerm > s.log.lastTerm || (lastTerm === s.log.lastTerm && lastIndex >= s.log.lastIndex);',
     replace: 'lastIndex > s.log.lastIndex || (lastIndex === s.log.lastIndex && lastTerm >= s.log.lastTerm);',
     killedBy: ELECTION,
@@ -84,7 +84,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R12',
     sentence: 'A majority of an even number is one short.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: 'Math.floor(voterCount / 2) + 1',
     replace: 'Math.ceil(voterCount / 2)',
     killedBy: QUORUM,
@@ -94,7 +94,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R12b',
     sentence: 'Learners count toward a quorum.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: '{ voters, outgoing }: Configuration, of: (id: NodeId) => number): number {\n',
     replace:
       '{ voters: deciding, outgoing, learners }: Configuration, of: (id: NodeId) => number): number {\n  const voters = [...deciding, ...learners];\n',
@@ -105,7 +105,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R13',
     sentence: 'In a joint configuration, the new voters alone commit.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: 'return outgoing === null ? index : Math.min(index, majorityIndex(outgoing, of));',
     replace: 'return index;',
     killedBy: QUORUM,
@@ -116,7 +116,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R13b',
     sentence: 'In a joint configuration, the new voters alone elect.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: 'return hasMajority(voters, has) && (outgoing === null || hasMajority(outgoing, has));',
     replace: 'return hasMajority(voters, has);',
     killedBy: QUORUM,
@@ -126,7 +126,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R23',
     sentence: 'A pre-vote from an earlier term gets no response, so the sender never learns the current term.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'const hasOtherLeader = hasLeader(s, now) && s.leader !== from;',
     replace: 'if (message.term <= s.term) return;\n  const hasOtherLeader = hasLeader(s, now) && s.leader !== from;',
     killedBy: LEADERS,
@@ -157,7 +157,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R26',
     sentence: 'A pre-vote from the most recent leader is rejected.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'const hasOtherLeader = hasLeader(s, now) && s.leader !== from;',
     replace: 'const hasOtherLeader = hasLeader(s, now);',
     killedBy: ELECTION,
@@ -167,7 +167,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R26b',
     sentence: 'A pre-vote resets the receiver’s election timer.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'const hasOtherLeader = hasLeader(s, now) && s.leader !== from;',
     replace: 'resetElectionTimer(s, now);\n  const hasOtherLeader = hasLeader(s, now) && s.leader !== from;',
     killedBy: ELECTION,
@@ -177,7 +177,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R26c',
     sentence: 'A pre-vote that was granted for an earlier election counts in this one.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: "s.role !== 'preCandidate' || message.term !== s.term + 1",
     replace: "s.role !== 'preCandidate'",
     killedBy: ELECTION,
@@ -187,7 +187,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R27',
     sentence: 'A leader that receives no responses does not step down, and blocks its followers from electing another.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: 'if (s.settings.checkQuorum && !hasQuorumContact(s, now))',
     replace: 'if (false as boolean)',
     killedBy: LEADERS,
@@ -197,7 +197,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28',
     sentence: 'A leader with a hung disk does not step down.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: "if (isDiskHung(s, now)) return becomeFollower(s, s.term, null, 'disk hangs', now, out);",
     replace: '',
     killedBy: ELECTION,
@@ -207,7 +207,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28d',
     sentence: 'A node with a hung disk campaigns.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: ' && !isDiskHung(s, now) && lastSaved(s).term === s.durable.term;',
     replace: ' && lastSaved(s).term === s.durable.term;',
     killedBy: ELECTION,
@@ -218,7 +218,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28b',
     sentence: 'A follower whose disk was full never retries the rejected write.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: '  s.retryAt = null;\n',
     replace: '',
     killedBy: DISKS,
@@ -227,7 +227,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28f',
     sentence: 'A leader with a full disk transfers leadership only on a heartbeat, which reads postpone forever.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: '  if (s.isFull && s.transfer === null) transferOnFullDisk(s, now, out);\n  if (now < nextHeartbeatAt(s)) return;\n',
     replace:
       '  if (now < nextHeartbeatAt(s)) return;\n  if (s.isFull && s.transfer === null) transferOnFullDisk(s, now, out);\n',
@@ -248,7 +248,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28e',
     sentence: 'A lagging follower is throttled while the cluster is waiting for it.',
-    file: 'src/catch-up-throttle.ts',
+    file: 'src/replication/catch-up-throttle.ts',
     find: 'committed === 0',
     replace: 'committed < 0',
     killedBy: ['test/catch-up-throttle.test.ts'],
@@ -258,7 +258,7 @@ export const elections: readonly Row[] = [
   {
     id: 'R28c',
     sentence: 'A follower with a slow disk sends no acknowledgement when its write completes.',
-    file: 'src/after-persist.ts',
+    file: 'src/storage/after-persist.ts',
     find: 'else if (s.leader !== null && isNews(s)) acknowledge(s, out);',
     replace: '',
     killedBy: DISKS,

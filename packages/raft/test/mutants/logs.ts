@@ -11,7 +11,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R2',
     sentence: 'An entry from an earlier term is committed by counting replicas.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 'if (index > s.commitIndex && s.log.termAt(index) === s.term)',
     replace: 'if (index > s.commitIndex)',
     killedBy: ['test/scenarios.test.ts', ...REPLICATION],
@@ -20,7 +20,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R14',
     sentence: 'AppendEntries truncates everything after its previous entry.',
-    file: 'src/append-entries.ts',
+    file: 'src/replication/append-entries.ts',
     find: 'if (index <= log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;',
     replace: 'if (index <= s.commitIndex) continue;',
     killedBy: REPLICATION,
@@ -29,7 +29,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R15',
     sentence: 'The previous entry is compared by its index alone.',
-    file: 'src/append-entries.ts',
+    file: 'src/replication/append-entries.ts',
     find: 'log.matches(prevLogIndex, prevLogTerm);',
     replace: 'prevLogIndex <= log.lastIndex;',
     killedBy: REPLICATION,
@@ -38,7 +38,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R15b',
     sentence: 'A heartbeat skips the consistency check.',
-    file: 'src/append-entries.ts',
+    file: 'src/replication/append-entries.ts',
     find: 'log.matches(prevLogIndex, prevLogTerm);',
     replace: 'entries.length === 0 || log.matches(prevLogIndex, prevLogTerm);',
     killedBy: REPLICATION,
@@ -47,7 +47,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R16',
     sentence: 'A late acknowledgement lowers `matchIndex`.',
-    file: 'src/progress.ts',
+    file: 'src/replication/progress.ts',
     find: 'if (index > progress.matchIndex) progress.matchIndex = index;',
     replace: 'progress.matchIndex = index;',
     killedBy: REPLICATION,
@@ -56,7 +56,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R16b',
     sentence: 'A late rejection lowers `nextIndex` below `matchIndex`.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: 'if (rejectedIndex <= progress.matchIndex || rejectedIndex >= progress.nextIndex) return;',
     replace: 'if (rejectedIndex >= progress.nextIndex) return;',
     killedBy: REPLICATION,
@@ -65,7 +65,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R16c',
     sentence: '`nextIndex` stays below `matchIndex`, so acknowledged entries are resent.',
-    file: 'src/progress.ts',
+    file: 'src/replication/progress.ts',
     find: '  if (progress.nextIndex <= progress.matchIndex) progress.nextIndex = progress.matchIndex + 1;\n',
     replace: '',
     killedBy: LEADERS,
@@ -74,7 +74,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R17',
     sentence: 'A late write completion counts for the entries that replaced the written ones.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'for (const each of s.inFlight) if (each.lastIndex > lastIndex) each.lastIndex = lastIndex;',
     replace: '',
     killedBy: REPLICATION,
@@ -83,7 +83,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R18',
     sentence: 'Entries are written before their term.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'writes.push(...entriesWithin(s, from, end));',
     replace: 'writes.unshift(...entriesWithin(s, from, end));',
     killedBy: DISKS,
@@ -92,7 +92,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R19',
     sentence: 'A torn first write that keeps the term but not the entry leaves a node without a configuration.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'log.lastIndex === 0 && snapshot === null && term <= 1 && doubt === null;',
     replace: 'log.lastIndex === 0 && snapshot === null && term === 0 && doubt === null;',
     killedBy: RECOVER,
@@ -102,7 +102,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R19b',
     sentence: 'On a full disk, a vote is written but the initial configuration is not.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: 'if (isBootstrapping(s, last)) last = persistInitialEntry(s, now, out);',
     replace: '',
     killedBy: RECOVER,
@@ -112,7 +112,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R20',
     sentence: 'A leader counts its own copy before its disk has it.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 'id === self ? durable.lastIndex : countedMatch',
     replace: 'id === self ? s.log.lastIndex : countedMatch',
     killedBy: DISKS,
@@ -121,7 +121,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R20b',
     sentence: 'A single voter applies entries that are not durable.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 'const upTo = Math.min(s.commitIndex, s.durable.lastIndex);',
     replace: 'const upTo = s.commitIndex;',
     killedBy: DISKS,
@@ -130,7 +130,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R21',
     sentence: 'The applied index is reported as the commit index, although some entries are not durable yet.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 's.handedIndex = end;',
     replace: 's.handedIndex = s.commitIndex;',
     killedBy: DISKS,
@@ -139,7 +139,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R22',
     sentence: 'The count of uncommitted bytes never decreases.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: 's.log.bytesBetween(s.commitIndex, s.log.lastIndex)',
     replace: 's.log.bytesBetween(s.termStartIndex, s.log.lastIndex)',
     killedBy: REPLICATION,
@@ -148,7 +148,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R22b',
     sentence: 'The bytes of truncated entries stay counted.',
-    file: 'src/log.ts',
+    file: 'src/replication/log.ts',
     find: '    this.sums.length = length;\n',
     replace: '',
     killedBy: LOG,
@@ -157,7 +157,7 @@ export const logs: readonly Row[] = [
   {
     id: 'R40',
     sentence: 'The leader backs up over a divergent suffix one entry at a time.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: 'log.findTermAtMost(highest, conflictTerm)',
     replace: 'rejectedIndex - 1',
     killedBy: REPLICATION,

@@ -9,7 +9,7 @@ export const members: readonly Row[] = [
   {
     id: 'R1',
     sentence: 'The membership changes before an entry of the leader’s term is committed.',
-    file: 'src/membership-change.ts',
+    file: 'src/membership/membership-change.ts',
     find: 'if (s.commitIndex < s.termStartIndex || s.transfer !== null || s.isFull) return;',
     replace: 'if (s.transfer !== null || s.isFull) return;',
     killedBy: MEMBERS,
@@ -18,7 +18,7 @@ export const members: readonly Row[] = [
   {
     id: 'R10b',
     sentence: 'Lease reads continue during and after a leadership transfer.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: ' || s.transfer !== null || s.hasHandedOver',
     replace: '',
     killedBy: TRANSFER,
@@ -28,7 +28,7 @@ export const members: readonly Row[] = [
   {
     id: 'R10c',
     sentence: 'The lease is valid again immediately after a failed transfer.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: ' || s.hasHandedOver',
     replace: '',
     killedBy: TRANSFER,
@@ -38,7 +38,7 @@ export const members: readonly Row[] = [
   {
     id: 'R13c',
     sentence: 'More than one voter is exchanged in one step.',
-    file: 'src/membership-plan.ts',
+    file: 'src/membership/membership-plan.ts',
     find: 'differences(from.voters, to.voters) <= 1',
     replace: 'differences(from.voters, to.voters) <= 2',
     killedBy: ['test/membership-plan.test.ts'],
@@ -48,7 +48,7 @@ export const members: readonly Row[] = [
   {
     id: 'R13d',
     sentence: 'During a joint change, the new voters alone elect.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: 'return hasMajority(voters, has) && (outgoing === null || hasMajority(outgoing, has));',
     replace: 'return hasMajority(voters, has);',
     killedBy: EXPLORE,
@@ -57,7 +57,7 @@ export const members: readonly Row[] = [
   {
     id: 'R13e',
     sentence: 'During a joint change, the new voters alone commit.',
-    file: 'src/quorum.ts',
+    file: 'src/membership/quorum.ts',
     find: 'return outgoing === null ? index : Math.min(index, majorityIndex(outgoing, of));',
     replace: 'return index;',
     killedBy: EXPLORE,
@@ -75,7 +75,7 @@ export const members: readonly Row[] = [
   {
     id: 'R29b',
     sentence: 'Replication to a removed node stops before it learns of its removal.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: '    if (id === s.id) continue;\n    const member',
     replace: '    if (id === s.id || memberOf(s.configuration, id) === null) continue;\n    const member',
     killedBy: MEMBERS,
@@ -84,7 +84,7 @@ export const members: readonly Row[] = [
   {
     id: 'R29c',
     sentence: 'A removed node campaigns.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: '  isNeededToLead(s) && s.doubt === null',
     replace: '  s.doubt === null',
     killedBy: MEMBERS,
@@ -93,7 +93,7 @@ export const members: readonly Row[] = [
   {
     id: 'R29d',
     sentence: 'A node with a live leader processes a vote request.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: '!transfer && hasLeader(s, now) && s.leader !== from;',
     replace: 'false as boolean;',
     killedBy: MEMBERS,
@@ -103,7 +103,7 @@ export const members: readonly Row[] = [
   {
     id: 'R30',
     sentence: 'A node that has not seen its promotion refuses to vote.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 's.doubt === null && s.configuration.voters.length > 0;',
     replace: 's.doubt === null && s.configuration.voters.some(({ id }) => id === s.id);',
     killedBy: MEMBERS,
@@ -112,7 +112,7 @@ export const members: readonly Row[] = [
   {
     id: 'R31',
     sentence: 'A removed leader keeps counting itself.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: 'const index = quorumIndex(s.configuration, (id) =>',
     replace:
       "const isIn = s.configuration.voters.some((each) => each.id === self);\n  const index = quorumIndex(isIn ? s.configuration : { ...s.configuration, voters: [...s.configuration.voters, { ...s.identity, address: '' }] }, (id) =>",
@@ -123,7 +123,7 @@ export const members: readonly Row[] = [
   {
     id: 'R31b',
     sentence: 'A removed leader remains leader.',
-    file: 'src/membership-change.ts',
+    file: 'src/membership/membership-change.ts',
     find: '  if (!isVoterHere(s)) return transferAfterRemoval(s, now, out);\n',
     replace: '',
     killedBy: MEMBERS,
@@ -133,7 +133,7 @@ export const members: readonly Row[] = [
   {
     id: 'R31c',
     sentence: 'A removed leader remains leader after its transfer fails.',
-    file: 'src/leadership-transfer.ts',
+    file: 'src/election/leadership-transfer.ts',
     find: "  becomeFollower(s, s.term, null, 'no voter any more', now, out);\n",
     replace: '',
     killedBy: MEMBERS,
@@ -142,7 +142,7 @@ export const members: readonly Row[] = [
   {
     id: 'R31e',
     sentence: 'A removed leader transfers leadership to a recovering node.',
-    file: 'src/leadership-transfer.ts',
+    file: 'src/election/leadership-transfer.ts',
     find: 'progress === undefined || progress.doubt !== null || progress.matchIndex <= most',
     replace: 'progress === undefined || progress.matchIndex <= most',
     killedBy: MEMBERS,
@@ -152,7 +152,7 @@ export const members: readonly Row[] = [
   {
     id: 'R31d',
     sentence: 'A node removed by an uncommitted entry never campaigns, although the others need its log.',
-    file: 'src/membership.ts',
+    file: 'src/membership/membership.ts',
     find: 'return s.configurations.some((each) => each.index >= index && isVoterIn(s, each.configuration));',
     replace: 'return index >= 0 && isVoterHere(s);',
     killedBy: ['test/found-by-seeds.test.ts'],
@@ -161,7 +161,7 @@ export const members: readonly Row[] = [
   {
     id: 'R32',
     sentence: 'A configuration takes effect only once it is committed.',
-    file: 'src/membership.ts',
+    file: 'src/membership/membership.ts',
     find: 's.configuration = s.configurations.at(-1)!.configuration;',
     replace: 's.configuration = configurationAt(s, Math.max(s.commitIndex, 1)).configuration;',
     killedBy: MEMBERS,
@@ -170,7 +170,7 @@ export const members: readonly Row[] = [
   {
     id: 'R32b',
     sentence: 'A configuration stays in effect after its entry is truncated.',
-    file: 'src/membership.ts',
+    file: 'src/membership/membership.ts',
     find: 'if (s.configurations.at(-1)!.index < index) return;',
     replace: 'if (s.configurations.length > 0) return;',
     killedBy: MEMBERS,
@@ -179,7 +179,7 @@ export const members: readonly Row[] = [
   {
     id: 'R33',
     sentence: 'Only the leader that entered a joint configuration leaves it.',
-    file: 'src/membership-change.ts',
+    file: 'src/membership/membership-change.ts',
     find: 'if (s.configuration.outgoing !== null) return enter(',
     replace:
       'if (s.configuration.outgoing !== null && s.change === null) return;\n  if (s.configuration.outgoing !== null) return enter(',
@@ -189,7 +189,7 @@ export const members: readonly Row[] = [
   {
     id: 'R33b',
     sentence: 'A joint configuration is restored from a snapshot as its new half.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: ': { index: snapshot.configurationIndex, configuration: snapshot.configuration },',
     replace: ': { index: snapshot.configurationIndex, configuration: { ...snapshot.configuration, outgoing: null } },',
     killedBy: MEMBERS,
@@ -198,7 +198,7 @@ export const members: readonly Row[] = [
   {
     id: 'R33c',
     sentence: 'A joint configuration is left before it is committed.',
-    file: 'src/membership-change.ts',
+    file: 'src/membership/membership-change.ts',
     find: '  if (index > s.commitIndex) return;\n',
     replace: '  if (index > s.commitIndex && s.configuration.outgoing === null) return;\n',
     killedBy: ['test/members-scenarios.test.ts'],
@@ -207,7 +207,7 @@ export const members: readonly Row[] = [
   {
     id: 'R35',
     sentence: 'A change in the log stays in effect after a snapshot has replaced that log.',
-    file: 'src/install-snapshot.ts',
+    file: 'src/snapshots/install-snapshot.ts',
     find: 'isSuffixKept ? index : Number.MAX_SAFE_INTEGER',
     replace: 'index',
     killedBy: MEMBERS,
@@ -216,7 +216,7 @@ export const members: readonly Row[] = [
   {
     id: 'R36',
     sentence: 'A snapshot carries the newest configuration, committed or not.',
-    file: 'src/compaction.ts',
+    file: 'src/snapshots/compaction.ts',
     find: '= configurationAt(s, index);',
     replace: '= configurationAt(s, s.log.lastIndex);',
     killedBy: MEMBERS,
@@ -225,7 +225,7 @@ export const members: readonly Row[] = [
   {
     id: 'R36b',
     sentence: 'A snapshot carries the first configuration that the log knows.',
-    file: 'src/compaction.ts',
+    file: 'src/snapshots/compaction.ts',
     find: '= configurationAt(s, index);',
     replace: '= configurationAt(s, 1);',
     killedBy: MEMBERS,
@@ -234,7 +234,7 @@ export const members: readonly Row[] = [
   {
     id: 'R39',
     sentence: 'Proposals are accepted during a leadership transfer.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: "  if (s.transfer !== null) return { outcome: 'transferring', to: s.transfer.to };\n",
     replace: '',
     killedBy: TRANSFER,
@@ -243,7 +243,7 @@ export const members: readonly Row[] = [
   {
     id: 'R39b',
     sentence: 'TimeoutNow is sent to a target that is missing entries.',
-    file: 'src/leadership-transfer.ts',
+    file: 'src/election/leadership-transfer.ts',
     find: 'const isReady = matchIndex === s.log.lastIndex && doubt === null;',
     replace: 'const isReady = matchIndex >= 0 && doubt === null;',
     killedBy: TRANSFER,
@@ -252,7 +252,7 @@ export const members: readonly Row[] = [
   {
     id: 'R39c',
     sentence: 'A late TimeoutNow is accepted.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: ' || round < s.heardRound',
     replace: '',
     killedBy: TRANSFER,
@@ -263,7 +263,7 @@ export const members: readonly Row[] = [
   {
     id: 'R39d',
     sentence: 'The transfer target runs a pre-vote, which nodes with a live leader reject.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: "becomeCandidate(s, 'leadership handed over', out);\n  s.isSuccessor = true;",
     replace: 'becomePreCandidate(s, now, out);',
     killedBy: TRANSFER,
@@ -272,7 +272,7 @@ export const members: readonly Row[] = [
   {
     id: 'R39e',
     sentence: 'The transfer target does not flag its vote request, so nodes with a live leader ignore it.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: '  s.isSuccessor = true;\n',
     replace: '',
     killedBy: TRANSFER,
@@ -281,7 +281,7 @@ export const members: readonly Row[] = [
   {
     id: 'R43',
     sentence: 'The vote of a node with a wiped disk counts for its earlier incarnation.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'memberOf(s.configuration, from)?.incarnation === incarnation;',
     replace: '(memberOf(s.configuration, from)?.incarnation ?? 0) <= incarnation;',
     killedBy: MEMBERS,
@@ -301,7 +301,7 @@ export const members: readonly Row[] = [
   {
     id: 'R43c',
     sentence: 'A node with a wiped disk campaigns as its earlier incarnation.',
-    file: 'src/membership.ts',
+    file: 'src/membership/membership.ts',
     find: 'return member?.incarnation === identity.incarnation;',
     replace: 'return member !== null && identity !== null;',
     killedBy: MEMBERS,
@@ -311,7 +311,7 @@ export const members: readonly Row[] = [
   {
     id: 'R43d',
     sentence: 'A node without a configuration votes.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 's.doubt === null && s.configuration.voters.length > 0;',
     replace: 's.doubt === null;',
     killedBy: MEMBERS,
@@ -331,7 +331,7 @@ export const members: readonly Row[] = [
   {
     id: 'R43f',
     sentence: 'A request from a new incarnation is treated as a duplicate of an earlier one.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: 'if (asked.boot === boot && asked.incarnation === incarnation) return true;',
     replace: 'if (asked.boot === boot && incarnation > 0) return true;',
     killedBy: MEMBERS,

@@ -9,7 +9,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R7',
     sentence: 'A new leader reads before an entry of its term is committed.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: 's.commitIndex >= s.termStartIndex;',
     replace: 'true as boolean;',
     killedBy: READS,
@@ -18,7 +18,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R8',
     sentence: 'A round that started before a read confirms it.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: 'round: s.round + 1, index,',
     replace: 'round: s.round, index,',
     killedBy: READS,
@@ -36,7 +36,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R9',
     sentence: 'A single voter reads at once after a restart.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: 's.commitIndex >= s.termStartIndex;',
     replace: 's.commitIndex >= s.termStartIndex || s.configuration.voters.length === 1;',
     killedBy: READS,
@@ -46,7 +46,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R10',
     sentence: 'A candidate falsely claims a leadership transfer, and is elected during the leader’s lease.',
-    file: 'src/election.ts',
+    file: 'src/election/election.ts',
     find: 'const { term, isSuccessor: transfer } = s;',
     replace: 'const { term } = s; const transfer = true;',
     killedBy: LEADERS,
@@ -56,7 +56,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11',
     sentence: 'A lease never expires.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: 'return now - s.quorumSince < ',
     replace: 'return 0 < ',
     killedBy: READS,
@@ -66,7 +66,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11b',
     sentence: 'A lease ignores clock drift.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: ' * (1 - leaseReads.maxDriftPpm / 1_000_000) - 2;',
     replace: ';',
     killedBy: READS,
@@ -76,7 +76,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11c',
     sentence: 'A lease starts when its round is acknowledged instead of when the round started.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: 'while (done < rounds.length && rounds[done]!.number <= newest) leading.quorumSince = rounds[done++]!.since;',
     replace:
       'while (done < rounds.length && rounds[done]!.number <= newest) done++;\n  leading.quorumSince = Math.max(...[...progress.values()].map(({ heardAt }) => heardAt));',
@@ -97,7 +97,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11e',
     sentence: 'A node whose disk is empty after a crash assumes that it never responded to a leader.',
-    file: 'src/recover.ts',
+    file: 'src/storage/recover.ts',
     find: 'recovery.boot > 1 || ',
     replace: '',
     killedBy: LEASES,
@@ -108,7 +108,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11f',
     sentence: 'A removed leader holds a lease that no voter guarantees.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: '  if (!isVoterHere(s)) return false;\n',
     replace: '',
     killedBy: LEASES,
@@ -118,7 +118,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11g',
     sentence: 'After the clock was stopped, a response to an earlier round grants a lease.',
-    file: 'src/reads.ts',
+    file: 'src/replication/reads.ts',
     find: '  s.leading.quorumSince = null;\n  s.leading.rounds = [];\n',
     replace: '  s.leading.quorumSince = null;\n',
     killedBy: LEASES,
@@ -138,7 +138,7 @@ export const reads: readonly Row[] = [
   {
     id: 'R11i',
     sentence: 'Followers act on a leader-down hint although their leader serves lease reads.',
-    file: 'src/leader-down.ts',
+    file: 'src/election/leader-down.ts',
     find: ' && s.settings.leaseReads === null',
     replace: '',
     killedBy: ['test/leader-down.test.ts'],

@@ -9,7 +9,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R28h',
     sentence: 'An unneeded snapshot is acknowledged before its entries are durable, so a crash leaves a permanent gap.',
-    file: 'src/install-snapshot.ts',
+    file: 'src/snapshots/install-snapshot.ts',
     find: 'if (s.durable.lastIndex >= snapshot.index && s.durable.term === s.term)',
     replace: 'if (s.durable.term === s.term)',
     killedBy: SNAPSHOTS,
@@ -27,7 +27,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R34b',
     sentence: 'Stored entries after a snapshot are not truncated, and reappear after a restart.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: "    if (writtenIndex > index) writes.push({ type: 'truncate', fromIndex: index + 1 });\n",
     replace: '',
     killedBy: SNAPSHOTS,
@@ -37,7 +37,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R34c',
     sentence: 'Stored entries are truncated before the snapshot record is written, so a crash in between loses both.',
-    file: 'src/durability.ts',
+    file: 'src/storage/durability.ts',
     find: "if (writtenIndex > index) writes.push({ type: 'truncate', fromIndex: index + 1 });",
     replace: "if (writtenIndex > lastIndex) writes.push({ type: 'truncate', fromIndex: lastIndex + 1 });",
     killedBy: SNAPSHOTS,
@@ -68,7 +68,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R37d',
     sentence: 'A lagging follower receives entries only at the commit rate, and never catches up.',
-    file: 'src/catch-up-throttle.ts',
+    file: 'src/replication/catch-up-throttle.ts',
     find: 'const BEYOND_COMMITTED = 1.25;',
     replace: 'const BEYOND_COMMITTED = 1;',
     killedBy: ['test/catch-up-throttle.test.ts'],
@@ -78,7 +78,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R37e',
     sentence: 'A learner that is being promoted is throttled like any follower, so the membership change fails.',
-    file: 'src/catch-up-throttle.ts',
+    file: 'src/replication/catch-up-throttle.ts',
     find: 'const AWAITED = 2;',
     replace: 'const AWAITED = 1;',
     killedBy: ['test/catch-up-throttle.test.ts'],
@@ -127,7 +127,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R41',
     sentence: 'An unreadable chunk is sent as an empty last chunk.',
-    file: 'src/snapshots.ts',
+    file: 'src/snapshots/snapshots.ts',
     find: 'const sent = chunks.chunkRead(s, s.progress, read, now);',
     replace:
       "if (read.bytes === null) for (const [id, { sending }] of s.progress) if (sending !== null) out.push({ type: 'send', to: id, message: { type: 'installSnapshot', term: s.term, incarnation: s.identity.incarnation, snapshot: { ...sending.point, bytes: read.offset }, offset: read.offset, bytes: new Uint8Array(0), isLast: true, round: s.round } });\n  const sent = chunks.chunkRead(s, s.progress, read, now);",
@@ -149,7 +149,7 @@ export const snapshots: readonly Row[] = [
   {
     id: 'R44c',
     sentence: 'A proposal with an unknown outcome is reported as failed.',
-    file: 'src/commit.ts',
+    file: 'src/replication/commit.ts',
     find: "out.push({ type: 'answer', ref: orphan.ref, answer: { outcome: 'unknown' } });",
     replace: "out.push({ type: 'answer', ref: orphan.ref, answer: { outcome: 'superseded' } });",
     killedBy: ELECTION,

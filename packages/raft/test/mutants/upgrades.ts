@@ -7,7 +7,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45',
     sentence: 'The version is raised without checking a learner’s version.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: 'for (const { speaks } of s.progress.values()) if (speaks < announced) announced = speaks;',
     replace:
       'for (const [id, { speaks }] of s.progress)\n    if (speaks < announced && s.configuration.voters.some((each) => each.id === id)) announced = speaks;',
@@ -19,7 +19,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45a',
     sentence: 'The version is raised based on an announcement from before a restart.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: '  if (round < progress.ackedRound || round === 0) return;\n  if (round > progress.ackedRound || progress.speaks === 0 || speaks < progress.speaks) progress.speaks = speaks;',
     replace: '  progress.speaks = speaks;',
     killedBy: VERSIONS,
@@ -30,7 +30,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45b',
     sentence: 'The version is raised while a member is down, and that member returns with the older release.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: ' || now - heardAt >= max',
     replace: '',
     killedBy: VERSIONS,
@@ -41,7 +41,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45c',
     sentence: 'A version is written before every member has durably agreed to read it.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: ' || matchIndex < index',
     replace: '',
     killedBy: VERSIONS,
@@ -51,7 +51,7 @@ export const upgrades: readonly Row[] = [
     id: 'R45d',
     sentence:
       'The version is lowered too early, so an older release may run while other nodes still write the newer version.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: 'if (spoken > wanted) return { spoken: wanted, readable };',
     replace: 'if (spoken > wanted) return { spoken: wanted, readable: wanted };',
     killedBy: VERSIONS,
@@ -60,7 +60,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45e',
     sentence: 'An older release accepts an entry that requires a version that it cannot read.',
-    file: 'src/append-entries.ts',
+    file: 'src/replication/append-entries.ts',
     find: "if (entry.kind === 'version' && isTooNew(s, decodeVersion(entry.bytes), entry.index, out)) break;",
     replace: '',
     killedBy: VERSIONS,
@@ -69,7 +69,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45f',
     sentence: 'An older release starts on storage that requires a newer version.',
-    file: 'src/replay.ts',
+    file: 'src/storage/replay.ts',
     find: '  if (needed > highest) throw new NewerDisk(needed, highest);\n',
     replace: '  if (needed > 255) throw new NewerDisk(needed, highest);\n',
     killedBy: VERSIONS,
@@ -78,7 +78,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45g',
     sentence: 'A new member receives messages in the current version, regardless of its release.',
-    file: 'src/version.ts',
+    file: 'src/upgrades/version.ts',
     find: 'progress !== undefined && progress.matchIndex >= s.version.index',
     replace: 'progress !== undefined',
     killedBy: VERSIONS,
@@ -87,7 +87,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45h',
     sentence: 'A snapshot loses the format version.',
-    file: 'src/compaction.ts',
+    file: 'src/snapshots/compaction.ts',
     find: 'version: versionAt(s, index)',
     replace: 'version: { ...versionAt(s, index), spoken: 1, readable: 1 }',
     killedBy: VERSIONS,
@@ -96,7 +96,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45i',
     sentence: 'A version stays in effect after its entry is truncated.',
-    file: 'src/version.ts',
+    file: 'src/upgrades/version.ts',
     find: '  if (s.version.index < index) return;\n',
     replace: '  if (s.version.index >= 0) return;\n',
     killedBy: VERSIONS,
@@ -105,7 +105,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45k',
     sentence: 'A leader keeps reporting an unsupported version that was never committed.',
-    file: 'src/leader.ts',
+    file: 'src/election/leader.ts',
     find: '  s.missedVersion = 0;',
     replace: ' ',
     killedBy: VERSIONS,
@@ -115,7 +115,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45l',
     sentence: 'A node that missed a rollback responds in the newer version, which an older leader cannot read.',
-    file: 'src/version.ts',
+    file: 'src/upgrades/version.ts',
     find: ': !requestedInOlderVersion(s, input, id)',
     replace: ': true',
     killedBy: VERSIONS,
@@ -124,7 +124,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45m',
     sentence: 'A node that cannot read a version is repeatedly sent all later entries.',
-    file: 'src/replication.ts',
+    file: 'src/replication/replication.ts',
     find: ' || nextIndex > unsupportedVersionIndex(s, progress)',
     replace: '',
     killedBy: VERSIONS,
@@ -135,7 +135,7 @@ export const upgrades: readonly Row[] = [
     id: 'R45n',
     sentence:
       'A version is written while a member’s log still ends with another leader’s entry that lowers the readable version.',
-    file: 'src/upgrading.ts',
+    file: 'src/upgrades/upgrading.ts',
     find: ' || log.termAt(matchIndex) !== term',
     replace: '',
     killedBy: ['test/versions-scenarios.test.ts'],

@@ -1,8 +1,8 @@
 /** What a follower stores, acknowledges and commits, and how it treats snapshots and cluster UIDs. */
 import { describe, expect, test } from 'vitest';
-import { isOutOfRounds, MAX_CLUSTER_UID, roundBefore, uidInName } from '../../src/cluster-uid.js';
 import { type RaftMessage, readDisk } from '../../src/index.js';
-import { RaftLog } from '../../src/log.js';
+import { isOutOfRounds, MAX_CLUSTER_UID, roundBefore, uidInName } from '../../src/membership/cluster-uid.js';
+import { RaftLog } from '../../src/replication/log.js';
 import { Harness, sentBy, THIS } from '../harness.js';
 import { append, entry, inject, termsOf, vote } from '../message-builders.js';
 import {

@@ -1,8 +1,8 @@
 /** How a leader replicates, limits proposals, serves reads and changes members, at the boundaries of each rule. */
 import { describe, expect, test } from 'vitest';
+import { hasRoom } from '../../src/election/leader.js';
 import type { RaftMessage } from '../../src/index.js';
-import { hasRoom } from '../../src/leader.js';
-import { hasLease } from '../../src/reads.js';
+import { hasLease } from '../../src/replication/reads.js';
 import { Harness, NEXT, sentBy, THIS } from '../harness.js';
 import { append, behind, inject, matched, vote } from '../message-builders.js';
 import {

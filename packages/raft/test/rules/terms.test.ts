@@ -1,7 +1,7 @@
 /** Rules that depend on the term: elections, what waits for a durable term, and who may depose a leader. */
 import { describe, expect, test } from 'vitest';
 import { readDisk } from '../../src/index.js';
-import { hasQuorum, isVoter, quorumIndex } from '../../src/quorum.js';
+import { hasQuorum, isVoter, quorumIndex } from '../../src/membership/quorum.js';
 import { Harness, members, sentBy } from '../harness.js';
 import { append, inject, matched, preVote, preVoteResult, requestVote, vote } from '../message-builders.js';
 import { eventsOf, exchange, flushed, following, leading, snapshotAt, timeoutAt } from './fixtures.js';

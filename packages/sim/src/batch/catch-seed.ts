@@ -1,7 +1,9 @@
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import { checkObject } from '../checked.js';
-import { type Run, replayActions, runOf } from '../run.js';
+import { JUDGED } from '../checking/violation.js';
+import { type Run, replayActions, runOf } from '../runs/run.js';
+import { type ShrinkOptions, shrink, shrinking } from '../runs/shrink.js';
 import {
   SERVICE_OPTION_NAMES,
   type SimulateServiceOptions,
@@ -9,12 +11,10 @@ import {
   simulateService,
 } from '../services/simulate.js';
 import type { ServiceSystem } from '../services/system.js';
-import { type ShrinkOptions, shrink, shrinking } from '../shrink.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
-import { JUDGED } from '../violation.js';
 import { type Judge, reportOf, violationOf } from './seed-report.js';
 
 /** A replayable run of a failing seed. */

@@ -5,7 +5,7 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split } from '@dsys/core';
 import { checkHas } from '../checked.js';
-import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../profile.js';
+import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../faults/profile.js';
 
 /** Profile fields that are not kinds of fault: latencies, and settings of the recovery phase. */
 const RATES: readonly string[] = ['name', 'latencyUs', 'flushUs', 'applyUs', 'away'];

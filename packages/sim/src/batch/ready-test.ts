@@ -1,7 +1,7 @@
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
-import type { Run } from '../run.js';
-import { describeInvariant } from '../violation.js';
+import { describeInvariant } from '../checking/violation.js';
+import type { Run } from '../runs/run.js';
 
 /** Options of {@link toTestSource}. */
 export interface TestSourceOptions {

@@ -1,9 +1,9 @@
 import { wrongType } from '@dsys/codec';
 import type { Violation } from '@dsys/core';
 import { checkHas, checkObject } from '../checked.js';
-import type { HistoryEvent } from '../history.js';
+import type { HistoryEvent } from '../checking/history.js';
+import { createViolation, JUDGED } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
-import { createViolation, JUDGED } from '../violation.js';
 
 /** The minimum activity of a meaningful run. A run with less activity exercised too little to count as a pass. */
 export interface MinimumActivity {

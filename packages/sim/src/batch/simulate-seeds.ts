@@ -1,13 +1,13 @@
 /** Runs a batch of seeds from a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation()`. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { ProtocolTypes, Violation } from '@dsys/core';
+import { describeInvariant } from '../checking/violation.js';
 import { simulateService } from '../services/simulate.js';
 import type { ServiceSystem } from '../services/system.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
-import { describeInvariant } from '../violation.js';
 import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './catch-seed.js';
 import { type Judge, MINIMUM_ACTIVITY, type MinimumActivity, reportOf } from './seed-report.js';
 import { Summary, type Totals } from './summary.js';

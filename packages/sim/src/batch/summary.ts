@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
 import { checkHas } from '../checked.js';
-import { describeInvariant } from '../violation.js';
+import { describeInvariant } from '../checking/violation.js';
 import type { SeedReport } from './seed-report.js';
 
 /** The outcome of a batch of seeds. */

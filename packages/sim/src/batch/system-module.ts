@@ -4,11 +4,11 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
 import { eitherName } from '../renamed.js';
+import type { TraceFormatters } from '../runs/trace.js';
 import type { ServiceSystem } from '../services/system.js';
 import type { ServiceTraceFormatters } from '../services/trace.js';
 import type { SimulateOptions } from '../simulate-options.js';
 import type { System } from '../system.js';
-import type { TraceFormatters } from '../trace.js';
 import type { Judge, MinimumActivity } from './seed-report.js';
 
 /** A {@link System} or a {@link ServiceSystem} with any type arguments. */

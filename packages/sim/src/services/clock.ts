@@ -1,5 +1,5 @@
 import { outOfRange } from '@dsys/codec';
-import { EventQueue } from '../event-queue.js';
+import { EventQueue } from '../scheduler/event-queue.js';
 
 /** A handle for a pending timer. */
 export interface Timer {

@@ -2,9 +2,9 @@
 import { isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
-import { type DiskFault, harmDisk } from '../disk-faults.js';
-import type { PendingWork, ScheduledNode } from '../scheduled.js';
-import { firstUsAt, localMs } from '../skew.js';
+import { type DiskFault, harmDisk } from '../faults/disk-faults.js';
+import { firstUsAt, localMs } from '../faults/skew.js';
+import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.js';
 import { Life, type LifeHost } from './life.js';
 import type { ServiceSystem } from './system.js';
 

@@ -1,7 +1,7 @@
 /** Lets a system script a run, such as an operator's steps during a deployment. */
 import type { Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { SimAction } from '../action.js';
+import type { SimAction } from '../world/action.js';
 import type { ServiceNode } from './node.js';
 
 /**

@@ -1,8 +1,8 @@
 /** Asynchronous versions of `simulate`, `replay` and `shrink` for services. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
-import type { Tolerated } from '../profile.js';
-import { oneByOne, type ReplayedIn, replaying } from '../replaying.js';
+import type { Tolerated } from '../faults/profile.js';
+import { oneByOne, type ReplayedIn, replaying } from '../runs/replaying.js';
 import {
   parsedActions,
   REPLAY_OPTION_NAMES,
@@ -11,9 +11,9 @@ import {
   type Run,
   type RunOptions,
   refuseSkipped,
-} from '../run.js';
-import { Schedule } from '../schedule.js';
-import { type Shrinkable, type ShrinkOptions, shrinking } from '../shrink.js';
+} from '../runs/run.js';
+import { type Shrinkable, type ShrinkOptions, shrinking } from '../runs/shrink.js';
+import { Schedule } from '../scheduler/schedule.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import type { SimulationResult, TimedAction } from '../simulation-result.js';
 import type { ServiceNode } from './node.js';

@@ -1,9 +1,9 @@
 import type { Random } from '@dsys/core';
 import type { NodeId, Transport, TransportLimits } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import type { HistoryEvent } from '../history.js';
-import type { Observer } from '../monitor.js';
-import type { Tamper } from '../tamper.js';
+import type { HistoryEvent } from '../checking/history.js';
+import type { Observer } from '../checking/monitor.js';
+import type { Tamper } from '../faults/tamper.js';
 import type { ServiceClock } from './clock.js';
 import type { ServiceRun } from './run-control.js';
 import type { ServiceWorld } from './world.js';

@@ -1,16 +1,16 @@
 /** Traces of service runs: faults, sends, writes, notes and responses. */
 
 import type { NodeId } from '@dsys/transport';
-import type { SimAction } from '../action.js';
 import { checkHas, checkObject } from '../checked.js';
-import { fromOutside } from '../external-actions.js';
-import type { Frame } from '../network.js';
-import type { PendingOperation } from '../operations.js';
-import { oneByOne, replaying } from '../replaying.js';
-import type { Run } from '../run.js';
+import { oneByOne, replaying } from '../runs/replaying.js';
+import type { Run } from '../runs/run.js';
+import { type TraceEvent, timed } from '../runs/trace.js';
+import { VectorClocks } from '../runs/vector-clocks.js';
 import type { TimedAction } from '../simulation-result.js';
-import { type TraceEvent, timed } from '../trace.js';
-import { VectorClocks } from '../vector-clocks.js';
+import type { SimAction } from '../world/action.js';
+import { fromOutside } from '../world/external-actions.js';
+import type { Frame } from '../world/network.js';
+import type { PendingOperation } from '../world/operations.js';
 import type { ServiceNode } from './node.js';
 import { guarded } from './sandbox.js';
 import type { ServiceInvariant, ServiceSystem } from './system.js';

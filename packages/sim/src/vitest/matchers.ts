@@ -3,8 +3,8 @@ import type {} from 'vitest';
 import { toTestSource } from '../batch/ready-test.js';
 import type { SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines } from '../batch/summary.js';
+import { describeInvariant } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
-import { describeInvariant } from '../violation.js';
 
 /** The matcher that {@link simMatchers} adds to `expect`. */
 export interface SimMatchers<R> {

@@ -16,7 +16,7 @@ import {
   type Transport,
   type WatchedTransport,
 } from '@dsys/transport';
-import type { Peer } from '../../output.js';
+import type { Peer } from '../../protocol/output.js';
 import { encodeReply, MAX_PAYLOAD_BYTES, refusal } from '../../replicated/wire-format.js';
 import { type Requester, RequestFailed } from './network.js';
 

@@ -14,7 +14,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { SnapshotRefused } from '../../failure-marks.js';
+import { SnapshotRefused } from '../../executor/failure-marks.js';
 import type { CommandRunner } from '../../replicated/command-runner.js';
 import { messageOf, NotApplied } from '../../replicated/errors.js';
 import type { LogAccess } from '../member/log-access.js';

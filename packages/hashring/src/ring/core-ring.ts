@@ -1,0 +1,276 @@
+import { xxh32 } from '@dsys/hash';
+import { outOfRange, requireOptions, wrongType } from '../errors.js';
+import { checkedWeight, type Member, type RingNode, type RingNodeObject } from '../node.js';
+import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js';
+import { checkLists } from '../placement.js';
+import { preferenceList } from '../preference.js';
+import { Roster } from '../roster.js';
+import type { RingChange } from './change.js';
+import { defaultDialect } from './default-dialect.js';
+import { type Key, RING_SEED, type RingDialect } from './dialect.js';
+import { mergedTable, type PointTable, runOf } from './points.js';
+import { Walk } from './walk.js';
+
+/** Options for creating a ring. */
+export interface RingOptions {
+  /**
+   * Number of virtual nodes per unit of weight, 1 to 65,536. More virtual nodes balance the load better, but cost
+   * memory and build time. Other dialects can have a different range and default.
+   *
+   * @defaultValue 512
+   */
+  readonly pointsPerNode?: number | undefined;
+  /**
+   * The weight that gets `pointsPerNode` virtual nodes. Set it to a typical weight if weights are far from 1, such as
+   * megabytes or fractions of a total. Changing it moves keys. Only the default dialect supports it.
+   *
+   * @defaultValue 1
+   */
+  readonly weightUnit?: number | undefined;
+  /**
+   * Placement rules (compatibility mode). `@dsys/hashring/compat` provides the rules of other clients.
+   *
+   * @defaultValue The built-in `dsys` dialect.
+   */
+  readonly dialect?: RingDialect | undefined;
+}
+
+/** The constructor arguments of a ring. */
+export interface RingParts<N extends RingNode> {
+  readonly roster: Roster<N>;
+  readonly table: PointTable;
+  readonly dialect: RingDialect;
+  readonly pointsPerNode: number;
+  readonly weightUnit: number;
+}
+
+const CAPABILITIES = {
+  strategy: 'ring',
+  weights: true,
+  owners: true,
+  removal: 'any',
+  minimal: true,
+  ranges: true,
+} as const;
+
+/**
+ * A consistent hash ring that supports only lookups and membership changes, for small bundles. `@dsys/hashring/lean`
+ * exports it as `Ring`.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring/lean';
+ *
+ * const owner = Ring.of(['a', 'b', 'c']).owner('user:42');
+ * ```
+ */
+export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Removable<N>, Weighted<N> {
+  /**
+   * Creates a ring from node IDs or node objects.
+   *
+   * @throws RingError `empty-ring`, `duplicate-node` or `no-points`.
+   * @throws RangeError or TypeError if a node or an option is invalid.
+   */
+  static of(nodes: Iterable<string>, options?: RingOptions): CoreRing<string>;
+  static of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): CoreRing<N>;
+  static of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): CoreRing<N>;
+  static of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): CoreRing<N> {
+    return new CoreRing(partsOf(nodes, options));
+  }
+
+  /** The nodes, sorted by the UTF-8 bytes of their IDs, or in the listed order if the dialect depends on it. */
+  readonly nodes: readonly N[];
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
+  readonly members: readonly Member[];
+  /** The placement rules. */
+  readonly dialect: RingDialect;
+  /** Number of virtual nodes per unit of weight. */
+  readonly pointsPerNode: number;
+  /** The weight that gets `pointsPerNode` virtual nodes. */
+  readonly weightUnit: number;
+  /** The features that this strategy supports. */
+  readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
+  /** @internal */
+  readonly table: PointTable;
+  /** @internal */
+  readonly roster: Roster<N>;
+
+  /** @internal */
+  protected constructor(parts: RingParts<N>) {
+    if (!parts?.roster) throw new TypeError('Use Ring.of(), not new');
+    const { roster, table, dialect, pointsPerNode, weightUnit } = parts;
+    this.nodes = roster.nodes;
+    this.members = roster.members;
+    this.dialect = dialect;
+    this.pointsPerNode = pointsPerNode;
+    this.weightUnit = weightUnit;
+    this.table = table;
+    this.roster = roster;
+  }
+
+  /** The number of nodes. */
+  get size(): number {
+    return this.nodes.length;
+  }
+
+  /** The total number of virtual nodes. */
+  get pointCount(): number {
+    return this.table.count;
+  }
+
+  /** Returns the node that owns a key, in expected constant time. */
+  owner(key: Key): N {
+    return this.nodes[this.ownerIndex(key)]!;
+  }
+
+  /** Returns the index of the owner in `nodes`. */
+  ownerIndex(key: Key): number {
+    const { table, dialect } = this;
+    // The default dialect is inlined. If the process also uses other dialects, the indirect call is 25 % slower.
+    if (dialect === defaultDialect) return table.owners[table.atOrAbove(xxh32(key, RING_SEED))]!;
+    if (dialect.search === 'at-or-above' && !table.lows) return table.owners[table.atOrAbove(dialect.position(key))]!;
+    return this.walk(key).nextNode();
+  }
+
+  /**
+   * Returns the owner of each key.
+   *
+   * @param out - Array to reuse for the result. It is resized to the number of keys.
+   */
+  ownerMany(keys: readonly Key[], out: N[] = []): N[] {
+    checkLists(keys, out);
+    out.length = keys.length;
+    for (let i = 0; i < keys.length; i++) out[i] = this.owner(keys[i]!);
+    return out;
+  }
+
+  /**
+   * Returns the nodes that should store a key: its owner, followed by the next distinct nodes clockwise (the key's
+   * preference list).
+   *
+   * @param options - `n` is the replication factor. Set `spread: 'zone'` to pick nodes from different zones first.
+   * @returns Up to `n` nodes, owner first.
+   * @throws RangeError if `n` is not a positive integer.
+   * @example
+   * ```ts
+   * import { Ring } from '@dsys/hashring';
+   *
+   * const [primary, backup] = Ring.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+   * ```
+   */
+  owners(key: Key, options: OwnersOptions<N>): N[] {
+    return preferenceList(this.roster, this.walk(key), options).map((index) => this.nodes[index]!);
+  }
+
+  /** Returns whether the ring has a node with this ID. */
+  has(id: string): boolean {
+    return this.roster.indexOf(id) >= 0;
+  }
+
+  /** Returns the node with this ID, or undefined. */
+  get(id: string): N | undefined {
+    return this.nodes[this.roster.indexOf(id)];
+  }
+
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
+  weightOf(id: string): number {
+    return this.members[this.roster.at(id)]!.weight;
+  }
+
+  /**
+   * Returns a new ring with the node added. This hashes the new node's points and makes one pass over the existing
+   * points.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
+  with<M extends RingNode>(node: M): CoreRing<N | M> {
+    return this.apply({ add: [node] });
+  }
+
+  /**
+   * Returns a new ring with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
+  without(id: string): CoreRing<N> {
+    return this.apply<N>({ remove: [id] });
+  }
+
+  /**
+   * Returns a new ring with the node's weight changed. The node object is not modified, so read the current weight with
+   * `weightOf`.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
+  reweight(id: string, weight: number): CoreRing<N> {
+    return this.apply<N>({ reweight: { [id]: weight } });
+  }
+
+  /** Returns a new ring with all of the changes applied. Throws if any of them is invalid. */
+  apply<M extends RingNode = N>(change: RingChange<M>): CoreRing<N | M> {
+    return new CoreRing(this.changed(change));
+  }
+
+  /** @internal */
+  walk(key: Key): Walk {
+    const { dialect } = this;
+    return new Walk(this.table, dialect.search, dialect.position(key), dialect.positionLow?.(key));
+  }
+
+  /** @internal */
+  protected changed<M extends RingNode>(change: RingChange<M>): RingParts<N | M> {
+    const { dialect, pointsPerNode, weightUnit } = this;
+    const { roster, renumbered, fresh } = this.roster.changed(change);
+    // If a node's points depend on the other nodes, all points must be recomputed.
+    const table = dialect.independent
+      ? tableWith(roster, dialect, pointsPerNode / weightUnit, fresh, this.table, renumbered)
+      : tableWith(roster, dialect, pointsPerNode / weightUnit);
+    return { roster, table, dialect, pointsPerNode, weightUnit };
+  }
+}
+
+/** Validates the nodes and options, then computes the points. */
+export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): RingParts<N> {
+  const { dialect = defaultDialect } = requireOptions(options);
+  // A caller may have passed `twemproxy` instead of `twemproxy()`, or the name of a dialect.
+  if (typeof dialect?.pointsPerNode !== 'object')
+    throw wrongType('dialect', 'a dialect object, such as the result of twemproxy()', dialect);
+  const { min, max } = dialect.pointsPerNode;
+  const { pointsPerNode = dialect.pointsPerNode.default, weightUnit = 1 } = options;
+  if (!(Number.isInteger(pointsPerNode) && pointsPerNode >= min && pointsPerNode <= max))
+    throw outOfRange('pointsPerNode', `an integer ${min}..${max}`, pointsPerNode);
+  if (checkedWeight(weightUnit, 'weightUnit') !== 1 && dialect.name !== defaultDialect.name)
+    throw outOfRange('weightUnit', `1 in the dialect ${dialect.name}`, weightUnit);
+  const roster = Roster.of(nodes, dialect.ties === 'id');
+  return { roster, table: tableWith(roster, dialect, pointsPerNode / weightUnit), dialect, pointsPerNode, weightUnit };
+}
+
+/**
+ * Validates the weights of the nodes indexed by `fresh`, computes their points, and merges them into `table` if given.
+ */
+function tableWith(
+  { members }: Roster<RingNode>,
+  dialect: RingDialect,
+  pointsPerWeight: number,
+  fresh: readonly number[] = [...members.keys()],
+  table?: PointTable,
+  renumbered?: Int32Array,
+): PointTable {
+  const { min, max, integer } = dialect.weight;
+  const some = fresh.map((index) => members[index]!);
+  for (const { weight } of some) {
+    if (!(weight >= min && weight <= max && (Number.isInteger(weight) || !integer)))
+      throw outOfRange(
+        `weight in the dialect ${dialect.name}`,
+        `${integer ? 'an integer ' : ''}${min}..${max}`,
+        weight,
+      );
+  }
+  const run = runOf(dialect.points(some, pointsPerWeight), fresh, dialect.bits === 64, dialect.ties);
+  return mergedTable(table, renumbered, run, members.length, dialect.ties);
+}

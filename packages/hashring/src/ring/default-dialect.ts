@@ -1,0 +1,49 @@
+import { xxh32 } from '@dsys/hash';
+import { MAX_WEIGHT, type Member } from '../node.js';
+import { RING_SEED, type RingDialect } from './dialect.js';
+import { checkPointCount } from './points.js';
+
+/**
+ * The default placement rules, based on XXH32 with a fixed seed. The point of virtual node k is the hash of these
+ * bytes:
+ *
+ *     id in UTF-8 ‖ 00 ‖ k as u32 little-endian        "a", k = 258:   61 00 02 01 00 00
+ *
+ * A node of weight w has max(1, round(w · (pointsPerNode / weightUnit))) points, numbered from 0. A higher weight only
+ * appends points, so reweighting moves keys only to or from that node. XXH32 is used because XXH64 took more than twice
+ * as long in benchmarks.
+ */
+export const defaultDialect: RingDialect = {
+  name: 'dsys',
+  bits: 32,
+  search: 'at-or-above',
+  ties: 'id',
+  independent: true,
+  pointsPerNode: { default: 512, min: 1, max: 65_536 },
+  weight: { min: 0, max: MAX_WEIGHT, integer: false },
+  position: (key) => xxh32(key, RING_SEED),
+  points(members, pointsPerNode) {
+    const counts = members.map((member) => pointCountOf(member, pointsPerNode));
+    checkPointCount(
+      counts.reduce((sum, count) => sum + count, 0),
+      ' (for large weights, set weightUnit)',
+    );
+    return members.map((member, i) => pointsOf(member.id, counts[i]!));
+  },
+};
+
+const pointCountOf = ({ weight }: Member, pointsPerNode: number): number =>
+  Math.max(1, Math.round(weight * pointsPerNode));
+
+function pointsOf(id: string, count: number): Uint32Array {
+  const idBytes = new TextEncoder().encode(id);
+  const bytes = new Uint8Array(idBytes.length + 5);
+  bytes.set(idBytes);
+  const view = new DataView(bytes.buffer);
+  const points = new Uint32Array(count);
+  for (let k = 0; k < count; k++) {
+    view.setUint32(idBytes.length + 1, k, true);
+    points[k] = xxh32(bytes, RING_SEED);
+  }
+  return points;
+}

@@ -1,0 +1,156 @@
+import { type DiffOptions, diff } from '../analysis/diff.js';
+import type { MigrationPlan } from '../analysis/plan.js';
+import { wrongType } from '../errors.js';
+import type { RingNode } from '../node.js';
+import type { OwnersOptions } from '../placement.js';
+import type { RingChange, RingPreview } from './change.js';
+import type { Key } from './dialect.js';
+import { Ring } from './ring.js';
+
+/** The payload of a {@link RingManager}'s `change` event. */
+export interface RingChanged<N extends RingNode = RingNode> {
+  /** The epoch of the new ring. */
+  readonly epoch: number;
+  /** The ring before the change. */
+  readonly before: Ring<N>;
+  /** The ring after the change. */
+  readonly after: Ring<N>;
+  /** Computes the migration plan from `before` to `after`. */
+  plan(options?: DiffOptions): MigrationPlan;
+}
+
+type Listener<N extends RingNode> = (change: RingChanged<N>) => void;
+
+/**
+ * Holds the current ring and notifies listeners of membership changes.
+ *
+ * The ring is replaced atomically, so readers see either the old ring or the new one. An invalid change throws, leaves
+ * the ring and epoch unchanged, and emits no event.
+ *
+ * @example
+ * ```ts
+ * import { Ring, RingManager } from '@dsys/hashring';
+ *
+ * const manager = new RingManager(Ring.of(['a', 'b']));
+ * manager.on('change', (change) => console.log(change.epoch, change.plan().moved));
+ * manager.add('c');
+ * ```
+ */
+export class RingManager<N extends RingNode = RingNode> {
+  #ring: Ring<N>;
+  #epoch = 0;
+  readonly #listeners = new Set<{ readonly call: Listener<N> }>();
+  /** Pending events. There are several if a listener makes another change. */
+  readonly #untold: RingChanged<N>[] = [];
+  #telling = false;
+
+  /** Starts with the given ring at epoch 0. */
+  constructor(ring: Ring<N>) {
+    this.#ring = ring;
+  }
+
+  /** The current ring. Keep it in a variable to use one ring for several calls. */
+  get ring(): Ring<N> {
+    return this.#ring;
+  }
+
+  /** The number of changes so far. */
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  /** Returns the key's owner on the current ring. */
+  owner(key: Key): N {
+    return this.#ring.owner(key);
+  }
+
+  /** Returns the key's preference list on the current ring. */
+  owners(key: Key, options: OwnersOptions<N>): N[] {
+    return this.#ring.owners(key, options);
+  }
+
+  /**
+   * Adds a node and returns the new ring.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
+  add(node: N): Ring<N> {
+    return this.apply({ add: [node] });
+  }
+
+  /**
+   * Removes a node and returns the new ring.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
+  remove(id: string): Ring<N> {
+    return this.apply({ remove: [id] });
+  }
+
+  /**
+   * Changes a node's weight and returns the new ring.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
+  reweight(id: string, weight: number): Ring<N> {
+    return this.apply({ reweight: { [id]: weight } });
+  }
+
+  /** Makes several changes at once, with one new ring, one epoch and one event. */
+  apply(change: RingChange<N>): Ring<N> {
+    return this.#swap(this.#ring.apply(change));
+  }
+
+  /** Replaces all nodes, keeping the ring's options. */
+  replaceAll(nodes: Iterable<N>): Ring<N> {
+    const { dialect, pointsPerNode, weightUnit } = this.#ring;
+    return this.#swap(Ring.of(nodes, { dialect, pointsPerNode, weightUnit }));
+  }
+
+  /** Reports how many keys a change would move, without applying it. */
+  preview(change: RingChange<N>): RingPreview {
+    return this.#ring.preview(change);
+  }
+
+  /**
+   * Calls `listener` after each change, in epoch order, even if a listener makes a change. If a listener throws, the
+   * others are still called and the change remains in effect; the call that made the change then rethrows the error.
+   *
+   * @returns A function that removes the listener.
+   */
+  on(event: 'change', listener: (change: RingChanged<N>) => void): () => void {
+    if (event !== 'change') throw wrongType('event', "'change'", event);
+    const entry = { call: listener };
+    this.#listeners.add(entry);
+    return () => {
+      this.#listeners.delete(entry);
+    };
+  }
+
+  #swap(after: Ring<N>): Ring<N> {
+    const before = this.#ring;
+    this.#ring = after;
+    this.#epoch++;
+    this.#untold.push({ epoch: this.#epoch, before, after, plan: (options) => diff(before, after, options) });
+    if (!this.#telling) this.#tell();
+    return after;
+  }
+
+  #tell(): void {
+    this.#telling = true;
+    const errors: unknown[] = [];
+    for (let change = this.#untold.shift(); change !== undefined; change = this.#untold.shift()) {
+      for (const { call } of [...this.#listeners]) {
+        try {
+          call(change);
+        } catch (error) {
+          errors.push(error);
+        }
+      }
+    }
+    this.#telling = false;
+    if (errors.length === 1) throw errors[0];
+    if (errors.length > 1) throw new AggregateError(errors, `${errors.length} ring change listeners threw an error`);
+  }
+}

@@ -1,0 +1,226 @@
+import { outOfRange, RingError } from '../errors.js';
+import type { Ties } from './dialect.js';
+
+/** Maximum number of points per ring, 2^23. Such a ring takes about 90 MB, and three times that during construction. */
+export const MAX_POINTS = 8_388_608;
+/** Number of positions: the circle is 0..2^32 - 1. */
+export const CIRCLE = 4_294_967_296;
+
+/** The sorted points of some nodes, ready to form a table or to be merged into one. */
+export interface PointRun {
+  /** Positions in ascending order. In a 64-bit dialect, these are the upper halves. */
+  readonly positions: Uint32Array;
+  /** The lower halves in a 64-bit dialect, otherwise null. */
+  readonly lows: Uint32Array | null;
+  /** Index of the node that has the point. */
+  readonly owners: Uint32Array;
+}
+
+/**
+ * The sorted points of a ring, with a bucket index that finds the first point at or above a position in expected
+ * constant time. The upper bits of the position select a bucket, which gives the starting point for the search. There
+ * are about as many buckets as points, so a search takes only a few steps. An example with four buckets and six points:
+ *
+ *     bucket        0 (00…)     1 (01…)     2 (10…)      3 (11…)
+ *     points        a     b                 c   d  e     f
+ *     start         0           2           2            5          6 (the end)
+ *
+ * The search for a position in bucket 1 begins at start[1] = 2 and finds c. A sentinel after f, at the highest
+ * position, has the same owner as a. Searches therefore need no bounds check.
+ */
+export class PointTable {
+  readonly count: number;
+  /**
+   * Positions in ascending order, with the sentinel 2^32 - 1 at index `count`. In this array and the ones below,
+   * entries after the sentinel are unused.
+   */
+  readonly positions: Uint32Array;
+  /** Lower halves in a 64-bit dialect. */
+  readonly lows: Uint32Array | null;
+  /** Node index of each point. The sentinel has the same node as point 0. */
+  readonly owners: Uint16Array | Uint32Array;
+  /**
+   * `start[b]` is the index of the first point at or above `b << shift`. There is one extra entry after the last
+   * bucket.
+   */
+  readonly start: Uint32Array;
+  readonly shift: number;
+
+  /** The arrays must have one extra entry for the sentinel. Throws `RingError` no-points. */
+  constructor(count: number, positions: Uint32Array, lows: Uint32Array | null, owners: Uint16Array | Uint32Array) {
+    if (count === 0)
+      throw new RingError('no-points', 'these weights give every node zero points; increase the weights');
+    positions[count] = CIRCLE - 1;
+    owners[count] = owners[0]!;
+    this.count = count;
+    this.positions = positions;
+    this.lows = lows;
+    this.owners = owners;
+    // Use one or two points per bucket; more buckets cost memory without speeding up the search. There must be at least
+    // two buckets, because a shift by 32 acts as a shift by 0.
+    this.shift = Math.min(31, Math.clz32(count - 1) + 1);
+    this.start = bucketStarts(positions, count, this.shift);
+  }
+
+  /**
+   * Returns the index of the first point at or above a position. The result `count` is the sentinel, which represents
+   * point 0.
+   */
+  atOrAbove(position: number): number {
+    const { positions, start } = this;
+    const bucket = position >>> this.shift;
+    let i = start[bucket]!;
+    // Most searches end within three steps. Making these steps branchless halves the measured time.
+    i += +(positions[i]! < position);
+    i += +(positions[i]! < position);
+    i += +(positions[i]! < position);
+    return positions[i]! < position ? firstAtOrAbove(positions, i, start[bucket + 1]!, position) : i;
+  }
+}
+
+/**
+ * Binary search: returns the first index in `[from, to)` whose position is at or above `position`, or `to` if there is
+ * none.
+ */
+function firstAtOrAbove(positions: Uint32Array, from: number, to: number, position: number): number {
+  let low = from;
+  let high = to;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (positions[middle]! < position) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/**
+ * Computes each bucket's first index as a prefix sum of the bucket sizes. It avoids branches on positions, which are
+ * unpredictable.
+ */
+function bucketStarts(positions: Uint32Array, count: number, shift: number): Uint32Array {
+  const start = new Uint32Array(2 ** (32 - shift) + 1);
+  for (let i = 0; i < count; i++) start[(positions[i]! >>> shift) + 1]!++;
+  let total = 0;
+  for (let bucket = 1; bucket < start.length; bucket++) {
+    total = (total + start[bucket]!) | 0;
+    start[bucket] = total;
+  }
+  return start;
+}
+
+/** Sorts the points of some nodes by position, then by ascending node index (descending if `ties` is `last`). */
+export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>, wide: boolean, ties: Ties): PointRun {
+  const perPoint = wide ? 2 : 1;
+  const count = points.reduce((sum, own) => sum + own.length, 0) / perPoint;
+  const positions = new Uint32Array(count);
+  const lows = wide ? new Uint32Array(count) : null;
+  const nodes = new Uint32Array(count);
+  let at = 0;
+  for (const [i, own] of points.entries()) {
+    const begin = at;
+    at += own.length / perPoint;
+    nodes.fill(owners[i]!, begin, at);
+    if (lows === null) positions.set(own, begin);
+    else for (let k = 0; k < own.length; k++) (k & 1 ? lows : positions)[begin + (k >> 1)] = own[k]!;
+  }
+  // Radix sort is stable, so points at the same position keep their initial order: node order, or its reverse if `ties`
+  // is `last`.
+  let order = new Uint32Array(count);
+  for (let i = 0; i < count; i++) order[i] = i;
+  if (ties === 'last') order.reverse();
+  let keys = order;
+  for (const half of [lows, positions]) {
+    if (half === null) continue;
+    keys = taken(half, order);
+    for (let digit = 0; digit < 33; digit += 11) [keys, order] = sortedBy(digit, keys, order);
+  }
+  return { positions: keys, lows: lows && taken(lows, order), owners: taken(nodes, order) };
+}
+
+/** One radix sort pass on the 11 bits starting at `digit`. Returns the sorted keys and their original indices. */
+function sortedBy(digit: number, keys: Uint32Array, order: Uint32Array): [Column, Column] {
+  const next = new Uint32Array(2049);
+  for (let i = 0; i < keys.length; i++) next[((keys[i]! >>> digit) & 2047) + 1]!++;
+  for (let b = 1; b < 2048; b++) next[b]! += next[b - 1]!;
+  const sorted = new Uint32Array(keys.length);
+  const places = new Uint32Array(keys.length);
+  for (let i = 0; i < keys.length; i++) {
+    const key = keys[i]!;
+    const to = next[(key >>> digit) & 2047]!++;
+    sorted[to] = key;
+    places[to] = order[i]!;
+  }
+  return [sorted, places];
+}
+
+function taken(column: Uint32Array, order: Uint32Array): Column {
+  const result = new Uint32Array(order.length);
+  for (let i = 0; i < order.length; i++) result[i] = column[order[i]!]!;
+  return result;
+}
+
+type Column = Uint32Array<ArrayBuffer>;
+
+/** A table of the points in `run`, for `size` nodes. Throws `RingError` no-points. */
+export function tableOf(run: PointRun, size: number): PointTable {
+  return mergedTable(undefined, undefined, run, size, 'id');
+}
+
+/**
+ * Builds the table for a changed set of nodes. It keeps the points of `table`, maps their owners through `renumbered`
+ * (-1 drops the point), and merges in `added`. Renumbering preserves node order, so ties stay sorted. Throws
+ * `RingError` no-points or `RangeError`.
+ */
+export function mergedTable(
+  table: PointTable | undefined,
+  renumbered: ArrayLike<number> | undefined,
+  added: PointRun,
+  size: number,
+  ties: Ties,
+): PointTable {
+  const more = added.positions.length;
+  const before = table?.count ?? 0;
+  const length = before + more + 1;
+  const positions = new Uint32Array(length);
+  const lows = added.lows && new Uint32Array(length);
+  const owners = size > 65_536 ? new Uint32Array(length) : new Uint16Array(length);
+  let kept = 0;
+  for (let i = 0; i < before; i++) {
+    const owner = renumbered![table!.owners[i]!]!;
+    positions[kept] = table!.positions[i]!;
+    owners[kept] = owner;
+    if (lows !== null) lows[kept] = table!.lows![i]!;
+    // A removed node's point is overwritten by the next point.
+    kept += +(owner >= 0);
+  }
+  checkPointCount(kept + more);
+  // The merge runs from the end, so that each old point moves at most once, in blocks between the new points.
+  const direction = ties === 'last' ? -1 : 1;
+  let end = kept;
+  for (let j = more - 1; j >= 0; j--) {
+    const position = added.positions[j]!;
+    const low = added.lows?.[j] ?? 0;
+    const owner = added.owners[j]!;
+    let at = firstAtOrAbove(positions, 0, end, position);
+    for (; at < end && positions[at] === position; at++) {
+      const ahead = lows ? lows[at]! - low : 0;
+      if ((ahead || direction * (owners[at]! - owner)) > 0) break;
+    }
+    const to = at + j;
+    if (at < end) {
+      positions.copyWithin(to + 1, at, end);
+      owners.copyWithin(to + 1, at, end);
+      lows?.copyWithin(to + 1, at, end);
+      end = at;
+    }
+    positions[to] = position;
+    owners[to] = owner;
+    if (lows !== null) lows[to] = low;
+  }
+  return new PointTable(kept + more, positions, lows, owners);
+}
+
+/** Throws if a ring would have too many points. Dialects call this before allocating the points. */
+export function checkPointCount(count: number, remedy = ''): void {
+  if (count > MAX_POINTS) throw outOfRange('number of points', `at most ${MAX_POINTS}${remedy}`, count);
+}

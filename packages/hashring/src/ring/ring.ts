@@ -1,0 +1,223 @@
+import { type Explanation, explanationOf, pointsInOrder, type RingPoint } from '../analysis/explain.js';
+import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from '../analysis/ownership.js';
+import { expectJson, RingError, resolveOptions } from '../errors.js';
+import { type Member, memberOf, type RingNode, type RingNodeObject } from '../node.js';
+import { Roster } from '../roster.js';
+import { previewOf, type RingChange, type RingPreview } from './change.js';
+import { CoreRing, partsOf, type RingOptions } from './core-ring.js';
+import { defaultDialect } from './default-dialect.js';
+import type { Key, RingDialect } from './dialect.js';
+import { Recent } from './recent.js';
+import { checkRingJson, fingerprintOf, type RingJson, readRingBytes, ringBytes, ringJson } from './ring-bytes.js';
+import { checkWeightScale } from './weight-scale.js';
+
+/** Options for {@link Ring.from}. */
+export interface RestoreOptions<N extends RingNode = Member> {
+  /**
+   * The dialect that the ring was stored with.
+   *
+   * @defaultValue The built-in `dsys` dialect.
+   */
+  readonly dialect?: RingDialect | undefined;
+  /**
+   * Maps a stored node to your own node object, which must have the same ID. The stored weight and zone take precedence
+   * over the object's.
+   */
+  readonly revive: (node: Member) => N;
+}
+
+/**
+ * A consistent hash ring with virtual nodes (Karger et al., 1997). Keys and nodes are hashed onto a circle, where each
+ * node has many points. A key belongs to the node of the next point clockwise.
+ *
+ *     0 ──── a₀ ── k₁ ── b₁ ──── a₁ ── k₂ ──── b₀ ── k₃ ── 2³²
+ *     k₁ and k₂ belong to b; k₃ wraps around to a
+ *
+ * A ring is immutable: `with`, `without`, `reweight` and `apply` return a new ring.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ *
+ * const ring = Ring.of([
+ *   { id: 'cache-1', host: '10.0.0.1' },
+ *   { id: 'cache-2', host: '10.0.0.2', weight: 2 },
+ * ]);
+ * const { host } = ring.owner('user:42');
+ * const grown = ring.with({ id: 'cache-3', host: '10.0.0.3' });
+ * ```
+ */
+export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
+  /**
+   * Creates a ring from node IDs or node objects. This computes one hash per virtual node.
+   *
+   * @throws RingError `empty-ring`, `duplicate-node` or `no-points`.
+   * @throws RangeError or TypeError if a node or an option is invalid.
+   */
+  static override of(nodes: Iterable<string>, options?: RingOptions): Ring<string>;
+  static override of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
+  static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
+  static override of<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): Ring<N> {
+    resolveOptions(
+      'Ring.of',
+      options,
+      { pointsPerNode: true, weightUnit: true, dialect: true },
+      { suggestions: { vnodes: 'pointsPerNode', virtualNodes: 'pointsPerNode', replicas: 'pointsPerNode' } },
+    );
+    return checkWeightScale(new Ring(partsOf(nodes, options)));
+  }
+
+  /**
+   * Restores a ring from the output of `toBytes` or `toJSON`. Its nodes are `{ id, weight, zone }` objects unless you
+   * pass `revive`.
+   *
+   * @throws DecodeError if the bytes are invalid.
+   * @throws RingError `bad-json`, `unknown-dialect` or `different-node`. Invalid nodes in JSON throw as in
+   * {@link Ring.of}.
+   */
+  static from(
+    source: Uint8Array | RingJson,
+    options?: {
+      /** The dialect of the stored ring. It is required unless the ring uses the default dialect. */
+      readonly dialect?: RingDialect | undefined;
+    },
+  ): Ring<Member>;
+  static from<N extends RingNode>(source: Uint8Array | RingJson, options: RestoreOptions<N>): Ring<N>;
+  static from(source: Uint8Array | RingJson, options: Partial<RestoreOptions<RingNode>> = {}): Ring<RingNode> {
+    const { dialect = defaultDialect, revive } = resolveOptions('Ring.from', options, { dialect: true, revive: true });
+    // Unlike `instanceof`, `isView` also recognizes arrays from another realm (`node:vm` or an iframe).
+    const ring = ArrayBuffer.isView(source)
+      ? readRingBytes(source, dialect, ({ members, ...stored }) => Ring.of(members, stored))
+      : ringOfJson(source, dialect);
+    return revive === undefined ? ring : new Ring({ ...ring, roster: revived(ring, revive) });
+  }
+
+  readonly #recent = new Recent();
+
+  /** Returns the index of the key's owner in `nodes`. Results for frequently requested strings are cached. */
+  override ownerIndex(key: Key): number {
+    // `this` may be a `Proxy`, which has no private fields, because reactive frameworks wrap state objects in proxies.
+    if (typeof key !== 'string' || !(#recent in this)) return super.ownerIndex(key);
+    const recent = this.#recent;
+    if (recent.rest > 0) {
+      recent.rest--;
+      return super.ownerIndex(key);
+    }
+    const known = recent.ownerIndex(key);
+    if (known >= 0) return known;
+    const index = super.ownerIndex(key);
+    recent.note(key, index);
+    return index;
+  }
+
+  /** Returns the exact share of the key space of each node and zone. Cost: one pass over the points. */
+  ownership(): Ownership<N> {
+    return ownershipOf(this.roster, sharesOf(this));
+  }
+
+  /**
+   * Explains why a key is assigned to its owner.
+   *
+   * @param options - `next` is the number of failover nodes to list, 2 by default.
+   */
+  explain(
+    key: Key,
+    options: {
+      /**
+       * Number of failover nodes to list.
+       *
+       * @defaultValue 2
+       */
+      readonly next?: number | undefined;
+    } = {},
+  ): Explanation<N> {
+    const { next = 2 } = resolveOptions('Ring.explain', options, { next: true });
+    return explanationOf(this, key, this.walk(key), next);
+  }
+
+  /**
+   * Returns the ranges that cover the ring, in order from position 0 to 2^32. Adjacent ranges with the same owner are
+   * merged.
+   */
+  ranges(): readonly RingRange<N>[] {
+    return rangesOf(this);
+  }
+
+  /** Returns all points, in the order of their positions. */
+  points(): readonly RingPoint<N>[] {
+    return pointsInOrder(this);
+  }
+
+  /** Reports how many keys `apply(change)` would move. Cost: one pass over the points of both rings. */
+  preview<M extends RingNode = N>(change: RingChange<M>): RingPreview {
+    return previewOf(this, this.apply(change));
+  }
+
+  /**
+   * A hash of the ring's options and the nodes' IDs, weights and zones, as 16 hexadecimal digits. Compare it
+   * to verify that processes use the same ring. The order of the node list matters only if the dialect depends on it.
+   */
+  get fingerprint(): string {
+    return (this.#fingerprint ??= fingerprintOf(this));
+  }
+  #fingerprint: string | undefined;
+
+  /** Plain data for `JSON.stringify` and `Ring.from`. */
+  toJSON(): RingJson {
+    return ringJson(this);
+  }
+
+  /** @internal The bytes omit the caller's node objects, so `replicate()` refuses this class as a type. */
+  get hasLossyBytes(): boolean {
+    return true;
+  }
+
+  /** Serializes the ring for {@link Ring.from}. The format is stable and canonical: equal rings have equal bytes. */
+  toBytes(): Uint8Array<ArrayBuffer> {
+    return ringBytes(this);
+  }
+
+  override with<M extends RingNode>(node: M): Ring<N | M> {
+    return this.apply({ add: [node] });
+  }
+
+  override without(id: string): Ring<N> {
+    return this.apply<N>({ remove: [id] });
+  }
+
+  override reweight(id: string, weight: number): Ring<N> {
+    return this.apply<N>({ reweight: { [id]: weight } });
+  }
+
+  override apply<M extends RingNode = N>(change: RingChange<M>): Ring<N | M> {
+    return checkWeightScale(new Ring(this.changed(change)));
+  }
+}
+
+function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
+  checkRingJson(json, dialect);
+  const { nodes, pointsPerNode, weightUnit, fingerprint } = json;
+  const ring = Ring.of(nodes.map(memberOf), { dialect, pointsPerNode, weightUnit });
+  expectJson(
+    fingerprint === ring.fingerprint,
+    'fingerprint',
+    `${ring.fingerprint} (the fingerprint of the listed nodes)`,
+    fingerprint,
+  );
+  return ring;
+}
+
+/** Returns a roster with the same members, whose node objects are created by `revive`. */
+function revived<N extends RingNode>({ members, dialect }: Ring<RingNode>, revive: (member: Member) => N): Roster<N> {
+  const entries = members.map((member) => {
+    const node = revive(member);
+    const id: unknown = typeof node === 'string' ? node : node?.id;
+    if (id !== member.id)
+      throw new RingError(
+        'different-node',
+        `revive must return a node with the id ${JSON.stringify(member.id)}, got ${JSON.stringify(id)}`,
+      );
+    return { node, member, from: -1 };
+  });
+  return new Roster(entries, dialect.ties === 'id');
+}

@@ -1,0 +1,164 @@
+import { xxh32 } from '@dsys/hash';
+import type { Member, RingNode, RingNodeObject } from '../node.js';
+import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js';
+import { checkLists } from '../placement.js';
+import { preferenceList } from '../preference.js';
+import { type Key, RING_SEED } from '../ring/dialect.js';
+import { Roster } from '../roster.js';
+import { minusLog } from './minus-log.js';
+
+const CAPABILITIES = {
+  strategy: 'rendezvous',
+  weights: true,
+  owners: true,
+  removal: 'any',
+  minimal: true,
+  ranges: false,
+} as const;
+
+/**
+ * Rendezvous hashing, also called highest random weight (Thaler and Ravishankar, 1998). Every node gets a score for the
+ * key, and the highest score wins. A score depends only on the key and on the node's ID and weight, so a new node takes
+ * only the keys that it wins, and a removed node's keys go to the runner-up.
+ *
+ *     key 'k1'     a: 0.31     b: 0.87  ← owner     c: 0.55  ← next
+ *
+ * A node of weight w scores w / -ln u, where u is a uniform number in (0, 1) derived from the key and the node. It
+ * therefore wins with probability w / W, where W is the total weight (the logarithmic method of Schindelhauer and
+ * Schomaker, SPAA 2005). With equal weights, u alone decides.
+ *
+ * The balance is as uniform as the hash and no lookup table is needed, but lookup time is linear in the number of
+ * nodes.
+ *
+ * @example
+ * ```ts
+ * import { Rendezvous } from '@dsys/hashring';
+ *
+ * const replicas = Rendezvous.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+ * ```
+ */
+export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Removable<N>, Weighted<N> {
+  /**
+   * Creates a placement from node IDs or node objects.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws RangeError or TypeError if a node is invalid.
+   */
+  static of(nodes: Iterable<string>): Rendezvous<string>;
+  static of<N extends RingNodeObject>(nodes: Iterable<N>): Rendezvous<N>;
+  static of<N extends RingNode>(nodes: Iterable<N>): Rendezvous<N>;
+  static of<N extends RingNode>(nodes: Iterable<N>): Rendezvous<N> {
+    return new Rendezvous(Roster.of(nodes));
+  }
+
+  /** The nodes, sorted by the UTF-8 bytes of their IDs. */
+  readonly nodes: readonly N[];
+  /** The features that this strategy supports. */
+  readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
+  readonly #roster: Roster<N>;
+  /** The hash of each ID, from which the node's scores are computed. */
+  readonly #seeds: Uint32Array;
+  readonly #alike: boolean;
+
+  private constructor(roster: Roster<N>) {
+    this.nodes = roster.nodes;
+    this.#roster = roster;
+    this.#seeds = Uint32Array.from(roster.members, ({ id }) => xxh32(id, RING_SEED));
+    this.#alike = roster.members.every(({ weight }) => weight === roster.members[0]!.weight);
+  }
+
+  /** The number of nodes. */
+  get size(): number {
+    return this.nodes.length;
+  }
+
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
+  get members(): readonly Member[] {
+    return this.#roster.members;
+  }
+
+  /** Returns the node that owns a key. This takes a few nanoseconds per node, and longer if weights differ. */
+  owner(key: Key): N {
+    const hash = xxh32(key, RING_SEED);
+    let best = 0;
+    let bestBid = -1;
+    for (let i = 0; i < this.nodes.length; i++) {
+      const bid = this.#bid(hash, i);
+      if (bid > bestBid) {
+        bestBid = bid;
+        best = i;
+      }
+    }
+    return this.nodes[best]!;
+  }
+
+  /** Returns the owner of each key, reusing `out` if given. */
+  ownerMany(keys: readonly Key[], out: N[] = []): N[] {
+    checkLists(keys, out);
+    out.length = keys.length;
+    for (let i = 0; i < keys.length; i++) out[i] = this.owner(keys[i]!);
+    return out;
+  }
+
+  /** Returns the `n` nodes with the highest scores. On a tie (probability 2^-32 per pair), the lower ID wins. */
+  owners(key: Key, options: OwnersOptions<N>): N[] {
+    const hash = xxh32(key, RING_SEED);
+    const bids = this.nodes.map((_, i) => this.#bid(hash, i));
+    const order = bids.map((_, i) => i).sort((a, b) => bids[b]! - bids[a]! || a - b);
+    let next = 0;
+    const ranking = { length: order.length, nextNode: (): number => order[next++]! };
+    return preferenceList(this.#roster, ranking, options).map((i) => this.nodes[i]!);
+  }
+
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
+  weightOf(id: string): number {
+    return this.members[this.#roster.at(id)]!.weight;
+  }
+
+  /**
+   * Returns a new placement with the node added.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
+  with<M extends RingNode>(node: M): Rendezvous<N | M> {
+    return new Rendezvous(this.#roster.changed({ add: [node] }).roster);
+  }
+
+  /**
+   * Returns a new placement with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
+  without(id: string): Rendezvous<N> {
+    return new Rendezvous(this.#roster.changed<N>({ remove: [id] }).roster);
+  }
+
+  /**
+   * Returns a new placement with the node's weight changed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
+  reweight(id: string, weight: number): Rendezvous<N> {
+    return new Rendezvous(this.#roster.changed<N>({ reweight: { [id]: weight } }).roster);
+  }
+
+  #bid(hash: number, node: number): number {
+    const u = mixed(hash ^ this.#seeds[node]!);
+    return this.#alike ? u : this.members[node]!.weight / minusLog((u + 0.5) / 2 ** 32);
+  }
+}
+
+/**
+ * The finaliser of MurmurHash3 (Appleby): each input bit changes each output bit with probability ½. It is a bijection.
+ */
+function mixed(x: number): number {
+  let h = x;
+  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
+  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
+  return (h ^ (h >>> 16)) >>> 0;
+}

@@ -1,0 +1,58 @@
+/**
+ * Digests are SHA-256 hashes. They are kept as hexadecimal strings, because they are compared and looked up far more
+ * often than they are sent.
+ *
+ * A batch digest covers the payloads that the clients signed, but not their signatures. One payload can have several
+ * valid signatures, and replicas that hold different ones must still agree.
+ */
+import { hexToBytes } from '@noble/hashes/utils.js';
+import type { Cluster } from '../cluster.js';
+import { DIGEST_BYTES } from '../codec/limits.js';
+import { isReconfiguration, type Request } from '../message.js';
+import { isSmall, ObjectCache } from './object-cache.js';
+import { sha256Text } from './sha256.js';
+import { reconfigurationText, requestText } from './statement.js';
+
+/** Digests are cached by object identity, because requests and batches are immutable. */
+const OF_REQUESTS = /* @__PURE__ */ new WeakMap<Request, string>();
+const OF_BATCHES = /* @__PURE__ */ new WeakMap<readonly Request[], string>();
+const OF_SMALL_REQUESTS = /* @__PURE__ */ new ObjectCache<Request, string>();
+const OF_SMALL_BATCHES = /* @__PURE__ */ new ObjectCache<readonly Request[], string>();
+
+/**
+ * Returns the digest of a request. It covers the operation, so two requests with the same client and timestamp can
+ * differ.
+ */
+export function requestDigest(cluster: Cluster, request: Request): string {
+  const { operation, signature } = request;
+  // The requests of a bundle have one signature, so they would compete for one place.
+  const isBrief = request.bundle === undefined && isSmall(operation);
+  const place = signature[0]!;
+  let digest = isBrief ? OF_SMALL_REQUESTS.get(place, request) : OF_REQUESTS.get(request);
+  if (digest === undefined) {
+    digest = sha256Text((isReconfiguration(request) ? reconfigurationText : requestText)(cluster, request));
+    if (isBrief) OF_SMALL_REQUESTS.set(place, request, digest);
+    else OF_REQUESTS.set(request, digest);
+  }
+  return digest;
+}
+
+/** Returns the digest of a batch, which covers its requests and their order. */
+export function batchDigest(cluster: Cluster, batch: readonly Request[]): string {
+  const isBrief = batch.length === 1 && isSmall(batch[0]!.operation);
+  const place = isBrief ? batch[0]!.signature[0]! : 0;
+  let digest = isBrief ? OF_SMALL_BATCHES.get(place, batch) : OF_BATCHES.get(batch);
+  if (digest === undefined) {
+    const digests = new Uint8Array(DIGEST_BYTES * batch.length);
+    for (const [i, request] of batch.entries())
+      digests.set(hexToBytes(requestDigest(cluster, request)), DIGEST_BYTES * i);
+    digest = sha256Text(digests);
+    if (isBrief) OF_SMALL_BATCHES.set(place, batch, digest);
+    else OF_BATCHES.set(batch, digest);
+  }
+  return digest;
+}
+
+/** The null request of PBFT §4.4. A new view proposes it for slots in which nothing can have been decided. */
+export const EMPTY_BATCH: readonly Request[] = [];
+export const EMPTY_DIGEST = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';

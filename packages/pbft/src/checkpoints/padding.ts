@@ -1,0 +1,37 @@
+/**
+ * Checkpoints on demand, for backups. An idle cluster never reaches its next checkpoint, so a replica can ask the
+ * primary to fill the remaining slots with empty batches.
+ */
+import { EMPTY_DIGEST } from '../authentication/digest.js';
+import { UNSIGNED } from '../message.js';
+import { accept } from '../ordering/normal-case.js';
+import { canFillSlot, primaryIdOf } from '../ordering/requests.js';
+import { isPrimary, type PbftState, slotAt, takesPart } from '../state.js';
+import type { Outputs } from '../types.js';
+
+/** Minimum number of `resendMs` intervals between two paddings, so that a Byzantine replica cannot cause many. */
+const PAUSE_INTERVALS = 32;
+
+/** Requests a checkpoint that includes this slot. The request is not retried, and the primary may ignore it. */
+export function requestCheckpoint(s: PbftState, sequence: number, now: number, out: Outputs): void {
+  if (isPrimary(s)) onRequestCheckpoint(s, sequence, now);
+  else out.push({ type: 'send', to: primaryIdOf(s), message: { type: 'requestCheckpoint', sequence } });
+}
+
+export function onRequestCheckpoint(s: PbftState, sequence: number, now: number): void {
+  const { checkpointSlots } = s.cluster;
+  const end = Math.ceil(sequence / checkpointSlots) * checkpointSlots;
+  if (!isPrimary(s) || sequence >= s.nextSequence || end < s.nextSequence) return;
+  if (s.padding !== null && now < s.padding.startedAt + PAUSE_INTERVALS * s.settings.resendMs) return;
+  s.padding = { end, startedAt: now };
+}
+
+/** On the primary, proposes empty batches up to the requested checkpoint. */
+export function padSlots(s: PbftState): void {
+  if (s.padding === null || !isPrimary(s) || !takesPart(s)) return;
+  while (s.nextSequence <= s.padding.end && canFillSlot(s)) {
+    const { view, replica } = s;
+    const sequence = s.nextSequence++;
+    accept(s, slotAt(s, sequence), { view, sequence, digest: EMPTY_DIGEST, replica, signature: UNSIGNED });
+  }
+}

@@ -1,0 +1,198 @@
+/**
+ * State transfer. A replica that is far behind fetches the snapshot of a stable checkpoint. A quorum has signed its
+ * digest, so the source need not be trusted. Chunks come from one replica at a time. If the source stalls or the digest
+ * does not match, the next replica is tried.
+ *
+ * The cluster may pass further checkpoints before the transfer ends. The source therefore retains a snapshot while its
+ * chunks are being requested, and the receiver buffers the slots that are decided after it:
+ *
+ *     others   128 ═══ 256 ═══ 384 ═══ 512 ══►         the snapshot at 128 is retained during the transfer
+ *     lagging  128 ◄── chunk ── chunk ── last chunk    then executes the buffered slots 129..512
+ */
+import { abortReceiving, chunkWritten, receiveChunk, sha256, snapshotName } from '@dsys/core/snapshots';
+import type { SnapshotInfo } from '@dsys/wal';
+import { isStable } from '../authentication/certificates.js';
+import type { PbftMessage, StableCheckpoint } from '../message.js';
+import { forgetAll } from '../ordering/requests.js';
+import { endOf } from '../ordering/slots.js';
+import { type Base, type PbftState, servedCheckpoint } from '../state.js';
+import type { Outputs } from '../types.js';
+import { adoptStable, CHUNK_BYTES, discardOldSlots } from './checkpoints.js';
+
+const TERM = 1;
+/** Number of `resendMs` intervals without a chunk after which the next replica is tried. */
+const STALL_INTERVALS = 4;
+/** Number of `resendMs` intervals without a request after which a snapshot is no longer retained for a receiver. */
+const RETENTION_INTERVALS = 16;
+
+/** Adopts a stable checkpoint, and starts a state transfer if this replica is behind it. */
+export function onStable(s: PbftState, from: number, stable: StableCheckpoint, now: number, out: Outputs): void {
+  if (!isStable(s.cluster, stable)) return;
+  adoptStable(s, stable);
+  if (stable.sequence <= s.handed) return;
+  const { transfer } = s;
+  if (transfer === null || (transfer.source !== from && isStalled(s, now)))
+    s.transfer = { stable, source: from, checksum: null, movedAt: now };
+  // The source has discarded the requested snapshot. Switch to the newer one, but do not count this as progress, or a
+  // Byzantine source could stall forever. Never switch once chunks have arrived, because under load there is always a
+  // newer snapshot.
+  else if (transfer.source === from && transfer.checksum === null && transfer.stable.sequence < stable.sequence)
+    s.transfer = { ...transfer, stable, checksum: null };
+  else return;
+  requestChunk(s, out);
+}
+
+const isStalled = ({ transfer, settings }: PbftState, now: number): boolean =>
+  transfer !== null && now - transfer.movedAt >= STALL_INTERVALS * settings.resendMs;
+
+/**
+ * Called periodically. Retries or switches the source of a stalled transfer, and aborts a transfer that is no longer
+ * needed.
+ */
+export function watchTransfer(s: PbftState, now: number, out: Outputs): void {
+  if (s.transfer === null) return;
+  if (s.transfer.stable.sequence <= s.handed) {
+    s.transfer = null;
+    abortReceiving(s, out);
+  } else if (isStalled(s, now)) fetchFromNextSource(s, now, out);
+  else if (now - s.transfer.movedAt >= s.settings.resendMs) requestChunk(s, out); // The request or response was lost.
+}
+
+function fetchFromNextSource(s: PbftState, now: number, out: Outputs): void {
+  const { transfer, cluster, replica } = s;
+  const n = cluster.ids.length;
+  let source = (transfer!.source + 1) % n;
+  if (source === replica) source = (source + 1) % n;
+  s.transfer = { ...transfer!, source, checksum: null, movedAt: now };
+  requestChunk(s, out);
+}
+
+function requestChunk(s: PbftState, out: Outputs): void {
+  const { stable, source } = s.transfer!;
+  const { sequence } = stable;
+  const isSame = s.receiving?.point.index === endOf(sequence);
+  const offset = isSame ? s.receiving!.offset : 0;
+  out.push({ type: 'send', to: s.cluster.ids[source]!, message: { type: 'fetchState', sequence, offset } });
+}
+
+/** Handles a snapshot chunk. Only chunks from the current source are accepted. */
+export function onState(
+  s: PbftState,
+  from: number,
+  { sequence, checksum, offset, bytes }: Extract<PbftMessage, { type: 'state' }>,
+  now: number,
+  out: Outputs,
+): void {
+  const { transfer } = s;
+  if (transfer === null || transfer.source !== from || transfer.stable.sequence !== sequence) return;
+  const { stable } = transfer;
+  // A source that changes the checksum could otherwise restart the transfer forever.
+  if (transfer.checksum !== null && transfer.checksum !== checksum) return;
+  // Require full chunks. Otherwise a Byzantine source could send one byte at a time.
+  if (bytes.length !== Math.min(CHUNK_BYTES, stable.bytes - offset)) return;
+  const isLast = offset + bytes.length === stable.bytes;
+  const index = endOf(sequence);
+  const snapshot = { name: '', index, term: TERM, bytes: stable.bytes, checksum, digest: stable.digest };
+  const name = () => snapshotName('received', index, s.boot, ++s.snapshotNumber);
+  const before = out.length;
+  const nextOffset = receiveChunk(s, { term: TERM, snapshot, offset, bytes, isLast }, { name, digest: sha256 }, out);
+  const isTaken = out.slice(before).some(({ type }) => type === 'writeSnapshot');
+  s.transfer = { ...transfer, checksum, movedAt: isTaken ? now : transfer.movedAt };
+  if (nextOffset !== null) requestChunk(s, out);
+}
+
+/** Handles a written chunk. After the last one, the snapshot's digest must match the checkpoint. */
+export function onSnapshotWritten(
+  s: PbftState,
+  written: { readonly name: string; readonly offset: number | null; readonly info: SnapshotInfo | null },
+  now: number,
+  out: Outputs,
+): void {
+  const next = chunkWritten(s, written, out);
+  if (next === null) return;
+  const { transfer } = s;
+  const { sequence } = transfer?.stable ?? { sequence: 0 };
+  if (transfer === null || sequence <= s.handed || next.snapshot.index !== endOf(sequence)) {
+    // The replica has caught up without this snapshot, or is fetching a later one.
+    if (next.offset === null) out.push({ type: 'removeSnapshot', name: next.snapshot.name });
+    return;
+  }
+  if (next.offset === 0) return fetchFromNextSource(s, now, out); // The digest did not match.
+  if (next.offset !== null) return requestChunk(s, out);
+  const { name, checksum } = next.snapshot;
+  s.transfer = null;
+  s.toWrite.push({ type: 'base', base: { stable: transfer.stable, name, checksum } });
+}
+
+/**
+ * Handles a durable snapshot record: removes older snapshots, and installs this one if it is ahead of the state
+ * machine.
+ */
+export function onBaseDurable(s: PbftState, base: Base, out: Outputs): void {
+  const { sequence } = base.stable;
+  if (s.base !== null) s.outdated = [...s.outdated, s.base.name];
+  s.base = base;
+  removeOutdated(s, out);
+  if (sequence <= s.handed) return;
+  s.handed = sequence;
+  out.push({ type: 'install', index: endOf(sequence), name: base.name });
+  forgetAll(s, out);
+  discardOldSlots(s);
+}
+
+/** Removes superseded snapshots, except those that another replica is fetching. */
+function removeOutdated(s: PbftState, out: Outputs): void {
+  const isInUse = (name: string) => name === s.base?.name || s.lent.some(({ base }) => base.name === name);
+  for (const name of s.outdated) if (!isInUse(name)) out.push({ type: 'removeSnapshot', name });
+  s.outdated = s.outdated.filter((name) => name !== s.base?.name && isInUse(name));
+}
+
+/** Called periodically. Releases snapshots whose receivers have stopped requesting chunks. */
+export function watchLent(s: PbftState, now: number, out: Outputs): void {
+  if (s.lent.length === 0) return;
+  s.lent = s.lent.filter(({ askedAt }) => now - askedAt < RETENTION_INTERVALS * s.settings.resendMs);
+  removeOutdated(s, out);
+}
+
+/** Serves a chunk request. If the snapshot is gone, responds with the newer stable checkpoint. */
+export function onFetchState(
+  s: PbftState,
+  from: number,
+  { sequence, offset }: Extract<PbftMessage, { type: 'fetchState' }>,
+  now: number,
+  out: Outputs,
+): void {
+  const base = [s.base, ...s.lent.map((each) => each.base)].find((each) => each?.stable.sequence === sequence);
+  if (!base) {
+    const stable = servedCheckpoint(s);
+    if (stable !== null && stable.sequence > sequence)
+      out.push({ type: 'send', to: s.cluster.ids[from]!, message: { type: 'stable', stable } });
+    return;
+  }
+  // Allow one read per replica at a time, so that a flood of requests cannot cause unbounded reads.
+  if (offset > base.stable.bytes || s.reads.some(({ to }) => to.includes(from))) return;
+  s.lent = [...s.lent.filter(({ to }) => to !== from), { to: from, base, askedAt: now }];
+  const { name } = base;
+  const same = s.reads.find((read) => read.name === name && read.offset === offset);
+  if (same === undefined) {
+    s.reads = [...s.reads, { name, offset, to: [from] }];
+    out.push({ type: 'readSnapshot', name, offset, maxBytes: CHUNK_BYTES });
+  } else s.reads = s.reads.map((read) => (read === same ? { ...read, to: [...read.to, from] } : read));
+}
+
+/** Sends a chunk that was read to the replicas that requested it. */
+export function sendChunk(
+  s: PbftState,
+  read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null },
+  out: Outputs,
+): void {
+  const { name, offset, bytes } = read;
+  const asked = s.reads.find((each) => each.name === name && each.offset === offset);
+  if (asked === undefined) return;
+  s.reads = s.reads.filter((each) => each !== asked);
+  const base = [s.base, ...s.lent.map((each) => each.base)].find((each) => each?.name === name);
+  if (bytes === null || !base) return;
+  const { checksum, stable } = base;
+  const message = { type: 'state', sequence: stable.sequence, checksum, offset, bytes } as const;
+  out.push({ type: 'send', to: asked.to.map((replica) => s.cluster.ids[replica]!), message, lane: 'bulk' });
+}

@@ -1,0 +1,331 @@
+/** Pending requests: admission, quotas and batching. */
+
+import { isDecodeError } from '@dsys/codec';
+import type { Command } from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import { vouchedIn } from '../authentication/certificates.js';
+import { batchDigest, requestDigest } from '../authentication/digest.js';
+import { bytesAfter, bytesOf, isBundled } from '../bundles/bundle.js';
+import { admitsBundles } from '../bundles/support.js';
+import { primaryOf } from '../cluster.js';
+import { decodeRequests } from '../codec/bundles.js';
+import { isReconfiguration, type Request, UNSIGNED, type Vouch } from '../message.js';
+import { approvedChangeIn } from '../reconfiguration/request.js';
+import {
+  type Caller,
+  isInWindow,
+  isPrimary,
+  type PbftState,
+  type Share,
+  slotAt,
+  takesPart,
+  type Waiting,
+} from '../state.js';
+import type { Outputs, WaitingLimit } from '../types.js';
+import { batchDelay } from '../view-change/timeouts.js';
+import { abandon, answer, openCall } from './callers.js';
+import { accept, addBody, isWithinLimits } from './normal-case.js';
+import { answerIfExecuted, clearResults, wasJustExecuted } from './recent-results.js';
+
+/**
+ * Maximum number of requests that one of four replicas retransmits per `resendMs`: in general, and when their deadlines
+ * are near. In a cluster of any size, the primary orders at most this many replays for each replica.
+ */
+export const MAX_FORWARDED = { ordinary: 32, urgent: 256 } as const;
+
+/** Maximum number of callers that wait for one request. */
+const MAX_CALLERS = 16;
+
+export const primaryIdOf = ({ cluster, view }: PbftState): NodeId => cluster.ids[primaryOf(cluster, view)]!;
+
+/** Whether f + 1 replicas vouch for a request, so that an honest one has verified it. */
+export const isVouchedFor = ({ cluster }: PbftState, { vouches }: Waiting): boolean => vouches.length > cluster.f;
+
+/** Accepts requests from clients. A backup forwards them to the primary immediately. */
+export function propose(s: PbftState, commands: readonly Command[], now: number, out: Outputs): void {
+  if (s.waiting.size === 0) s.movedAt = now; // The replica was idle, not stalled.
+  const taken: Request[] = [];
+  for (const { ref, bytes } of commands) {
+    const requests = readRequests(s, bytes);
+    // A replica that does not admit bundles responds like a release that cannot read them.
+    if (requests === null || (isBundled(requests[0]!) && !admitsBundles(s, out))) {
+      answer(s, ref, { outcome: 'malformed' }, out);
+      continue;
+    }
+    if (isOutdated(s, requests[0]!)) {
+      answer(s, ref, { outcome: 'unknown' }, out);
+      continue;
+    }
+    // A client starts with a probe, which has the timestamp 0. Negotiate now, so that its first bundle is admitted.
+    if (requests[0]!.timestamp === 0 && !isReconfiguration(requests[0]!)) admitsBundles(s, out);
+    const operationBytes = bytesOf(requests);
+    if (operationBytes > s.cluster.requestBytes) {
+      answer(s, ref, { outcome: 'too-large', operationBytes }, out);
+      continue;
+    }
+    for (const [i, caller] of openCall(s, ref, requests.length).entries()) {
+      const request = requests[i]!;
+      if (answerIfExecuted(s, requestDigest(s.cluster, request), caller, out)) continue;
+      evictCaller(s, request, out);
+      const limit = wait(s, request, { ref: caller, source: s.replica, isVerified: true }, now);
+      if (limit === null) taken.push(request);
+      else answer(s, caller, { outcome: 'too-many-open', limit }, out);
+    }
+  }
+  if (!isPrimary(s)) forward(s, [primaryIdOf(s)], taken, out);
+}
+
+/**
+ * Whether the epoch may have changed since the request was verified, so that the other replicas would reject it. The
+ * core cannot tell which key verified a request. However, a new epoch has a `timeout` due at once, and the driver
+ * submits its queued requests before that.
+ */
+function isOutdated({ cluster, isEpochNew }: PbftState, request: Request): boolean {
+  if (isReconfiguration(request)) return approvedChangeIn(cluster, request) === null;
+  const key = cluster.clients.get(request.client);
+  return key === null || (key !== undefined && isEpochNew);
+}
+
+/**
+ * Makes room for another caller of a pending request. The core does not learn that a caller has given up, so the
+ * callers of a stalled request would accumulate with each retry.
+ */
+function evictCaller(s: PbftState, request: Request, out: Outputs): void {
+  const known = s.waiting.get(requestDigest(s.cluster, request));
+  if (known === undefined || known.refs.length < MAX_CALLERS) return;
+  answer(s, known.refs[0]!, { outcome: 'unknown' }, out);
+  s.waiting.set(known.digest, { ...known, refs: known.refs.slice(1) });
+}
+
+function readRequests({ cluster }: PbftState, bytes: Uint8Array): readonly Request[] | null {
+  try {
+    return decodeRequests(cluster, bytes);
+  } catch (error) {
+    if (isDecodeError(error)) return null;
+    throw error;
+  }
+}
+
+/** Accepts requests that another replica has forwarded. `vouches` replace the client signatures that they cover. */
+export function onRequests(
+  s: PbftState,
+  source: number,
+  requests: readonly Request[],
+  vouches: readonly Vouch[],
+  now: number,
+  out: Outputs,
+): void {
+  if (requests.length === 0 || !isWithinLimits(s, requests)) return;
+  if (s.waiting.size === 0) s.movedAt = now;
+  const vouched = vouchedIn(s.cluster, vouches);
+  const refusesBundles = requests.some(isBundled) && !admitsBundles(s, out);
+  for (const request of requests) {
+    const digest = requestDigest(s.cluster, request);
+    const hasVouches = vouched.has(digest);
+    // A vouched request must be ordered, or the primary is replaced.
+    if (refusesBundles && isBundled(request) && !hasVouches) continue;
+    // The sender is about to execute it too. If it has already done so and needs a result, it will retransmit.
+    if (!hasVouches && wasJustExecuted(s, digest, now)) continue;
+    if (!s.waiting.has(digest) && mayBeReplay(s, request) && !admitsReplay(s, source, hasVouches)) continue;
+    wait(s, request, { ref: null, source, isVerified: !hasVouches }, now);
+  }
+}
+
+/**
+ * Whether this request, or a later one of its client, has been executed. A request that was merely overtaken is not
+ * lost, because its client sends it to all replicas directly.
+ */
+const mayBeReplay = ({ lastTimestamps }: PbftState, { client, timestamp }: Request): boolean =>
+  timestamp <= (lastTimestamps.get(client) ?? -1);
+
+/**
+ * Backups drop replays. The primary orders a few for each replica, because a replica can answer a client's retry only
+ * after it has been ordered again.
+ */
+function admitsReplay(s: PbftState, source: number, hasVouches: boolean): boolean {
+  if (!isPrimary(s) || s.replays[source]! >= MAX_FORWARDED[hasVouches ? 'urgent' : 'ordinary']) return false;
+  s.replays[source]!++;
+  return true;
+}
+
+/** How a request has arrived. `ref` is the local caller, if there is one. */
+type Arrival = Pick<Waiting, 'source' | 'isVerified'> & { readonly ref: Caller | null };
+
+/**
+ * Adds a pending request, or returns the limit that it would exceed. Quotas are per source replica. A Byzantine replica
+ * that replays old requests therefore cannot block new ones, and a client that sends different requests to each replica
+ * cannot make the primary reject those that the backups are waiting for.
+ */
+function wait(s: PbftState, request: Request, { ref, source, isVerified }: Arrival, now: number): WaitingLimit | null {
+  const digest = requestDigest(s.cluster, request);
+  const known = s.waiting.get(digest);
+  if (known !== undefined) {
+    const refs = ref === null ? known.refs : [...known.refs, ref];
+    if (isVerified && !known.isVerified) s.waiting.set(digest, { ...known, request, isVerified, refs });
+    else if (ref !== null) s.waiting.set(digest, { ...known, refs });
+    return null;
+  }
+  const { openRequests, openBytes, waitingRequests, waitingBytes, resendMs } = s.settings;
+  const part = source === s.replica ? 1 : 1 / s.cluster.ids.length;
+  const { length } = request.operation;
+  const [nameOfAll, nameOfClient] = sharesOf(source, request);
+  const all = s.open.get(nameOfAll) ?? NOTHING;
+  const ofClient = s.open.get(nameOfClient) ?? NOTHING;
+  if (all.requests >= Math.ceil(waitingRequests * part)) return 'waitingRequests';
+  if (ofClient.requests >= openRequests) return 'openRequests';
+  // A single request is always accepted, regardless of its size.
+  if (all.requests > 0 && all.bytes + length > waitingBytes * part) return 'waitingBytes';
+  if (ofClient.requests > 0 && ofClient.bytes + length > openBytes) return 'openBytes';
+  s.open.set(nameOfAll, { requests: all.requests + 1, bytes: all.bytes + length });
+  s.open.set(nameOfClient, { requests: ofClient.requests + 1, bytes: ofClient.bytes + length });
+  s.waiting.set(digest, {
+    digest,
+    request,
+    source,
+    refs: ref === null ? [] : [ref],
+    isVerified,
+    vouches: [],
+    arrivedAt: now,
+    resendAt: now + resendMs,
+    resendMs,
+    expiresAt: null,
+    relayedAt: null,
+  });
+  if (isPrimary(s)) s.queue.push(digest); // A backup builds its queue when it becomes the primary.
+  return null;
+}
+
+const NOTHING: Share = { requests: 0, bytes: 0 };
+
+/** Returns the quota keys for a source replica, and for this client within that source. */
+const sharesOf = (source: number, { client }: Request): readonly [string, string] => [
+  `${source}`,
+  `${source} ${client}`,
+];
+
+/** Removes a pending request, and returns the callers that wait for its result. */
+export function forget(s: PbftState, digest: string): readonly Caller[] {
+  const known = s.waiting.get(digest);
+  if (known === undefined) return [];
+  for (const share of sharesOf(known.source, known.request)) {
+    const { requests, bytes } = s.open.get(share)!;
+    if (requests === 1) s.open.delete(share);
+    else s.open.set(share, { requests: requests - 1, bytes: bytes - known.request.operation.length });
+  }
+  s.waiting.delete(digest);
+  return known.refs;
+}
+
+/**
+ * Fails all pending requests with `unknown` after a state transfer, because the snapshot may include them. The callers
+ * must retry.
+ */
+export function forgetAll(s: PbftState, out: Outputs): void {
+  for (const { refs } of s.waiting.values()) abandon(s, refs, out);
+  for (const refs of s.answers.values()) abandon(s, refs, out);
+  s.waiting.clear();
+  s.open.clear();
+  s.answers.clear();
+  clearResults(s);
+  s.queue = [];
+}
+
+/** Fails these pending requests with `unknown`. */
+export function drop(s: PbftState, dropped: readonly Waiting[], out: Outputs): void {
+  for (const { digest } of dropped) abandon(s, forget(s, digest), out);
+  if (dropped.length > 0) s.queue = s.queue.filter((digest) => s.waiting.has(digest));
+}
+
+/** Drops the bundled requests when a peer can no longer read them. Their clients then sign them one by one. */
+export function forgetBundled(s: PbftState, out: Outputs): void {
+  const bundled = [...s.waiting.values()].filter(({ request }) => isBundled(request));
+  drop(s, bundled, out);
+}
+
+/**
+ * Queues all pending requests in a new view, except those in its unexecuted slots. Executed slots do not count: a
+ * request that was resent after its execution would otherwise stay pending forever and cause endless view changes.
+ */
+export function queueAgain(s: PbftState): void {
+  const held = new Set<string>();
+  for (const { sequence, proposal, bodies } of s.slots.values())
+    if (sequence > s.handed && proposal?.view === s.view)
+      for (const { digest, batch } of bodies)
+        if (digest === proposal.digest) for (const request of batch) held.add(requestDigest(s.cluster, request));
+  s.queue = [...s.waiting.keys()].filter((digest) => !held.has(digest));
+}
+
+/**
+ * On the primary, proposes the queued requests in the next slots. A slot costs 2n(n − 1) signed messages whatever its
+ * size, so a partial batch waits until the slots in flight are executed or the batch delay has passed.
+ */
+export function fillSlots(s: PbftState, now: number): void {
+  if (s.partialBatchAt !== null && (now >= s.partialBatchAt || slotsInFlight(s) <= 0)) s.partialBatchAt = null;
+  if (s.queue.length === 0 || !isPrimary(s) || !takesPart(s)) return;
+  while (s.queue.length > 0 && canFillSlot(s)) {
+    if (s.partialBatchAt !== null && !hasFullBatch(s)) return;
+    const batch = nextBatch(s);
+    if (batch.length === 0) return;
+    if (s.settings.batchDelayMs > 0) s.partialBatchAt = now + batchDelay(s.settings, s.verifyMs);
+    const { view, replica } = s;
+    const sequence = s.nextSequence++;
+    const digest = batchDigest(s.cluster, batch);
+    const slot = slotAt(s, sequence);
+    // Use the verified copies. A Byzantine replica may have sent the same batch with invalid signatures, which backups
+    // would reject.
+    slot.bodies = slot.bodies.filter((body) => body.digest !== digest);
+    addBody(slot, digest, batch);
+    accept(s, slot, { view, sequence, digest, replica, signature: UNSIGNED });
+  }
+}
+
+/** Whether the window and the pipeline have room for the next slot, and the epoch is not ending. */
+export const canFillSlot = (s: PbftState): boolean =>
+  s.change === null && isInWindow(s, s.nextSequence) && slotsInFlight(s) < s.settings.pipeline;
+
+/** Number of slots that are proposed but not yet executed. */
+const slotsInFlight = ({ nextSequence, handed }: PbftState): number => nextSequence - 1 - handed;
+
+/** Whether the queued requests reach one of the batch limits. */
+function hasFullBatch({ cluster, queue, waiting }: PbftState): boolean {
+  if (queue.length >= cluster.batchRequests) return true;
+  let bytes = 0;
+  for (const digest of queue) bytes += waiting.get(digest)?.request.operation.length ?? 0;
+  return bytes >= cluster.batchBytes;
+}
+
+/** Dequeues the oldest requests. It skips those that were already executed from an earlier primary's proposal. */
+function nextBatch(s: PbftState): readonly Request[] {
+  const { batchRequests } = s.cluster;
+  const first: Request[] = [];
+  let seen = 0;
+  for (; seen < s.queue.length && first.length < batchRequests; seen++) {
+    const waiting = s.waiting.get(s.queue[seen]!);
+    if (waiting !== undefined) first.push(waiting.request);
+  }
+  const batch = first.slice(0, fitting(s, first, 0));
+  const rest = first.slice(batch.length).map((request) => requestDigest(s.cluster, request));
+  s.queue = [...rest, ...s.queue.slice(seen)];
+  return batch;
+}
+
+/** Sends requests, in as many messages as the batch limits require. */
+export function forward(s: PbftState, to: readonly string[], requests: readonly Request[], out: Outputs): void {
+  for (let from = 0; from < requests.length; ) {
+    const end = fitting(s, requests, from);
+    out.push({ type: 'send', to, message: { type: 'requests', requests: requests.slice(from, end) } });
+    from = end;
+  }
+}
+
+/** Returns the end index of the largest batch that starts at `from`. */
+export function fitting({ cluster }: PbftState, requests: readonly Request[], from: number): number {
+  const { batchRequests, batchBytes } = cluster;
+  let bytes = 0;
+  let end = from;
+  for (; end < requests.length && end - from < batchRequests; end++) {
+    bytes += bytesAfter(end === from ? undefined : requests[end - 1], requests[end]!);
+    if (bytes > batchBytes) break;
+  }
+  return end;
+}

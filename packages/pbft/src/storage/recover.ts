@@ -1,0 +1,228 @@
+/** Crash recovery. Restores all votes from the log, so that the replica never contradicts them. */
+import { BrandedError, outOfRange } from '@dsys/codec';
+import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
+import type { StoredRecord } from '@dsys/wal';
+import { broadcastStatus } from '../checkpoints/catching-up.js';
+import type { Cluster } from '../cluster.js';
+import { PbftCore } from '../core.js';
+import { type PbftOptions, withDefaults } from '../options.js';
+import { execute } from '../ordering/executing.js';
+import { advance } from '../ordering/normal-case.js';
+import { endOf, slotUpTo } from '../ordering/slots.js';
+import { nextCluster } from '../reconfiguration/change.js';
+import { asBase, isMember, withEpoch } from '../reconfiguration/epoch-change.js';
+import type { Transition } from '../reconfiguration/types.js';
+import { lowWatermark, type PbftState, slotAt } from '../state.js';
+import type { Outputs, PbftTypes } from '../types.js';
+import { sendViewChange, takeProposals } from '../view-change/view-change.js';
+import { write } from './durability.js';
+import { type Past, type PastSlot, replay } from './replay.js';
+
+/** The storage was initialized for a cluster with the same name but different replicas, keys or limits. */
+export class OtherCluster extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft OtherCluster';
+  override readonly name: string = 'OtherCluster';
+  readonly code = 'other-cluster';
+
+  constructor({ cluster, id }: Identity) {
+    super(
+      `The storage of replica ${id} was initialized for cluster ${JSON.stringify(cluster)} with different replicas, keys or limits. Restart with the initial cluster configuration, even after a reconfiguration.`,
+    );
+  }
+}
+
+/** A replica's keys, and what it knows about reconfigurations apart from its log. */
+export interface ReplicaContext {
+  /**
+   * Verified transitions. A replica that has joined in a later epoch needs them for its first start.
+   *
+   * @defaultValue those in the log
+   */
+  readonly history?: readonly Transition[];
+  /**
+   * The public keys for which the authenticator can sign. The replica votes only while one of them is its member key.
+   *
+   * @defaultValue every key of the replica's ID
+   */
+  readonly publicKeys?: readonly string[];
+}
+
+export function recover(
+  initial: Cluster,
+  context: ReplicaContext,
+  options: PbftOptions,
+  recovery: Recovery,
+  records: readonly StoredRecord[],
+  now: number,
+): Recovered<PbftTypes> {
+  const settings = withDefaults(options);
+  const { id, damage } = recovery;
+  const identity: Identity = { cluster: initial.name, group: 0, id, incarnation: settings.incarnation };
+  const logged = replay(records);
+  const { history: given = [], publicKeys = null } = context;
+  const history = given.length > logged.history.length ? given : logged.history;
+  let cluster = initial;
+  let replica = cluster.ids.indexOf(id);
+  for (const transition of history) {
+    cluster = nextCluster(cluster, transition);
+    if (cluster.ids.includes(id)) replica = cluster.ids.indexOf(id);
+  }
+  if (replica === -1) throw outOfRange('id', `one of ${cluster.ids.join(', ')}`, id);
+  const past = inEpochOf(cluster, logged, recovery);
+  if (past.identity !== null) {
+    if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
+    if (past.mark!.some((byte, i) => byte !== cluster.mark[i])) throw new OtherCluster(identity);
+  }
+  const isDamaged = damage !== null || past.hasForgotten;
+  const isReplaced = settings.incarnation > 1 || !isMember(cluster, id, publicKeys);
+  const abstains = isDamaged ? 'damaged' : isReplaced ? 'replaced' : null;
+  const s = begin({ cluster, settings, identity, replica, abstains, publicKeys, history }, recovery, past, now);
+  if (damage === null)
+    for (const transition of history.slice(logged.history.length)) s.toWrite.push({ type: 'transition', transition });
+  const out: Outputs = [];
+  if (abstains !== null) out.push({ type: 'event', event: { type: 'abstains', reason: abstains } });
+  if (past.identity === null || damage !== null) s.toWrite.push({ type: 'head' });
+  for (const name of recovery.snapshots)
+    if (name !== s.base?.name && name !== s.finalSnapshot?.name) out.push({ type: 'removeSnapshot', name });
+  if (s.base !== null && s.base.stable.sequence > s.handed) {
+    s.handed = s.base.stable.sequence;
+    out.push({ type: 'install', index: endOf(s.handed), name: s.base.name });
+  }
+  resume(s, past, now, out);
+  return { core: new PbftCore(s), outputs: withEpoch(s, out) };
+}
+
+/** Keeps the parts of the log that are valid in the configuration with which the replica starts. */
+function inEpochOf({ epoch, start }: Cluster, past: Past, { snapshots }: Recovery): Past {
+  const votes = past.epoch === epoch ? past : { ...past, view: 0, newView: null, slots: new Map() };
+  // A corrupted log can lose transitions. A checkpoint of a later epoch would let the replica skip their changes.
+  if (past.epoch > epoch) return { ...votes, base: null, stable: start, finalSnapshot: null };
+  const low = start?.sequence ?? 0;
+  const final = past.finalSnapshot !== null && snapshots.includes(past.finalSnapshot.name) ? past.finalSnapshot : null;
+  return {
+    ...votes,
+    base: (past.base?.stable.sequence ?? 0) < low ? (asBase(final, start) ?? past.base) : past.base,
+    stable: (past.stable?.sequence ?? 0) > low ? past.stable : start,
+    finalSnapshot: (final?.checkpoint.sequence ?? 0) > low ? final : null,
+  };
+}
+
+/** Resends the votes in the log, because it is unknown which of them were sent before the crash. */
+function resume(s: PbftState, past: Past, now: number, out: Outputs): void {
+  if (s.isActive && past.newView !== null) {
+    const missing = past.newView.proposals.filter(
+      ({ sequence }) => (s.slots.get(sequence)?.proposal?.view ?? -1) < s.view,
+    );
+    takeProposals(s, { ...past.newView, proposals: missing });
+  }
+  s.nextSequence = Math.max(lowWatermark(s), s.handed, ...s.slots.keys()) + 1;
+  for (const slot of s.slots.values()) advance(s, slot, out);
+  sendViewChange(s, now, out);
+  execute(s, now, out);
+  s.movedAt = now - 10 * s.settings.resendMs; // Broadcast STATUS immediately to catch up.
+  if (past.identity !== null) broadcastStatus(s, now, out);
+  write(s, now, out);
+}
+
+type Given = Pick<PbftState, 'cluster' | 'settings' | 'identity' | 'replica' | 'abstains' | 'publicKeys' | 'history'>;
+
+function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftState {
+  const { id, boot, appliedIndex, nextPosition, damage, snapshots } = recovery;
+  const { cluster, settings, identity, replica, abstains, publicKeys, history } = given;
+  const base = past.base !== null && snapshots.includes(past.base.name) ? past.base : null;
+  // List every field instead of spreading: a spread gives each state its own hidden class, which forces the engine to
+  // recompile.
+  const s: PbftState = {
+    cluster,
+    settings,
+    identity,
+    replica,
+    abstains,
+    publicKeys,
+    history,
+    isEpochNew: false,
+    upgraded: [],
+    bundleSupport: cluster.ids.map(() => null),
+    hasQueriedBundles: false,
+    change: null,
+    finalSnapshot: past.finalSnapshot,
+    finalCheckpoints: [],
+    padding: null,
+    id,
+    others: cluster.ids.filter((_, i) => i !== replica),
+    boot,
+    view: past.view,
+    isActive: past.view === (past.newView?.view ?? 0),
+    durableView: past.view,
+    newView: past.newView,
+    isNewViewDurable: past.newView !== null,
+    pastViews: [],
+    viewChanges: cluster.ids.map(() => null),
+    suspicions: cluster.ids.map(() => null),
+    accused: [],
+    attempts: 0,
+    overload: 0,
+    overloadUntil: null,
+    writeMs: 0,
+    verifyMs: 0,
+    slots: new Map(),
+    nextSequence: 1,
+    partialBatchAt: null,
+    handed: slotUpTo(appliedIndex),
+    applied: slotUpTo(appliedIndex),
+    appliedBefore: appliedIndex,
+    waiting: new Map(),
+    open: new Map(),
+    queue: [],
+    answers: new Map(),
+    bundleResults: new Map(),
+    recentRequests: new Map(),
+    recentResults: new Map(),
+    recentBytes: 0,
+    lastTimestamps: new Map(),
+    replays: cluster.ids.map(() => 0),
+    viewChangeAt: null,
+    enteredAt: now,
+    executedAt: null,
+    proposedAt: null,
+    resendAt: now + settings.resendMs,
+    statusSentAt: null,
+    answered: [...cluster.ids.map(() => 0), 0],
+    movedAt: now,
+    // The stable checkpoint can be ahead of the local snapshot. The replica must not vote on slots up to it.
+    stable: past.stable,
+    checkpoints: new Map(),
+    divergedAtSlot: 0,
+    taken: [],
+    digesting: null,
+    base,
+    outdated: [],
+    snapshotNumber: 0,
+    transfer: null,
+    receiving: null,
+    lent: [],
+    reads: [],
+    toWrite: [],
+    toWriteLater: [],
+    inFlight: [],
+    lastId: 0,
+    position: nextPosition - 1,
+    resumeAt: damage?.resumeAt ?? null,
+    writeAgainAt: null,
+    isEssentialRefused: false,
+  };
+  // A corrupted log is discarded, and its slots are fetched from the other replicas.
+  if (damage === null) for (const slot of past.slots.values()) restoreSlot(s, slot);
+  return s;
+}
+
+function restoreSlot(s: PbftState, { sequence, proposal, prepared, decided, batches, since }: PastSlot): void {
+  const slot = slotAt(s, sequence);
+  slot.bodies = Array.from(batches, ([digest, batch]) => ({ digest, batch, isDurable: true }));
+  slot.since = since;
+  slot.proposal = proposal;
+  slot.isProposalDurable = proposal !== null;
+  slot.prepared = prepared;
+  slot.isPreparedDurable = prepared !== null;
+  slot.decided = decided;
+}

@@ -1,0 +1,100 @@
+/**
+ * The view change timer. A backup suspects the primary when one of these has waited for the timeout:
+ *
+ * - A request that f + 1 replicas vouch for. The deadline counts from the request's arrival, so a primary gains no
+ *   time by executing other requests.
+ * - The next slot, once the primary has proposed it.
+ *
+ * The timeout grows for three reasons, none of which a faulty primary can sustain: view changes that fail, overload,
+ * and a slow local disk.
+ */
+import type { Settings } from '../options.js';
+import { isPrimary, lowWatermark, type PbftState, takesPart } from '../state.js';
+
+/** Caps the backoff. Otherwise, after an outage of hours, a faulty primary would also get hours. */
+const DOUBLINGS = 6;
+/** Number of timeouts after which one doubling for overload is undone. */
+const OVERLOAD_TIMEOUTS = 16;
+/** A request takes three writes in sequence, and may have to wait as long for a free slot in the pipeline. */
+const WRITES_PER_TIMEOUT = 8;
+/** A request is verified in four steps in sequence, and may have to wait as long for the slots before its own. */
+const VERIFICATIONS_PER_SLOT = 4;
+const VERIFICATIONS_PER_RESEND = 2 * VERIFICATIONS_PER_SLOT;
+/** The factor by which `writeMs` and `verifyMs` shrink per `resendMs`, so that one slow operation is soon forgotten. */
+const DECAY = 0.9;
+
+/** The current view change timeout, including backoff. */
+export function viewChangeTimeout(s: PbftState): number {
+  const { viewChangeMs } = s.settings;
+  const doublings = Math.max(0, s.attempts - 1) + s.overload;
+  const baseMs = Math.max(viewChangeMs, WRITES_PER_TIMEOUT * s.writeMs);
+  return Math.min(baseMs * 2 ** doublings, viewChangeMs * 2 ** DOUBLINGS);
+}
+
+/**
+ * The time without progress after which a message is presumed lost. While verification is slow, the message is more
+ * likely in a queue, and retransmissions would add to the backlog. The delay is measured locally, so packet loss
+ * does not extend it. A Byzantine replica can, with a flood of signatures, so the cap leaves time to vouch for a request.
+ */
+export function resendTimeout(s: Readonly<PbftState>): number {
+  const busyMs = Math.min(VERIFICATIONS_PER_RESEND * s.verifyMs, viewChangeTimeout(s) / 2);
+  return Math.max(s.settings.resendMs, busyMs);
+}
+
+/** The time that a request needs for its verifications, in units of `resendMs`. Above 1, verification is *slow*. */
+export const verificationSlowdown = ({ settings, verifyMs }: Readonly<PbftState>): number =>
+  (VERIFICATIONS_PER_RESEND * verifyMs) / settings.resendMs;
+
+/**
+ * The time for which a partial batch waits for the slots in flight. Pipelining hides network delays, but while a slot
+ * waits for verification, another one would only queue behind it and add its own signatures.
+ */
+export const batchDelay = ({ batchDelayMs, resendMs }: Settings, verifyMs: number): number =>
+  batchDelayMs === 0 ? 0 : Math.max(batchDelayMs, Math.min(VERIFICATIONS_PER_SLOT * verifyMs, resendMs));
+
+/** Whether a verification that took this long would extend the batch delay or the resend timeout. */
+export const isSlowVerification = ({ settings, verifyMs }: Readonly<PbftState>, delayMs: number): boolean =>
+  delayMs > verifyMs &&
+  (batchDelay(settings, delayMs) > settings.batchDelayMs || VERIFICATIONS_PER_RESEND * delayMs > settings.resendMs);
+
+/** Sets the timer to the earliest deadline. During a view change, the timer runs for the new primary instead. */
+export function armTimer(s: PbftState, now: number): void {
+  if (!takesPart(s)) return;
+  s.viewChangeAt = null;
+  // A replica that is behind the stable checkpoint cannot tell which requests the others have executed. While an
+  // epoch ends, no primary can order anything.
+  const isWatching = !isPrimary(s) && s.handed >= lowWatermark(s) && s.change === null;
+  const isProposed = isWatching && s.slots.get(s.handed + 1)?.proposal?.view === s.view;
+  s.proposedAt = isProposed ? (s.proposedAt ?? now) : null;
+  if (!isWatching) return;
+  const timeoutMs = viewChangeTimeout(s);
+  let deadline = (s.proposedAt ?? Infinity) + timeoutMs;
+  for (const { arrivedAt, relayedAt } of s.waiting.values()) {
+    if (relayedAt === null) continue;
+    // The primary may be unable to accept the request until it has the vouches, so it gets time after those too.
+    const at = Math.max(Math.max(arrivedAt, s.enteredAt) + timeoutMs, relayedAt + timeoutMs / 2);
+    if (at < deadline) deadline = at;
+  }
+  if (deadline < Infinity) s.viewChangeAt = deadline;
+}
+
+/**
+ * Called when the replica leaves an active view. If the primary was still executing requests, the cluster may be
+ * overloaded, and the next primary would miss the same deadlines. The timeout is therefore doubled for a while.
+ */
+export function backOffIfOverloaded(s: PbftState, now: number): void {
+  const wasExecuting = s.executedAt !== null && now - s.executedAt < viewChangeTimeout(s) / 2;
+  if (wasExecuting && s.waiting.size > 0) setOverload(s, Math.min(s.overload + 1, DOUBLINGS), now);
+}
+
+/** Shrinks the timeout as time passes. Called every `resendMs`. */
+export function decayBackoff(s: PbftState, now: number): void {
+  s.writeMs = Math.floor(s.writeMs * DECAY);
+  s.verifyMs = Math.floor(s.verifyMs * DECAY);
+  if (s.overloadUntil !== null && now >= s.overloadUntil) setOverload(s, s.overload - 1, now);
+}
+
+function setOverload(s: PbftState, doublings: number, now: number): void {
+  s.overload = doublings;
+  s.overloadUntil = doublings === 0 ? null : now + OVERLOAD_TIMEOUTS * s.settings.viewChangeMs * 2 ** doublings;
+}

@@ -1,0 +1,174 @@
+/**
+ * Tombstone garbage collection. A deleted key keeps its versions as a tombstone, which distinguishes an old value from a new write.
+ * The tombstone can be removed once nothing can resurrect an old value: no replica, no hint and no message in flight.
+ * One node coordinates four phases, each of which needs a response from every node:
+ *
+ *     have    every replica has the same tombstone on disk, so none will send an older version
+ *     stop    no node has a hint or a pending request for the key; each reports the last request ID that it has issued
+ *     fence   each node durably rejects messages up to those IDs, and confirms that it still has no other version
+ *     drop    the replicas remove the key, and reject messages sent before the last response, because a hint that was sent twice
+ *             may still be in flight
+ *
+ * A rejected message counts as lost, which the protocol tolerates. Collection pauses while a node is down. It also pauses during a
+ * membership change or a refill, because new replicas must receive the tombstone, or an old value in transit to them would reappear.
+ */
+import { below } from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import { homeOf } from '../configuration/cluster.js';
+import { ruleOf } from '../configuration/prefix-config.js';
+import type { GcPhase, KeyDigest, MessageBody } from '../message.js';
+import { isAtRest, isServing } from '../rebalancing/ring-transition.js';
+import { compareTickets, isDeleted, type RequestId } from '../records/record.js';
+import { countOf } from '../records/version-vector.js';
+import { ticketOf } from '../replication/coordinator.js';
+import { nameOf, type Outputs, type QuorumState } from '../state.js';
+import { sendWhenKept } from '../storage/durability.js';
+import { keep, peekDurable, peekLatest, pendingOf } from '../storage/store.js';
+import { digestOf } from './digest.js';
+
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
+
+/** Limits per collection: number of keys, their total size, and the number of tombstones examined. */
+const KEYS = 256;
+const KEY_BYTES = 32 << 10;
+const LOOKS = 4_096;
+const STEPS: readonly GcPhase[] = ['have', 'stop', 'fence', 'drop'];
+
+/** If a collection is due, starts one for the tombstones whose primary replica is this node. */
+export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
+  if (s.collection !== null && now >= s.collection.at) s.collection = null;
+  if (now < s.collectAt) return;
+  s.collectAt = now + s.settings.tombstoneGcIntervalMs;
+  if (s.collection !== null || !isServing(s)) return;
+  const keys = keysToForget(s);
+  if (keys.length > 0) ask(s, 'have', keys, [], now, out);
+}
+
+function keysToForget(s: QuorumState): KeyDigest[] {
+  const all = [...s.deleted];
+  // Start at a random offset, because some keys may be in use.
+  const first = all.length > KEYS ? below(s.random, all.length) : 0;
+  const keys: KeyDigest[] = [];
+  let room = KEY_BYTES;
+  for (const key of [...all.slice(first), ...all.slice(0, first)].slice(0, LOOKS)) {
+    if (homeOf(s.placement, key)[0] !== s.id) continue;
+    room -= 3 * key.length + 8;
+    if (room < 0 || keys.length === KEYS) break;
+    keys.push({ key, digest: digestOf(key, peekDurable(s, s.id, key)!) });
+  }
+  return keys;
+}
+
+function ask(
+  s: QuorumState,
+  step: GcPhase,
+  keys: readonly KeyDigest[],
+  fences: Of<'collect'>['fences'],
+  now: number,
+  out: Outputs,
+): void {
+  const number = ++s.lastNumber;
+  const isLast = step === 'drop';
+  s.collection = isLast ? null : { number, step, keys, heard: new Map(), at: now + s.settings.requestTimeoutMs };
+  out.push({
+    type: 'send',
+    to: s.placement.ids,
+    message: { type: 'collect', ticket: ticketOf(s, number), step, keys, fences },
+  });
+}
+
+/** Runs one phase of a collection on this node, and responds with the keys that meet the conditions of that phase. */
+export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, out: Outputs): void {
+  if (!isAtRest(s.rings)) return;
+  const { ticket, step, fences } = message;
+  const asked = message.keys.filter(({ key, digest }) => hasOnly(s, key, digest));
+  raise(s, fences);
+  if (step === 'drop') {
+    // A node that replicates none of these keys still logs the fences, so it must compact its log even if no key
+    // changes.
+    s.isTidying = true;
+    return forget(
+      s,
+      asked.map(({ key }) => key),
+    );
+  }
+  const inUse = new Set(Array.from(s.requests.values(), ({ key }) => key));
+  const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !isKeptForOthers(s, key));
+  const upTo = ticketOf(s, s.lastNumber);
+  s.lastNumber++; // Later messages get a higher number, and so pass the fence.
+  sendWhenKept(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
+}
+
+/** Records a node's response, and starts the next phase once all nodes have responded. */
+export function onCollected(
+  s: QuorumState,
+  from: NodeId,
+  { ticket, keys, upTo }: Of<'collected'>,
+  now: number,
+  out: Outputs,
+): void {
+  const { collection } = s;
+  if (collection === null || compareTickets(ticket, ticketOf(s, collection.number)) !== 0) return;
+  const agreed = new Set(keys);
+  const left = collection.keys.filter(({ key }) => agreed.has(key));
+  const heard = new Map(collection.heard).set(from, upTo);
+  s.collection = left.length === 0 ? null : { ...collection, keys: left, heard };
+  if (left.length === 0 || s.placement.ids.some((id) => !heard.has(id))) return;
+  const next = STEPS[STEPS.indexOf(collection.step) + 1]!;
+  // More tombstones may be waiting, so start the next collection early.
+  if (next === 'drop') s.collectAt = now + Math.ceil(s.settings.tombstoneGcIntervalMs / 64);
+  const fences = next === 'stop' ? [] : s.placement.ids.map((id) => ({ id, upTo: heard.get(id)! }));
+  ask(s, next, left, fences, now, out);
+}
+
+/** Whether a message was sent before its sender confirmed that it has no older versions. */
+export const isBehindFence = ({ collected }: QuorumState, from: NodeId, sentAt: RequestId): boolean =>
+  collected.fences.some(({ id, upTo }) => id === from && compareTickets(sentAt, upTo) <= 0);
+
+/**
+ * Whether this node has exactly this tombstone on disk with no write pending, or has no record and is not a replica of
+ * the key.
+ */
+function hasOnly(s: QuorumState, key: string, digest: number): boolean {
+  const record = peekDurable(s, s.id, key);
+  const pending = pendingOf(s, s.id, key);
+  if (pending !== undefined && (pending.record !== null || record !== null)) return false;
+  if (record === null) return !homeOf(s.placement, key).includes(s.id);
+  return isDeleted(record) && digestOf(key, record) === digest;
+}
+
+const isKeptForOthers = (s: QuorumState, key: string): boolean =>
+  [...s.shelves.keys(), ...homeOf(s.placement, key)].some(
+    (home) => home !== s.id && (peekDurable(s, home, key) !== null || peekLatest(s, home, key) !== null),
+  );
+
+function raise(s: QuorumState, fences: Of<'collect'>['fences']): void {
+  if (fences.length === 0) return;
+  // Messages from nodes that have left are rejected anyway, so their fences can go.
+  const stay = s.collected.fences.filter(({ id }) => s.placement.ids.includes(id));
+  const all = new Map(stay.map(({ id, upTo }) => [id, upTo]));
+  for (const { id, upTo } of fences) {
+    const before = all.get(id);
+    if (!s.placement.ids.includes(id)) continue;
+    if (before === undefined || compareTickets(before, upTo) < 0) all.set(id, upTo);
+  }
+  const sorted = Array.from(all, ([id, upTo]) => ({ id, upTo })).sort((a, b) => (a.id < b.id ? -1 : 1));
+  s.collected = { ...s.collected, fences: sorted };
+}
+
+/**
+ * Removes keys, and raises `floor` and `stampFloor`, the lower bounds for new version counters, to the counters of
+ * those keys. If a removed key's counter restarted at 1, a client's old context would wrongly supersede new writes.
+ */
+export function forget(s: QuorumState, keys: Iterable<string>): void {
+  let { floor, stampFloor } = s.collected;
+  for (const key of keys) {
+    const record = peekDurable(s, s.id, key);
+    if (record === null) continue;
+    if (record.type === 'versions') floor = Math.max(floor, countOf(record.seen, nameOf(s)));
+    else if (ruleOf(s.placement, key) === 'linearizable') stampFloor = Math.max(stampFloor, record.stamp.count);
+    keep(s, { home: s.id, key, record: null });
+  }
+  if (floor !== s.collected.floor || stampFloor !== s.collected.stampFloor)
+    s.collected = { ...s.collected, floor, stampFloor };
+}

@@ -1,0 +1,222 @@
+/**
+ * Transfers records during a membership change or a refill, while the store keeps serving requests:
+ *
+ *     old replica              new replica
+ *      ── keys, digests ────►   responds with the keys that it is missing
+ *      ── a record ─────────►   acknowledges once it is durable
+ *
+ * A node scans its records a few shards at a time, and offers each one to the nodes that `transfer-plan.ts` names. Once all of
+ * them have acknowledged, a second scan deletes the copies that the node no longer needs. The data in flight is limited, so
+ * that it does not delay client requests.
+ */
+import type { NodeId } from '@dsys/transport';
+import { digestIn } from '../anti-entropy/anti-entropy.js';
+import { digestOf } from '../anti-entropy/digest.js';
+import { forget } from '../anti-entropy/tombstone-gc.js';
+import { isGovernedBy } from '../configuration/prefix-config.js';
+import type { MessageBody } from '../message.js';
+import { compareTickets, valueBytesOf } from '../records/record.js';
+import { ticketOf } from '../replication/coordinator.js';
+import { mergeIn } from '../replication/replica.js';
+import type { Outputs, QuorumState } from '../state.js';
+import { replyWhenDurable } from '../storage/durability.js';
+import { SHARDS } from '../storage/shards.js';
+import { durableOf, keep, peekDurable, pendingOf, scan } from '../storage/store.js';
+import { MOVING } from './ring-transition.js';
+import { mayRelease, targetsOf } from './transfer-plan.js';
+
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
+
+/** Identifies a stored record: the node's own copy, or a hint for `home`. */
+type Kept = readonly [home: NodeId, key: string];
+
+/** A batch of records to offer to one new replica, or one record that it is missing. */
+export interface Task {
+  readonly to: NodeId;
+  readonly records: readonly Kept[];
+  readonly isLacking: boolean;
+  /** The task's share of the window. */
+  readonly weight: number;
+}
+
+/** The transfers that a node must still complete. */
+export interface Moving {
+  /** A stack of unsent tasks. */
+  readonly tasks: Task[];
+  /** Tasks that await a response, by request number, with their retry time. */
+  readonly sent: Map<number, Task & { readonly at: number }>;
+  /** Total weight of `sent`. */
+  load: number;
+  /** The current scan, and its next shard. */
+  phase: 'offer' | 'release';
+  shard: number;
+  /** When the scan continues. */
+  scanAt: number;
+  /** Whether the release scan has deleted a record. */
+  hasReleased: boolean;
+}
+
+/** The window holds 32 offers or large records, or 512 small records. */
+const WINDOW = 512;
+const MAX_WEIGHT = 16;
+const BYTES_PER_WEIGHT = 4_096;
+/** Maximum number of keys per offer. */
+const KEYS = 64;
+/** The scan pauses while this many tasks are queued. */
+const MAX_QUEUED = 64;
+
+/** Starts this node's transfers for the current epoch. */
+export function beginMoving(s: QuorumState, now: number, out: Outputs): void {
+  s.moving = { tasks: [], sent: new Map(), load: 0, phase: 'offer', shard: 0, scanAt: now, hasReleased: false };
+  continueScan(s, now, out);
+}
+
+/** Returns the time at which the transfers need a `timeout` input. */
+export function transferDeadline({ moving, writeAgainAt }: QuorumState): number | null {
+  if (moving === null) return null;
+  const retryAt = moving.sent.values().next().value?.at ?? null;
+  const mayScan =
+    moving.shard < SHARDS && moving.tasks.length < MAX_QUEUED && (moving.phase === 'offer' || writeAgainAt === null);
+  return mayScan ? Math.min(moving.scanAt, retryAt ?? moving.scanAt) : retryAt;
+}
+
+/** Scans the next shards if that is due, and continues the transfers. */
+export function continueScan(s: QuorumState, now: number, out: Outputs): void {
+  const { moving } = s;
+  if (moving === null) return;
+  if (now >= moving.scanAt && moving.shard < SHARDS && moving.tasks.length < MAX_QUEUED) {
+    moving.scanAt = now + 1;
+    if (moving.phase === 'offer') queueOffers(s, moving);
+    else if (s.writeAgainAt === null) release(s, moving);
+  }
+  continueTransfers(s, now, out);
+}
+
+function queueOffers(s: QuorumState, moving: Moving): void {
+  const reserved = s.rings.topology?.reserved ?? null;
+  const offers = new Map<NodeId, Kept[]>();
+  moving.shard = scan(s, moving.shard, (home, key) => {
+    if (reserved !== null && isGovernedBy(s.placement, reserved, key)) s.control.isPrefixUsed = true;
+    for (const to of targetsOf(s, home, key)) {
+      if (!offers.has(to)) offers.set(to, []);
+      offers.get(to)!.push([home, key]);
+    }
+  });
+  for (const [to, all] of offers)
+    for (let i = 0; i < all.length; i += KEYS)
+      moving.tasks.push({ to, records: all.slice(i, i + KEYS), isLacking: false, weight: MAX_WEIGHT });
+}
+
+/** Deletes the records in the next shards that their replicas have acknowledged. A leftover could resurrect an old value. */
+function release(s: QuorumState, moving: Moving): void {
+  const keys: string[] = [];
+  moving.shard = scan(s, moving.shard, (home, key) => {
+    if (!mayRelease(s, home, key)) return;
+    moving.hasReleased = true;
+    if (pendingOf(s, home, key)?.record === null) return;
+    if (home === s.id) keys.push(key);
+    else keep(s, { home, key, record: null });
+  });
+  forget(s, keys);
+}
+
+/** Repeats the release scan, because a full disk has discarded writes that may include its deletions. */
+export function onDeletionsRefused({ moving }: QuorumState): void {
+  if (moving?.phase === 'release') moving.shard = 0;
+}
+
+/** Retries expired tasks, sends more until the window is full, and finishes when nothing is left. */
+export function continueTransfers(s: QuorumState, now: number, out: Outputs): void {
+  const { moving } = s;
+  if (moving === null) return;
+  for (const [number, { at, ...task }] of moving.sent) {
+    if (at > now) break;
+    moving.sent.delete(number);
+    moving.load -= task.weight;
+    moving.tasks.push(task);
+  }
+  while (moving.load < WINDOW && moving.tasks.length > 0) {
+    const task = moving.tasks.pop()!;
+    if (s.rings.lost.includes(task.to)) continue;
+    const number = ++s.lastNumber;
+    const message = messageOf(s, number, task);
+    if (message === null) continue;
+    moving.sent.set(number, { ...task, at: now + s.settings.requestTimeoutMs });
+    moving.load += task.weight;
+    out.push({ type: 'send', to: [task.to], message, lane: 'bulk' });
+  }
+  if (moving.sent.size > 0 || moving.shard < SHARDS) return;
+  if (moving.phase === 'offer' && needsRelease(s)) {
+    moving.phase = 'release';
+    moving.shard = 0;
+    if (s.writeAgainAt === null) release(s, moving);
+  }
+  if (moving.shard === SHARDS && !(moving.hasReleased && hasPendingDeletions(s))) s.moving = null;
+}
+
+const needsRelease = ({ rings }: QuorumState): boolean => rings.topology === undefined || rings.step !== MOVING;
+
+const hasPendingDeletions = ({ pending }: QuorumState): boolean =>
+  [...pending.values()].some((records) => [...records.values()].some(({ record }) => record === null));
+
+const weightOf = (s: QuorumState, [home, key]: Kept): number => {
+  const record = peekDurable(s, home, key);
+  return Math.min(MAX_WEIGHT, 1 + Math.floor((record === null ? 0 : valueBytesOf(record)) / BYTES_PER_WEIGHT));
+};
+
+/** Resends the tasks for a peer that has just reached this epoch, because it has ignored them so far. */
+export function resendTo(s: QuorumState, peer: NodeId, now: number, out: Outputs): void {
+  const { moving } = s;
+  if (moving === null) return;
+  for (const [number, { at: _, ...task }] of moving.sent) {
+    if (task.to !== peer) continue;
+    moving.sent.delete(number);
+    moving.load -= task.weight;
+    moving.tasks.push(task);
+  }
+  continueTransfers(s, now, out);
+}
+
+function messageOf(s: QuorumState, number: number, { records, isLacking }: Task): MessageBody | null {
+  const ticket = ticketOf(s, number);
+  const there = records.flatMap(([home, key]) => {
+    // An offer has no values, so it needs no copy of them.
+    const record = (isLacking ? durableOf : peekDurable)(s, home, key);
+    return record === null ? [] : [{ key, record }];
+  });
+  const [first] = there;
+  if (first === undefined) return null;
+  if (isLacking) return { type: 'move', ticket, ...first };
+  return { type: 'offer', ticket, keys: there.map(({ key, record }) => ({ key, digest: digestOf(key, record) })) };
+}
+
+/** Returns the nodes that have not acknowledged a transfer yet. */
+export const receiversOf = ({ moving }: QuorumState): NodeId[] =>
+  Array.from(moving?.sent.values() ?? [], ({ to }) => to);
+
+/** Responds to an offer with the keys whose digests differ. */
+export function onOffer(s: QuorumState, from: NodeId, { ticket, keys }: Of<'offer'>, out: Outputs): void {
+  const lacking = keys.filter(({ key, digest }) => digestIn(s, key) !== digest).map(({ key }) => key);
+  out.push({ type: 'send', to: [from], message: { type: 'lacks', ticket, keys: lacking }, lane: 'bulk' });
+}
+
+/** Stores a transferred record. If it does not fit, no response is sent, and the sender retries. */
+export function onMove(s: QuorumState, from: NodeId, { ticket, key, record }: Of<'move'>, out: Outputs): void {
+  if (typeof mergeIn(s, s.id, { key, record }, 'repair', out) === 'string') return;
+  replyWhenDurable(s, { home: s.id, key }, { to: from, message: { type: 'lacks', ticket, keys: [] } }, out);
+}
+
+/** Completes a task, and queues a transfer for each key that the new replica is missing. */
+export function onLacks(s: QuorumState, from: NodeId, { ticket, keys }: Of<'lacks'>, now: number, out: Outputs): void {
+  const { moving } = s;
+  const task = moving?.sent.get(ticket.number);
+  if (task?.to !== from || compareTickets(ticket, ticketOf(s, ticket.number)) !== 0) return;
+  moving!.sent.delete(ticket.number);
+  moving!.load -= task.weight;
+  const lacking = new Set(keys);
+  if (!task.isLacking)
+    for (const kept of task.records)
+      if (lacking.has(kept[1]))
+        moving!.tasks.push({ to: from, records: [kept], isLacking: true, weight: weightOf(s, kept) });
+  continueTransfers(s, now, out);
+}

@@ -1,0 +1,38 @@
+/** Hinted handoff: delivers the hints that this node holds to their intended replicas, one batch after the other. */
+import { below } from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import { BOTH, isServing } from '../rebalancing/ring-transition.js';
+import type { KeyRecord } from '../records/record.js';
+import type { Outputs, QuorumState } from '../state.js';
+import { pendingOf } from '../storage/store.js';
+import { handOff } from './coordinator.js';
+
+/** Maximum number of hints per batch. */
+const BATCH = 64;
+
+/** Sends a batch to each replica that has hints, if an attempt is due. */
+export function maybeHandOff(s: QuorumState, now: number, out: Outputs): void {
+  if (now < s.handOffAt) return;
+  s.handOffAt = now + s.settings.handoffIntervalMs;
+  for (const home of s.shelves.keys()) if (home !== s.id) sendHints(s, home, now, out);
+}
+
+/** Sends the next batch of hints for one replica. */
+export function sendHints(s: QuorumState, home: NodeId, now: number, out: Outputs): void {
+  // An old replica that has already transferred its keys would not forward a hint. During a membership change,
+  // `rebalance.ts` sends hints to the new replicas instead.
+  if (s.rings.step >= BOTH || !isServing(s)) return;
+  const shelf = s.shelves.get(home)!;
+  // Probe an unresponsive node with one hint, and send a full batch once it responds.
+  const most = s.silent.has(home) ? 1 : BATCH;
+  const shards = [...shelf.index.shards];
+  // Start at a random offset, because the replica may keep rejecting some records.
+  const first = shelf.size > most ? below(s.random, shards.length) : 0;
+  const batch: [string, KeyRecord][] = [];
+  for (let i = 0; i < shards.length && batch.length < most; i++)
+    for (const slot of shelf.index.slotsIn(shards[(first + i) % shards.length]!)) {
+      const key = shelf.index.keyAt(slot);
+      if (batch.length < most && pendingOf(s, home, key)?.record !== null) batch.push([key, shelf.recordAt(slot)]);
+    }
+  for (const [i, hint] of batch.entries()) handOff(s, home, hint, i === batch.length - 1, now, out);
+}

@@ -1,0 +1,39 @@
+/** Quorum checks. During a membership change, a request needs a quorum in both the old and the new preference list. */
+import type { NodeId } from '@dsys/transport';
+import { replicasOf } from '../configuration/cluster.js';
+import { ringsAt, stageOf } from '../rebalancing/ring-transition.js';
+import type { Heard, QuorumState, Request } from '../state.js';
+
+/** Whether the responses form a quorum. Fallback nodes count too, unless two preference lists are in use. */
+export function isEnough(
+  s: QuorumState,
+  { key, needed, to, covered }: Pick<Request, 'key' | 'needed' | 'to' | 'covered'>,
+  heard: Heard,
+): boolean {
+  const rings = ringsAt(s.rings, stageOf(s.rings));
+  // A fallback node counts in place of its replica, not in addition to it: after the handoff, both are the same copy.
+  const isCovering = covered.length > 0 && rings.length === 1;
+  const responses: Heard = isCovering
+    ? heard.map(([id]) => [covered[to.indexOf(id) - (to.length - covered.length)] ?? id, null])
+    : heard;
+  for (const ring of rings) {
+    const replicas = replicasOf(ring, key);
+    let counted = 0;
+    for (const replica of replicas) if (hasHeard(responses, replica)) counted++;
+    if (counted < countIn(replicas, needed)) return false;
+  }
+  return true;
+}
+
+/** Whether the node has responded. */
+export function hasHeard(heard: Heard, id: NodeId): boolean {
+  for (const response of heard) if (response[0] === id) return true;
+  return false;
+}
+
+/**
+ * Returns the quorum size for one preference list: a majority if `needed` is 0, or else `needed` capped by the length
+ * of the list.
+ */
+const countIn = ({ length }: readonly NodeId[], needed: number): number =>
+  needed === 0 ? Math.floor(length / 2) + 1 : Math.min(needed, length);

@@ -1,0 +1,62 @@
+/**
+ * Log compaction is incremental. Each write also rewrites a few live records, and once all of them lie after the
+ * compaction point, the log is freed up to that point. No write has to wait for a long compaction.
+ */
+import type { NodeId } from '@dsys/transport';
+import type { Position } from '@dsys/wal';
+import type { Change, Pass, QuorumState } from '../state.js';
+import type { QuorumRecord } from './disk-record.js';
+import { SHARDS } from './shards.js';
+import { bytesOf, changeBytes, durableOf, largestRecord, latestOf, pendingOf, recordOf, scan } from './store.js';
+
+/**
+ * Advances compaction by appending live records to `writes`. When it finishes, returns the position up to which the log
+ * can be freed; otherwise null.
+ */
+export function advanceCompaction(s: QuorumState, changes: readonly Change[], writes: QuorumRecord[]): Position | null {
+  const bytes = changes.reduce((sum, change) => sum + changeBytes(change), 0);
+  s.loggedBytes += bytes;
+  if (s.pass === null) {
+    if (s.loggedBytes <= mostLogged(s)) return null;
+    s.pass = { mark: s.position, ...placesFrom(s, 0) };
+    s.loggedBytes = bytes;
+  }
+  const { mark } = s.pass;
+  let { places, next, shard } = s.pass;
+  const most = 2 * bytes + Math.min(s.settings.compactAfterBytes / 64, largestRecord(s));
+  for (let carried = 0; next < places.length || shard < SHARDS; next++) {
+    if (next === places.length) ({ places, next, shard } = placesFrom(s, shard));
+    if (places.length === 0) break;
+    const [home, key] = places[next]!;
+    // A change in a later batch may still be rejected, so copy the durable record instead.
+    const pending = pendingOf(s, home, key);
+    const isBehind = pending !== undefined && pending.id > s.lastId + 1;
+    const record = isBehind ? durableOf(s, home, key) : latestOf(s, home, key);
+    if (record === null) continue;
+    const more = bytesOf(key, record);
+    if (carried > 0 && carried + more > most) break;
+    writes.push(recordOf(s, { home, key, record }));
+    carried += more;
+    s.loggedBytes += more;
+  }
+  s.pass = next < places.length ? { mark, places, next, shard } : null;
+  return s.pass === null ? mark + 1 : null;
+}
+
+/** Lists the records of the next shards. A key that is added later is logged after the mark anyway. */
+function placesFrom(s: QuorumState, first: number): Omit<Pass, 'mark'> {
+  const places: (readonly [NodeId, string])[] = [];
+  const shard = scan(s, first, (home, key) => places.push([home, key]));
+  return { places, next: 0, shard };
+}
+
+export const mostLogged = ({ liveBytes, settings }: QuorumState): number => 2 * liveBytes + settings.compactAfterBytes;
+
+/** Estimates the size of the metadata records. In a large cluster they exceed most key records. */
+export function memoryBytesOf({ ringsWanted: { now, next, topology }, collected }: QuorumState): number {
+  let sum = 128 + 32 * collected.fences.length;
+  for (const { id, zone = '', address = '', url = '' } of [...now.members, ...(next?.members ?? [])])
+    sum += 16 + id.length + zone.length + address.length + url.length;
+  // The topology record has both rings and the target, and so has a vote.
+  return topology === undefined ? sum : 5 * sum;
+}

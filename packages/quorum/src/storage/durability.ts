@@ -1,0 +1,167 @@
+/** Tracks durable and pending writes. An acknowledgement is held back until the record is durable. */
+import type { NodeId } from '@dsys/transport';
+import type { Position } from '@dsys/wal';
+import { TOPOLOGY_VERSION } from '../codec/limits.js';
+import { identityOf, planOf } from '../configuration/cluster.js';
+import type { Change, Outputs, QuorumState, Reply } from '../state.js';
+import { advanceCompaction, memoryBytesOf, mostLogged } from './compaction.js';
+import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
+import { changeBytes, largestRecord, pendingOf, recordOf, setPending, shelve } from './store.js';
+
+const NO_CHANGES: readonly Change[] = [];
+
+/** Sends the reply once the latest record of the key is durable. */
+export function replyWhenDurable(
+  s: QuorumState,
+  of: Pick<Change, 'home' | 'key'>,
+  reply: Omit<Reply, 'id' | 'of'>,
+  out: Outputs,
+): void {
+  const pending = pendingOf(s, of.home, of.key);
+  if (pending === undefined) out.push({ type: 'send', to: [reply.to], message: reply.message });
+  else s.replies.push({ to: reply.to, message: reply.message, of, id: pending.id });
+}
+
+/** Sends a message once the current tombstone collection state is durable. */
+export function sendWhenKept(s: QuorumState, to: NodeId, message: Reply['message'], out: Outputs): void {
+  if (s.collected === s.collectedAsked) out.push({ type: 'send', to: [to], message });
+  else s.replies.push({ id: s.lastId + 1, of: null, to, message });
+}
+
+/**
+ * Emits `persist` outputs for all queued changes. They are split into several writes if they exceed the log's append
+ * limit.
+ */
+export function persistChanges(s: QuorumState, out: Outputs): void {
+  if (s.changes.length === 0) persist(s, NO_CHANGES, out);
+  else if (s.changes.length === 1) persist(s, takeChanges(s), out);
+  else persistBatches(s, out);
+  s.isTidying = false;
+}
+
+function takeChanges(s: QuorumState): Change[] {
+  const { changes } = s;
+  s.changes = [];
+  return changes;
+}
+
+function persistBatches(s: QuorumState, out: Outputs): void {
+  const batches = batchesOf(s, takeChanges(s));
+  // `keep` assigned every change to the first write, so renumber those of later batches.
+  const first = s.lastId + 1;
+  for (const [i, changes] of batches.entries())
+    if (i > 0) for (const change of changes) setPending(s, change, first + i);
+  if (batches.length > 1)
+    s.replies = s.replies.map((reply) =>
+      reply.id < first || reply.of === null ? reply : { ...reply, id: pendingOf(s, reply.of.home, reply.of.key)!.id },
+    );
+  for (const changes of batches) persist(s, changes, out);
+}
+
+/** Splits this step's changes into batches that fit one append, skipping superseded changes. */
+function batchesOf(s: QuorumState, changes: readonly Change[]): Change[][] {
+  const batches: Change[][] = [];
+  let room = 0;
+  for (const change of changes) {
+    const { home, key, record } = change;
+    if (pendingOf(s, home, key)?.record !== record) continue;
+    const bytes = changeBytes(change);
+    if (bytes > room) {
+      batches.push([]);
+      room = largestRecord(s);
+    }
+    batches.at(-1)!.push(change);
+    room -= bytes;
+  }
+  return batches;
+}
+
+function persist(s: QuorumState, changes: readonly Change[], out: Outputs): void {
+  const { memory } = s;
+  const isMembershipNew = s.ringsWanted !== s.ringsAsked || s.storedWanted !== s.storedAsked;
+  const isMemoryNew = isMembershipNew || memory !== s.memoryAsked || s.collected !== s.collectedAsked;
+  if (changes.length === 0 && !(isMemoryNew && s.writeAgainAt === null)) return;
+  const resumeAt = s.memoryAsked === null ? s.resumeAt : null;
+  const writes = changes.map((change) => recordOf(s, change));
+  const compactTo = changes.length > 0 || s.isTidying ? advanceCompaction(s, changes, writes) : null;
+  const essential = writes.length === 0 && compactTo === null;
+  if (isMemoryNew && compactTo === null) s.loggedBytes += memoryBytesOf(s);
+  if (isMemoryNew || compactTo !== null) writes.unshift(...metadataOf(s));
+  const id = ++s.lastId;
+  if (isMembershipNew) s.ringsAskedBy = id;
+  s.inFlight.push({ id, changes });
+  s.memoryAsked = memory;
+  s.collectedAsked = s.collected;
+  s.ringsAsked = s.ringsWanted;
+  s.storedAsked = s.storedWanted;
+  // Key removals that the disk rejected are not part of this write, so their retry timer must stay set.
+  if (!s.areDropsRefused) s.writeAgainAt = null;
+  const upTo = resumeAt ?? compactTo;
+  const output = { type: 'persist', id, writes, essential } as const;
+  out.push(upTo === null ? output : { ...output, compactTo: upTo });
+}
+
+/** Returns the records that every compaction keeps. */
+function metadataOf({
+  id,
+  placement,
+  settings,
+  memory,
+  storedWanted: stored,
+  ringsWanted,
+  collected,
+}: QuorumState): QuorumRecord[] {
+  const { now, next, step, choice, lost, standing } = ringsWanted;
+  // An older release cannot read the topology record, so it is written only once all members have upgraded. It precedes
+  // the rings: after a torn write, they must not be newer than the epoch that they are derived from.
+  const hasTopology = stored.topology !== null || stored.promised !== null;
+  return [
+    { type: 'identity', identity: identityOf(placement, id, settings.incarnation), mark: placement.rules, memory },
+    ...(hasTopology ? [{ type: 'topology', version: TOPOLOGY_VERSION, stored } as const] : []),
+    { type: 'rings', rings: { now: planOf(now), next: next && planOf(next), step, choice, lost, standing } },
+    ...(collected === NOTHING_COLLECTED ? [] : [{ type: 'collected', collected } as const]),
+  ];
+}
+
+/** Handles the notification that all writes up to `id` are durable. */
+export function onPersisted(s: QuorumState, id: number, position: Position, out: Outputs): void {
+  s.position = position;
+  const kept = s.inFlight.findIndex((each) => each.id > id);
+  const durable = s.inFlight.splice(0, kept === -1 ? s.inFlight.length : kept);
+  for (const each of durable) for (const change of each.changes) shelve(s, change);
+  // Deleting most entries of a map is slower than building a new one, because the map shrinks repeatedly.
+  if (s.inFlight.length <= 2 * durable.length) rebuildPending(s);
+  else
+    for (const each of durable)
+      for (const { home, key } of each.changes)
+        if (pendingOf(s, home, key)?.id === each.id) s.pending.get(home)!.delete(key);
+  for (const { id: awaited, to, message } of s.replies)
+    if (awaited <= id) out.push({ type: 'send', to: [to], message });
+  s.replies = s.replies.filter((each) => each.id > id);
+}
+
+function rebuildPending(s: QuorumState): void {
+  s.pending = new Map();
+  for (const each of s.inFlight) for (const change of each.changes) setPending(s, change, each.id);
+}
+
+/** Handles a full disk: discards this write and all later ones. This is safe because none of them was acknowledged. */
+export function onWriteRefused(s: QuorumState, id: number, now: number, out: Outputs): void {
+  s.areDropsRefused ||= s.inFlight.some(
+    (each) => each.id >= id && each.changes.some(({ home, record }) => home === s.id && record === null),
+  );
+  const refused = s.inFlight.findIndex((each) => each.id >= id);
+  if (refused !== -1) s.inFlight.length = refused;
+  rebuildPending(s);
+  for (const { id: awaited, to, message } of s.replies)
+    if (awaited >= id)
+      out.push({ type: 'send', to: [to], message: { type: 'refused', ticket: message.ticket, reason: 'full' } });
+  s.replies = s.replies.filter((each) => each.id < id);
+  // The discarded writes may have included metadata, or records that the compaction relies on.
+  s.memoryAsked = null;
+  s.ringsAsked = null;
+  s.storedAsked = null;
+  s.writeAgainAt = now + s.settings.requestTimeoutMs;
+  s.pass = null;
+  s.loggedBytes = mostLogged(s) + 1;
+}

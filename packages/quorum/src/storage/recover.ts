@@ -1,0 +1,244 @@
+/** Recovers a node from its log. Stored records survive a restart; requests in progress do not. */
+import { BrandedError } from '@dsys/codec';
+import {
+  type Identity,
+  isSameIdentity,
+  type Recovering,
+  type Recovery,
+  seededRandom,
+  split,
+  WrongDisk,
+} from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import type { StoredRecord } from '@dsys/wal';
+import { emptyTree } from '../anti-entropy/merkle-tree.js';
+import { CODEC, type VersionedCodec } from '../codec/versioned-codec.js';
+import {
+  identityOf,
+  type Placement,
+  placementOf,
+  type RingPlan,
+  rulesOf,
+  withAddresses,
+} from '../configuration/cluster.js';
+import { type QuorumOptions, type Settings, withDefaults } from '../configuration/options.js';
+import { finishStep, QuorumCore } from '../core.js';
+import { beginMoving } from '../rebalancing/rebalance.js';
+import { firstRings, MOVING, NEW, type PlacedRings, REST } from '../rebalancing/ring-transition.js';
+import { maybeProbe } from '../replication/failure-detector.js';
+import type { Outputs, QuorumState } from '../state.js';
+import { adopt, ringsOf } from '../topology/adoption.js';
+import { startUnconfirmed } from '../topology/first-epoch.js';
+import { leaveBehind } from '../topology/legacy.js';
+import { startRefill } from '../topology/legacy-refill.js';
+import { hasLostDisk, isFilled } from '../topology/own-disk.js';
+import { reach } from '../topology/peers.js';
+import { initialControl, type StoredTopology } from '../topology/state.js';
+import { isSameRange } from '../topology/transition.js';
+import type { QuorumTypes } from '../types.js';
+import type { ReplicaHistory } from './disk-record.js';
+import { RecordTable } from './record-table.js';
+import { type Past, replaying } from './replay.js';
+import { account } from './store.js';
+
+/**
+ * Thrown on restart if the storage was initialized with a different `n` or `prefixes`, or with different `nodes` and
+ * the membership has never changed. Its `name` is `OtherRing`.
+ */
+export class ClusterConfigMismatch extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/quorum ClusterConfigMismatch';
+  override readonly name: string = 'OtherRing';
+  readonly code = 'other-ring';
+
+  constructor({ cluster, id }: Identity) {
+    super(
+      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. Restart with the original values. Use changeMembers to change the nodes, and addPrefix before you list a new prefix; n cannot be changed. Restored storage needs all prefixes of the old cluster, including added ones.`,
+    );
+  }
+}
+
+/** Rebuilds a node from its log records. Yields regularly, so that recovery does not block the event loop. */
+export function* recovering(
+  given: Placement,
+  options: QuorumOptions,
+  { id, boot, nextPosition, damage }: Recovery,
+  records: readonly StoredRecord[],
+  codec: VersionedCodec = CODEC,
+  refills = false,
+): Recovering<QuorumTypes> {
+  const settings = withDefaults(options);
+  const past = yield* replaying(records, codec);
+  const founding = foundingFor(id, withoutAddedPrefixes(given, past), past);
+  if (past.identity !== null) {
+    const identity = identityOf(founding, id, settings.incarnation);
+    if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
+    if (past.mark !== founding.rules) throw new ClusterConfigMismatch(identity);
+  }
+  const isFounder = founding.ids.includes(id) && settings.incarnation === 1 && damage === null;
+  const stored = storedIn(past, settings, { boot, isWhole: damage === null });
+  const rings =
+    stored.topology === null
+      ? ringsIn(past, founding, { id, isFounder, isWhole: damage === null })
+      : ringsOf(id, founding, stored);
+  // A node that has joined a change from the first ring may be restarted with either member list.
+  const isOfFirstRing = rings.now.version === 1 && (stored.topology === null || rings.now.ids.includes(id));
+  if (past.identity !== null && isOfFirstRing && rings.now.mark !== founding.mark)
+    throw new ClusterConfigMismatch(past.identity);
+  // The keys in a corrupted log are discarded. The node starts empty and recovers them from the other replicas.
+  const hadMemory = damage === null ? past.memory : null;
+  const memory: ReplicaHistory = hadMemory ?? { life: boot, losses: 0, hasForgotten: damage !== null };
+  const s: QuorumState = {
+    id,
+    boot,
+    incarnation: settings.incarnation,
+    founding,
+    stored,
+    storedWanted: stored,
+    storedAsked: hadMemory === null ? null : stored,
+    control: initialControl(),
+    placement: rings.step === NEW ? rings.next! : rings.now,
+    rings,
+    ringsWanted: rings,
+    ringsAsked: past.rings === null ? null : rings,
+    ringsAskedBy: 0,
+    stages: new Map(),
+    changing: new Map(),
+    nextChanges: [],
+    forgetPeersAt: null,
+    conflicts: new Map(),
+    choiceHeard: 0,
+    askAt: 0,
+    moving: null,
+    refill: null,
+    settings,
+    highestVersion: codec.highest,
+    versions: new Map(),
+    random: split(seededRandom(settings.seed), `${id} ${boot}`),
+    hadBegun: past.identity !== null || damage !== null,
+    memory,
+    memoryAsked: hadMemory,
+    collected: past.collected,
+    collectedAsked: past.collected,
+    shelves: new Map([[id, new RecordTable()]]),
+    tree: emptyTree(),
+    reindex: null,
+    deleted: new Set(),
+    pending: new Map(),
+    changes: [],
+    inFlight: [],
+    replies: [],
+    lastId: 0,
+    position: nextPosition - 1,
+    resumeAt: damage?.resumeAt ?? null,
+    writeAgainAt: null,
+    areDropsRefused: false,
+    isTidying: false,
+    loggedBytes: 0,
+    liveBytes: 0,
+    heapBytes: 0,
+    pass: null,
+    requests: new Map(),
+    listings: new Map(),
+    lastNumber: 0,
+    silent: new Set(),
+    down: new Set(),
+    unanswered: new Map(),
+    probeAt: 0,
+    probeIntervalMs: Math.ceil(settings.requestTimeoutMs / 128),
+    compareAt: 0,
+    comparedWith: 0,
+    handOffAt: 0,
+    collectAt: 0,
+    collection: null,
+  };
+  if (damage === null) {
+    for (const [owner, shelf] of past.kept) {
+      const home = owner ?? id;
+      s.shelves.set(home, shelf);
+      for (const shard of shelf.index.shards)
+        for (const slot of shelf.index.slotsIn(shard)) {
+          account(s, { home, key: shelf.index.keyAt(slot), record: shelf.peekAt(slot) }, slot, null);
+          yield;
+        }
+    }
+    for (const { bytes } of records) s.loggedBytes += bytes.length;
+  }
+  return (now) => {
+    s.askAt = now;
+    s.compareAt = now + settings.antiEntropyIntervalMs;
+    s.handOffAt = now + settings.handoffIntervalMs;
+    s.collectAt = now + settings.tombstoneGcIntervalMs;
+    s.probeAt = now;
+    const out: Outputs = [];
+    if (!isFilled(s) && hasLostDisk(s))
+      out.push({ type: 'event', event: { type: 'forgot', reason: memory.hasForgotten ? 'damaged' : 'replaced' } });
+    if (stored.topology !== null) adopt(s, null, now, out);
+    else resumeWithoutEpoch(s, refills, now, out);
+    maybeProbe(s, now, out);
+    return { core: new QuorumCore(s), outputs: finishStep(s, out, now, { wasMoving: false, mayPropose: true }) };
+  };
+}
+
+function resumeWithoutEpoch(s: QuorumState, refills: boolean, now: number, out: Outputs): void {
+  const { rings } = s;
+  startUnconfirmed(s);
+  if (refills && hasLostDisk(s)) startRefill(s, now);
+  if (rings.now.version > 1 || rings.next !== null) reach(s, out);
+  if (rings.step === MOVING) beginMoving(s, now, out);
+  // Drop old copies only between changes. A pending change may have revoked a `lost` declaration, and keys held for
+  // that node must stay until it ends.
+  if (rings.step === REST && rings.now.version > 1) leaveBehind(s);
+}
+
+/**
+ * Returns the topology state to resume with. A corrupted log may have lost votes, so it counts as a new disk. Its last
+ * readable epoch only tells the node whom to ask.
+ */
+function storedIn(
+  { stored }: Past,
+  settings: Settings,
+  { boot, isWhole }: { readonly boot: number; readonly isWhole: boolean },
+): StoredTopology {
+  if (stored !== null && isWhole) return stored;
+  const diskId = 1 + ((settings.diskId + settings.incarnation * 2 ** 24 + boot) % (2 ** 48 - 1));
+  return { diskId, topology: stored?.topology ?? null, promised: null, vote: null, hasLeft: false };
+}
+
+/**
+ * Returns the initial ring for this node. A node that is waiting to join may be restarted with a `nodes` list that
+ * already includes it. It must not treat itself as an initial member, or it would conclude that it has left when peers
+ * report a ring without it.
+ */
+function foundingFor(id: NodeId, given: Placement, { rings }: Past): Placement {
+  if (rings?.standing !== 'new' || rings.now.members.some((member) => member.id === id)) return given;
+  const members = given.members.filter((member) => member.id !== id);
+  // If only this node is listed, use the stored members. Otherwise it would form a cluster by itself.
+  return placementOf(given, { ...given, members: members.length > 0 ? members : rings.now.members });
+}
+
+/** The options may list added prefixes, as a restore requires. The hash in frames and on disk covers only the initial ones. */
+function withoutAddedPrefixes(given: Placement, { stored }: Past): Placement {
+  const added = stored?.topology?.prefixes ?? [];
+  const ranges = given.ranges.filter((range) => !added.some((each) => isSameRange(each, range)));
+  if (ranges.length === given.ranges.length) return given;
+  return placementOf({ ...given, ranges, rules: rulesOf({ ...given, ranges }) }, given);
+}
+
+/**
+ * Returns the rings to resume with. A joining node, and a node with a corrupted or replaced disk, starts as `new` and
+ * learns the current ring from its peers.
+ */
+function ringsIn(
+  { rings }: Past,
+  founding: Placement,
+  { id, isFounder, isWhole }: { readonly id: NodeId; readonly isFounder: boolean; readonly isWhole: boolean },
+): PlacedRings {
+  if (rings === null) return firstRings(founding, isFounder ? 'member' : 'new');
+  const hasSelf = (ring: RingPlan) => ring.members.some((member) => member.id === id);
+  if (rings.standing === 'new' && (rings.now.version === 1 || !hasSelf(rings.now))) return firstRings(founding, 'new');
+  // The peers may have switched to the next ring, and the members of the old one may be gone.
+  const isReplaced = !isWhole && rings.step === NEW && hasSelf(rings.next!);
+  const now = withAddresses(placementOf(founding, isReplaced ? rings.next! : rings.now), founding);
+  if (!isWhole || rings.standing === 'new') return firstRings(now, 'new');
+  return { ...rings, now, next: rings.next === null ? null : placementOf(founding, rings.next) };
+}

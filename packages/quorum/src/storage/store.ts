@@ -1,0 +1,140 @@
+/** A node's keys and hints in memory: the durable records, and the changes that are not durable yet. */
+import type { NodeId } from '@dsys/transport';
+import { count, emptyTree } from '../anti-entropy/merkle-tree.js';
+import { isSameLayout, type Placement } from '../configuration/cluster.js';
+import { isDeleted, type KeyRecord, metadataBytesOf, mostRecordBytes, valueBytesOf } from '../records/record.js';
+import type { Change, Pending, QuorumState } from '../state.js';
+import type { QuorumRecord } from './disk-record.js';
+import { NO_SLOT } from './hash-table.js';
+import { heapBytesOf } from './quota.js';
+import { RecordTable } from './record-table.js';
+import { SHARDS } from './shards.js';
+
+/** Returns the latest record of a key, which may not be durable yet. */
+export function latestOf(s: QuorumState, home: NodeId, key: string): KeyRecord | null {
+  const pending = pendingOf(s, home, key);
+  return pending === undefined ? durableOf(s, home, key) : pending.record;
+}
+
+export const pendingOf = (s: QuorumState, home: NodeId, key: string): Pending | undefined =>
+  s.pending.get(home)?.get(key);
+
+export function setPending(s: QuorumState, { home, key, record }: Change, id: number): void {
+  let pending = s.pending.get(home);
+  if (pending === undefined) s.pending.set(home, (pending = new Map()));
+  pending.set(key, { id, record });
+}
+
+/** Returns the durable record of a key. Only durable records may be sent to peers. */
+export const durableOf = (s: QuorumState, home: NodeId, key: string): KeyRecord | null =>
+  s.shelves.get(home)?.get(key) ?? null;
+
+/** Like `durableOf`, but without a copy. The bytes of the record's values must not be kept or sent. */
+export function peekDurable(s: QuorumState, home: NodeId, key: string): KeyRecord | null {
+  const shelf = s.shelves.get(home);
+  const slot = shelf?.index.slotOf(key) ?? NO_SLOT;
+  return slot === NO_SLOT ? null : shelf!.peekAt(slot);
+}
+
+/** Like `latestOf`, but without a copy. */
+export function peekLatest(s: QuorumState, home: NodeId, key: string): KeyRecord | null {
+  const pending = pendingOf(s, home, key);
+  return pending === undefined ? peekDurable(s, home, key) : pending.record;
+}
+
+/** Queues a change for the write at the end of this step. */
+export function keep(s: QuorumState, change: Change): void {
+  // Most steps have one change, and the first `push` would reserve room for 17.
+  if (s.changes.length === 0) s.changes = [change];
+  else s.changes.push(change);
+  setPending(s, change, s.lastId + 1);
+}
+
+/** Applies a durable change to the record tables and the Merkle tree. */
+export function shelve(s: QuorumState, change: Change): void {
+  const { home, key, record } = change;
+  let shelf = s.shelves.get(home);
+  if (shelf === undefined) s.shelves.set(home, (shelf = new RecordTable()));
+  const slot = shelf.index.slotOf(key);
+  if (slot === NO_SLOT) return record === null ? undefined : account(s, change, shelf.insert(key, record), null);
+  account(s, change, slot, shelf.peekAt(slot));
+  if (record === null) shelf.delete(key);
+  else shelf.replaceAt(slot, record);
+}
+
+/** Updates the Merkle tree, the tombstones and the sizes for a record that replaces `old` in a slot. */
+export function account(s: QuorumState, { home, key, record }: Change, slot: number, old: KeyRecord | null): void {
+  if (old !== null) {
+    s.liveBytes -= bytesOf(key, old);
+    s.heapBytes -= heapBytesOf(key, old);
+  }
+  if (record !== null) {
+    s.liveBytes += bytesOf(key, record);
+    s.heapBytes += heapBytesOf(key, record);
+  }
+  if (home !== s.id) return;
+  count(s.tree, s, key, slot, record);
+  if (record !== null && isDeleted(record)) s.deleted.add(key);
+  else s.deleted.delete(key);
+}
+
+/** Returns the number of durable keys and hints. */
+export function recordCountOf({ shelves }: QuorumState): number {
+  let sum = 0;
+  for (const shelf of shelves.values()) sum += shelf.size;
+  return sum;
+}
+
+/** Number of records after which a scan pauses, so that the event loop can run. */
+export const SCAN_RECORDS = 1_000;
+
+/**
+ * Visits the durable keys of some shards, starting at `first`. Returns the shard at which to continue, which is
+ * `SHARDS` at the end.
+ */
+export function scan(s: QuorumState, first: number, visit: (home: NodeId, key: string, slot: number) => void): number {
+  const shelves = [...s.shelves].filter(([, { size }]) => size > 0);
+  let shard = first;
+  for (let visited = 0; shard < SHARDS && visited < SCAN_RECORDS; shard++)
+    for (const [home, { index }] of shelves)
+      for (const slot of index.slotsIn(shard)) {
+        visited++;
+        visit(home, index.keyAt(slot), slot);
+      }
+  return shard;
+}
+
+/** Switches to another ring. If that alters the peers that share each key, it starts to rebuild the Merkle tree. */
+export function usePlacement(s: QuorumState, placement: Placement, now: number): void {
+  const isSame = isSameLayout(placement, s.placement);
+  s.placement = placement;
+  if (isSame) return;
+  s.tree = emptyTree();
+  s.reindex = { shard: 0, at: now };
+  continueReindex(s, now);
+}
+
+/** Adds the next shards to the Merkle tree. Counting a key twice has no effect, so writes can continue meanwhile. */
+export function continueReindex(s: QuorumState, now: number): void {
+  if (s.reindex === null || now < s.reindex.at) return;
+  const shard = scan(s, s.reindex.shard, (home, key, slot) => {
+    if (home === s.id) count(s.tree, s, key, slot, s.shelves.get(home)!.peekAt(slot));
+  });
+  s.reindex = shard < SHARDS ? { shard, at: now + 1 } : null;
+}
+
+/** Estimates a record's size in the log. This is an upper bound unless the key has non-ASCII characters. */
+export const bytesOf = (key: string, record: KeyRecord): number =>
+  64 + key.length + valueBytesOf(record) + metadataBytesOf(record);
+
+export const changeBytes = ({ key, record }: Change): number =>
+  record === null ? 64 + key.length : bytesOf(key, record);
+
+/** Maximum size of a record. `QuorumNode` checks that four of them fit in one append. */
+export const largestRecord = ({ settings, placement }: QuorumState): number =>
+  mostRecordBytes(placement.mostCopies, settings.maxValueBytes);
+
+export function recordOf({ id }: QuorumState, { home, key, record }: Change): QuorumRecord {
+  if (record === null) return home === id ? { type: 'forget', key } : { type: 'drop', home, key };
+  return { type: 'keep', home: home === id ? null : home, key, record };
+}

@@ -1,0 +1,86 @@
+/** The follower role: tracking the leader, the election timer, and stepping down. */
+import { assert } from '@dsys/codec';
+import { below, electionTimeoutOf } from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import { emitRole } from '../send.js';
+import type { Outputs, RaftState } from '../state.js';
+
+/** Proposals that were pending when this node lost leadership return `unknown` after this many election timeouts. */
+const ORPHAN_TIMEOUTS = 2;
+
+/**
+ * Becomes a follower in the current or a later term. If this node was the leader, its pending reads fail, and its
+ * pending proposals wait to see what the next leader commits.
+ */
+export function becomeFollower(
+  s: RaftState,
+  term: number,
+  leader: NodeId | null,
+  reason: string,
+  now: number,
+  out: Outputs,
+): void {
+  assert(term >= s.term, 'the term never decreases');
+  // The same node leading a later term counts as a new leader.
+  const isChange = s.role !== 'follower' || s.leader !== leader || (leader !== null && term > s.term);
+  if (s.role === 'leader') stopLeading(s, leader, now, out);
+  if (term > s.term) enterTerm(s, term);
+  s.role = 'follower';
+  s.leader = leader;
+  s.votes = [];
+  if (isChange) emitRole(s, reason, out);
+}
+
+/** Enters a later term, and resets the vote and everything known about the leader. */
+export function enterTerm(s: RaftState, term: number): void {
+  s.term = term;
+  s.votedFor = null;
+  s.isSuccessor = false;
+  s.leader = null;
+  s.agreedIndex = 0;
+  s.toldIndex = 0;
+  s.heardRound = 0;
+  s.answeredRound = 0;
+  s.askedNumber = 0;
+  s.capacityAt = 0;
+}
+
+/** Records an AppendEntries or InstallSnapshot message from the current leader. */
+export function onLeaderContact(s: RaftState, from: NodeId, round: number, now: number, out: Outputs): void {
+  assert(s.role !== 'leader', 'a term has one leader');
+  if (s.role !== 'follower' || s.leader !== from) {
+    becomeFollower(s, s.term, from, 'heard a leader', now, out);
+    s.askedNumber = 0;
+    s.capacityAt = now;
+  }
+  if (round > s.heardRound) s.heardRound = round;
+  s.heardAt = now;
+  resetElectionTimer(s, now);
+}
+
+/** Randomizes the election timeout on every reset, to avoid repeated split votes (Raft §5.2). */
+export function resetElectionTimer(s: RaftState, now: number): void {
+  const { min, max } = electionTimeoutOf(s);
+  s.electionAt = now + (min === max ? min : min + below(s.random, max - min + 1));
+}
+
+/**
+ * Returns whether this node had contact with a leader within the minimum election timeout. If so, it votes for no other
+ * node (thesis §4.2.3, §9.6). Otherwise one node with a bad connection could keep deposing leaders.
+ */
+export function hasLeader(s: RaftState, now: number): boolean {
+  if (!s.settings.checkQuorum) return false;
+  return s.role === 'leader' || now - s.heardAt < s.settings.electionTimeoutMs.min;
+}
+
+function stopLeading(s: RaftState, successor: NodeId | null, now: number, out: Outputs): void {
+  const until = now + ORPHAN_TIMEOUTS * electionTimeoutOf(s).max;
+  for (const each of s.waiting) s.orphans.push({ ...each, until });
+  for (const { ref } of s.reads)
+    if (ref !== null) out.push({ type: 'answer', ref, answer: { outcome: 'not-leader', hint: successor } });
+  // This node will not learn the outcome of the membership change.
+  if (s.change !== null) out.push({ type: 'answer', ref: s.change.ref, answer: { outcome: 'unknown' } });
+  s.leading = null;
+  s.heardAt = now - s.settings.electionTimeoutMs.min; // It had no contact with another leader, so it may vote immediately.
+  resetElectionTimer(s, now);
+}

@@ -1,0 +1,47 @@
+/**
+ * Spreads keys over several Raft clusters, with transactions across them. It requires Node.js.
+ *
+ * @module
+ */
+import type { DefinedSharded, ShardMember } from '@dsys/core/shards';
+import { type ReplicateShardOptions, startShard } from '@dsys/core/shards-tcp';
+import type { RaftNode } from '../driver/raft-node.js';
+import type { TuningOptions } from '../options.js';
+import { replicate } from './service.js';
+
+export { CommandFailed, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
+export {
+  defineSharded,
+  type ImportOptions,
+  type ImportResult,
+  type KeyValues,
+  type ShardedClient,
+  type ShardedContext,
+  type ShardMember,
+  type ShardStatus,
+} from '@dsys/core/shards';
+export { type ConnectShardedOptions, connectSharded, type ReplicateShardOptions } from '@dsys/core/shards-tcp';
+export { replayData } from './service.js';
+
+/**
+ * Starts a member of one shard. Like `replicate`, it serves every kind of start, and resolves when the member has caught
+ * up. It does not wait for the other shards.
+ *
+ * @throws StartupFailed if waiting cannot help, for example if the directory belongs to another shard.
+ * @throws RangeError or TypeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { defineSharded, replicateShard } from '@dsys/raft/shards';
+ *
+ * const counters = defineSharded({ initial: () => ({ count: 0 }), commands: { add: ([counter]) => ++counter.count } });
+ * declare const shards: Record<string, string>[];
+ * const member = await replicateShard(counters, { name: 'counters', shards, shard: 0, id: 'n1', dir: './data' });
+ * console.log(member.status().shard.keys);
+ * ```
+ */
+export function replicateShard(
+  definition: DefinedSharded,
+  options: ReplicateShardOptions<TuningOptions>,
+): Promise<ShardMember<RaftNode>> {
+  return startShard<RaftNode>(replicate, definition, options);
+}

@@ -1,0 +1,68 @@
+/**
+ * Log compaction (Raft §7): when a node takes a snapshot, and which log metadata goes with it. `@dsys/core/snapshots`
+ * does the rest. All covered entries are removed from the disk, but some stay in memory for slow followers.
+ */
+import {
+  isSnapshotDue,
+  removeOutdated as removeUnused,
+  responsivePeers,
+  retentionIndex,
+  snapshotName,
+  snapshotTaken,
+  takeSnapshot as take,
+} from '@dsys/core/snapshots';
+import type { SnapshotInfo } from '@dsys/wal';
+import { uidAt, uidSuffix } from '../membership/cluster-uid.js';
+import { configurationAt, configurationsTrimmed } from '../membership/membership.js';
+import type { Outputs, RaftState } from '../state.js';
+import { versionAt } from '../upgrades/version.js';
+
+const snapshotIndex = (s: RaftState): number => s.snapshot?.index ?? 0;
+
+/** Takes a snapshot if the entries applied since the last one exceed the threshold. */
+export function maybeTakeSnapshot(s: RaftState, now: number, out: Outputs): void {
+  if (now >= s.takeAgainAt && isSnapshotDue(s.log, s.snapshot, s.handedIndex, s.settings)) takeSnapshot(s, out);
+}
+
+/** Takes a snapshot of all entries passed to the state machine, unless the last snapshot already covers them. */
+export function takeSnapshot(s: RaftState, out: Outputs): void {
+  const { log, handedIndex: index } = s;
+  // After corruption, the state machine may be ahead of the commit index.
+  if (s.taking !== null || index <= snapshotIndex(s) || index < log.baseIndex || index > s.commitIndex) return;
+  const { configuration, index: configurationIndex } = configurationAt(s, index);
+  const term = log.termAt(index);
+  const timeMs = index === log.baseIndex ? log.base.timeMs : log.at(index).timeMs;
+  const name = newSnapshotName(s, 'taken', index, uidAt(s, index));
+  const point = { name, index, term, timeMs, configuration, configurationIndex, version: versionAt(s, index) };
+  take(s, point, out);
+}
+
+/** Handles a snapshot write that has completed or failed. */
+export function onSnapshotted(s: RaftState, name: string, info: SnapshotInfo | null, now: number, out: Outputs): void {
+  const index = s.taking?.index ?? 0;
+  const what = snapshotTaken(s, { name, info }, out);
+  if (what === 'overtaken') return;
+  if (what === 'failed') s.takeAgainAt = now + s.settings.electionTimeoutMs.max;
+  else {
+    const peers = responsivePeers(s.progress.values(), now, s.settings.electionTimeoutMs.max);
+    s.log.trimTo(retentionIndex(s.log, s.snapshot!, peers, s.settings));
+    configurationsTrimmed(s);
+  }
+  out.push({ type: 'event', event: { type: 'snapshot', what, index } });
+}
+
+/** Returns a snapshot name that is unique on this disk. It contains the boot count, a counter and the cluster UID. */
+export function newSnapshotName(
+  s: RaftState,
+  what: 'taken' | 'received',
+  index: number,
+  clusterNumber: number,
+): string {
+  return snapshotName(what, index, s.boot, ++s.snapshotNumber) + uidSuffix(clusterNumber);
+}
+
+/** Removes snapshots that no record refers to, unless they are being sent to a follower. */
+export function removeOutdated(s: RaftState, out: Outputs): void {
+  if (s.outdated.length === 0 || s.durable.snapshotIndex !== snapshotIndex(s)) return;
+  removeUnused(s, s.progress.values(), out);
+}

@@ -1,0 +1,96 @@
+/**
+ * Receiving a snapshot (Raft §7, Figure 13). `@dsys/core/snapshots` stores the chunks. When the snapshot is complete, a
+ * snapshot record replaces the entries that it covers. Once that record is durable, the state machine installs the
+ * snapshot.
+ */
+import { assert } from '@dsys/codec';
+import { chunkWritten, compactLog, receiveChunk } from '@dsys/core/snapshots';
+import type { NodeId } from '@dsys/transport';
+import type { SnapshotInfo } from '@dsys/wal';
+import { onLeaderContact } from '../election/follower.js';
+import { settleUid, uidInName } from '../membership/cluster-uid.js';
+import { configurationsCovered } from '../membership/membership.js';
+import type { InstallSnapshot } from '../message.js';
+import { answerUnknown } from '../replication/commit.js';
+import { send } from '../send.js';
+import type { Outputs, RaftState } from '../state.js';
+import { forgetDurable } from '../storage/durability.js';
+import { isTooNew, versionsCovered } from '../upgrades/version.js';
+import { newSnapshotName } from './compaction.js';
+import type { SnapshotPoint } from './snapshot-point.js';
+
+/** Handles a snapshot chunk from the current leader. */
+export function onInstallSnapshot(
+  s: RaftState,
+  from: NodeId,
+  message: InstallSnapshot,
+  now: number,
+  out: Outputs,
+): void {
+  onLeaderContact(s, from, message.round, now, out);
+  const { snapshot } = message;
+  if (snapshot.index <= s.commitIndex) {
+    // The snapshot is not needed. The leader learns this from this response or from the next AppendEntries response.
+    if (s.durable.lastIndex >= snapshot.index && s.durable.term === s.term) sendOffset(s, snapshot, null, out);
+    return;
+  }
+  if (isTooNew(s, snapshot.version, snapshot.index, out)) return;
+  const name = (): string =>
+    newSnapshotName(s, 'received', snapshot.index, uidInName(snapshot.name) || s.settledNumber);
+  const offset = receiveChunk(s, message, { name }, out);
+  if (offset !== null) sendOffset(s, snapshot, offset, out);
+}
+
+/** Handles a chunk write that has completed or failed. */
+export function onSnapshotWritten(
+  s: RaftState,
+  written: { readonly name: string; readonly offset: number | null; readonly info: SnapshotInfo | null },
+  out: Outputs,
+): void {
+  const taken = chunkWritten(s, written, out);
+  if (taken === null) return;
+  const { snapshot, offset } = taken;
+  if (offset !== null) sendOffset(s, snapshot, offset, out);
+  else if (snapshot.index > s.commitIndex) cover(s, snapshot, out);
+  // The entries were committed in the meantime, and are acknowledged in the usual way.
+  else out.push({ type: 'removeSnapshot', name: snapshot.name });
+}
+
+/** Replaces the log up to the snapshot's index. */
+function cover(s: RaftState, point: SnapshotPoint, out: Outputs): void {
+  const { index } = point;
+  assert(s.role !== 'leader', 'a leader never receives a snapshot');
+  const isSuffixKept = compactLog(s, s.log, point);
+  // The stored entries match the leader's only up to the commit index. Later entries must no longer be acknowledged.
+  if (!isSuffixKept) forgetDurable(s, s.commitIndex);
+  s.commitIndex = index;
+  if (s.agreedIndex < index) s.agreedIndex = index;
+  const keptAbove = isSuffixKept ? index : Number.MAX_SAFE_INTEGER;
+  configurationsCovered(s, point, keptAbove, out);
+  versionsCovered(s, point, keptAbove, out);
+  settleUid(s);
+  answerUnknown(s, (orphan) => orphan.index <= index, out);
+}
+
+/** Installs the latest snapshot once its record is durable, unless the state machine is already past it. */
+export function maybeInstall(s: RaftState, out: Outputs): void {
+  const { snapshot } = s;
+  if (snapshot === null || s.durable.snapshotIndex !== snapshot.index || snapshot.index <= s.handedIndex) return;
+  const { index, name } = snapshot;
+  s.handedIndex = index;
+  out.push({ type: 'install', index, name }, { type: 'event', event: { type: 'snapshot', what: 'installed', index } });
+  if (s.leader !== null && s.role === 'follower' && s.durable.term === s.term) sendOffset(s, snapshot, null, out);
+}
+
+function sendOffset(s: RaftState, { index, term }: SnapshotPoint, offset: number | null, out: Outputs): void {
+  if (s.leader === null || s.role !== 'follower') return;
+  send(out, s.leader, {
+    type: 'installSnapshotResult',
+    term: s.term,
+    incarnation: s.identity.incarnation,
+    index,
+    snapshotTerm: term,
+    offset,
+    round: s.doubt === null ? s.heardRound : 0,
+  });
+}

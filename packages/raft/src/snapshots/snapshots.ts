@@ -1,0 +1,59 @@
+/**
+ * Sends a snapshot to a follower whose next entry has been compacted (Raft §7, Figure 13). `@dsys/core/snapshots`
+ * manages the chunks. This file builds the messages and resumes replication afterwards.
+ *
+ *     readSnapshot ─► snapshotRead ─► InstallSnapshot ─► … ─► InstallSnapshotResult { offset } ─► readSnapshot …
+ */
+import * as chunks from '@dsys/core/snapshots';
+import type { InstallSnapshotResult } from '../message.js';
+import { withinSizeLimits } from '../replication/entry-size-limit.js';
+import { becomeSnapshot, endSnapshot, type Progress } from '../replication/progress.js';
+import type { Outputs, RaftState } from '../state.js';
+
+/** Starts sending the latest snapshot. */
+export function startSending(s: RaftState, progress: Progress, now: number, out: Outputs): void {
+  becomeSnapshot(progress);
+  chunks.startSending(s, progress, s.snapshot, optionsOf(s), now, out);
+}
+
+/** Retries a stalled snapshot transfer. Called on each heartbeat. */
+export function retrySending(s: RaftState, progress: Progress, now: number, out: Outputs): void {
+  chunks.retrySending(s, progress, s.snapshot, optionsOf(s), now, out);
+}
+
+function optionsOf(s: RaftState): chunks.SendingOptions {
+  const { chunkBytes, electionTimeoutMs } = s.settings;
+  // Use at most half of the smallest entry size limit for the chunk, and leave the rest for the snapshot metadata.
+  return { chunkBytes: Math.ceil(withinSizeLimits(s, 2 * chunkBytes) / 2), retryMs: electionTimeoutMs.max };
+}
+
+/** Sends a chunk that has been read from the storage. */
+export function onSnapshotRead(
+  s: RaftState,
+  read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
+  now: number,
+  out: Outputs,
+): void {
+  const sent = chunks.chunkRead(s, s.progress, read, now);
+  const { offset, bytes, isLast } = read;
+  if (sent === null || bytes === null) return;
+  const { to, point: snapshot } = sent;
+  const { term, round, identity } = s;
+  const { incarnation } = identity;
+  const message = { type: 'installSnapshot', term, incarnation, snapshot, offset, bytes, isLast, round } as const;
+  out.push({ type: 'send', to, message, lane: 'bulk' });
+}
+
+/** Handles the follower's next offset. Returns whether it has the complete snapshot, so that replication can resume. */
+export function onInstallSnapshotResult(
+  s: RaftState,
+  progress: Progress,
+  { index, snapshotTerm: term, offset }: InstallSnapshotResult,
+  now: number,
+  out: Outputs,
+): boolean {
+  if (!chunks.continueSending(s, progress, { index, term, offset }, optionsOf(s), now, out)) return false;
+  out.push({ type: 'event', event: { type: 'snapshot', what: 'sent', index } });
+  endSnapshot(progress, index);
+  return true;
+}

@@ -1,0 +1,38 @@
+/** Sends the messages that must wait for a durable write: votes, vote requests and acknowledgements. */
+
+import { requestVotes } from '../election/election.js';
+import { resetElectionTimer } from '../election/follower.js';
+import { applyCommitted, maybeCommit } from '../replication/commit.js';
+import { acknowledge, matchIndexHere, send, sendVote } from '../send.js';
+import { removeOutdated } from '../snapshots/compaction.js';
+import { maybeInstall } from '../snapshots/install-snapshot.js';
+import type { Outputs, RaftState, Saved } from '../state.js';
+
+/** Sends the messages that a completed write allows. `before` is the durable state before that write. */
+export function sendAfterPersist(s: RaftState, before: Saved, now: number, out: Outputs): void {
+  const { durable } = s;
+  // A slow flush has delayed this node's vote, so give the election time to finish.
+  if (s.diskBackoffMs > 0 && s.leader === null) resetElectionTimer(s, now);
+  if (durable.snapshotIndex > before.snapshotIndex) {
+    maybeInstall(s, out);
+    removeOutdated(s, out);
+  }
+  const isVoteNew = before.term !== durable.term || before.votedFor !== durable.votedFor;
+  if (durable.term === s.term) {
+    if (isVoteNew && durable.votedFor !== null) {
+      if (durable.votedFor !== s.id) sendVote(s, durable.votedFor, out);
+      else if (s.role === 'candidate') requestVotes(s, now, out);
+    }
+    if (s.role === 'leader') maybeCommit(s, now, out);
+    else if (s.leader !== null && isNews(s)) acknowledge(s, out);
+  } else if (isVoteNew && s.diskBackoffMs > 0) sendLateVote(s, out);
+  applyCommitted(s, now, out);
+}
+
+/** Sends a vote whose term ended during a slow flush, so that the candidate backs off (see `backOffIfLate`). */
+function sendLateVote({ id, identity, durable: { term, votedFor } }: RaftState, out: Outputs): void {
+  if (votedFor !== null && votedFor !== id)
+    send(out, votedFor, { type: 'vote', term, incarnation: identity.incarnation, granted: true });
+}
+
+const isNews = (s: RaftState): boolean => s.answeredRound < s.heardRound || matchIndexHere(s) > s.toldIndex;

@@ -1,0 +1,200 @@
+/** Saved runs: JSON that reproduces a run in Node.js or a browser, without the random scheduler. */
+
+import { DecodeError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
+import type { ProtocolTypes, Violation } from '@dsys/core';
+import { checkHas } from '../checked.js';
+import type { SimulationResult, TimedAction } from '../simulation-result.js';
+import type { System } from '../system.js';
+import { parseAction } from '../world/action.js';
+import { World } from '../world/world.js';
+import { atOnce, type ReplayedIn, replaying } from './replaying.js';
+
+/** The version of the format of saved runs. */
+export const RUN_VERSION = 1;
+
+/** A saved run. */
+export interface Run {
+  readonly version: typeof RUN_VERSION;
+  /** Name of the system. */
+  readonly system: string;
+  /** The seed that produced the run, or null if the run was written manually. */
+  readonly seed: number | null;
+  readonly options: RunOptions;
+  /** The actions in chronological order, each with its time in microseconds: `[1500, "timeout n1"]`. */
+  readonly actions: readonly (readonly [at: number, action: string])[];
+  readonly violation: Violation | null;
+}
+
+/** The settings that a replay needs. */
+export interface RunOptions {
+  /** Whether flushes and state machine tasks complete immediately. */
+  readonly fused: boolean;
+  /** Clock drift (parts per million) and offset (microseconds) by node. Omitted nodes have exact clocks. */
+  readonly clocks: Readonly<Record<string, { readonly ppm: number; readonly offsetUs: number }>>;
+}
+
+/** The result of {@link replay}. */
+export interface Replayed<V extends ProtocolTypes> extends ReplayedIn<World<V>> {}
+
+/** Options of {@link replay}. */
+export interface ReplayOptions {
+  /**
+   * Whether to throw a `RangeError` if an action is not enabled, instead of skipping it.
+   *
+   * @defaultValue `false`
+   */
+  readonly strict?: boolean;
+}
+
+/**
+ * Converts a result that was simulated with `record: true` to a {@link Run}.
+ *
+ * @example
+ * ```ts
+ * import type { ProtocolTypes } from '@dsys/core';
+ * import { runOf, simulate, type System } from '@dsys/sim';
+ *
+ * declare const system: System<ProtocolTypes>;
+ * const json = JSON.stringify(runOf(system, simulate(system, { seed: 7, record: true })));
+ * ```
+ */
+export function runOf(system: { readonly name: string }, result: SimulationResult): Run {
+  checkHas('system', system, 'name');
+  checkHas('result', result, 'actions');
+  const { seed, options, actions, violation } = result;
+  return { version: RUN_VERSION, system: system.name, seed, options, actions: written(actions), violation };
+}
+
+/** The parts of a run that a replay needs. The seed matters only for `tamper` and for a service's `env.random`. */
+export type Replayable = Pick<Run, 'options' | 'actions'> & Partial<Pick<Run, 'seed'>>;
+
+export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
+
+/**
+ * Replays a saved run.
+ *
+ * @throws RangeError if an action is malformed. The message contains its index.
+ * @example
+ * ```ts
+ * import type { ProtocolTypes } from '@dsys/core';
+ * import { replay, type Run, type System } from '@dsys/sim';
+ *
+ * declare const system: System<ProtocolTypes>;
+ * declare const run: Run;
+ * console.log(replay(system, run, { strict: true }).violation);
+ * ```
+ */
+export function replay<V extends ProtocolTypes>(
+  system: System<V>,
+  run: Replayable,
+  options: ReplayOptions = {},
+): Replayed<V> {
+  const { strict = false } = resolveOptions('replay', options, REPLAY_OPTION_NAMES);
+  checkHas('run', run, 'actions');
+  const { actions, seed = null } = run;
+  const parsed = parsedActions(actions);
+  const replayed = replayActions(system, run.options, parsed, { seed });
+  if (strict) refuseSkipped(replayed, parsed);
+  return replayed;
+}
+
+/** Parses action IDs. Throws a `RangeError` with the index of a malformed one. */
+export function parsedActions(actions: Run['actions']): TimedAction[] {
+  return actions.map(([at, id], i) => {
+    try {
+      return { at, action: parseAction(id) };
+    } catch {
+      throw outOfRange(`actions[${i}]`, 'the name of an action', id);
+    }
+  });
+}
+
+/** Throws `RangeError` for the first action that was skipped. */
+export function refuseSkipped({ skipped, happened }: ReplayedIn<unknown>, actions: readonly TimedAction[]): void {
+  const [id] = skipped;
+  if (id === undefined) return;
+  const place = actions.findIndex((each) => each.action.id === id && !happened.includes(each));
+  throw outOfRange(`actions[${place}]`, 'enabled at that point of the replay', id);
+}
+
+/** Replays parsed actions. See `replaying` for `guess`. */
+export function replayActions<V extends ProtocolTypes>(
+  system: System<V>,
+  { fused, clocks }: RunOptions,
+  actions: readonly TimedAction[],
+  { guess = false, seed = null }: { readonly guess?: boolean; readonly seed?: number | null } = {},
+): Replayed<V> {
+  const world = new World(system, { network: 'bag', fused, seed: seed ?? 0 });
+  return atOnce(replaying(world, clocks, actions, guess));
+}
+
+/** Converts actions to the saved format. */
+export const written = (actions: readonly TimedAction[]): Run['actions'] =>
+  actions.map(({ at, action }) => [at, action.id] as const);
+
+/**
+ * Parses and validates a saved run.
+ *
+ * @throws DecodeError if the text is not a valid run. The error names the field.
+ * @example
+ * ```ts
+ * import { parseRun } from '@dsys/sim';
+ *
+ * declare const json: string;
+ * console.log(parseRun(json).actions.length);
+ * ```
+ */
+export function parseRun(text: string): Run {
+  let run: unknown;
+  try {
+    run = JSON.parse(text);
+  } catch {
+    throw bad('run', 'JSON', String(text).slice(0, 40));
+  }
+  const { version, system, seed, options, actions, violation } = fields('run', run);
+  if (version !== RUN_VERSION) throw bad('run.version', String(RUN_VERSION), shown(version), 'decode-unknown-version');
+  if (typeof system !== 'string') throw bad('run.system', 'a string', shown(system));
+  if (seed !== null && !isCount(seed)) throw bad('run.seed', 'a whole number or null', shown(seed));
+  const { fused, clocks } = fields('run.options', options);
+  if (typeof fused !== 'boolean') throw bad('run.options.fused', 'true or false', shown(fused));
+  for (const [id, clock] of Object.entries(fields('run.options.clocks', clocks))) {
+    const { ppm, offsetUs } = fields(`run.options.clocks.${id}`, clock);
+    if (!Number.isSafeInteger(ppm) || (ppm as number) <= -1_000_000)
+      throw bad(`run.options.clocks.${id}.ppm`, 'a whole number above -1000000', shown(ppm));
+    if (!isCount(offsetUs)) throw bad(`run.options.clocks.${id}.offsetUs`, 'a non-negative integer', shown(offsetUs));
+  }
+  if (!Array.isArray(actions)) throw bad('run.actions', 'an array', shown(actions));
+  for (const [i, each] of actions.entries()) checkAction(`run.actions[${i}]`, each);
+  if (violation !== null) {
+    const { invariant, detail } = fields('run.violation', violation);
+    if (typeof invariant !== 'string' || typeof detail !== 'string')
+      throw bad('run.violation', 'an object with the strings invariant and detail', shown(violation));
+  }
+  return run as Run;
+}
+
+function checkAction(field: string, action: unknown): void {
+  if (!Array.isArray(action) || action.length !== 2 || !isCount(action[0]) || typeof action[1] !== 'string')
+    throw bad(field, '[µs, action]', shown(action));
+  try {
+    parseAction(action[1]);
+  } catch {
+    throw bad(field, 'the name of an action', shown(action[1]));
+  }
+}
+
+function fields(field: string, value: unknown): Record<string, unknown> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw bad(field, 'an object', shown(value));
+  return value as Record<string, unknown>;
+}
+
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+
+const shown = (value: unknown): string => (JSON.stringify(value) ?? String(value)).slice(0, 60);
+
+const bad = (
+  field: string,
+  expected: string,
+  found: string,
+  code: DecodeError['code'] = 'decode-invalid-value',
+): DecodeError => new DecodeError(code, { offset: 0, field, expected, found });

@@ -1,0 +1,442 @@
+/**
+ * The seeded random scheduler. It keeps its own event queue and never enumerates enabled actions. The `World` notifies
+ * it of each sent frame, flush and state machine task, and the scheduler picks a random completion time.
+ *
+ * Each concern has its own random generator, so that adding a fault does not change the other random choices.
+ *
+ *     begin() ──► step() ──► step() ──► … false ──► end()          each step's effects must finish before the next step
+ */
+
+import { below, between, nextUint32, type Random, seededRandom, split } from '@dsys/core';
+import { FaultPlan } from '../faults/faults.js';
+import { drawProfile, type Profile } from '../faults/profile.js';
+import { acceptsClients } from '../renamed.js';
+import { Digest } from '../runs/digest.js';
+import type { RunOptions } from '../runs/run.js';
+import type { RunRequest } from '../services/run-control.js';
+import { type Settings, type SimulateOptions, withDefaults } from '../simulate-options.js';
+import type { SimulationResult, TimedAction } from '../simulation-result.js';
+import { named, type SimAction } from '../world/action.js';
+import type { Frame } from '../world/network.js';
+import type { PendingOperation } from '../world/operations.js';
+import { ClientPool } from './client-pool.js';
+import { EventQueue } from './event-queue.js';
+import { Links } from './links.js';
+import { NodeLifecycles } from './node-lifecycle.js';
+import type { PendingWork, ScheduledNode, ScheduledWorld } from './scheduled.js';
+import { Wire } from './wire.js';
+
+type Due<N> =
+  | { readonly type: 'arrive'; readonly frame: Frame; readonly copies: { left: number } }
+  | { readonly type: 'vanish'; readonly frame: Frame }
+  | { readonly type: PendingWork; readonly node: N; readonly life: number }
+  | { readonly type: 'wake'; readonly node: N; readonly at: number }
+  | { readonly type: 'ask'; readonly place: number }
+  | { readonly type: 'giveUp'; readonly place: number; readonly name: number; readonly count: number }
+  | { readonly type: 'fault' | 'repair'; readonly run: () => void };
+
+/** A random scheduler for a `World` or a `ServiceWorld`. */
+export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
+  readonly world: W;
+  readonly profile: Profile;
+  protected readonly options: Settings;
+  private readonly agenda = new EventQueue<Due<N>>();
+  private readonly digest = new Digest();
+  private readonly actions: TimedAction[] = [];
+  private readonly faults: FaultPlan<N>;
+  private readonly wire: Wire;
+  private readonly links: Links<Due<N>>;
+  private readonly clients: ClientPool;
+  private readonly diskRandom: Random;
+  private readonly applyRandom: Random;
+  private readonly clientRandom: Random;
+  private readonly garbleRandom: Random;
+  private readonly lives = new NodeLifecycles<N, Due<N>>();
+  /** Arrival time of the latest frame on each lane. Used only if delivery is ordered. */
+  private readonly lastArrivals = new Map<string, number>();
+  private clocks: RunOptions['clocks'] = {};
+  private events = 0;
+  private deliveries = 0;
+  private isPeaceful = false;
+  private recoveryEndUs = Number.POSITIVE_INFINITY;
+  private readonly maxLatencyUs: number;
+  private acknowledgedBefore = 0;
+
+  constructor(options: SimulateOptions, makeWorld: (settings: Settings) => W) {
+    this.options = withDefaults(options);
+    const { scaleUs } = this.options;
+    this.maxLatencyUs = Math.ceil(scaleUs / 50);
+    const root = seededRandom(options.seed);
+    const profile = options.profile ?? drawProfile(split(root, 'profile'), scaleUs, options.tolerated);
+    this.world = makeWorld(this.options);
+    this.profile = this.world.isOrdered ? { ...profile, repeatOneIn: 0 } : profile;
+    this.wire = new Wire(split(root, 'network'), this.profile);
+    this.links = new Links(this.profile.bandwidth);
+    this.diskRandom = split(root, 'disk');
+    this.applyRandom = split(root, 'apply');
+    this.clientRandom = split(root, 'clients');
+    this.garbleRandom = split(root, 'garble');
+    this.clients = new ClientPool({
+      clients: this.options.clients,
+      random: split(root, 'thinking'),
+      thinkUs: this.options.thinkUs,
+      recoveryThinkUs: this.options.recoveryThinkUs,
+      askIn: (inUs, place) => this.agenda.add(this.world.now + inUs, { type: 'ask', place }),
+    });
+    this.faults = new FaultPlan<N>({
+      world: this.world,
+      links: this.links,
+      profile: this.profile,
+      random: split(root, 'faults'),
+      later: (inUs, run) => this.agenda.add(this.world.now + inUs, { type: 'fault', run }),
+      repair: (inUs, run) => this.agenda.add(this.world.now + inUs, { type: 'repair', run }),
+      perform: (action) => this.perform(action),
+      goOn: (held) => this.goOn(held as readonly Due<N>[]),
+    });
+  }
+
+  /** Starts every node. The watcher must already be set. */
+  protected begin(): void {
+    const { world } = this;
+    this.faults.setClocks(split(seededRandom(this.options.seed), 'clocks'));
+    this.clocks = Object.fromEntries([...world.nodes.values()].map(({ id, ppm, offsetUs }) => [id, { ppm, offsetUs }]));
+    world.boot();
+    for (const node of world.nodes.values()) this.lookAtClock(node);
+    this.faults.begin();
+    if (world.system.workload !== undefined) this.clients.begin(this.options.scaleUs);
+  }
+
+  /**
+   * Processes the next event. Returns false after a violation, at the end of the recovery phase, or when no events
+   * remain.
+   */
+  protected step(): boolean {
+    const { world, agenda, options } = this;
+    if (world.violation() !== null || this.events >= options.maxEvents) return false;
+    const isTime = this.clients.acknowledged >= options.operations || agenda.nextAt > options.maxUs;
+    if (isTime) this.makePeace();
+    if (agenda.nextAt > this.recoveryEndUs || agenda.size === 0) return false;
+    world.advance(Math.max(world.now, agenda.nextAt));
+    this.happen(agenda.take());
+    return true;
+  }
+
+  /** Called after pending promises have settled, because nodes may have failed or set timers. */
+  protected settled(): void {
+    for (const node of this.world.nodes.values()) {
+      if (hasFailed(node) && node.diskFailed) this.faults.restartSoon(node);
+      this.lookAtClock(node);
+    }
+  }
+
+  /** Runs the liveness check and returns the result. */
+  protected end(): SimulationResult {
+    const { world } = this;
+    const isOver = this.isPeaceful && this.events < this.options.maxEvents;
+    if (world.violation() === null && isOver) world.judgePeace();
+    return this.result(world.violation() !== null ? 'violation' : isOver ? 'peace' : 'events');
+  }
+
+  /** Returns the progress of the run. */
+  protected progress(): { readonly events: number; readonly acknowledged: number; readonly virtualUs: number } {
+    return { events: this.events, acknowledged: this.clients.acknowledged, virtualUs: this.world.now };
+  }
+
+  /** Schedules a request of the simulated system. */
+  protected request(request: RunRequest): void {
+    const run = (): void => {
+      if (request.type === 'inject') this.perform(request.action);
+      else this.makePeace();
+      if (request.type === 'finish') this.recoveryEndUs = Number.NEGATIVE_INFINITY;
+    };
+    this.agenda.add(this.world.now + (request.type === 'inject' ? request.inUs : 0), { type: 'repair', run });
+  }
+
+  // ---- Watcher callbacks ----
+
+  /** As `Watcher.sent`. */
+  sent(frame: Frame): void {
+    const { wire, agenda, world, links } = this;
+    const { from, to, bytes } = frame;
+    wire.draw();
+    if (wire.copies === 0) {
+      this.faults.count('frames lost');
+      this.vanish(frame);
+      return;
+    }
+    if (links.isBusy(from, to, world.now)) this.faults.count('frames queued');
+    const delayUs = links.delayUs(from, to, bytes.length, world.now);
+    if (delayUs === null) {
+      this.faults.count('frames without room');
+      this.vanish(frame);
+      return;
+    }
+    const copies = wire.copies === 1 ? ONCE : { left: 2 };
+    const at = world.now + wire.firstUs + delayUs;
+    agenda.add(world.isOrdered ? this.inOrder(frame, at) : at, { type: 'arrive', frame, copies });
+    if (copies === ONCE) return;
+    this.faults.count('frames repeated');
+    agenda.add(world.now + wire.secondUs + delayUs, { type: 'arrive', frame, copies });
+  }
+
+  /** As `Watcher.flushing`. */
+  flushing(node: N): void {
+    const { flushUs } = this.profile;
+    const us = this.capLatency(between(this.diskRandom, flushUs[0], flushUs[1])) + this.faults.hangOf(node);
+    this.agenda.add(this.world.now + us, { type: 'flushed', node, life: this.lives.of(node) });
+  }
+
+  /** As `Watcher.applying`. */
+  applying(node: N): void {
+    const { applyUs } = this.profile;
+    const us = this.capLatency(between(this.applyRandom, applyUs[0], applyUs[1]));
+    this.agenda.add(this.world.now + us, { type: 'applied', node, life: this.lives.of(node) });
+  }
+
+  /** As `Watcher.owing`. */
+  owing(node: N): void {
+    const us = this.capLatency(between(this.diskRandom, ...this.profile.flushUs));
+    this.agenda.add(this.world.now + us, { type: 'snapshot', node, life: this.lives.of(node) });
+  }
+
+  /** As `Watcher.stepped`. */
+  stepped(node: N): void {
+    this.digest.string(node.id);
+  }
+
+  /** As `Watcher.answered`. */
+  answered(asked: PendingOperation, type: 'ok' | 'fail' | 'info'): void {
+    this.digest.string(type);
+    this.clients.heard(asked, type);
+  }
+
+  // ---- Event handlers ----
+
+  private happen(due: Due<N>): void {
+    this.events++;
+    this.digest.number(this.world.now);
+    switch (due.type) {
+      case 'arrive':
+        this.arrive(due);
+        break;
+      case 'vanish':
+        this.lose(due.frame);
+        break;
+      case 'flushed':
+      case 'applied':
+      case 'snapshot':
+        this.complete(due);
+        break;
+      case 'wake':
+        this.wake(due);
+        break;
+      case 'ask':
+        this.ask(due.place);
+        break;
+      case 'giveUp':
+        if (this.clients.givesUp(due.place, due.name, due.count)) this.ask(due.place);
+        break;
+      case 'fault':
+        if (!this.isPeaceful) due.run();
+        break;
+      case 'repair':
+        due.run();
+        break;
+    }
+  }
+
+  private arrive(due: Extract<Due<N>, { readonly type: 'arrive' }>): void {
+    const { world, links } = this;
+    const { frame, copies } = due;
+    const node = world.nodes.get(frame.to)!;
+    if (links.holds(frame.from, frame.to, due)) return;
+    if (node.state === 'paused') {
+      this.lives.park(node, due);
+      return;
+    }
+    const isLast = copies === ONCE || --copies.left === 0;
+    if (!world.canDeliver(frame)) {
+      if (isLast) this.lose(frame);
+      return;
+    }
+    if (isLast && this.isGarbled()) {
+      this.garble(frame);
+      return;
+    }
+    this.deliveries++;
+    this.digest.bytes(frame.bytes);
+    if (this.options.record) this.note(named({ type: isLast ? 'deliver' : 'repeat', frame: frame.id }));
+    // Only a `bag` network has a stored frame to remove. An `unnamed` network, used when not recording, stores none.
+    if (isLast && world.network.kind === 'bag') world.network.drop(frame.id);
+    world.deliver(frame);
+    this.lookAtClock(node);
+  }
+
+  private isGarbled(): boolean {
+    const { garbleOneIn } = this.profile;
+    return garbleOneIn > 0 && !this.isPeaceful && nextUint32(this.garbleRandom) % garbleOneIn === 0;
+  }
+
+  private garble(frame: Frame): void {
+    const variant = nextUint32(this.garbleRandom);
+    // An action refers to a frame by ID. Frames in an `unnamed` network have none, so store this frame to give it one.
+    const { id } = this.world.network.kind === 'bag' ? frame : this.world.network.keep(frame);
+    if (this.perform(named({ type: 'garble', frame: id, variant }))) this.faults.count('frames garbled');
+  }
+
+  private complete(due: Extract<Due<N>, { readonly life: number }>): void {
+    const { world } = this;
+    const { type, node, life } = due;
+    if (life !== this.lives.of(node) || node.state === 'down' || node.state === 'failed') return;
+    if (node.state === 'paused') {
+      this.lives.park(node, due);
+      return;
+    }
+    // A hung disk also delays flushes that started earlier. Snapshot tasks wait for the pending flush.
+    const waitUs = type === 'flushed' ? this.faults.hangOf(node) : node.owes(type) ? 0 : 1_000;
+    if (waitUs > 0) {
+      this.agenda.add(world.now + waitUs, due);
+      return;
+    }
+    if (this.options.record) this.note(named({ type, node: node.id }));
+    world.complete(type, node);
+    if (hasFailed(node) && node.diskFailed) this.faults.restartSoon(node);
+    else if (type === 'flushed') this.faults.flushed(node);
+    this.lookAtClock(node);
+  }
+
+  private wake({ node, at }: Extract<Due<N>, { readonly type: 'wake' }>): void {
+    if (!this.lives.wakes(node, at) || !node.isUp) return; // A paused node's timer is rescheduled on resume.
+    const deadline = node.deadline();
+    if (deadline !== null && node.nowMs(this.world.now) >= deadline) {
+      if (this.options.record) this.note(named({ type: 'timeout', node: node.id }));
+      this.world.maybeTimeout(node);
+    }
+    this.lookAtClock(node);
+  }
+
+  private ask(place: number): void {
+    const { world, clients, clientRandom: random } = this;
+    if (clients.waits(place)) return;
+    const workload = world.system.workload!;
+    const ready: N[] = [];
+    for (const node of world.nodes.values()) if (node.isReady && acceptsClients(workload, node.id)) ready.push(node);
+    if (ready.length === 0) {
+      clients.askSoon(place);
+      return;
+    }
+    const before = this.options.stay ? ready.find(({ id }) => id === clients.at(place)) : undefined;
+    const node = before ?? ready[below(random, ready.length)]!;
+    const { name, count } = clients.ask(place);
+    const op = workload.next(random, name, count, this.isPeaceful);
+    if (this.options.record) this.note(named({ type: 'ask', node: node.id, client: name, op }));
+    this.agenda.add(world.now + this.options.clientTimeoutUs, { type: 'giveUp', place, name, count });
+    world.ask(node, name, op);
+    this.lookAtClock(node);
+  }
+
+  /** Performs a fault action. Returns whether it was enabled. */
+  private perform(action: SimAction): boolean {
+    // Record the action before its effects, and remove it again if it was not enabled.
+    if (this.options.record) this.note(action);
+    const happened = this.world.tryPerform(action);
+    if (!happened) {
+      if (this.options.record) this.actions.pop();
+      return false;
+    }
+    if ('node' in action) {
+      const node = this.world.nodes.get(action.node)!;
+      if (action.type === 'crash') this.lives.ended(node);
+      if (action.type === 'crash' || action.type === 'resume' || action.type === 'wake')
+        this.goOn(this.lives.unpark(node));
+      this.lookAtClock(node);
+    }
+    return true;
+  }
+
+  private goOn(held: readonly Due<N>[]): void {
+    for (const due of held) this.agenda.add(this.world.now, due);
+  }
+
+  private makePeace(): void {
+    if (this.isPeaceful) return;
+    this.isPeaceful = true;
+    this.recoveryEndUs = this.world.now + this.options.recoveryUs;
+    this.wire.makePeace(this.maxLatencyUs);
+    this.clients.makePeace();
+    this.acknowledgedBefore = this.clients.acknowledged;
+    this.faults.makePeace();
+  }
+
+  /** Caps a latency at a small fraction of the protocol's timeouts during the recovery phase. */
+  private capLatency(us: number): number {
+    return this.isPeaceful ? Math.min(us, this.maxLatencyUs) : us;
+  }
+
+  private note(action: SimAction): void {
+    this.actions.push({ at: this.world.now, action });
+  }
+
+  /** Delays an arrival so that it does not overtake earlier frames on its lane. */
+  private inOrder({ from, to, lane }: Frame, at: number): number {
+    const name = `${from}>${to} ${lane}`;
+    const inOrder = Math.max(at, this.lastArrivals.get(name) ?? 0);
+    this.lastArrivals.set(name, inOrder);
+    return inOrder;
+  }
+
+  /**
+   * Loses a frame. For services this is a separate event, because it can resolve a promise that waits for queue
+   * capacity.
+   */
+  private vanish(frame: Frame): void {
+    if (this.world.isOrdered) this.agenda.add(this.world.now, { type: 'vanish', frame });
+    else this.lose(frame);
+  }
+
+  /** Removes a frame whose last copy was lost. */
+  private lose({ id }: Frame): void {
+    const { network } = this.world;
+    if (network.kind !== 'bag' || network.get(id) === undefined) return;
+    if (this.options.record) this.note(named({ type: 'drop', frame: id }));
+    network.drop(id);
+  }
+
+  /** Schedules a wake-up for the node's deadline, unless an earlier one exists. An early wake-up reschedules itself. */
+  private lookAtClock(node: N): void {
+    const deadline = node.isUp ? node.deadline() : null;
+    if (deadline === null || this.lives.isWokenFor(node, deadline)) return;
+    const at = Math.max(this.world.now, node.whenUs(deadline));
+    if (this.lives.plansWake(node, deadline, at)) this.agenda.add(at, { type: 'wake', node, at });
+  }
+
+  private result(end: SimulationResult['end']): SimulationResult {
+    const { world, clients } = this;
+    const acknowledgedAfterRecovery = this.isPeaceful ? clients.acknowledged - this.acknowledgedBefore : 0;
+    return {
+      seed: this.options.seed,
+      profile: this.profile,
+      violation: world.violation(),
+      end,
+      traceHash: this.digest.text(),
+      finalDigest: world.digest(),
+      events: this.events,
+      deliveries: this.deliveries,
+      virtualUs: world.now,
+      acknowledged: clients.acknowledged,
+      acknowledgedAfterRecovery,
+      acknowledgedInPeace: acknowledgedAfterRecovery,
+      asked: clients.asked,
+      faults: { ...this.faults.counts(), ...(world.tampered > 0 && { 'frames tampered with': world.tampered }) },
+      sometimes: world.sometimes(),
+      history: world.history(),
+      actions: this.actions,
+      options: { fused: false, clocks: this.clocks },
+    };
+  }
+}
+
+/** Shared by all frames that are not duplicated, to avoid an allocation. */
+const ONCE = { left: 1 };
+
+const hasFailed = ({ state }: { readonly state: string }): boolean => state === 'failed';
