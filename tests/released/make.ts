@@ -16,6 +16,7 @@ import { gzipSync } from 'node:zlib';
 import { type BuildOptions, build } from 'esbuild';
 import ts from 'typescript';
 import { extract } from '../../scripts/check/snippets/extract.js';
+import { archiveData } from './test/archive.js';
 import { listExports } from './test/list-exports.js';
 import { pack } from './test/packed.js';
 import { EXPORTS_FILE, type Release, VECTORS } from './test/releases.js';
@@ -29,7 +30,7 @@ interface Recipe {
   /** The entry point of the `node` bundle: a program of the release, or a module in `test/`. */
   readonly node?: { readonly program: string } | { readonly module: string };
   /** The program in `test/` that writes the data directories, followed by the local modules that it imports. */
-  readonly dataWriter: readonly [string, ...string[]];
+  readonly dataWriter?: readonly [string, ...string[]];
   /** Releases whose programs are not stored a second time. */
   readonly earlier: readonly Release[];
   /** Whether to also store the snippets that are only type-checked. */
@@ -40,21 +41,27 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
   '35d365c': {
     parts: ['node', 'data', 'programs', 'exports'],
     node: { program: 'examples/lin-kv/main.ts' },
-    dataWriter: ['write-data.ts'],
+    dataWriter: ['write-data.ts', 'vectors/examples/http-kv/store.ts'],
     earlier: [],
     compiledSnippets: false,
   },
   '89dfd511': {
     parts: ['node', 'clients', 'data', 'programs', 'exports'],
     node: { module: 'node-api.ts' },
-    dataWriter: ['write-data-89dfd511.ts', 'clusters-89dfd511.ts'],
+    dataWriter: ['write-data-89dfd511.ts', 'clusters-89dfd511.ts', 'vectors/89dfd511/examples/http-kv/store.ts'],
     earlier: ['35d365c'],
     compiledSnippets: true,
   },
   '0ece5630': {
     parts: ['node', 'pbft', 'data', 'programs', 'exports'],
     node: { module: 'service-api.ts' },
-    dataWriter: ['write-data-0ece5630.ts', 'clusters-0ece5630.ts', 'clusters-89dfd511.ts', 'service-api.ts'],
+    dataWriter: [
+      'write-data-0ece5630.ts',
+      'clusters-0ece5630.ts',
+      'clusters-89dfd511.ts',
+      'service-api.ts',
+      'vectors/0ece5630/examples/http-kv/store.ts',
+    ],
     earlier: ['35d365c', '89dfd511'],
     compiledSnippets: true,
   },
@@ -157,21 +164,23 @@ function entryOf(module: string): BuildOptions {
 }
 
 async function writeData(): Promise<void> {
-  const folder = cleared('data');
-  // The writer imports an example by its relative path, so its copy must be at the same depth as `test/`.
+  const dataWriter = recipe.dataWriter!;
+  // A writer finds the release's `dsys` command by a relative path, so its copy must be at the same depth as `test/`.
   mkdirSync(join(tree, 'tests/released'), { recursive: true });
   const scratch = mkdtempSync(join(tree, 'tests/released/scratch-'));
+  const folder = mkdtempSync(join(tmpdir(), 'release-data-'));
   try {
-    for (const file of recipe.dataWriter) cpSync(join(here, 'test', file), join(scratch, file));
+    for (const file of dataWriter) cpSync(join(here, 'test', file), join(scratch, file));
     const outfile = join(scratch, 'writer.mjs');
-    const entryPoints = [join(scratch, recipe.dataWriter[0])];
+    const entryPoints = [join(scratch, dataWriter[0])];
     await bundle({ entryPoints, outfile, nodePaths: [join(tree, 'examples/node_modules')] });
     const { signal } = spawnSync(process.execPath, [outfile, folder], { stdio: 'inherit' });
-    if (signal !== 'SIGKILL') throw new Error(`${recipe.dataWriter[0]} exited before it had written all data.`);
+    if (signal !== 'SIGKILL') throw new Error(`${dataWriter[0]} exited before it had written all data.`);
+    cleared('data');
+    await archiveData(release, folder);
   } finally {
-    rmSync(scratch, { recursive: true, force: true });
+    for (const each of [scratch, folder]) rmSync(each, { recursive: true, force: true });
   }
-  await pack(folder);
 }
 
 function writePrograms(): void {

@@ -2,11 +2,9 @@
  * The current code recovers all data from the directories and backups that release 89dfd511 wrote.
  * These tests deliberately use that release's names and options, including the deprecated ones.
  */
-import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createGunzip } from 'node:zlib';
 import { encodeCommand, withSessions } from '@dsys/core/sessions';
 import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
 import { CasRegister, foundLog, foundRegisters, MultiPaxosNode, PaxosNode } from '@dsys/paxos/driver';
@@ -18,6 +16,7 @@ import { type MemoryNetwork, memoryNetwork, type Transport } from '@dsys/transpo
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
+import { extractCluster, frozenBackup } from './archive.js';
 import {
   bytes,
   CLIENT_KEYS,
@@ -34,11 +33,8 @@ import {
   text,
   until,
 } from './clusters-89dfd511.js';
-import { unpack } from './packed.js';
-import { VECTORS } from './releases.js';
 import { decode, encode, Store } from './vectors/89dfd511/examples/http-kv/store.js';
 
-const DATA = join(VECTORS['89dfd511'], 'data');
 /** Long enough that no request times out on a slow machine. */
 const NO_TIMEOUT_MS = 600_000;
 const RESTORED = { cluster: 'restored', member: { id: 'r1' } };
@@ -297,17 +293,13 @@ describe('the quorum store', () => {
 });
 
 /** Starts nodes on copies of their frozen data directories. */
-function restart<Node extends Closable>(
+async function restart<Node extends Closable>(
   cluster: string,
   ids: readonly string[],
   start: (resources: Resources) => Promise<Node>,
 ): Promise<Node[]> {
-  return Promise.all(
-    ids.map(async (id) => {
-      await unpack(join(DATA, cluster, id), join(folder, id));
-      return open(id, start);
-    }),
-  );
+  await extractCluster('89dfd511', cluster, folder, ids);
+  return Promise.all(ids.map((id) => open(id, start)));
 }
 
 /** Writes a backup to a new data directory and starts a node on it. */
@@ -328,5 +320,4 @@ async function open<Node extends Closable>(id: string, start: (resources: Resour
   return node;
 }
 
-const backup = (name: string): AsyncIterable<Uint8Array> =>
-  createReadStream(join(DATA, `${name}.backup.gz`)).pipe(createGunzip());
+const backup = (name: string): AsyncIterable<Uint8Array> => frozenBackup('89dfd511', `${name}.backup`);

@@ -7,19 +7,18 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { unpack } from './packed.js';
-import { VECTORS } from './releases.js';
+import { extractCluster } from './archive.js';
 import { decode, encode, Store } from './vectors/examples/http-kv/store.js';
 
 let folder: string;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'released-data-'));
-  await unpack(join(VECTORS['35d365c'], 'data'), folder);
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 test('a compacted log recovers its snapshot and every record since the compaction', async () => {
-  const log = await openLog(join(folder, 'log'));
+  await extractCluster('35d365c', 'log', folder);
+  const log = await openLog(folder);
   const records: string[] = [];
   for await (const { position, bytes } of log.load()) records.push(`${position} ${Buffer.from(bytes)}`);
   const expected = Array.from({ length: 20 }, (_, i) => `${i + 41} record ${i + 41}`);
@@ -38,6 +37,7 @@ test('a Raft cluster restarts with its state, members and sessions', async () =>
   const stores = ['n1', 'n2', 'n3'].map((id) => ({ id, store: new Store() }));
   const nodes = await Promise.all(
     stores.map(async ({ id, store }) => {
+      await extractCluster('35d365c', id, join(folder, id));
       const storage = await openLog(join(folder, id), { create: 'never' });
       const parts = { cluster: 'released', id, transport: network.join(id), storage, commandBytes: 1000 };
       return RaftNode.restart({ ...parts, stateMachine: withSessions(store) });

@@ -1,4 +1,4 @@
-/** Binary vectors are stored with each file gzipped separately. */
+/** The bundles of releases are stored gzipped. */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -12,10 +12,8 @@ export async function unpack(folder: string, to: string): Promise<void> {
   }
 }
 
-/** Replaces each file in `folder` with its gzipped copy, and deletes lock sockets, which Git cannot store. */
+/** Replaces each file in `folder` with its gzipped copy. */
 export async function pack(folder: string): Promise<void> {
-  for (const entry of await readdir(folder, { recursive: true, withFileTypes: true }))
-    if (entry.isSocket()) await rm(join(entry.parentPath, entry.name));
   for (const file of await filesIn(folder)) {
     await writeFile(`${file}.gz`, gzipSync(await readFile(file), { level: 9 }));
     await rm(file);

@@ -1,15 +1,13 @@
 /** The fixture of tests that restart a release's clusters at their recorded addresses. */
-import { createReadStream } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createGunzip, gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
+import { extractCluster, frozenBackup, frozenFile } from './archive.js';
 import { addressesOf, type ClusterName } from './clusters-0ece5630.js';
 import { until } from './clusters-89dfd511.js';
-import { unpack } from './packed.js';
-import { type Release, VECTORS } from './releases.js';
+import type { Release } from './releases.js';
 import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 
 /** The ports are fixed, so test files take turns: each holds this port while it runs. */
@@ -17,7 +15,6 @@ const LOCK_PORT = 7600;
 
 /** Gives each test of the calling file an empty folder, and fails it if a member logs an error. */
 export function useReleasedData(release: Release) {
-  const data = join(VECTORS[release], 'data');
   const lock = createServer();
   beforeAll(async () => {
     await until(
@@ -56,18 +53,15 @@ export function useReleasedData(release: Release) {
 
   /** Returns the contents that the release read from a cluster, or at the time of a backup. */
   const recorded = async <Contents>(name: string): Promise<Contents> =>
-    JSON.parse(`${gunzipSync(await readFile(join(data, `${name}.json.gz`)))}`) as Contents;
-
-  const backup = (name: string): AsyncIterable<Uint8Array> =>
-    createReadStream(join(data, `${name}.gz`)).pipe(createGunzip());
+    JSON.parse(`${frozenFile(release, `${name}.json`)}`) as Contents;
 
   return {
-    backup,
     closedLater,
     optionsOf,
     recorded,
+    backup: (name: string): AsyncIterable<Uint8Array> => frozenBackup(release, name),
     dirOf: (id: string): string => join(folder, id),
-    unpackCluster: (name: string): Promise<void> => unpack(join(data, name), folder),
+    unpackCluster: (name: string): Promise<void> => extractCluster(release, name, folder),
     /** Returns the errors that have been logged so far, which then do not fail the test. */
     takeErrors: (): string[] => errors.splice(0),
   };

@@ -1,17 +1,14 @@
 /** `replayData` on the directories and backups of release 0ece5630. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { extractCluster, frozenFile } from './archive.js';
 import { ledgerWith, PROTOCOLS, toJson } from './clusters-0ece5630.js';
-import { unpack } from './packed.js';
-import { VECTORS } from './releases.js';
 
-const DATA = join(VECTORS['0ece5630'], 'data');
-const contentsOf = (name: string) => gunzipSync(readFileSync(join(DATA, `${name}.gz`)));
+const contentsOf = (name: string) => frozenFile('0ece5630', name);
 const recorded = (name: string) => JSON.parse(contentsOf(`${name}.json`).toString());
 const timesIn = (folder: string) =>
   readdirSync(folder, { recursive: true }).map((name) => [name, statSync(join(folder, String(name))).mtimeMs]);
@@ -21,7 +18,7 @@ async function copyOf(name: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'replay-data-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   if (name.endsWith('.backup')) writeFileSync(join(folder, 'n1'), contentsOf(name));
-  else await unpack(join(DATA, name), folder);
+  else await extractCluster('0ece5630', name, folder);
   return join(folder, 'n1');
 }
 

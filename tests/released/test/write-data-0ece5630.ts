@@ -11,7 +11,6 @@ import { PbftClient } from '@dsys/pbft/clients';
 import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { encode, Store } from '../../../examples/advanced/http-kv/store.js';
 import {
   ADDED_CLIENT_KEY,
   addressesOf,
@@ -43,6 +42,7 @@ import {
   until,
 } from './clusters-89dfd511.js';
 import { connect, openKv, openQuorum } from './service-api.js';
+import { encode, Store } from './vectors/0ece5630/examples/http-kv/store.js';
 
 const folder = process.argv[2]!;
 type Application = ReturnType<typeof ledgerWith>;

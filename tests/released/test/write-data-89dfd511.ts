@@ -12,7 +12,6 @@ import { answerClients, PbftNode } from '@dsys/pbft/driver';
 import { QuorumNode } from '@dsys/quorum/driver';
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { encode, Store } from '../../../examples/advanced/http-kv/store.js';
 import {
   bytes,
   CLIENT_KEYS,
@@ -30,6 +29,7 @@ import {
   THREE,
   until,
 } from './clusters-89dfd511.js';
+import { encode, Store } from './vectors/89dfd511/examples/http-kv/store.js';
 
 const folder = process.argv[2]!;
 /** Segments are preallocated. This size is small but fits the largest record of every protocol. */
