@@ -1342,6 +1342,9 @@ importers:
       '@dsys/check':
         specifier: workspace:^
         version: link:../../packages/check
+      '@dsys/cli':
+        specifier: workspace:^
+        version: link:../../apps/cli
       '@dsys/cms':
         specifier: workspace:^
         version: link:../../packages/cms
@@ -1402,12 +1405,18 @@ importers:
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
+      ioredis:
+        specifier: 'catalog:'
+        version: 5.11.1(supports-color@7.2.0)
       iovalkey:
         specifier: 'catalog:'
         version: 0.4.0(supports-color@7.2.0)
       pg:
         specifier: 'catalog:'
         version: 8.23.1
+      undici:
+        specifier: 'catalog:'
+        version: 7.30.5
       ws:
         specifier: 'catalog:'
         version: 8.23.0

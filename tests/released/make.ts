@@ -95,6 +95,13 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     earlier: ['35d365c', '89dfd511', '0ece5630', '64404c1f'],
     compiledSnippets: true,
   },
+  // Its data is that of `0.5.0`.
+  '94422cc9': {
+    parts: ['node', 'programs', 'exports'],
+    node: { module: 'service-api-94422cc9.ts' },
+    earlier: ['35d365c', '89dfd511', '0ece5630', '64404c1f'],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));

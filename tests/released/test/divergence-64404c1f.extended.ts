@@ -2,10 +2,10 @@
 import { newFolder } from '@dsys/machine-kit';
 import { replayData } from '@dsys/raft/service';
 import { expect, onTestFinished, test } from 'vitest';
+import { apis } from './apis-64404c1f.js';
 import { valueOfEveryType } from './clusters-0ece5630.js';
 import { until } from './clusters-89dfd511.js';
 import { freeAddresses, NO_TIMEOUT_MS, type Version } from './rolling-upgrade.js';
-import { apis } from './upgrade-tests-64404c1f.js';
 
 const definitionWith = (copies: number) => ({
   state: { things: [] as unknown[] },

@@ -12,7 +12,7 @@ beforeAll(() => {
   current = new Set(listExports(ROOT));
 });
 
-/** Only the data of 0.5.0 is frozen. */
+/** `0.5.0` has only data. Its exports are those of 94422cc9. */
 const RELEASES = Object.entries(VECTORS).filter(([release]) => release !== '0.5.0');
 
 test.each(RELEASES)('every export of %s still exists, with all its members', (_, vectors) => {

@@ -1,9 +1,9 @@
 /** A cluster of release 64404c1f whose linked records have stopped its snapshots. */
 import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
+import { apis } from './apis-64404c1f.js';
 import { until } from './clusters-89dfd511.js';
 import { freeAddresses, NO_TIMEOUT_MS, type Version } from './rolling-upgrade.js';
-import { apis } from './upgrade-tests-64404c1f.js';
 
 type Link = { next: Link | null };
 

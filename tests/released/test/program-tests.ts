@@ -3,8 +3,8 @@ import { pagesIn, ReleasedPrograms } from './released-programs.js';
 import { type Release, VECTORS } from './releases.js';
 
 export interface ProgramSuite {
-  /** Maps each example's command line to the expected end of its output. */
-  readonly examples: Readonly<Record<string, string>>;
+  /** Maps each example's command line to the expected end of its output, or to a pattern that the output matches. */
+  readonly examples: Readonly<Record<string, string | RegExp>>;
   /** The programs that the examples spawn. */
   readonly spawned?: readonly string[];
   /** Number of README and guide programs in the release's vectors. If omitted, they are not run. */
@@ -21,11 +21,12 @@ export function testPrograms(release: Release, { examples, spawned = [], pages }
       programs = new ReleasedPrograms(VECTORS[release], [...exampleFiles, ...pageFiles]);
     });
 
-    test.each(Object.entries(examples))('%s ends with "%s" and has no unknown option', async (command, ending) => {
+    test.each(Object.entries(examples))('%s prints "%s" and has no unknown option', async (command, ending) => {
       const [file, ...args] = command.split(' ');
       const { status, stdout, output, unknownOptions } = await programs.run(`examples/${file}`, ...args);
       expect(status, output).toBe(0);
-      expect(stdout.trimEnd().endsWith(ending), output).toBe(true);
+      const printed = stdout.trimEnd();
+      expect(typeof ending === 'string' ? printed.endsWith(ending) : ending.test(printed), output).toBe(true);
       expect(unknownOptions).toEqual([]);
     });
 

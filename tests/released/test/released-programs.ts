@@ -1,7 +1,7 @@
 /** Runs the unmodified programs of a release, bundled with the current packages. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Bundles } from '@dsys/machine-kit';
 import { type Ended, program } from '../../../scripts/check/program.js';
 import { brokenPromises, type Snippet } from '../../../scripts/check/snippets/extract.js';
@@ -20,6 +20,9 @@ console.warn = (...args) => {
   appendFileSync(process.env.RELEASED_WARNINGS, args.join(' ') + '\\n');
   warn(...args);
 };`;
+
+/** Examples run in a temporary directory, and look up `@dsys/cli` from there to run the `dsys` command. */
+const NODE_PATH = fileURLToPath(new URL('../node_modules', import.meta.url));
 
 /** Results that a release got wrong: a line's ending in a frozen page, and what it would say today. */
 const CORRECTIONS: Readonly<Record<string, readonly [wrong: string, right: string]>> = {
@@ -59,7 +62,7 @@ export class ReleasedPrograms {
     const warnings = join(cwd, `warnings-${this.runs++}.txt`);
     writeFileSync(warnings, '');
     const argv = ['--import', pathToFileURL(this.recorder).href, ...this.bundles.argv(file), ...args];
-    const ended = await program(process.execPath, argv, { cwd, env: { RELEASED_WARNINGS: warnings } });
+    const ended = await program(process.execPath, argv, { cwd, env: { NODE_PATH, RELEASED_WARNINGS: warnings } });
     const lines = readFileSync(warnings, 'utf8').split('\n');
     return { ...ended, unknownOptions: lines.filter((line) => /unknown option/i.test(line)) };
   }

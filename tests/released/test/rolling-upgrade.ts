@@ -1,4 +1,4 @@
-/** Moves three members between a release and the current code, under load, over TLS and on files. */
+/** Moves a cluster's members between a release and the current code, under load, over TLS and on files. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -11,7 +11,7 @@ import type * as api from './service-api.js';
 
 export type Version = 'released' | 'current';
 export const VERSIONS: readonly Version[] = ['released', 'current'];
-export type Apis = Readonly<Record<Version, typeof api>>;
+export type Apis<Api = typeof api> = Readonly<Record<Version, Api>>;
 
 /** What a member runs. */
 export interface Deployment {
@@ -21,8 +21,8 @@ export interface Deployment {
   readonly hasNewCommand?: boolean;
 }
 
-export interface Plan {
-  readonly apis: Apis;
+export interface Plan<Api = typeof api> {
+  readonly apis: Apis<Api>;
   /** The version that creates the cluster. */
   readonly createdBy: Version;
   /** The `maxFormatLevel` of the members that create it. */
@@ -54,6 +54,10 @@ interface Member {
 }
 
 interface Scenario<M> {
+  /** The members. The default is n1 to n3. */
+  readonly ids?: readonly string[];
+  /** Creates the members' directories in `folder`. By default, each gets an empty log. */
+  prepare?(folder: string): Promise<void>;
   start(deployment: Deployment, options: CommonOptions): Promise<M>;
   /** Returns a member's active format level. The quorum store has none. */
   formatLevel?(member: M): number;
@@ -71,12 +75,12 @@ interface Worker {
   ended: Promise<void>;
 }
 
-/** Returns a free loopback address for each of the three members. */
-export const freeAddresses = async (): Promise<Record<string, string>> =>
-  Object.fromEntries(await Promise.all(THREE.map(async (id) => [id, `127.0.0.1:${await freePort()}`])));
+/** Returns a free loopback address for each member. */
+export const freeAddresses = async (ids: readonly string[] = THREE): Promise<Record<string, string>> =>
+  Object.fromEntries(await Promise.all(ids.map(async (id) => [id, `127.0.0.1:${await freePort()}`])));
 
 /** Only `openLog` takes a segment size, and preallocating the default one would take most of the time. */
-export async function createLog({ apis, createdBy }: Plan, dir: string): Promise<void> {
+export async function createLog({ apis, createdBy }: Pick<Plan, 'apis' | 'createdBy'>, dir: string): Promise<void> {
   await (await apis[createdBy].openLog(dir, { segmentBytes: SEGMENT_BYTES })).close();
 }
 
@@ -84,24 +88,26 @@ export class RollingUpgrade<M extends Member> {
   /** The running members. */
   readonly members = new Map<string, M>();
   readonly addresses: Readonly<Record<string, string>>;
+  readonly folder = newScratch('released-upgrade-');
   private readonly plan: Plan;
   private readonly scenario: Scenario<M>;
-  private readonly folder = newScratch('released-upgrade-');
   private readonly workers = new Set<Worker>();
   /** Logged errors, members that stopped by themselves, and failed operations. */
   private readonly problems: unknown[] = [];
 
   /** Starts the plan's cluster. It is stopped when the test ends. */
   static async start<M extends Member>(plan: Plan, scenario: Scenario<M>): Promise<RollingUpgrade<M>> {
-    const cluster = new RollingUpgrade(plan, scenario, await freeAddresses());
+    const { ids = THREE } = scenario;
+    const cluster = new RollingUpgrade(plan, scenario, await freeAddresses(ids));
     onTestFinished(async () => {
       for (const worker of cluster.workers) worker.isStopping = true;
       await Promise.all([...cluster.members.keys()].map((id) => cluster.stopMember(id)));
       await rm(cluster.folder, { recursive: true, force: true });
     });
-    await Promise.all(THREE.map((id) => createLog(plan, join(cluster.folder, id))));
+    if (scenario.prepare) await scenario.prepare(cluster.folder);
+    else await Promise.all(ids.map((id) => createLog(plan, join(cluster.folder, id))));
     const first = { version: plan.createdBy, maxFormatLevel: plan.createdAtLevel };
-    await Promise.all(THREE.map((id) => cluster.startMember(id, first)));
+    await Promise.all(ids.map((id) => cluster.startMember(id, first)));
     return cluster;
   }
 
@@ -112,7 +118,7 @@ export class RollingUpgrade<M extends Member> {
   }
 
   /**
-   * Runs all steps. Every worker must make progress both while a member is down, when a quorum needs both others, and
+   * Runs all steps. Every worker must make progress both while a member is down, when a quorum needs all others, and
    * after its restart.
    *
    * @param afterStep - Called with the member that has restarted.

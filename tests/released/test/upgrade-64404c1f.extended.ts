@@ -1,17 +1,18 @@
 /** Rolling upgrades from release 64404c1f, and rollbacks to it, which must work below format level 5. */
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, test, vi } from 'vitest';
+import { apis } from './apis-64404c1f.js';
 import { until } from './clusters-89dfd511.js';
 import { type Deployment, freeAddresses, NO_TIMEOUT_MS, type Plan, type Version } from './rolling-upgrade.js';
 import { checkDivergence } from './upgrade-tests.js';
-import { apis, testServices } from './upgrade-tests-64404c1f.js';
+import { testServices } from './upgrade-tests-64404c1f.js';
 
 const RELEASED: Deployment = { version: 'released' };
 const LEVEL_4: Deployment = { version: 'current', maxFormatLevel: 4 };
 const LEVEL_5: Deployment = { version: 'current', hasNewCommand: true };
 
 /** n1 is rolled back after the whole cluster has been upgraded. It then keeps the others at level 4 until it returns. */
-const UPGRADE: Plan = {
+const UPGRADE: Plan<typeof apis.current> = {
   apis,
   createdBy: 'released',
   steps: [

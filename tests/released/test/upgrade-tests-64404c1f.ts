@@ -1,9 +1,8 @@
-/** Runs a plan of restarts on every service of release 64404c1f. */
+/** Runs a plan of restarts on every service that exists since release 64404c1f. */
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { PROTOCOLS } from './clusters-0ece5630.js';
 import { LISTS } from './clusters-64404c1f.js';
-import { loadBundle } from './released-bundle.js';
 import {
   createLog,
   freeAddresses,
@@ -13,13 +12,11 @@ import {
   VERSIONS,
   Writes,
 } from './rolling-upgrade.js';
-import * as current from './service-api-64404c1f.js';
+import type * as api from './service-api-64404c1f.js';
 import { checkKv, checkQuorum, checkService } from './upgrade-tests.js';
 
-export const apis = { released: await loadBundle<typeof current>('64404c1f'), current };
-
 /** Declares one test per service. */
-export function testServices(plan: Plan): void {
+export function testServices(plan: Plan<typeof api>): void {
   test.each(PROTOCOLS)('replicate() on %s loses and repeats no call, and reports no divergence', (protocol) =>
     checkService(plan, protocol),
   );
@@ -28,17 +25,20 @@ export function testServices(plan: Plan): void {
 
   test('shards apply each transaction once, on both shards', () => checkShards(plan));
 
-  // The quorum store has no format level to raise.
-  test('openQuorum() loses no write', () =>
-    checkQuorum({
-      apis: plan.apis,
-      createdBy: plan.createdBy,
-      steps: plan.steps.filter(([, { hasNewCommand }]) => !hasNewCommand).map(([id, { version }]) => [id, { version }]),
-    }));
+  test('openQuorum() loses no write', () => checkQuorum(versionChangesOf(plan)));
+}
+
+/** Keeps only the changes of a member's version, for the quorum store, which has no format level and no commands. */
+function versionChangesOf({ apis, createdBy, steps }: Plan): Plan {
+  const versionBefore = (position: number, member: string) =>
+    steps.slice(0, position).findLast(([id]) => id === member)?.[1].version ?? createdBy;
+  const changes = steps.filter(([id, { version }], position) => version !== versionBefore(position, id));
+  return { apis, createdBy, steps: changes.map(([id, { version }]) => [id, { version }]) };
 }
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */
-async function checkShards(plan: Plan): Promise<void> {
+async function checkShards(plan: Plan<typeof api>): Promise<void> {
+  const { apis } = plan;
   const shards = [await freeAddresses(), await freeAddresses()];
   const clientSecret = 'a secret that the clients of this test know too';
   const writes = new Writes();

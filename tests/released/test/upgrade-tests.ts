@@ -56,7 +56,7 @@ async function upgradeLog<M extends LogMember>(cluster: RollingUpgrade<M>, after
   }, compactLog);
 }
 
-const replicateOf = (api: Apis[Version], protocol: Protocol) =>
+export const replicateOf = (api: Apis[Version], protocol: Protocol) =>
   (protocol === 'raft' ? api.replicateOnRaft : api.replicateOnPaxos) as Replicate;
 
 interface List {

@@ -1,0 +1,26 @@
+/** A read-through cache that is sharded over Redis servers, with ioredis. */
+import { type NodeSource, openPool } from '@dsys/hashring/pool';
+import { Redis } from 'ioredis';
+
+// The pool retries and reports failures, so ioredis must neither resend commands nor hold them until it reconnects.
+const REDIS_OPTIONS = { maxRetriesPerRequest: 0, autoResendUnfulfilledCommands: false, disconnectTimeout: 0 };
+
+export function openCache(nodes: NodeSource<{ id: string; url: string }>, { failover = true } = {}) {
+  const pool = openPool({
+    nodes,
+    open: ({ url }) => new Redis(url, REDIS_OPTIONS).on('error', () => {}),
+    close: (redis) => redis.disconnect(),
+    probe: (redis) => redis.ping(),
+    failover,
+  });
+  /** Returns one version of a record. A version never changes, so no server can hold a stale copy of it. */
+  async function get(key: string, version: number, load: () => Promise<string>): Promise<string> {
+    const name = `${key}:v${version}`;
+    const cached = await pool.run(key, (redis) => redis.get(name), { idempotent: true });
+    if (cached !== null) return cached;
+    const value = await load();
+    await pool.run(key, (redis) => redis.set(name, value, 'EX', 300), { idempotent: true });
+    return value;
+  }
+  return { pool, get };
+}
