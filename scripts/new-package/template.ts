@@ -55,8 +55,8 @@ function manifest(name: string, description: string): string {
     exports: { '.': { '@dsys/source': './src/index.ts', types, default: main }, ...own },
     publishConfig: { access: 'public', provenance: true, exports: { '.': { types, default: main }, ...own } },
     scripts: {
-      build: 'tsup && tsc -p tsconfig.build.json',
-      typecheck: 'tsc -p tsconfig.json',
+      build: 'tsup && tsc -p tsconfig.build.json --customConditions null --singleThreaded',
+      typecheck: 'tsc --customConditions null --singleThreaded',
       test: 'vitest run',
     },
   });
