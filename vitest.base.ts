@@ -1,40 +1,42 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { configDefaults, defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
+import { defineConfig, type Plugin, type ViteUserConfig } from 'vitest/config';
+
+/** The tests against the latest release, which CI always runs. */
+const UPGRADES = /-94422cc9\.extended\.ts$/;
+const MUTANTS = /^test\/mutants[^/]*\.long\.ts$/;
+
+/** Whether a file has extended tests. A file of short tests in which some have the tag `extended` runs whole. */
+function isExtended(file: string): boolean {
+  if (!/\.(test|built)\.ts$/.test(file)) return file.endsWith('.extended.ts');
+  return /\btags: .*'extended'/.test(readFileSync(file, 'utf8'));
+}
 
 /** The files of each part of `npm run test:long`, which sets `DSYS_PART` from its flags. */
-const EXTENDED = 'test/**/*.extended.ts';
-const UPGRADES = 'test/*-94422cc9.extended.ts'; // The tests against the latest release.
-const MUTANTS = 'test/mutants*.long.ts';
-const LONG = 'test/**/*.long.ts';
-const PARTS: Record<string, { include: string[]; exclude: string[] }> = {
-  extended: { include: [EXTENDED], exclude: [] },
-  upgrades: { include: [UPGRADES], exclude: [] },
-  mutants: { include: [MUTANTS], exclude: [] },
-  soak: { include: [LONG], exclude: [MUTANTS] },
-  all: { include: [EXTENDED, LONG], exclude: [] },
+const PARTS: Record<string, (file: string) => boolean> = {
+  extended: isExtended,
+  upgrades: (file) => UPGRADES.test(file),
+  mutants: (file) => MUTANTS.test(file),
+  soak: (file) => file.endsWith('.long.ts') && !MUTANTS.test(file),
+  all: (file) => isExtended(file) || file.endsWith('.long.ts'),
 };
 
 /**
- * Returns the extended test files of a share such as `3/4`: the workspace's third file, its seventh and so on. Each
- * workspace starts counting at another offset, so that the shares are even. The upgrade tests are in no share, because
- * CI always runs them.
+ * Returns the workspace's files for a part. A share such as `3/4` selects the third extended file, the seventh and so
+ * on, and none of the upgrade tests. Each workspace starts counting at another offset, so that the shares are even.
  */
-function extendedShare(share: string): { include: string[]; exclude: string[] } {
-  const [part = 0, parts = 0] = share.split('/').map(Number);
-  if (!(Number.isInteger(part) && Number.isInteger(parts) && part >= 1 && part <= parts))
+function longFiles(part = 'all', share?: string): string[] {
+  const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
+    .map((name) => `test/${name.replaceAll('\\', '/')}`)
+    .filter(PARTS[part]!)
+    .sort();
+  if (part !== 'extended' || share === undefined) return files;
+  const [index = 0, count = 0] = share.split('/').map(Number);
+  if (!(Number.isInteger(index) && Number.isInteger(count) && index >= 1 && index <= count))
     throw new RangeError(`DSYS_SHARE must be such as 3/4, got ${share}`);
   const offset = createHash('sha1').update(basename(process.cwd())).digest()[0]!;
-  const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.extended.ts'))
-    .map((name) => `test/${name.replaceAll('\\', '/')}`)
-    .sort();
-  return { include: files.filter((_, i) => (i + offset) % parts === part - 1), exclude: [UPGRADES] };
-}
-
-function longFiles(part = 'all', share?: string): { include: string[]; exclude: string[] } {
-  return part === 'extended' && share !== undefined ? extendedShare(share) : PARTS[part]!;
+  return files.filter((file) => !UPGRADES.test(file)).filter((_, i) => (i + offset) % count === index - 1);
 }
 
 /**
@@ -76,15 +78,15 @@ const plainExports: Plugin = {
  *
  *     test         *.test.ts        short tests
  *     test:built   *.built.ts       short tests that need `dist`
- *     test:long    *.extended.ts    too slow for `npm test`; CI runs a share
+ *     test:long    *.extended.ts    too slow for `npm test`, as are tests with the tag `extended`; CI runs a share
  *                  *.long.ts        minutes each; CI runs a selection
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const long = process.env['DSYS_SCALE'] !== undefined;
   const built = process.env['npm_lifecycle_event'] === 'test:built';
   const results = long ? 'long' : built ? 'test-built' : 'test';
-  const short = { include: [`test/**/*.${built ? 'built' : 'test'}.ts`], exclude: [] };
-  const { include, exclude } = long ? longFiles(process.env['DSYS_PART'], process.env['DSYS_SHARE']) : short;
+  const short = [`test/**/*.${built ? 'built' : 'test'}.ts`];
+  const include = long ? longFiles(process.env['DSYS_PART'], process.env['DSYS_SHARE']) : short;
   // This only stops hung tests. No test comes near it, even on a busy machine.
   const timeoutMs = long ? 600_000 : 60_000;
   return defineConfig({
@@ -97,7 +99,8 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
     test: {
       dir: process.cwd(),
       include,
-      exclude: [...configDefaults.exclude, ...exclude],
+      tags: [{ name: 'extended', description: 'Too slow for `npm test`.' }],
+      ...(long ? {} : { tagsFilter: ['!extended'] }),
       passWithNoTests: long,
       reporters: ['default', 'json'],
       outputFile: { json: join(process.cwd(), `.results/${results}.json`) },

@@ -177,6 +177,8 @@ function totals(prefix, status, began) {
           failed.push(`${file} (could not be loaded)`);
         }
         for (const one of suite.assertionResults) {
+          // Vitest reports the extended tests in a file of short tests as skipped.
+          if (prefix === 'test' && one.tags?.includes('extended')) continue;
           const kind = one.status === 'passed' || one.status === 'failed' ? one.status : 'skipped';
           sum[kind]++;
           if (kind === 'failed') failed.push(`${file}: ${one.fullName}${causeOf(one)}`);

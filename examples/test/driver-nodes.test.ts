@@ -57,7 +57,7 @@ describe('three ping counter nodes', () => {
     expect(counted).toEqual([...counted].sort((a, b) => a - b));
   });
 
-  test('count with file storage', async () => {
+  test('count with file storage', { tags: 'extended' }, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'driver-'));
     const counted: number[] = [];
     for (let boot = 1; boot <= 2; boot++) {

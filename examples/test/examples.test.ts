@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('same-placement: placement matches libmemcached and Redis', async () => {
+test('same-placement: placement matches libmemcached and Redis', { tags: 'extended' }, async () => {
   const lines = await run('hash-ring/same-placement.ts');
   const answers = lines.filter((line) => line.includes('→'));
   expect(answers).toHaveLength(7);

@@ -6,8 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { extended, test } from '@dsys/machine-kit';
-import { afterAll, beforeEach, expect } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-built-'));
@@ -47,7 +46,7 @@ test('reads keys from a shell pipe by default', async () => {
   expect(JSON.parse(out).keys).toMatchObject({ source: 'stdin', count: 1_000 });
 });
 
-test('reads a redirected file by default, but not /dev/null or an inherited socket', async () => {
+test('reads a redirected file by default, but not /dev/null or an inherited socket', { tags: 'extended' }, async () => {
   writeFileSync(join(folder, 'keys.txt'), 'k1\nk2\n');
   expect(JSON.parse((await shell('dsys ring ownership --nodes a,b --json < keys.txt')).out).keys).toMatchObject({
     count: 2,
@@ -59,7 +58,7 @@ test('reads a redirected file by default, but not /dev/null or an inherited sock
   expect(JSON.parse(out).keys).toBeNull();
 });
 
-test('accepts process substitution for nodes and keys', async () => {
+test('accepts process substitution for nodes and keys', { tags: 'extended' }, async () => {
   const { code, out } = await shell('dsys ring ownership --nodes <(printf "a\\nb 2\\n") --keys <(seq 1 50) --json');
   expect(code).toBe(0);
   expect(JSON.parse(out)).toMatchObject({ nodes: [{ id: 'a' }, { id: 'b', weight: 2 }], keys: { count: 50 } });
@@ -74,7 +73,9 @@ test('exit codes reach the shell', async () => {
   expect(out).toBe('0\n1\n2\n3\n');
 });
 
-extended('a million keys are read in a hundred megabytes, give or take, and each is counted', async () => {
+test('a million keys are read in a hundred megabytes, give or take, and each is counted', {
+  tags: 'extended',
+}, async () => {
   // /usr/bin/time is not always installed, so the process reports its own peak memory on exit.
   const peak = join(folder, 'peak.mjs');
   writeFileSync(peak, `process.on('exit', () => process.stderr.write(String(process.resourceUsage().maxRSS)));`);
@@ -87,19 +88,19 @@ extended('a million keys are read in a hundred megabytes, give or take, and each
   expect(Number(err)).toBeLessThan(160_000);
 });
 
-extended('a million answers go through a pipe whole', async () => {
+test('a million answers go through a pipe whole', { tags: 'extended' }, async () => {
   const { code, out } = await shell('seq 1 1000000 | dsys ring explain --nodes a,b,c --next 0 | tail -1');
   expect(code).toBe(0);
   expect(out).toMatch(/^1000000\t[abc]\n$/);
 });
 
-test('stops without an error when the output pipe is closed', async () => {
+test('stops without an error when the output pipe is closed', { tags: 'extended' }, async () => {
   const { code, out, err } = await shell('(yes || true) | dsys ring explain --nodes a,b --next 0 | head -2');
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/^y\t[ab]\ny\t[ab]\n$/);
 });
 
-test('reports a full disk and exits with 3', async ({ skip }) => {
+test('reports a full disk and exits with 3', { tags: 'extended' }, async ({ skip }) => {
   skip(process.platform !== 'linux', 'needs /dev/full');
   const { code, err } = await shell('seq 1 100000 | dsys ring explain --nodes a,b > /dev/full');
   expect(code).toBe(3);
@@ -123,7 +124,7 @@ test.each([
   expect(err).toBe('dsys: the command was interrupted, and its output is not complete\n');
 });
 
-test('prints a note while waiting for keys on stdin', async () => {
+test('prints a note while waiting for keys on stdin', { tags: 'extended' }, async () => {
   const child = dsys('ring', 'ownership', '--nodes', 'a,b', '--keys', '-');
   const end = ended(child);
   await once(child.stderr, 'data');

@@ -36,7 +36,7 @@ async function occupied() {
   return portOf(server);
 }
 
-test('every command has examples and --json', async () => {
+test('every command has examples and --json', { tags: 'extended' }, async () => {
   const names = [...(await dsys('kv --help')).out.matchAll(/^ {2}(\w+) \[options\]/gm)].map(([, name]) => name);
   expect(names.join(' ')).toBe(
     'dev serve get put del watch jobs locks leases services status members add promote remove backup restore export',
@@ -45,7 +45,7 @@ test('every command has examples and --json', async () => {
 });
 
 describe('keys', () => {
-  test('put, get and del work on one key and on a prefix', async () => {
+  test('put, get and del work on one key and on a prefix', { tags: 'extended' }, async () => {
     const { kv } = await endpoint();
     expect(await kv('put a/1 one')).toEqual({ code: 0, out: 'written at revision 2\n', err: '' });
     await kv('put a/2 --value-file -', { stdin: 'two\nlines' });
@@ -147,7 +147,9 @@ describe('status', () => {
     expect(mayDial(advertised, listed)).toBe(isUsed);
   });
 
-  test('exits with 1 for an endpoint that is down, and for endpoints of two clusters', async () => {
+  test('exits with 1 for an endpoint that is down, and for endpoints of two clusters', {
+    tags: 'extended',
+  }, async () => {
     const [one, other, down] = [await endpoint(), await endpoint(), `127.0.0.1:${await occupied()}`];
     const mixed = await one.kv(`status --endpoints ${one.url},${other.url}`);
     expect(mixed).toMatchObject({ code: 1, out: expect.stringContaining('it belongs to another cluster') });
@@ -171,7 +173,9 @@ test('members lists an invitation until it is removed', async () => {
   expect(JSON.parse((await kv('members --json')).out)).toMatchObject({ kind: 'dsys-kv-member', name: 'local' });
 });
 
-test('backup never overwrites a file, and restore names what is wrong and leaves nothing behind', async () => {
+test('backup never overwrites a file, and restore names what is wrong and leaves nothing behind', {
+  tags: 'extended',
+}, async () => {
   const { kv } = await endpoint();
   const [backup, dir] = [newPath(), newPath()];
   await kv('put k v');
@@ -195,7 +199,7 @@ test('backup never overwrites a file, and restore names what is wrong and leaves
   );
 });
 
-test('export writes a snapshot in etcd’s format, which restore accepts', async () => {
+test('export writes a snapshot in etcd’s format, which restore accepts', { tags: 'extended' }, async () => {
   const { kv } = await endpoint();
   const [backup, snapshot] = [newPath(), newPath()];
   await kv('put k v');
@@ -259,13 +263,17 @@ describe('serve', () => {
     expect(await serve(flags)).toMatchObject({ code, out: '', err: expect.stringContaining(cause) });
   });
 
-  test.each([1, FORMAT_LEVEL])('--max-format-level %i limits the level, as the admin API reports', async (max) => {
-    const admin = `127.0.0.1:${await freePort()}`;
-    const flags = `--members n1=PEER --create if-all-empty --election-timeout-ms 50 --admin ${admin} --json`;
-    await running((given) => serve(`${flags} --max-format-level ${max}`, given)).printed('dsys-kv-serving');
-    const status = async () => (await fetch(`http://${admin}/status`)).json();
-    await expect.poll(status, { timeout: 60_000 }).toMatchObject({ service: { formatLevel: { active: max, max } } });
-  });
+  test.each([1, FORMAT_LEVEL])(
+    '--max-format-level %i limits the level, as the admin API reports',
+    { tags: 'extended' },
+    async (max) => {
+      const admin = `127.0.0.1:${await freePort()}`;
+      const flags = `--members n1=PEER --create if-all-empty --election-timeout-ms 50 --admin ${admin} --json`;
+      await running((given) => serve(`${flags} --max-format-level ${max}`, given)).printed('dsys-kv-serving');
+      const status = async () => (await fetch(`http://${admin}/status`)).json();
+      await expect.poll(status, { timeout: 60_000 }).toMatchObject({ service: { formatLevel: { active: max, max } } });
+    },
+  );
 
   test.each(['CLIENT_CERT_AUTH', 'TRUSTED_CA_FILE', 'PEER_CLIENT_CERT_AUTH', 'CLIENT_CRL_FILE', 'CONFIG_FILE'])(
     'ETCD_%s prevents a start without that protection',
@@ -275,7 +283,7 @@ describe('serve', () => {
     },
   );
 
-  test('etcd’s flags start a member, and its variables only cause warnings', async () => {
+  test('etcd’s flags start a member, and its variables only cause warnings', { tags: 'extended' }, async () => {
     const [peer, url] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
     const call = [
       `kv serve --name=e1 --data-dir ${newPath()} --initial-cluster e1=${peer} --initial-cluster-token moved`,
@@ -292,7 +300,7 @@ describe('serve', () => {
     expect((await member.stop()).err).toMatch(/--snapshot-count is ignored.*ETCD_NAME is ignored: use --id/s);
   });
 
-  test('DSYS_METRICS_TOKEN allows metrics, but no backup', async () => {
+  test('DSYS_METRICS_TOKEN allows metrics, but no backup', { tags: 'extended' }, async () => {
     const admin = `127.0.0.1:${await freePort()}`;
     const env = { DSYS_ADMIN_TOKEN: 'token-of-the-admin', DSYS_METRICS_TOKEN: 'token-of-the-scraper' };
     const flags = `--members n1=PEER --create if-all-empty --election-timeout-ms 50 --admin ${admin}`;
@@ -308,13 +316,15 @@ describe('serve', () => {
     expect(err).toContain('the secret must be 32 or more random characters');
   });
 
-  test('a client port that is in use is reported', async () => {
+  test('a client port that is in use is reported', { tags: 'extended' }, async () => {
     const ended = await serve(`--members n1=PEER --create if-all-empty --listen 127.0.0.1:${await occupied()}`);
     expect(ended).toMatchObject({ code: 3, err: expect.stringContaining('in use') });
   });
 });
 
-test('dev replaces a port that is in use, prints commands that work, and deletes its data on Ctrl-C', async () => {
+test('dev replaces a port that is in use, prints commands that work, and deletes its data on Ctrl-C', {
+  tags: 'extended',
+}, async () => {
   const port = await occupied();
   const before = new Set(readdirSync(join(folder, '..')));
   const dev = running((given) => dsys(`kv dev --port ${port}`, given));
@@ -369,7 +379,7 @@ test('locks shows holders, waiters and free semaphores', async () => {
   await Promise.all([lock.release(), permit.release()]);
 });
 
-test('leases shows times and keys, with control characters escaped', async () => {
+test('leases shows times and keys, with control characters escaped', { tags: 'extended' }, async () => {
   const { kv, member } = await endpoint();
   expect((await kv('leases')).err).toContain('there are no leases');
   const lease = await member.lease({ ttlSeconds: 600 });

@@ -112,7 +112,7 @@ test('inspect: the promise and the vote of an acceptor that knows no decision', 
   expect(out).toMatch(/vote +none\n/);
 });
 
-test('inspect: a node of a log', async () => {
+test('inspect: a node of a log', { tags: 'extended' }, async () => {
   const storage = await openLog(diskOf('log'), { segmentBytes: 1 << 20, idleMs: 0 });
   const stateMachine = {
     apply: (entries: readonly unknown[]) => entries.map(() => Buffer.alloc(0)),
@@ -136,7 +136,7 @@ test('inspect: a node of a log', async () => {
 });
 
 describe('folders of other protocols', () => {
-  test('dsys paxos identifies a Raft folder, and vice versa', async () => {
+  test('dsys paxos identifies a Raft folder, and vice versa', { tags: 'extended' }, async () => {
     const nodes = new Nodes();
     try {
       await nodes.start('bootstrap', 'n1');

@@ -50,7 +50,9 @@ describe('dsys pbft keys', () => {
   });
 });
 
-test('dsys pbft status and inspect show a replica that runs, and its folder once it is stopped', async () => {
+test('dsys pbft status and inspect show a replica that runs, and its folder once it is stopped', {
+  tags: 'extended',
+}, async () => {
   const keys = [1, 2, 3, 4].map((fill) => SigningKey.from(new Uint8Array(32).fill(fill)));
   const replicas = keys.map(({ publicKey }, i) => ({ id: `n${i + 1}`, publicKey: `${publicKey}` }));
   const folder = join(scratch(), 'n1');

@@ -46,7 +46,7 @@ test.each(['transfer n2', 'add n2=n2:7000', 'backup never.backup'])(
   },
 );
 
-test('a slow backup prints a note, and fails when the node goes down', async () => {
+test('a slow backup prints a note, and fails when the node goes down', { tags: 'extended' }, async () => {
   // It keeps taking the snapshot, and accepts no further connections.
   const url = await nodeThat(() => void servers[0]!.close());
   const { code, err } = await dsys(`raft backup never.backup --url ${url}`);
@@ -58,7 +58,7 @@ test('a slow backup prints a note, and fails when the node goes down', async () 
   ]);
 });
 
-test('a backup waits beyond --timeout while the snapshot grows, and shows its size', async () => {
+test('a backup waits beyond --timeout while the snapshot grows, and shows its size', { tags: 'extended' }, async () => {
   const bytes = new Uint8Array(await (await fetch(`${nodes.urls}/backup`)).arrayBuffer());
   let finish = (): unknown => undefined;
   let requests = 0;
@@ -75,7 +75,7 @@ test('a backup waits beyond --timeout while the snapshot grows, and shows its si
   expect([code, err]).toEqual([0, expect.stringMatching(/(?:of the snapshot written.*){3}/s)]);
 });
 
-test('a backup fails after --timeout if the snapshot does not grow', async () => {
+test('a backup fails after --timeout if the snapshot does not grow', { tags: 'extended' }, async () => {
   const url = await nodeThat(
     () => undefined,
     () => ({ snapshotWrittenBytes: 7 }),
@@ -91,7 +91,10 @@ test('a backup fails after --timeout if the download stops, and leaves no file',
   expect(readdirSync(nodes.folder).join()).not.toContain('stuck');
 });
 
-test('a backup waits for a node that does not respond for more than 5 s', { timeout: 60_000 }, async () => {
+test('a backup waits for a node that does not respond for more than 5 s', {
+  tags: 'extended',
+  timeout: 60_000,
+}, async () => {
   const bytes = new Uint8Array(await (await fetch(`${nodes.urls}/backup`)).arrayBuffer());
   const url = await nodeThat((_, response) => {
     servers[0]!.removeAllListeners('request');

@@ -27,7 +27,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     for (const id of ['n2', 'n3']) await nodes.start('join', id);
   });
 
-  test('add: a joining node catches up, then votes', async () => {
+  test('add: a joining node catches up, then votes', { tags: 'extended' }, async () => {
     const { code, out, err } = await raft('add n2=n2:7000 n3=n3:7000');
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('now       n1\n');
@@ -157,7 +157,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     });
   });
 
-  test('restore: creates a single-node cluster that others can join', async () => {
+  test('restore: creates a single-node cluster that others can join', { tags: 'extended' }, async () => {
     const [file, folder] = [join(nodes.folder, 'first.backup'), join(nodes.folder, 'restored')];
     const call = `restore ${file} ${folder} --id r1 --address r1:7000 --cluster`;
     expect(await raft(`${call} words`)).toMatchObject({ code: 2, err: expect.stringContaining('words') });
@@ -178,7 +178,9 @@ describe.sequential('one cluster, from one node to three and on', () => {
     expect(readdirSync(nodes.folder).filter((name) => name.startsWith('.'))).toEqual([]);
   });
 
-  test('recover-from-survivor: shows what may be lost, prompts, and does not modify the survivor', async () => {
+  test('recover-from-survivor: shows what may be lost, prompts, and does not modify the survivor', {
+    tags: 'extended',
+  }, async () => {
     await nodes.stop('n2');
     await nodes.stop('n3');
     const survivor = nodes.diskOf('n2');
@@ -215,7 +217,7 @@ describe('errors', () => {
     expect(await dsys(`raft ${call}`)).toMatchObject({ code, err: expect.stringContaining(says) });
   });
 
-  test('a corrupted disk exits with 1, and needs --accept-damage as a survivor', async () => {
+  test('a corrupted disk exits with 1, and needs --accept-damage as a survivor', { tags: 'extended' }, async () => {
     const own = new Nodes();
     try {
       await own.start('bootstrap', 'n1');
@@ -235,7 +237,7 @@ describe('errors', () => {
     }
   });
 
-  test('rejects a log that Raft did not write', async () => {
+  test('rejects a log that Raft did not write', { tags: 'extended' }, async () => {
     const folder = join(nodes.folder, 'other');
     mkdirSync(folder);
     const { openLog } = await import('@dsys/wal/file');

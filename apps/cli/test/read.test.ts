@@ -88,7 +88,7 @@ test('rejects a truncated gzip file', async () => {
   expect(err).toMatch(/cut\.gz can't be unpacked: .*\n {6}The file was cut short/);
 });
 
-test('limits the decompressed size', async () => {
+test('limits the decompressed size', { tags: 'extended' }, async () => {
   const bomb = file('bomb.gz', gzipSync(Buffer.alloc(65 * 2 ** 20, 0x61)));
   expect(await dsys(['ring', 'ownership', '--nodes', bomb])).toMatchObject({
     code: 3,

@@ -1,5 +1,4 @@
-import { extended, test } from '@dsys/machine-kit';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { add } from '../demos/caspaxos/goals.js';
 import { casPaxosScene as scene } from '../demos/caspaxos/scene.js';
 import { forgets } from '../demos/paxos/system.js';
@@ -73,4 +72,4 @@ test('nodes that lose their votes lose an increment, and the page reports it', (
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-extended('so it is with many seeds', () => holdAtRandom(scene, 60));
+test('so it is with many seeds', { tags: 'extended' }, () => holdAtRandom(scene, 60));

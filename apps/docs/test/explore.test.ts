@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PALETTE } from '@dsys/drawing';
-import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { twoPhaseScene } from '../demos/explore/scene.js';
 import { Search } from '../demos/explore/search.js';
 import { emptyHistory, record } from '../demos/kit/history.js';
@@ -13,7 +12,7 @@ import { choices, demoOf } from '../demos/player/scene.js';
 const demo = demoOf(twoPhaseScene);
 
 describe('explore', () => {
-  extended('finds the shortest way to the fault, which the player can go', () => {
+  test('finds the shortest way to the fault, which the player can go', { tags: 'extended' }, () => {
     const { violation, levels, isDone } = new Search({ variant: 'forgetful', actions: [] }).run(50_000);
     expect(isDone).toBe(true);
     expect(violation).toMatchObject({

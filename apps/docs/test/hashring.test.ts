@@ -209,7 +209,9 @@ describe('the picture', () => {
     }
   });
 
-  test('the nearest point is another node for some keys: the “closest node” of textbooks is not this rule', () => {
+  test('the nearest point is another node for some keys: the “closest node” of textbooks is not this rule', {
+    tags: 'extended',
+  }, () => {
     const state = start(DEFAULTS);
     const differ = measure.keySet.keys.filter(
       (key) => nearestRingOf(state).owner(key).id !== ringOf(state).owner(key).id,

@@ -32,7 +32,7 @@ describe('the sketches', () => {
     }
   });
 
-  test('a union’s estimate is never lower than either day’s', () => {
+  test('a union’s estimate is never lower than either day’s', { tags: 'extended' }, () => {
     let smaller = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const { state } = play({ type: 'seed', seed }, add('a', 1_000), add('b', 10));

@@ -40,7 +40,7 @@ test('a holder that is paused past its lease has its next write rejected', async
   expect(writes.map(({ outcome }) => outcome)).toEqual(['accepted', 'accepted', 'rejected']);
 });
 
-test('a resource that does not check tokens accepts the stale write', async () => {
+test('a resource that does not check tokens accepts the stale write', { tags: 'extended' }, async () => {
   const cluster = await guided(false);
   expect(cluster.events.filter(isStale)).toMatchObject([{ id: 'n2', token: 2, highest: 3, isAccepted: true }]);
   expect(captionOf(cluster.events)).toBe('Without the check, the stale write of n2 overwrites newer data.');

@@ -1,6 +1,5 @@
-import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.js';
 import { slotTable } from '../demos/multi-paxos/slots.js';
 import { forgets } from '../demos/paxos/system.js';
@@ -79,4 +78,4 @@ test('nodes that lose their votes violate the invariant, and the page reports it
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-extended('so it is with many seeds', () => holdAtRandom(scene, 60));
+test('so it is with many seeds', { tags: 'extended' }, () => holdAtRandom(scene, 60));

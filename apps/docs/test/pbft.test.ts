@@ -105,7 +105,9 @@ function wander(scene: Scene, seed: number, isSplit: boolean): State {
   return state;
 }
 
-test('one traitor: however messages are delivered, no two honest ledgers differ, and in the end all have sold the house', () => {
+test('one traitor: however messages are delivered, no two honest ledgers differ, and in the end all have sold the house', {
+  tags: 'extended',
+}, () => {
   for (const seed of [1, 2, 3, 4]) {
     const state = wander('one', seed, seed % 2 === 0);
     expect(differenceIn(state), `seed ${seed}`).toBeNull();

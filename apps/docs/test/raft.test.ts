@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { pick, seededRandom } from '@dsys/core';
-import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { emptyHistory, line, record } from '../demos/kit/history.js';
 import { digestOf, Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';
@@ -122,7 +121,9 @@ describe('Raft in the player', () => {
     expect(run.sayAt(history)).toContain('n1 truncates its entries from 2 on');
   });
 
-  test('every goal has a solution that reaches it, which the page lays out as it is played here', () => {
+  test('every goal has a solution that reaches it, which the page lays out as it is played here', {
+    tags: 'extended',
+  }, () => {
     for (const { id, solution } of demo.goals) {
       const { options, actions } = solution!();
       const { goals, stage } = play(actions, demo.readOptions(options));
@@ -185,7 +186,9 @@ describe('Raft in the player', () => {
     expect(played(diskLost).stage.world.violation()).toMatchObject({ invariant: 'Election Safety' });
   });
 
-  extended('a person who chooses at random breaks no right variant, whatever is lost, repeated or crashed', () => {
+  test('a person who chooses at random breaks no right variant, whatever is lost, repeated or crashed', {
+    tags: 'extended',
+  }, () => {
     let leaders = 0;
     for (const variant of ['three', 'five', 'pre-vote', 'releases'])
       for (let seed = 1; seed <= 8; seed++) {
@@ -202,7 +205,7 @@ describe('Raft in the player', () => {
     expect(leaders).toBeGreaterThan(5);
   });
 
-  test('nor does one who changes members, hands over and damages a disk at a time', () => {
+  test('nor does one who changes members, hands over and damages a disk at a time', { tags: 'extended' }, () => {
     const seen = { joint: 0, repaired: 0 };
     for (let seed = 1; seed <= 5; seed++) {
       const random = seededRandom(seed);

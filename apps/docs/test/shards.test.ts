@@ -13,7 +13,9 @@ async function record(stop: Stop) {
   return { frames, last, labels: rowsOf(last).map(({ label }) => label) };
 }
 
-test('if the caller stops before the commit, the lock stays until the deadline and no money moves', async () => {
+test('if the caller stops before the commit, the lock stays until the deadline and no money moves', {
+  tags: 'extended',
+}, async () => {
   const { frames, last, labels } = await record('before commit');
   expect(frames.findLast(({ isLocked }) => isLocked)!.nowMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
   expect(last).toMatchObject({ ada: 100, bob: 0, isLocked: false, decision: 'none' });

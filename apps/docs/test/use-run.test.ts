@@ -1,5 +1,4 @@
-import { extended, test } from '@dsys/machine-kit';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { createSSRApp, shallowRef } from 'vue';
 import { renderToString } from 'vue/server-renderer';
 import { type CheckRun, checkDemo } from '../demos/check/demo.js';
@@ -26,7 +25,9 @@ const reread = <O, A, S>(demo: Demo<O, A, S>, { history, options }: RunInPage<O,
     demo,
   );
 
-extended('user blobs are stored in the link, and a blob that does not fit is not opened', async () => {
+test('user blobs are stored in the link, and a blob that does not fit is not opened', {
+  tags: 'extended',
+}, async () => {
   const run: ExplainRun = await runOf(explainDemo);
   const { data } = SAMPLES.find(({ id }) => id === 'redis-dense')!;
   for (let i = 0; run.complaint.value === ''; i++) run.act({ type: 'drop', name: `visitors ${i}`, data });

@@ -72,7 +72,7 @@ test('once the words are shared, add takes effect immediately', () => {
 
 const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, i) => `key:${i}`);
 
-test('interleaved filters and mixed key types produce the same bits', () => {
+test('interleaved filters and mixed key types produce the same bits', { tags: 'extended' }, () => {
   const key = fc.oneof(
     fc.nat(300).map((i) => `key:${i}`),
     fc.string({ unit: 'binary', maxLength: 12 }),

@@ -39,7 +39,7 @@ async function thereAndBack<P>(kind: string, parts: P, memory: ArrayBufferLike[]
   return answer;
 }
 
-test('a Bloom filter', async () => {
+test('a Bloom filter', { tags: 'extended' }, async () => {
   const filter = BloomFilter.forItems({ expected: 100, falsePositiveRate: 0.01 });
   filter.add('here');
   const back = new BloomFilter(await thereAndBack('BloomFilter', filter.toParts(), [filter.words.buffer]));

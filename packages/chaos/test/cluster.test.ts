@@ -43,7 +43,9 @@ describe('processes', () => {
     await expect(system.start('a')).rejects.toMatchObject({ code: 'closed' });
   });
 
-  test('stop returns the exit code of a node that handles SIGTERM, and kills one that ignores it', async () => {
+  test('stop returns the exit code of a node that handles SIGTERM, and kills one that ignores it', {
+    tags: 'extended',
+  }, async () => {
     const system = await start({
       a: shell('trap "exit 7" TERM; sleep 600 & echo pid $!; echo ready; wait'),
       b: shell('trap "" TERM; echo ready; exec sleep 600'),
@@ -190,7 +192,9 @@ describe('network', () => {
     expect(() => system.partition('a')).toThrow('a is connected to b on the proxy port for client');
   });
 
-  test('outside Linux, signals and the links of a single node work, and other faults fail at once', async () => {
+  test('outside Linux, signals and the links of a single node work, and other faults fail at once', {
+    tags: 'extended',
+  }, async () => {
     const [one, two] = [await start({ a: relay }), await start({ a: idle, b: idle })];
     pretendPlatform('darwin');
     expect(() => two.partition('a')).toThrow('needs Linux');

@@ -105,7 +105,7 @@ test.runIf(isLinux)('a caller that closes before it is identified does not cross
   await until('the held bytes', () => heard.n2 === 'late');
 });
 
-test('a cut applies backpressure to 32 MB, and all of it arrives after healing', async () => {
+test('a cut applies backpressure to 32 MB, and all of it arrives after healing', { tags: 'extended' }, async () => {
   proxy.change('n1', 'n2', { cut: 'hold' });
   dialler.write(Buffer.alloc(32e6, 'x'));
   dialled.write('1');

@@ -90,12 +90,16 @@ test.each([
   ['register', 'not-linearizable', register],
   ['list-append', 'incompatible-order', lists],
   ['lock', 'two-holders', lock],
-])('the %s workload accepts one store, and reports %s for a split brain', async (_, name, workload) => {
-  expect((await run(workload(false))).summary).toMatch(/^ok: found no anomaly/);
-  const { verdict, anomalies } = await run(workload(true));
-  expect(verdict).toBe('illegal');
-  expect(anomalies.map((anomaly) => anomaly.name)).toContain(name);
-});
+])(
+  'the %s workload accepts one store, and reports %s for a split brain',
+  { tags: 'extended' },
+  async (_, name, workload) => {
+    expect((await run(workload(false))).summary).toMatch(/^ok: found no anomaly/);
+    const { verdict, anomalies } = await run(workload(true));
+    expect(verdict).toBe('illegal');
+    expect(anomalies.map((anomaly) => anomaly.name)).toContain(name);
+  },
+);
 
 test.each([
   ['nothing responds', setWorkload({ add: hang, read: hang }), 'The initial state could not be read'],
@@ -157,7 +161,7 @@ test("an acquisition that overlaps the same client's late release does not count
   expect(released).toEqual(['late', 'next']);
 });
 
-test('the bodies of the responses to one idempotency key must be equal', async () => {
+test('the bodies of the responses to one idempotency key must be equal', { tags: 'extended' }, async () => {
   const payment = (bodyOf: (key: number) => number, paid = new Set<number>()) =>
     idempotencyWorkload({ send: (key) => paid.add(key) && Response.json(bodyOf(key)), read: () => paid });
   let calls = 0;
@@ -165,7 +169,7 @@ test('the bodies of the responses to one idempotency key must be equal', async (
   expect((await run(payment(() => ++calls))).summary).toMatch(/^illegal: found inconsistent-response/);
 });
 
-test('data from an earlier run is an error, not an anomaly', async () => {
+test('data from an earlier run is an error, not an anomaly', { tags: 'extended' }, async () => {
   for (const workload of [set(), register(false), lists(false)]) {
     await run(workload);
     await expect(run(workload)).rejects.toMatchObject({ code: 'not-empty' });
@@ -188,7 +192,7 @@ const scheduleOf = async (options: Parameters<typeof randomFaults>[0], on: Clust
   return faults.map(({ type, target }) => `${type} ${target}`);
 };
 
-test('with a count, a seed gives the schedule that it gave in 0.4.0', async () => {
+test('with a count, a seed gives the schedule that it gave in 0.4.0', { tags: 'extended' }, async () => {
   expect(await scheduleOf({ count: 7 })).toEqual([
     'delay b → a by 99 ms',
     'kill a',
@@ -200,7 +204,9 @@ test('with a count, a seed gives the schedule that it gave in 0.4.0', async () =
   ]);
 });
 
-test('by default, each node is killed, paused and partitioned, from its clients if it has no peers', async () => {
+test('by default, each node is killed, paused and partitioned, from its clients if it has no peers', {
+  tags: 'extended',
+}, async () => {
   const schedule = await scheduleOf({});
   for (const id of system.ids)
     expect(schedule).toEqual(expect.arrayContaining([`kill ${id}`, `pause ${id}`, `partition ${id} ↔ client`]));
@@ -258,7 +264,9 @@ test('a write that only one client lacks is lost', async () => {
   expect((await run(workload)).summary).toMatch(/^illegal.*through client 3 lacks 1 of/s);
 });
 
-test('a write that appears during a later final read, or during the settle hook, is not lost', async () => {
+test('a write that appears during a later final read, or during the settle hook, is not lost', {
+  tags: 'extended',
+}, async () => {
   let reads = 0;
   const delayed = (items: number[] = []) =>
     setWorkload({ add: (item) => items.push(item), read: () => (++reads > 6 ? items : []) });
@@ -267,7 +275,7 @@ test('a write that appears during a later final read, or during the settle hook,
   expect((await run(delayed(), { settle: () => (reads = 6) })).verdict).toBe('ok');
 });
 
-test('a queue is read once it has drained, and one that does not drain is unknown', async () => {
+test('a queue is read once it has drained, and one that does not drain is unknown', { tags: 'extended' }, async () => {
   const queue = (batch: number, drainTimeoutMs: number): Workload => {
     const [jobs, done]: [number[], number[]] = [[], []];
     const pending = (): number => {
@@ -285,14 +293,16 @@ test.each([
   ['a response with broken JSON', new Response('"1'), /^illegal: found corrupt-value/],
   ['an error response', new Response('busy', { status: 503 }), /^ok/],
   ['the body of an error response', { statusCode: 500 }, /^ok/],
-])('a read that returns %s gets the right verdict', async (_, value, expected) => {
+])('a read that returns %s gets the right verdict', { tags: 'extended' }, async (_, value, expected) => {
   const store = new Map<string, number>();
   let reads = 0;
   const read = (key: string) => (++reads === 10 ? value : store.get(key));
   expect((await run(registerWorkload({ read, write: (key, next) => store.set(key, next) }))).summary).toMatch(expected);
 });
 
-test('a lock is held across a restart, and does not block a schedule that waits for progress during a fault', async () => {
+test('a lock is held across a restart, and does not block a schedule that waits for progress during a fault', {
+  tags: 'extended',
+}, async () => {
   let isTaken = false;
   const workload = lockWorkload({
     async acquire() {
@@ -317,7 +327,9 @@ test('a lock is held across a restart, and does not block a schedule that waits 
   expect(history[anomalies[0]!.invocations[0]!]!.time).toBeLessThan(impacts[1]!.time);
 });
 
-test('a long run reports progress, and an abort ends it and its faults, and leaves its seed and logs', async () => {
+test('a long run reports progress, and an abort ends it and its faults, and leaves its seed and logs', {
+  tags: 'extended',
+}, async () => {
   const lines: string[] = [];
   const stop = new AbortController();
   const running = run(setWorkload({ add: hang, read: () => [] }), {

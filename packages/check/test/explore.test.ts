@@ -60,7 +60,7 @@ describe('exploration', () => {
     expect(graph!.states).toEqual([0, 1, 1, 2, 2, 2, 3, 3, 4]);
   });
 
-  test('queued states are recomputed correctly', () => {
+  test('queued states are recomputed correctly', { tags: 'extended' }, () => {
     let madeAgain = 0;
     const wide: TransitionSystem<readonly number[]> = {
       initial: () => [[0, 0, 0, 0, 0]],

@@ -106,7 +106,7 @@ describe('long histories', () => {
     ]).flat();
   const sometimesLost = (i: number) => (i % 20 === 0 ? [call(100 + i, 'write', `lost ${i}`)] : []);
 
-  test('one open operation does not slow down the thousands after it', () => {
+  test('one open operation does not slow down the thousands after it', { tags: 'extended' }, () => {
     expect(linearizable([call(3, 'write', 'lost'), ...counted(20_000)], register).verdict).toBe('ok');
   });
 
@@ -114,7 +114,7 @@ describe('long histories', () => {
     expect(linearizable(counted(2_000, sometimesLost), register, { steps: 1_000_000 }).verdict).toBe('ok');
   });
 
-  test('the witness isolates a single wrong response', () => {
+  test('the witness isolates a single wrong response', { tags: 'extended' }, () => {
     const history = [...counted(2_000, sometimesLost), call(2, 'read'), ok(2, 'read', 'never'), ...counted(10)];
     expect(linearizable(history, register)).toMatchObject({
       verdict: 'illegal',
@@ -250,7 +250,7 @@ describe('witness minimization', () => {
     return steps;
   };
 
-  test('stays within its step limit', () => {
+  test('stays within its step limit', { tags: 'extended' }, () => {
     expect(spentOn(0)).toBe(0);
     for (const most of [100, 1000]) expect(spentOn(most)).toBeLessThanOrEqual(2 * most);
     expect(spentOn(100_000)).toBeGreaterThan(2000);

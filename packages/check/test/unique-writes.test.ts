@@ -18,7 +18,7 @@ function uniqueWrites(random, shape) {
   return randomHistory(random, { ...shape, draw });
 }
 
-test('2,000 histories get the verdict of brute force, and an order that keeps real time', () => {
+test('2,000 histories get the verdict of brute force, and an order that keeps real time', { tags: 'extended' }, () => {
   const counts = { ok: 0, illegal: 0 };
   for (let seed = 0; seed < 2000; seed++) {
     const history = uniqueWrites(split(seededRandom(seed), 'unique'), { processes: 3, operations: 7 });

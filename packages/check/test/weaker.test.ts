@@ -64,7 +64,7 @@ describe('sequential consistency', () => {
     expect(sequentiallyConsistent([...before, ...late], register).verdict).toBe('illegal');
   });
 
-  test('2,000 random histories have the verdict of the definition', () => {
+  test('2,000 random histories have the verdict of the definition', { tags: 'extended' }, () => {
     const verdicts = { ok: 0, illegal: 0 };
     for (let seed = 0; seed < 2_000; seed++) {
       const history = randomHistory(seededRandom(seed), {

@@ -53,7 +53,7 @@ test('a view is copied before transfer, because the caller owns the bytes', () =
   expect(CountMinSketch.fromBytes(bytes).count('a').estimate).toBe(1);
 });
 
-test('a worker updates the sketch and transfers it back', async () => {
+test('a worker updates the sketch and transfers it back', { tags: 'extended' }, async () => {
   // In Node.js 20, `--import` does not apply to a worker's entry file, so it must load TypeScript itself.
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx/esm/api')).href;
   const own = new URL('worker.ts', import.meta.url).href;

@@ -208,7 +208,7 @@ function liveRestore(bytes: Uint8Array): string {
   }).stdout;
 }
 
-test(`${20_000 * scale} random edits of a dump, checksum made right, are read or refused`, () => {
+test(`${20_000 * scale} random edits of a dump, checksum made right, are read or refused`, { tags: 'extended' }, () => {
   let state = 7;
   const random = (below: number): number => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;

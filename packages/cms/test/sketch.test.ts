@@ -42,7 +42,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect(sketch.count('42').estimate).toBe(0);
   });
 
-  test('addMany equals adding keys separately', () => {
+  test('addMany equals adding keys separately', { tags: 'extended' }, () => {
     const keys = Array.from({ length: 10_000 }, (_, i) => `key:${i % 777}`);
     const [single, array, iterable, packed] = [1, 2, 3, 4].map(() => Sketch.create({ width: 100, depth: 3 }));
     for (const key of keys) single!.add(key);

@@ -80,7 +80,7 @@ describe('bytes', () => {
 });
 
 describe('strings', () => {
-  test('every well-formed string round-trips, and matches TextEncoder', () => {
+  test('every well-formed string round-trips, and matches TextEncoder', { tags: 'extended' }, () => {
     const anyString = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 50 }),
       fc.string({ unit: 'grapheme', maxLength: 20 }),

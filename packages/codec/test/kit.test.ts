@@ -9,7 +9,7 @@ describe('a correct codec satisfies every property', () => {
   for (const law of codecLaws(messages)) test(`messages: ${law.name}`, () => void law.check());
   for (const law of codecLaws(stored)) test(`stored: ${law.name}`, () => void law.check());
 
-  test('the run is not vacuous: some mutated inputs are rejected and some are accepted', () => {
+  test('the run is not vacuous: some mutated inputs are rejected and some are accepted', { tags: 'extended' }, () => {
     const tally = checkCodec(messages, { runs: 100 });
     expect(tally.cases).toBeGreaterThan(10_000);
     expect(tally.refused).toBeGreaterThan(3000);

@@ -165,7 +165,7 @@ describe('varint', () => {
     expect(refusal(() => readVarint(new ByteReader(Uint8Array.of(0)), 'precision', NaN)).code).toBe('decode-too-large');
   });
 
-  test('every two-byte input is rejected or decodes to a distinct number', () => {
+  test('every two-byte input is rejected or decodes to a distinct number', { tags: 'extended' }, () => {
     const seen = new Map<number, number>();
     for (let word = 0; word < 0x1_0000; word++) {
       const reader = new ByteReader(Uint8Array.of(word & 0xff, word >>> 8));

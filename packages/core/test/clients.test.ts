@@ -206,7 +206,7 @@ describe('a client', () => {
     expect(cluster.words).toEqual(['a', 'c']);
   });
 
-  test('applies thousands of concurrent commands', async () => {
+  test('applies thousands of concurrent commands', { tags: 'extended' }, async () => {
     const cluster = new Cluster();
     const { one, during } = quick(cluster);
     const words = Array.from({ length: 3000 }, (_, i) => `${i}`);

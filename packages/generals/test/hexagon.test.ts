@@ -10,7 +10,7 @@ const ruleOf = (table) => ({
   decide: ({ own, left, right }) => (table >> (4 * own + 2 * left + right)) & 1,
 });
 
-test('each of the 256 rules of one round fails, in the pairs that were published', () => {
+test('each of the 256 rules of one round fails, in the pairs that were published', { tags: 'extended' }, () => {
   const failing = {};
   for (let table = 0; table < 256; table++) {
     const places = hexagonAttack(ruleOf(table)).map(({ ring }) => ring.join(''));

@@ -18,7 +18,7 @@ test('the core of Paxos decides in rounds, also when one node is silent', () => 
   }
 });
 
-test('the unmodified Paxos core is refuted, because it tolerates no Byzantine node', () => {
+test('the unmodified Paxos core is refuted, because it tolerates no Byzantine node', { tags: 'extended' }, () => {
   const counterexamples = hexagonAttack(inTwelve);
   expect(counterexamples.length).toBeGreaterThan(0);
   for (const { loyal, execution, script } of counterexamples) {

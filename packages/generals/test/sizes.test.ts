@@ -17,7 +17,7 @@ test('an oversized OM(m) is rejected with the maximum number of generals', () =>
   );
 });
 
-test('the signature chains of ten traitors are capped', () => {
+test('the signature chains of ten traitors are capped', { tags: 'extended' }, () => {
   const { works } = bounds({ model: 'synchronous', fault: 'signed-byzantine', faults: 10 });
   const { agreement, validity, said } = works();
   expect([agreement, validity]).toEqual([true, true]);

@@ -1,6 +1,5 @@
-import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import * as hashes from '../src/index.js';
 import { functions, others } from './functions.js';
 import { anyText, utf8 } from './inputs.js';
@@ -114,7 +113,7 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  extended('a string of more than 1 MiB hashes as its bytes do, ASCII or not', () => {
+  test('a string of more than 1 MiB hashes as its bytes do, ASCII or not', { tags: 'extended' }, () => {
     for (const text of ['0123456789abcdef'.repeat(70_000), 'größe 🔑 '.repeat(120_000)]) {
       expect(of(text)).toBe(of(utf8(text)));
     }

@@ -96,7 +96,7 @@ describe.each(Object.entries(makers))('%s.of', (_, of) => {
   });
 });
 
-test('the longest id and the greatest weight are accepted', () => {
+test('the longest id and the greatest weight are accepted', { tags: 'extended' }, () => {
   expect(Ring.of(['é'.repeat(512)]).size).toBe(1);
   expect(Ring.of([{ id: 'a', weight: 1e6 }], { pointsPerNode: 1 }).pointCount).toBe(1_000_000);
 });
@@ -227,7 +227,7 @@ describe('stored bytes', () => {
     );
   });
 
-  test('that specify too many points throw a DecodeError', () => {
+  test('that specify too many points throw a DecodeError', { tags: 'extended' }, () => {
     const heavy = Ring.of([{ id: 'a', weight: 1e6 }], { pointsPerNode: 1 }).toBytes();
     const few = { ...ring.dialect, pointsPerNode: { default: 1, min: 1, max: 8 }, points: ring.dialect.points };
     const dense = Ring.of([{ id: 'a', weight: 20 }], {

@@ -26,7 +26,7 @@ test('with modulo hashing, adding a node moves all but 1/(N+1) of the keys', () 
   expect(moved).toBeCloseTo(1 - 1 / 10, 2);
 });
 
-test('with one point per node, a failed node’s load goes to its neighbor', () => {
+test('with one point per node, a failed node’s load goes to its neighbor', { tags: 'extended' }, () => {
   for (let set = 0; set < 20; set++) {
     const ring = Ring.of(named(10, set), { pointsPerNode: 1 });
     for (const failed of ring.nodes) {

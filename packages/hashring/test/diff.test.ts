@@ -1,4 +1,3 @@
-import { extended } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
@@ -93,7 +92,9 @@ test('every new replica copies its range from an old replica', () => {
   );
 });
 
-extended('with one replica, an added node receives all moved keys, in proportion to the old shares', () => {
+test('with one replica, an added node receives all moved keys, in proportion to the old shares', {
+  tags: 'extended',
+}, () => {
   const before = Ring.of(['a', 'b', 'c']);
   const plan = diff(before, before.with('d'));
   expect(plan.matrix.map(({ to }) => to)).toEqual(['d', 'd', 'd']);
@@ -111,7 +112,7 @@ extended('with one replica, an added node receives all moved keys, in proportion
   }
 });
 
-extended('a plan round-trips through JSON', () => {
+test('a plan round-trips through JSON', { tags: 'extended' }, () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);

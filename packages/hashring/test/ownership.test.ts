@@ -1,4 +1,3 @@
-import { extended } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Ring, type RingDialect } from '../src/index.js';
@@ -71,7 +70,7 @@ test('without weights the measure of balance is max over mean', () => {
   expect(maxOverMean).toBeCloseTo(Math.max(...nodes.map(({ share }) => share)) * 3, 12);
 });
 
-extended('at 100 nodes the default is within 15 % of even: the median of 40 sets of names', () => {
+test('at 100 nodes the default is within 15 % of even: the median of 40 sets of names', { tags: 'extended' }, () => {
   const balance = Array.from(
     { length: 40 },
     (_, set) => Ring.of(Array.from({ length: 100 }, (_, i) => `set-${set}-node-${i}`)).ownership().maxOverMean,

@@ -35,7 +35,7 @@ test.each([{ weightUnit: 0 }, { weightUnit: Number.NaN }, { weightUnit: 2, diale
 test.each([
   [4, 2_048],
   [50, 0.02],
-])('%d nodes of weight %d cause one warning, and balanced rings none', async (count, weight) => {
+])('%d nodes of weight %d cause one warning, and balanced rings none', { tags: 'extended' }, async (count, weight) => {
   vi.resetModules();
   const fresh = (await import('../src/ring/ring.js')).Ring;
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});

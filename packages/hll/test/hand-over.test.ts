@@ -17,7 +17,7 @@ function sent(sketch: HyperLogLog): HyperLogLog {
   return fromTransferable(received.message);
 }
 
-test('a worker updates the sketch without copying and transfers it back', async () => {
+test('a worker updates the sketch without copying and transfers it back', { tags: 'extended' }, async () => {
   // In Node.js 20, `--import` does not apply to a worker's entry file, so it must load TypeScript itself.
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx/esm/api')).href;
   const own = new URL('worker.ts', import.meta.url).href;

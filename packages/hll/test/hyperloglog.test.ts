@@ -67,7 +67,7 @@ describe('counting', () => {
     }
   });
 
-  test('many strings, in batches, one by one, packed, or hashed before: the same state', () => {
+  test('many strings, in batches, one by one, packed, or hashed before: the same state', { tags: 'extended' }, () => {
     const elements = keys(0, 50_000);
     const batch = of(elements);
     const single = HyperLogLog.create();
@@ -158,7 +158,7 @@ describe('merging', () => {
     expect(widen.mock.calls).toEqual([[many.parts.tokens!.table.length]]);
   });
 
-  test('the result equals counting all items at the lower precision', () => {
+  test('the result equals counting all items at the lower precision', { tags: 'extended' }, () => {
     for (const [n, k] of [
       [10, 10],
       [10, 900],

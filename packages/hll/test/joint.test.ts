@@ -41,7 +41,7 @@ describe('reported errors match seeded trials', () => {
     [1_000, 50_000, 3_000],
     [300, 300, 300],
     [200_000, 50_000, 20_000],
-  ])('only A %i, only B %i, both %i', (onlyA, onlyB, both) => {
+  ])('only A %i, only B %i, both %i', { tags: 'extended' }, (onlyA, onlyB, both) => {
     const trials = 25;
     let [sum, squares, jaccards, expected] = [0, 0, 0, 0];
     let plain = 0;
@@ -74,7 +74,7 @@ describe('reported errors match seeded trials', () => {
     expect(expected).toBeLessThan(1.25 * plain);
   });
 
-  test('a small set hidden by a much larger one has a non-zero error', () => {
+  test('a small set hidden by a much larger one has a non-zero error', { tags: 'extended' }, () => {
     const trials = 25;
     let [squares, jaccards] = [0, 0];
     for (let trial = 0; trial < trials; trial++) {

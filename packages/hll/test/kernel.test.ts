@@ -16,7 +16,7 @@ const column = (seed: number, count: number): BigUint64Array => {
 };
 
 describe('WebAssembly and TypeScript raise registers alike, martingale included', () => {
-  test.each([4, 5, 8, 12, 14, 15, 16, 18])('at precision %i', (precision) => {
+  test.each([4, 5, 8, 12, 14, 15, 16, 18])('at precision %i', { tags: 'extended' }, (precision) => {
     const law = fc.property(
       fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1, maxLength: 4 }),
       fc.nat(),

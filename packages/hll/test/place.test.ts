@@ -45,7 +45,7 @@ describe.each([3, 4, 5, 9, 14, 18, 21, 26])('at precision %i', (precision) => {
     }
   });
 
-  test('a batch does what one after the other does', () => {
+  test('a batch does what one after the other does', { tags: 'extended' }, () => {
     const random = generator(precision);
     const lanes = new Uint32Array(2 * hashes.length);
     const turned = hashes.map((hash) => [random(), hash] as const).sort((a, b) => a[0] - b[0]);

@@ -62,7 +62,9 @@ test('every call is counted once, with its status', async () => {
   expect(await metric('grpc_server_handling_seconds_count{grpc_method="Put".*}')).toBe(2);
 });
 
-test('a member that loses its majority is live but not ready, and serves every series in the guide', async () => {
+test('a member that loses its majority is live but not ready, and serves every series in the guide', {
+  tags: 'extended',
+}, async () => {
   const members = { n1: `127.0.0.1:${await freePort()}`, n2: `127.0.0.1:${await freePort()}` };
   const [member, other] = await Promise.all(
     ['n1', 'n2'].map(async (id) => {
@@ -94,7 +96,7 @@ test('a member that loses its majority is live but not ready, and serves every s
     .map((part) => part.match(/(?<=`)(?:etcd|grpc_server|process)_\w+(?=`)/g)!);
   for (const name of served!) expect(page).toMatch(new RegExp(`^${name}(_bucket)?[ {]`, 'm'));
   for (const name of missing!) expect(page).not.toContain(name);
-}, 120_000);
+});
 
 describe('listenMetrics', () => {
   test('serves metrics and probes but no keys, and closes with the server', async () => {

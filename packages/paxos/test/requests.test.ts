@@ -49,7 +49,7 @@ describe('a pending request', () => {
     await expect(node.propose(bytes('a'))).rejects.toMatchObject({ code: 'node-failed' });
   });
 
-  test('gets the same result as many concurrent requests', async () => {
+  test('gets the same result as many concurrent requests', { tags: 'extended' }, async () => {
     const network = memoryNetwork();
     const node = await begin('n1', network, { learnIntervalMs: 60_000 });
     const waiting = Array.from({ length: 60_000 }, () => node.decided());

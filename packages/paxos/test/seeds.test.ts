@@ -1,7 +1,6 @@
 /** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- paxos`. */
-import { extended, test } from '@dsys/machine-kit';
 import { runSeeds } from '@dsys/scenario-kit/seeds';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { RUN } from '../sim/cluster.js';
 import { variants } from '../sim/system.js';
 import { SINGLE } from './seeds.js';
@@ -13,6 +12,10 @@ test.each(SINGLE)('%s: each instance decides one value under fault injection', (
   expect(totals.sometimes['two ballots conflict']).toBeGreaterThan(0);
 });
 
-extended.each(Object.entries(variants))('the first seed detects the injected bug: %s', (_name, system) => {
-  expect(runSeeds(system, RUN, 1, 1).failure).not.toBeNull();
-});
+test.each(Object.entries(variants))(
+  'the first seed detects the injected bug: %s',
+  { tags: 'extended' },
+  (_name, system) => {
+    expect(runSeeds(system, RUN, 1, 1).failure).not.toBeNull();
+  },
+);

@@ -53,7 +53,7 @@ describe('one round trip, and its precondition', () => {
     expect(refuted([atOnce(0, 'x'), atOnce(0, 'y'), classic(1, 'z')])).toBeDefined();
   });
 
-  test('Multi-Paxos: one prepare covers all slots and reports all their votes', () => {
+  test('Multi-Paxos: one prepare covers all slots and reports all their votes', { tags: 'extended' }, () => {
     const invariants = Object.fromEntries(
       [0, 1].map((slot) => [`one value in slot ${slot}`, (state) => new Set(chosen(state, 2, slot)).size <= 1]),
     );
@@ -81,7 +81,7 @@ describe('one round trip, and its precondition', () => {
     expect(refuted([first, hasty, change(2, 'z')], { invariants: chain })).toBeDefined();
   });
 
-  test('a fast round: clients send their values to the acceptors, and quorums are larger', () => {
+  test('a fast round: clients send their values to the acceptors, and quorums are larger', { tags: 'extended' }, () => {
     const client = (value) => atOnce(0, value);
     const coordinator = (acceptors, needed) => ({
       ballot: 1,

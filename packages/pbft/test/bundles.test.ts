@@ -157,12 +157,12 @@ describe('a client with concurrent requests', () => {
     expect(signatures).toHaveBeenCalledTimes(11);
   });
 
-  test('has each executed once if the replicas admit only a part of the bundle', async () => {
+  test('has each executed once if the replicas admit only a part of the bundle', { tags: 'extended' }, async () => {
     const { c, client } = await start(() => ({ maxRequestsPerClient: 8 }));
     await expectExecuted(c, await proposeAll(client, operations));
   });
 
-  test('gets results that exceed both one reply and the reply cache', async () => {
+  test('gets results that exceed both one reply and the reply cache', { tags: 'extended' }, async () => {
     class Verbose extends Ledger {
       override apply(entries: Parameters<Ledger['apply']>[0]) {
         return super.apply(entries).map((line) => bytes(textOf(line).padEnd(450_000))); // Ten exceed the recent results too.
@@ -192,7 +192,7 @@ describe('a client with concurrent requests', () => {
     expect([(await aborted).outcome, (await late).outcome]).toEqual(['failed', 'unknown']);
   });
 
-  test('cannot replay the bundle of another client, or forge one', async () => {
+  test('cannot replay the bundle of another client, or forge one', { tags: 'extended' }, async () => {
     const { c, probes } = await start();
     const endpoint = c.clientNetwork.join(`${keyOf(101).publicKey}`);
     const calls = requestReply(endpoint, { boot: 1 });

@@ -97,7 +97,7 @@ describe('the reply cache', () => {
     expect(execute(back, [entry(1), entry(2)])).toEqual(['1', '2']);
   });
 
-  test('has the same encoding whether or not snapshots were taken before', () => {
+  test('has the same encoding whether or not snapshots were taken before', { tags: 'extended' }, () => {
     const random = seededRandom(24);
     const [often, once] = [new ClientTable(), new ClientTable()];
     const sizes = [0, 1, 9, 200, 1_100_000];

@@ -42,7 +42,7 @@ describe('four replicas', () => {
     expect(c.nodes.get('n2')!.status()).toMatchObject({ view: 0, primary: 'n1', isActive: true, f: 1, quorum: 3 });
   });
 
-  test('change views when the primary stops', async () => {
+  test('change views when the primary stops', { tags: 'extended' }, async () => {
     const c = cluster();
     for (const { id } of c.of.replicas) await c.start(id, 'bootstrap', SHORT_TIMEOUT);
     const client = c.client();
@@ -52,7 +52,7 @@ describe('four replicas', () => {
     expect(c.nodes.get('n2')!.status().view).toBeGreaterThan(0);
   });
 
-  test('recover all acknowledged requests after a restart', async () => {
+  test('recover all acknowledged requests after a restart', { tags: 'extended' }, async () => {
     const c = cluster(clusterOf(4, { checkpointSlots: 4 }));
     await c.startAll();
     const client = c.client();
@@ -79,7 +79,7 @@ describe('a client', () => {
     expect(await ask(c.client(), 'x')).toBe('1');
   });
 
-  test('whose clock was set back continues above its earlier timestamps', async () => {
+  test('whose clock was set back continues above its earlier timestamps', { tags: 'extended' }, async () => {
     const c = cluster();
     await c.startAll();
     const client = c.client();
@@ -97,7 +97,9 @@ describe('a client', () => {
     expect((await c.lines(71))[0]).toHaveLength(71);
   });
 
-  test('that restarts with the same clock value does not collide with its earlier requests', async () => {
+  test('that restarts with the same clock value does not collide with its earlier requests', {
+    tags: 'extended',
+  }, async () => {
     const random = vi.spyOn(Math, 'random');
     const c = cluster();
     await c.startAll();
@@ -131,7 +133,7 @@ describe('a client', () => {
     await endpoint.close();
   });
 
-  test('that is unknown is rejected, and so is an oversized request', async () => {
+  test('that is unknown is rejected, and so is an oversized request', { tags: 'extended' }, async () => {
     const c = cluster(clusterOf(4, { requestBytes: 10 }));
     await c.startAll();
     expect(await c.client(99).propose(bytes('x'))).toEqual({ outcome: 'failed', reason: 'not-signed' });

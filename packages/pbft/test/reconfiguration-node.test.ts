@@ -45,7 +45,9 @@ async function running(ids = ['n1', 'n2', 'n3']): Promise<Cluster> {
 const approvals = (change: ConfigurationChange, signers = [1, 2, 3], configuration = INITIAL): Approval[] =>
   signers.map((n) => approveChange(configuration, change, keyOf(n)));
 
-test('a replica is replaced and a key rotated while a client that knows only epoch 0 submits requests', async () => {
+test('a replica is replaced and a key rotated while a client that knows only epoch 0 submits requests', {
+  tags: 'extended',
+}, async () => {
   const cluster = await running();
   const client = cluster.client();
   const n1 = cluster.nodes.get('n1')!;
@@ -68,7 +70,9 @@ test('a replica is replaced and a key rotated while a client that knows only epo
   expect(n2.status()).toMatchObject({ epoch: 2, isVoter: true });
 });
 
-test('a removed client is refused although `clients` lists it, and an added one is accepted', async () => {
+test('a removed client is refused although `clients` lists it, and an added one is accepted', {
+  tags: 'extended',
+}, async () => {
   const cluster = await running();
   const [removed, added] = [cluster.client(100), cluster.client(102)];
   expect(await removed.propose(bytes('a'))).toMatchObject({ outcome: 'applied' });
@@ -79,7 +83,9 @@ test('a removed client is refused although `clients` lists it, and an added one 
   expect(await added.propose(bytes('c'))).toMatchObject({ outcome: 'applied', answer: bytes('2') });
 });
 
-test('invalid approvals are rejected with the reason, and repeating valid ones changes nothing', async () => {
+test('invalid approvals are rejected with the reason, and repeating valid ones changes nothing', {
+  tags: 'extended',
+}, async () => {
   const node = (await running()).nodes.get('n2')!;
   const change = { removeClients: ['alice'] };
   const [first, second, third] = approvals(change) as [Approval, Approval, Approval];
@@ -112,7 +118,9 @@ test('a retired key cannot become a member key again', async () => {
   expect(() => node.approve({ replaceReplica: { id: 'n5', publicKey: publicKeyOf(4) } })).toThrow('retired');
 });
 
-test('a replica that has lost its disk cannot join again with a key that has signed a transition', async () => {
+test('a replica that has lost its disk cannot join again with a key that has signed a transition', {
+  tags: 'extended',
+}, async () => {
   const cluster = await running();
   const n1 = cluster.nodes.get('n1')!;
   await n1.reconfigure(approvals(REPLACE_N4));
@@ -150,7 +158,7 @@ describe('given a history', () => {
     return [new Promise((resolve) => (done = resolve)), done];
   };
 
-  test('a replica joins only if the history is valid and has added its key', async () => {
+  test('a replica joins only if the history is valid and has added its key', { tags: 'extended' }, async () => {
     const [cluster, transition] = await historyOf();
     let unused = 20;
     const join = async (id: string, history: Transition[], key = keyOf(Number(id.slice(1)))) => {
@@ -164,7 +172,9 @@ describe('given a history', () => {
     expect(() => verifyHistory(OF, [{ epoch: 0 } as never])).toThrow('Entry 0');
   });
 
-  test('a stale client ignores a forged transition, and stops counting the replies of a retired replica', async () => {
+  test('a stale client ignores a forged transition, and stops counting the replies of a retired replica', {
+    tags: 'extended',
+  }, async () => {
     const [, transition] = await historyOf();
     const network = memoryNetwork();
     const [[sent, onSent], [learned, onReconfigured], [lied, onLied]] = [step(), step(), step()];
@@ -237,7 +247,9 @@ describe('given a history', () => {
   );
 });
 
-test('the admin API serves the history, orders approved changes and rejects malformed ones', async () => {
+test('the admin API serves the history, orders approved changes and rejects malformed ones', {
+  tags: 'extended',
+}, async () => {
   const handler = operatorHandler((await running()).nodes.get('n1')!);
   const post = async (body: unknown) => {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
@@ -267,7 +279,9 @@ describe('a backup', () => {
     return await readAll(backup.bytes);
   }
 
-  test('includes the latest request, and restores into a new cluster whose other replicas fetch the state', async () => {
+  test('includes the latest request, and restores into a new cluster whose other replicas fetch the state', {
+    tags: 'extended',
+  }, async () => {
     const old = await running();
     const node = old.nodes.get('n2')!;
     expect(await node.backup()).toEqual({ outcome: 'no-snapshot' });
@@ -294,7 +308,9 @@ describe('a backup', () => {
     expect(await cluster.lines(2)).toEqual(new Array(3).fill(['a', 'b']));
   });
 
-  test('is rejected if its state is forged, its signatures are too few, or it is of another cluster', async () => {
+  test('is rejected if its state is forged, its signatures are too few, or it is of another cluster', {
+    tags: 'extended',
+  }, async () => {
     const cluster = await running();
     await cluster.client().propose(bytes('a'));
     await cluster.lines(1);

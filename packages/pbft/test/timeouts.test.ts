@@ -96,7 +96,9 @@ function overloaded(): Harness {
   return harness;
 }
 
-test('overload doubles the timeout instead of causing a view change every two seconds, and the backoff decays', () => {
+test('overload doubles the timeout instead of causing a view change every two seconds, and the backoff decays', {
+  tags: 'extended',
+}, () => {
   const harness = overloaded();
   expect(harness.applied('n4').length).toBeGreaterThanOrEqual(40);
   expect(viewsOf(harness)).toBe('2 2 2 2');

@@ -75,7 +75,9 @@ test('a replica that requests many chunks at once receives one', () => {
   expect(harness.state('n1').reads).toHaveLength(1);
 });
 
-test('a state transfer that outlasts a checkpoint interval completes, and the source retains one snapshot for it', () => {
+test('a state transfer that outlasts a checkpoint interval completes, and the source retains one snapshot for it', {
+  tags: 'extended',
+}, () => {
   const harness = new Harness({ checkpointSlots: 2, requestBytes: 1 << 20 }, TIMES);
   let asked = 0;
   const order = (count: number, length: number, ids: readonly string[]) => {

@@ -41,7 +41,9 @@ async function threeNodes() {
   return Promise.all(options.nodes.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-test('a restored cluster has all old values, accepts writes, and transfers its keys to joining nodes', async () => {
+test('a restored cluster has all old values, accepts writes, and transfers its keys to joining nodes', {
+  tags: 'extended',
+}, async () => {
   const [a, b, c] = await threeNodes();
   await a.put('cart/1', bytes('milk'));
   await b.put('cart/1', bytes('bread'));
@@ -188,7 +190,7 @@ test('the first node of a restored cluster uses its configured address and URL',
   expect(other.status().ring.members[0]).toEqual(self);
 });
 
-test('a backup can be restored to a log with small segments', async () => {
+test('a backup can be restored to a log with small segments', { tags: 'extended' }, async () => {
   const [a] = await threeNodes();
   await Promise.all(Array.from({ length: 300 }, (_, i) => a.put(`k/${i}`, new Uint8Array(5_000), { w: 3 })));
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100_000));

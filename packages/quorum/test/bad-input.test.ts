@@ -103,7 +103,7 @@ test('a node on an old copy of its disk detects its lost writes from a client co
   for (const id of ['n1', 'n2', 'n3']) expect(harness.read(id, 'x', { r: 3 }).values).toEqual(['four', 'three']);
 });
 
-test('a hint that the replica rejects does not block the other hints', () => {
+test('a hint that the replica rejects does not block the other hints', { tags: 'extended' }, () => {
   const harness = new Harness(FIVE);
   const [first, away] = harness.home('x');
   const keeper = 'abcde'.split('').find((id) => !harness.home('x').includes(id));

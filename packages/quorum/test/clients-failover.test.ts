@@ -38,7 +38,7 @@ function mocked(respond, options = {}) {
 const reply = (fields) => ({ type: 'reply', bytes: encodeReply(fields) });
 const UNAVAILABLE = reply({ type: 'answered', bytes: encodeAnswer({ outcome: 'unavailable' }, { reads: 1 }) });
 
-test('a write fails over from a node whose certificate has expired', async () => {
+test('a write fails over from a node whose certificate has expired', { tags: 'extended' }, async () => {
   const authority = new Authority();
   const issue = (id, days) => authority.issue({ names: [`DNS:${id}`], days });
   const nodes = { n1: await serve('n1', { tls: issue('n1', -1) }), n2: await serve('n2', { tls: issue('n2', 2) }) };
@@ -66,7 +66,7 @@ test('a client that no node serves is not ready, and becomes ready again without
   await vi.waitUntil(() => store.health().ready);
 });
 
-test("a write fails over after Deno's error for a refused connection", async () => {
+test("a write fails over after Deno's error for a refused connection", { tags: 'extended' }, async () => {
   const message = 'error sending request for url (http://n1/): client error (Connect): tcp connect error';
   const fetch = (url, init) =>
     url === 'http://n1/' ? Promise.reject(new TypeError(message)) : globalThis.fetch(url, init);

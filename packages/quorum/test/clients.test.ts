@@ -220,7 +220,7 @@ test("an invalid request is rejected with the node's reason", () =>
     expect(await store.get('x')).toEqual({ outcome: 'unavailable', cause: 'the client is closed' });
   }));
 
-test('a value above the request size limit is rejected with the reason', () =>
+test('a value above the request size limit is rejected with the reason', { tags: 'extended' }, () =>
   withStore(async ([node]) => {
     const door = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
     const http = lineOverHttp();
@@ -236,7 +236,8 @@ test('a value above the request size limit is rejected with the reason', () =>
       store.close();
       await door.close();
     }
-  }));
+  }),
+);
 
 test('a client fails over from a node that is partitioned from its peers', async () => {
   const network = memoryNetwork();

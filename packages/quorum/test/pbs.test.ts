@@ -1,6 +1,5 @@
 /** Reproduces the results of Bailis et al., *Probabilistically Bounded Staleness* (VLDB 2012), for N = 3. */
-import { extended, test } from '@dsys/machine-kit';
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { pbs } from '../src/index.js';
 
 const pareto = (share, min, shape) => ({ share, kind: 'pareto', min, shape });
@@ -40,18 +39,24 @@ function foundFor(name) {
 }
 
 describe('the simulation matches the paper for R = W = 1', () => {
-  extended.each([
+  test.each([
     ['LNKD-SSD', 0.974, 0.66, 0.66],
     ['LNKD-DISK', 0.439, 0.66, 10.99],
     ['YMMR', 0.893, 5.58, 10.83],
-  ])('%s: immediate visibility, and 99.9th percentile read and write latency', (name, chance, readMs, writeMs) => {
-    const found = foundFor(name);
-    expect(Math.abs(found.probabilityVisibleAfter(0) - chance)).toBeLessThan(0.015);
-    expect(Math.abs(found.readMs(0.999) / readMs - 1)).toBeLessThan(0.04);
-    expect(Math.abs(found.writeMs(0.999) / writeMs - 1)).toBeLessThan(0.04);
-  });
+  ])(
+    '%s: immediate visibility, and 99.9th percentile read and write latency',
+    { tags: 'extended' },
+    (name, chance, readMs, writeMs) => {
+      const found = foundFor(name);
+      expect(Math.abs(found.probabilityVisibleAfter(0) - chance)).toBeLessThan(0.015);
+      expect(Math.abs(found.readMs(0.999) / readMs - 1)).toBeLessThan(0.04);
+      expect(Math.abs(found.writeMs(0.999) / writeMs - 1)).toBeLessThan(0.04);
+    },
+  );
 
-  test('92.5 % of reads see a disk write after 10 ms, and all do immediately if R + W > N', () => {
+  test('92.5 % of reads see a disk write after 10 ms, and all do immediately if R + W > N', {
+    tags: 'extended',
+  }, () => {
     const disk = { n: 3, w: 1, latencies: FITS['LNKD-DISK'] };
     expect(Math.abs(foundFor('LNKD-DISK').probabilityVisibleAfter(10) - 0.925)).toBeLessThan(0.015);
     expect(pbs({ ...disk, r: 3, runs: 10_000 }).probabilityVisibleAfter(0)).toBe(1);

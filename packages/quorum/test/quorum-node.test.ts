@@ -110,7 +110,7 @@ describe('a clear error', () => {
     await expect(node.put('y', bytes('a'), { context })).rejects.toMatchObject({ code: 'decode-invalid-value' });
   });
 
-  test('for storage that is foreign, mismatched, empty or already initialized', async () => {
+  test('for storage that is foreign, mismatched, empty or already initialized', { tags: 'extended' }, async () => {
     const disk = new MemoryDisk();
     const start = async (how, on, more = {}) => {
       const parts = partsOf('n1', memoryNetwork(), on, { nodes: [NODES[0], NODES[1]], ...more });

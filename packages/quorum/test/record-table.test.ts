@@ -61,46 +61,50 @@ function expectTree(tree, { index }, model) {
 }
 
 // To replay a failure: npx vitest run record-table -t 'seed 1'
-test.each([1, 2, 3])('a table, its tree, its reads, snapshots and clones agree with a Map: seed %i', (seed) => {
-  const random = seededRandom(seed);
-  let table = new RecordTable();
-  const s = { id: 'n1', placement, shelves: new Map([['n1', table]]), tree: emptyTree(), deleted: new Set() };
-  Object.assign(s, { liveBytes: 0, heapBytes: 0 });
-  const model = new Map();
-  const checksAtEnd = [];
-  const change = (key, record) => {
-    const [read, expected] = [table.get(key), model.get(key)];
-    checksAtEnd.push(() => isSame(read, expected) || expect(read).toEqual(expected));
-    shelve(s, { home: 'n1', key, record });
-    if (record === null) model.delete(key);
-    else model.set(key, record);
-  };
-  for (let round = 1; round <= 12; round++) {
-    for (let i = 0; i < 300; i++)
-      change(KEYS[below(random, KEYS.length)], below(random, 4) === 0 ? null : randomRecord(random));
-    if (round === 6) for (const key of KEYS) change(key, null);
-    expectEntries(table, model);
-    expectTree(s.tree, table, model);
-    expect(table.size).toBe(model.size);
-    expect(s.liveBytes).toBe([...model].reduce((sum, entry) => sum + bytesOf(...entry), 0));
-    expect(s.deleted).toEqual(new Set([...model.keys()].filter((key) => isDeleted(model.get(key)))));
+test.each([1, 2, 3])(
+  'a table, its tree, its reads, snapshots and clones agree with a Map: seed %i',
+  { tags: 'extended' },
+  (seed) => {
+    const random = seededRandom(seed);
+    let table = new RecordTable();
+    const s = { id: 'n1', placement, shelves: new Map([['n1', table]]), tree: emptyTree(), deleted: new Set() };
+    Object.assign(s, { liveBytes: 0, heapBytes: 0 });
+    const model = new Map();
+    const checksAtEnd = [];
+    const change = (key, record) => {
+      const [read, expected] = [table.get(key), model.get(key)];
+      checksAtEnd.push(() => isSame(read, expected) || expect(read).toEqual(expected));
+      shelve(s, { home: 'n1', key, record });
+      if (record === null) model.delete(key);
+      else model.set(key, record);
+    };
+    for (let round = 1; round <= 12; round++) {
+      for (let i = 0; i < 300; i++)
+        change(KEYS[below(random, KEYS.length)], below(random, 4) === 0 ? null : randomRecord(random));
+      if (round === 6) for (const key of KEYS) change(key, null);
+      expectEntries(table, model);
+      expectTree(s.tree, table, model);
+      expect(table.size).toBe(model.size);
+      expect(s.liveBytes).toBe([...model].reduce((sum, entry) => sum + bytesOf(...entry), 0));
+      expect(s.deleted).toEqual(new Set([...model.keys()].filter((key) => isDeleted(model.get(key)))));
 
-    const then = new Map(model);
-    if (round % 4 === 1) {
-      const snapshot = table.snapshot();
-      checksAtEnd.push(() => expectEntries(snapshot, then));
-    } else if (round % 4 === 3) {
-      const [oldTable, oldTree] = [table, s.tree];
-      checksAtEnd.push(
-        () => expectEntries(oldTable, then),
-        () => expectTree(oldTree, oldTable, then),
-      );
-      s.shelves.set('n1', (table = table.clone()));
-      s.tree = cloneTree(s.tree);
+      const then = new Map(model);
+      if (round % 4 === 1) {
+        const snapshot = table.snapshot();
+        checksAtEnd.push(() => expectEntries(snapshot, then));
+      } else if (round % 4 === 3) {
+        const [oldTable, oldTree] = [table, s.tree];
+        checksAtEnd.push(
+          () => expectEntries(oldTable, then),
+          () => expectTree(oldTree, oldTable, then),
+        );
+        s.shelves.set('n1', (table = table.clone()));
+        s.tree = cloneTree(s.tree);
+      }
     }
-  }
-  for (const check of checksAtEnd) check();
-});
+    for (const check of checksAtEnd) check();
+  },
+);
 
 test('a table does not keep the array of a stored value', () => {
   const table = new RecordTable();

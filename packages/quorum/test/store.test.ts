@@ -155,7 +155,7 @@ describe('linearizable keys', () => {
   });
 });
 
-test('anti-entropy finds the few differing keys among many', () => {
+test('anti-entropy finds the few differing keys among many', { tags: 'extended' }, () => {
   const harness = new Harness({ nodes: [{ id: 'n1' }, { id: 'n2' }], n: 2 });
   for (let i = 0; i < 200; i++) harness.write('n1', `key ${i}`, 'x'.repeat(200), { w: 2 });
   harness.partition('n1');

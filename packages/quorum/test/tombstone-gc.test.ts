@@ -22,7 +22,7 @@ test('a collected key leaves nothing in memory or on disk', () => {
   for (const id of 'abcde') expect(harness.read(id, 'key 3').values).toEqual(['two']);
 });
 
-test('the log stays bounded under deletes in a large cluster', () => {
+test('the log stays bounded under deletes in a large cluster', { tags: 'extended' }, () => {
   const nodes = Array.from({ length: 12 }, (_, i) => ({ id: `n${i}`, address: `n${i}.shop.example:7000` }));
   const compactAfterBytes = 20_000;
   const harness = new Harness({ nodes }, { ...QUICK, compactAfterBytes });
@@ -36,7 +36,7 @@ test('the log stays bounded under deletes in a large cluster', () => {
   expect(most).toBeLessThan(3 * compactAfterBytes);
 });
 
-test('the log stays bounded on a node that replicates none of the deleted keys', () => {
+test('the log stays bounded on a node that replicates none of the deleted keys', { tags: 'extended' }, () => {
   const harness = new Harness(FIVE, { ...QUICK, compactAfterBytes: 2_000 });
   const loggedBytes = ({ disk }) => disk.inspect().reduce((sum, { bytes }) => sum + bytes.length, 0);
   for (let i = 0; i < 100; i++) {

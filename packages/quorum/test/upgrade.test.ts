@@ -89,7 +89,7 @@ test('the older release rejects storage that has an epoch, and the error gives t
   expect(readDisk(recordsOf('n2'))).toMatchObject({ identity: { id: 'n2' } });
 });
 
-test('nodes join and leave while some run the older release', () => {
+test('nodes join and leave while some run the older release', { tags: 'extended' }, () => {
   const { failure, totals } = runSeeds(system, { ...RUN, operations: 200, tailUs: 800_000 }, 7, 1);
   expect(failure).toBeNull();
   expect(totals.sometimes['a message of version 2 is delivered']).toBeGreaterThan(0);

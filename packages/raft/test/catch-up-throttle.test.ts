@@ -88,7 +88,7 @@ test('an up-to-date follower is not throttled by a burst', () => {
   expect(sent.reduce((sum, count) => sum + count, 0)).toBe(80);
 });
 
-test('a learner that is being promoted is throttled less (R37)', () => {
+test('a learner that is being promoted is throttled less (R37)', { tags: 'extended' }, () => {
   const harness = new Harness(4, { windowBytes: 1000, appendBytes: 200 }, ['n1', 'n2', 'n3']);
   harness.elect('n1');
   const write = (): void => {

@@ -28,7 +28,9 @@ const leader = async (): Promise<RaftNode> => {
   }
 };
 
-test('a client that knows one node discovers the others and survives a leader failure', async () => {
+test('a client that knows one node discovers the others and survives a leader failure', {
+  tags: 'extended',
+}, async () => {
   const authority = new Authority();
   const certified = (name: string) => authority.issue({ names: [`DNS:${name}`] });
   const urls = new Map<string, string>();

@@ -4,7 +4,7 @@ import { crashEverywhere } from './crashes.js';
 import { CLUSTERS } from './seeds.js';
 
 describe('a crash after each record of every write', () => {
-  test.each(CLUSTERS)('%s recover correctly', (_name, system, run) => {
+  test.each(CLUSTERS)('%s recover correctly', { tags: 'extended' }, (_name, system, run) => {
     const { worlds, wrong } = crashEverywhere(system, run, 1, 3_000_000);
     expect(wrong).toBeNull();
     expect(worlds).toBeGreaterThan(50);

@@ -72,7 +72,9 @@ const differ = (a: Configuration, b: Configuration): number => {
   return IDS.filter((id) => before!.has(id) !== after!.has(id)).length;
 };
 
-test('between any configurations of up to five nodes, consecutive quorums intersect and multi-voter steps are joint (Raft §6, R13)', () => {
+test('between any configurations of up to five nodes, consecutive quorums intersect and multi-voter steps are joint (Raft §6, R13)', {
+  tags: 'extended',
+}, () => {
   const all = configurationsOf(IDS);
   expect(all).toHaveLength(3 ** 5 - 2 ** 5);
   const seen = { joint: 0, single: 0, steps: 0 };

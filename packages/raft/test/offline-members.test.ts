@@ -10,7 +10,9 @@ const stateMachine = { apply: () => new Uint8Array(), snapshot: () => new Uint8A
 /** Only guards against a hang; no machine is this slow. */
 const PATIENT = { timeout: 50_000 };
 
-test('a member that was down while all others were replaced rejoins once it has them as peers', async () => {
+test('a member that was down while all others were replaced rejoins once it has them as peers', {
+  tags: 'extended',
+}, async () => {
   const at = new Map();
   for (const id of [...OLD, 'n4', 'n5']) at.set(id, `127.0.0.1:${await freePort()}`);
   const membersOf = (ids) => ids.map((id) => ({ id, address: at.get(id) }));

@@ -55,7 +55,7 @@ test('quorumIndex matches the reference for indices 0..2 with up to four voters 
     }
 });
 
-test('quorumIndex matches the reference for up to 101 voters and random indices', () => {
+test('quorumIndex matches the reference for up to 101 voters and random indices', { tags: 'extended' }, () => {
   const ids = Array.from({ length: 130 }, (_, i) => `n${i}`);
   const some = fc.shuffledSubarray(ids, { minLength: 1, maxLength: 130 });
   fc.assert(

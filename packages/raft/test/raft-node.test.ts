@@ -406,7 +406,9 @@ describe('status and health', () => {
     expect((await c.during(back.read())).outcome).toBe('readable');
   });
 
-  test('a restarted node is busy and not ready while its state machine is far behind its log', async () => {
+  test('a restarted node is busy and not ready while its state machine is far behind its log', {
+    tags: 'extended',
+  }, async () => {
     cluster = new Cluster([{ id: 'n1' }]);
     const node = await cluster.bootstrap('n1');
     await cluster.leader();

@@ -207,7 +207,7 @@ describe('a leader', () => {
   });
 });
 
-test('a window of many small entries is sent over several steps, and arrives', () => {
+test('a window of many small entries is sent over several steps, and arrives', { tags: 'extended' }, () => {
   const harness = new Harness();
   harness.elect('n1');
   const sent: number[] = [];

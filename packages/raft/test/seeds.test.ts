@@ -6,7 +6,7 @@ import { rows } from './mutants.js';
 import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.js';
 
 describe('simulation with faults', () => {
-  test.each(CLUSTERS)('%s hold all invariants', (_name, system, run) => {
+  test.each(CLUSTERS)('%s hold all invariants', { tags: 'extended' }, (_name, system, run) => {
     const { failure, totals } = runSeeds(system, { ...run, ...BRIEF }, 1, 1);
     expect(failure).toBeNull();
     expect(totals.acknowledged).toBeGreaterThan(100);

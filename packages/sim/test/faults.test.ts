@@ -46,6 +46,7 @@ describe('a single kind of fault', () => {
     ],
   ] as [string, Partial<Profile>, string[]][])(
     '%s occurs, is counted, is reverted and replays',
+    { tags: 'extended' },
     (kind, rates, kinds) => {
       const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...NO_FAULTS, ...rates } });
       const result = simulation.run();
@@ -75,7 +76,7 @@ describe('a single kind of fault', () => {
     expect(new Set(left.map((survivors) => survivors > 0)).size).toBe(2);
   });
 
-  test('a node marked `away` stays down in the recovery phase, even after an I/O error', () => {
+  test('a node marked `away` stays down in the recovery phase, even after an I/O error', { tags: 'extended' }, () => {
     const profile = { ...NO_FAULTS, away: 1, ioError: { everyUs: [1_000, 20_000], forUs: [1, 1] } as const };
     const system = scriptedSystem([{ type: 'persist', id: 1, writes: ['x'] }]);
     for (let seed = 1; seed <= 40; seed++) {
@@ -208,7 +209,7 @@ describe('a link', () => {
 describe('a corrupted frame', () => {
   const asked = () => play(world(), ...ELECT_N1.slice(0, 2));
 
-  test('differs from the original, and is deterministic per variant', () => {
+  test('differs from the original, and is deterministic per variant', { tags: 'extended' }, () => {
     for (const bytes of [new Uint8Array(0), Uint8Array.of(7), Uint8Array.from({ length: 40 }, (_, i) => i)])
       for (let variant = 0; variant < 500; variant++) {
         const spoiled = garbled(bytes, variant);
@@ -290,7 +291,7 @@ describe('a Byzantine node', () => {
     expect(goOn(second)).toEqual(story);
   });
 
-  test('is counted, behaves identically in a replay, and can be shrunk', () => {
+  test('is counted, behaves identically in a replay, and can be shrunk', { tags: 'extended' }, () => {
     const votesForAll: Tamper = (from, said, random, earlier) =>
       from === 'n2' && random.a % 4 === 0 ? [...earlier.slice(-3), said] : [said];
     const system = lying(votesForAll);

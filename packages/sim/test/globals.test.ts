@@ -79,7 +79,9 @@ describe('a primary-backup store with plain fetch and timers', () => {
     profile: { ...NO_FAULTS, partition: { everyUs: [100_000, 300_000], forUs: [400_000, 600_000] } },
   } as const;
 
-  test('has a split brain under partitions, which the same seed and the saved run reproduce', async () => {
+  test('has a split brain under partitions, which the same seed and the saved run reproduce', {
+    tags: 'extended',
+  }, async () => {
     const system = systemOf(200);
     const run = () => simulateService(system, { ...options, seed: 1, record: true });
     const first = await run();
@@ -89,7 +91,7 @@ describe('a primary-backup store with plain fetch and timers', () => {
     expect(world.digest()).toBe(first.finalDigest);
   });
 
-  test('is linearizable without partitions, or without failover', async () => {
+  test('is linearizable without partitions, or without failover', { tags: 'extended' }, async () => {
     const calm = await simulateService(systemOf(200), { ...options, seed: 1, profile: NO_FAULTS });
     expect(judge(calm.history).verdict).toBe('ok');
     const { failure } = await simulateServiceSeeds(systemOf(Number.POSITIVE_INFINITY), { ...options, seeds: 2, judge });

@@ -23,7 +23,7 @@ describe('toPassSimulation', () => {
     expect(simulate(lock, { ...OPTIONS, seed: 1 })).toPassSimulation();
   });
 
-  test('fails with the seed, the reproducing call, the shrunk test and the totals', () => {
+  test('fails with the seed, the reproducing call, the shrunk test and the totals', { tags: 'extended' }, () => {
     const result = simulateSeeds(lockByClock, { ...OPTIONS, seeds: 40 });
     const message = messageOf(() => expect(result).toPassSimulation());
     const seed = result.failure!.seed;

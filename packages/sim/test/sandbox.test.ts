@@ -37,7 +37,7 @@ describe('a frame authenticator', () => {
     expect(on.violation()).toBeNull();
   });
 
-  test('applies in simulations and replays, and rejects corrupted frames', () => {
+  test('applies in simulations and replays, and rejects corrupted frames', { tags: 'extended' }, () => {
     const system = { ...randomPings, guard: signing(ALL) };
     const result = simulate(system, {
       seed: 3,
@@ -62,7 +62,7 @@ test('an undecodable frame fails its receiver only if the system has no tamper h
   expect(fallen.violation()?.invariant).toBe('no node fails of itself');
 });
 
-test('clients send requests only to nodes that accept them', () => {
+test('clients send requests only to nodes that accept them', { tags: 'extended' }, () => {
   const { workload } = randomPings;
   const system = { ...randomPings, workload: { ...workload!, acceptsClients: (id: string) => id !== 'n2' } };
   const result = simulate(system, { seed: 1, operations: 200, record: true, profile: NO_FAULTS });

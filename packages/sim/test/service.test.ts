@@ -30,7 +30,7 @@ const alone = (start: (env: ServiceEnv) => unknown): ServiceSystem<unknown> => (
 });
 
 describe('a seed of a service', () => {
-  test('is deterministic, and its recording replays to the same state', async () => {
+  test('is deterministic, and its recording replays to the same state', { tags: 'extended' }, async () => {
     for (const seed of [1, 2, 6]) {
       const result = await simulateService(counterSystem(), { ...BRIEF, seed, record: true });
       expect(result).toMatchObject({ violation: null, end: 'peace' });
@@ -43,12 +43,12 @@ describe('a seed of a service', () => {
     }
   });
 
-  test('is the same in every engine', async () => {
+  test('is the same in every engine', { tags: 'extended' }, async () => {
     const frozen = JSON.parse(readFileSync(new URL('service-hashes.json', import.meta.url), 'utf8')) as unknown;
     expect(await serviceHashes()).toEqual(frozen);
   });
 
-  test('is unaffected by a concurrent simulation in the same process', async () => {
+  test('is unaffected by a concurrent simulation in the same process', { tags: 'extended' }, async () => {
     const alone = await simulateService(counterSystem(), { ...BRIEF, seed: 3 });
     const both = await Promise.all([3, 4].map((seed) => simulateService(counterSystem(), { ...BRIEF, seed })));
     expect(both[0]!.traceHash).toBe(alone.traceHash);
@@ -331,7 +331,7 @@ describe('the sandbox', () => {
     },
   );
 
-  test('does not affect other code, and restores all globals', async () => {
+  test('does not affect other code, and restores all globals', { tags: 'extended' }, async () => {
     const before = [setTimeout, Date, Date.now, performance.now, Math.random];
     let ticks = 0;
     const ticking = setInterval(() => ticks++ + Date.now() + Math.random(), 0);

@@ -102,7 +102,7 @@ test('simplifying a crash can make another action removable', () => {
   expect(run.actions.map(([, id]) => id)).toEqual([ask, 'crash n1 0', 'restart n1', ask]);
 });
 
-test('keeps the original invariant, even if another has a shorter run', () => {
+test('keeps the original invariant, even if another has a shorter run', { tags: 'extended' }, () => {
   const found = failing(twoPhaseForgetful);
   const noCrashBefore = (steps: number): System<PlainWords> => ({
     ...twoPhaseForgetful,
@@ -130,7 +130,7 @@ const crashNoSooner = (least: number): Monitor<PlainWords, number> => ({
 });
 
 describe('shrink rejects', () => {
-  test('a run without a violation', () => {
+  test('a run without a violation', { tags: 'extended' }, () => {
     const fine = simulate(randomPings, { seed: 1, operations: 5, profile: NO_FAULTS, record: true });
     expect(() => shrink(randomPings, fine)).toThrow(/violates no invariant.* `record: true`/);
   });

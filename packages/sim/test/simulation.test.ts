@@ -21,13 +21,13 @@ import { hashes, TRACE_SEEDS } from './traces.js';
 const BRIEF: Omit<SimulateOptions, 'seed'> = { operations: 40, maxUs: 6_000_000, recoveryUs: 2_000_000, clients: 4 };
 
 describe('a seed', () => {
-  test('determines the run in every engine', () => {
+  test('determines the run in every engine', { tags: 'extended' }, () => {
     const frozen = JSON.parse(readFileSync(new URL('trace-hashes.json', import.meta.url), 'utf8')) as unknown;
     expect(hashes()).toEqual(frozen);
     expect(new Set(Object.values(hashes())).size).toBe(TRACE_SEEDS.length);
   });
 
-  test('gives the same run when it is recorded, and without a history', () => {
+  test('gives the same run when it is recorded, and without a history', { tags: 'extended' }, () => {
     for (const seed of [3, 4]) {
       const { traceHash, finalDigest, events } = simulate(randomPings, { ...BRIEF, seed });
       expect(simulate(randomPings, { ...BRIEF, seed, record: true })).toMatchObject({ traceHash, events });
@@ -36,7 +36,9 @@ describe('a seed', () => {
     }
   });
 
-  test('can be replayed from its recording, with no skipped action and the same final state', () => {
+  test('can be replayed from its recording, with no skipped action and the same final state', {
+    tags: 'extended',
+  }, () => {
     for (const seed of seeds(11, 14)) {
       const result = simulate(randomPings, { ...BRIEF, seed, record: true });
       const { world, skipped, happened, violation } = replayActions(randomPings, result.options, result.actions);
@@ -64,7 +66,7 @@ describe('a seed', () => {
 });
 
 describe('the ping counter', () => {
-  test('passes every seed, recovers, and hits every coverage assertion', () => {
+  test('passes every seed, recovers, and hits every coverage assertion', { tags: 'extended' }, () => {
     const results = allHold(randomPings, BRIEF, seeds(1, 12));
     const sums: Record<string, number> = {};
     for (const { sometimes, faults, end, acknowledgedAfterRecovery } of results) {
@@ -83,7 +85,7 @@ describe('the ping counter', () => {
       expect(sums[what], what).toBeGreaterThan(10);
   });
 
-  test('fails within a few seeds if it sends before persisting', () => {
+  test('fails within a few seeds if it sends before persisting', { tags: 'extended' }, () => {
     const options = { operations: 100_000, maxUs: 30_000_000, recoveryUs: 0 };
     const results = [18, 19, 20, 21].map((seed) => simulate(hastyPings, { ...options, seed }));
     expect(results.filter(({ violation }) => violation !== null).length).toBeGreaterThan(0);

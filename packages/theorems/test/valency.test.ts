@@ -6,15 +6,21 @@ import { chosen, lamportPaxos } from './lamport-paxos.js';
 test.each([
   [[0], { configurations: 73, bivalent: 9, decided: 32, critical: 1 }, 32, 8],
   [[0, 1], { configurations: 3_921, bivalent: 369, decided: 2_432, critical: 36 }, 1_776, 368],
-])("Lamport's Paxos with ballots %j has the published valencies", (ballots, counts, each, ends) => {
-  const found = valency(lamportPaxos(ballots), { decided: chosen });
-  expect(found).toMatchObject({ ...counts, undecidable: 0, disagreeing: 0 });
-  expect(Object.fromEntries(found.univalent)).toEqual({ v: each, w: each });
-  expect(found.initial.map(({ valency: each }) => each)).toEqual([['v', 'w']]);
-  expect(explore(lamportPaxos(ballots)).terminal).toBe(ends);
-});
+])(
+  "Lamport's Paxos with ballots %j has the published valencies",
+  { tags: 'extended' },
+  (ballots, counts, each, ends) => {
+    const found = valency(lamportPaxos(ballots), { decided: chosen });
+    expect(found).toMatchObject({ ...counts, undecidable: 0, disagreeing: 0 });
+    expect(Object.fromEntries(found.univalent)).toEqual({ v: each, w: each });
+    expect(found.initial.map(({ valency: each }) => each)).toEqual([['v', 'w']]);
+    expect(explore(lamportPaxos(ballots)).terminal).toBe(ends);
+  },
+);
 
-test('each step of a critical configuration settles the value, and the steps settle different ones', () => {
+test('each step of a critical configuration settles the value, and the steps settle different ones', {
+  tags: 'extended',
+}, () => {
   const found = valency(lamportPaxos([0, 1]), { decided: chosen });
   const { path, steps, valency: both } = found.firstCritical;
   expect(both).toEqual(['v', 'w']);

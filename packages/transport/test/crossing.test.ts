@@ -90,7 +90,7 @@ test('a peer removed during its old connection’s down event is not admitted on
   expect(a.send('b', Uint8Array.of(1))).toBe('unknown-peer');
 });
 
-test('a peer with a huge idle timeout is not flooded with heartbeats', async () => {
+test('a peer with a huge idle timeout is not flooded with heartbeats', { tags: 'extended' }, async () => {
   const n1 = await openTcp({
     self: 'n1',
     clusterId: 'c',

@@ -56,7 +56,7 @@ describe('two processes with the ID n3', () => {
   });
 });
 
-test('a WebSocket server detects two tabs with the same ID', async () => {
+test('a WebSocket server detects two tabs with the same ID', { tags: 'extended' }, async () => {
   const hub = openWebSocket({ self: 'hub', authorize: () => true });
   const server = new WebSocketServer({ port: 0, host: '127.0.0.1', maxPayload: hub.maxMessageBytes });
   server.on('connection', (socket, { socket: { remoteAddress = '' } }) =>

@@ -49,7 +49,7 @@ test('behaves like a model of an array with two counters', () => {
   );
 });
 
-test('keeps FIFO order when the array is compacted', () => {
+test('keeps FIFO order when the array is compacted', { tags: 'extended' }, () => {
   const queue = new FrameQueue({ maxQueueBytes: 1e6, maxQueueFrames: 10_000 });
   let pushed = 0;
   let taken = 0;

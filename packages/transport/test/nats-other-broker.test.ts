@@ -57,7 +57,7 @@ test('there is no failover while the broker responds, or after a process pause',
   expect(left).toEqual([]);
 });
 
-test('nodes reconnect through the next broker when theirs freezes', async () => {
+test('nodes reconnect through the next broker when theirs freezes', { tags: 'extended' }, async () => {
   const broker = new MemoryBroker();
   const { bothUp, close } = await pair(broker, 300);
   const client = broker.clients.get('a')!;

@@ -160,7 +160,7 @@ test('foreign messages are rejected and counted without affecting peers', async 
   await close();
 });
 
-test('invalid handshakes leave no state behind', async () => {
+test('invalid handshakes leave no state behind', { tags: 'extended' }, async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   const stranger = await broker.connect('stranger');

@@ -293,7 +293,7 @@ test('an invalid source leaves no open stream', async () => {
   expect(a.open).toBe(0);
 });
 
-test('small buffered chunks are coalesced to limit retained memory', async () => {
+test('small buffered chunks are coalesced to limit retained memory', { tags: 'extended' }, async () => {
   const bytes = pattern(40_000);
   const stream = new Incoming(40_000, { grant: () => undefined });
   stream.begin();

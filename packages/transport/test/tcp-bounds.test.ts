@@ -35,7 +35,9 @@ describe('memory stays bounded', () => {
     expect(n1.send('n2', frame)).toBe('queued');
   });
 
-  test('when 2,000 idle clients connect: few are pending at a time, and a peer is still admitted', async () => {
+  test('when 2,000 idle clients connect: few are pending at a time, and a peer is still admitted', {
+    tags: 'extended',
+  }, async () => {
     const { n1, events } = await node({ maxWaiting: 20, maxConnections: 50, maxConnectionsPerAddress: 50 });
     const { admission } = (n1 as unknown as { listener: { admission: { connections: number; waiting: number } } })
       .listener;

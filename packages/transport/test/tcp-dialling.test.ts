@@ -158,7 +158,7 @@ describe('a failed dial is retried', () => {
 });
 
 describe('nodes that dial each other at once', () => {
-  test('end with one connection per lane, and lose nothing that was sent after up', async () => {
+  test('end with one connection per lane, and lose nothing that was sent after up', { tags: 'extended' }, async () => {
     for (let round = 0; round < 10; round++) {
       const nodes = [await network.open('a'), await network.open('b'), await network.open('c')];
       const got = nodes.map(() => 0);

@@ -38,7 +38,7 @@ describeWith([OPENSSL], 'a certificate that expires soon', () => {
     await network.dispose();
   });
 
-  test('is reported by its running node until it is replaced', async () => {
+  test('is reported by its running node until it is replaced', { tags: 'extended' }, async () => {
     const clock = new ManualClock();
     const tls = authority.issue({ names: ['DNS:n1'], days: 1 });
     const n1 = await network.open('n1', { tls, idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
@@ -57,7 +57,7 @@ describeWith([OPENSSL], 'a certificate that expires soon', () => {
     expect(n1.warnings!()).toEqual([]);
   });
 
-  test('is reported by the peers that receive it', async () => {
+  test('is reported by the peers that receive it', { tags: 'extended' }, async () => {
     const n1 = await network.open('n1', { tls: authority.issue({ names: ['DNS:n1'] }) });
     const n2 = await network.open('n2', { tls: authority.issue({ names: ['DNS:n2'], days: 1 }) });
     ahead = 0.9 * DAY;

@@ -37,7 +37,7 @@ testWith([POSIX], 'a suspended process is detected within idleTimeoutMs plus a q
   await until(() => isUp(node, 'child'), 'it goes on');
 });
 
-test('a killed process is detected immediately', async () => {
+test('a killed process is detected immediately', { tags: 'extended' }, async () => {
   const node = await parent({ idleTimeoutMs: 60_000 });
   const events = eventsOf(node);
   child!.kill('SIGKILL');

@@ -74,7 +74,7 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(got).toEqual(['n1 0', 'n1 1', 'n1 5000', 'n1 100000']);
   });
 
-  test('the common name is used only if there is no subject alternative name', async () => {
+  test('the common name is used only if there is no subject alternative name', { tags: 'extended' }, async () => {
     issued.set('cn-only', authority.issue({ commonName: 'cn-only' }));
     const [n1, other] = [await open('n1'), await open('cn-only')];
     network.introduce(n1, other);
@@ -258,7 +258,7 @@ describeWith([OPENSSL], 'TLS', () => {
     second.destroy();
   });
 
-  test('rotating credentials keeps existing connections and applies to new ones', async () => {
+  test('rotating credentials keeps existing connections and applies to new ones', { tags: 'extended' }, async () => {
     const [n1, n2] = await pair();
     const [at1, at2] = [eventsOf(n1), eventsOf(n2)];
     let got = 0;

@@ -158,7 +158,7 @@ test('a log abandoned while freeing segments releases its lock only after that h
   expect(isUnlocked).toBe(true);
 });
 
-test('a freed segment is reused only after its rename is durable', async () => {
+test('a freed segment is reused only after its rename is durable', { tags: 'extended' }, async () => {
   for (let cutAt = 0; cutAt < 20; cutAt++) {
     const { files, log } = await fullLog();
     await log.append([record(3, 9000)], essential);
@@ -183,7 +183,7 @@ test('a freed segment is reused only after its rename is durable', async () => {
   }
 });
 
-test('a load that starts while segments are being freed finds all its segments', async () => {
+test('a load that starts while segments are being freed finds all its segments', { tags: 'extended' }, async () => {
   for (let wait = 0; wait < 60; wait++) {
     const log = await open(new CrashFiles());
     for (let n = 1; n <= 40; n++) await log.append([record(n, 1000)]);

@@ -35,7 +35,9 @@ test('a crash at any step of a compaction leaves the old records, the carried on
   expect(reached).toBeGreaterThan(5);
 });
 
-test('after a crash at any step of creation, the log is complete or is created again', async () => {
+test('after a crash at any step of creation, the log is complete or is created again', {
+  tags: 'extended',
+}, async () => {
   for (let cutAt = 0; cutAt < 200; cutAt++) {
     const files = new CrashFiles();
     files.cutAt = cutAt;

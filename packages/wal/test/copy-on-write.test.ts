@@ -6,7 +6,9 @@ import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, subsets, turn } from './crashing.js';
 
-test('after a flush runs out of space, rejected records never appear and acknowledged ones remain', async () => {
+test('after a flush runs out of space, rejected records never appear and acknowledged ones remain', {
+  tags: 'extended',
+}, async () => {
   let [refusals, acknowledged, stuck] = [0, 0, 0];
   for (let seed = 1; seed <= 60; seed++) {
     let state = seed * 7919;

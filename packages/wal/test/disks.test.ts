@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, lstatSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeWith, type FileSystemKind, isExtended, LoopDisk, MKFS, MOUNTS } from '@dsys/machine-kit';
+import { describeWith, type FileSystemKind, LoopDisk, MKFS, MOUNTS } from '@dsys/machine-kit';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { openLog } from '../src/file/index.js';
 import { nodeFiles } from '../src/file/node-files.js';
@@ -48,12 +48,13 @@ function fill(disk: LoopDisk): string {
 
 const text = (bytes: number, number: number): Uint8Array => Buffer.from(`${number} `.padEnd(bytes, 'x'));
 
-/** `npm test` runs only one file system. */
-const KINDS: readonly FileSystemKind[] = isExtended ? ['xfs', 'btrfs'] : ['ext4'];
+const KINDS: readonly FileSystemKind[] = ['ext4', 'xfs', 'btrfs'];
 
 for (const kind of KINDS)
   describeWith([MOUNTS, MKFS[kind]], `on ${kind}`, () => {
-    test('a log opened just before a power failure reopens with all acknowledged records', async () => {
+    test('a log opened just before a power failure reopens with all acknowledged records', {
+      tags: kind === 'ext4' ? [] : 'extended',
+    }, async () => {
       const disk = keep(new LoopDisk(root, kind));
       mkdirSync(join(disk.folder, 'data'));
       const log = await openLog(join(disk.folder, 'data/log'), SMALL);
@@ -65,7 +66,7 @@ for (const kind of KINDS)
       await again.close();
     });
 
-    test('a full disk causes log-full, and appends resume when space is freed', async () => {
+    test('a full disk causes log-full, and appends resume when space is freed', { tags: 'extended' }, async () => {
       const disk = keep(new LoopDisk(root, kind));
       const folder = join(disk.folder, 'log');
       const log = await openLog(folder, SMALL);
@@ -94,7 +95,9 @@ for (const kind of KINDS)
       await again.close();
     });
 
-    test('a log opens on a full disk, takes essential records, and can be compacted', async () => {
+    test('a log opens on a full disk, takes essential records, and can be compacted', {
+      tags: 'extended',
+    }, async () => {
       const disk = keep(new LoopDisk(root, kind));
       const folder = join(disk.folder, 'log');
       const log = await openLog(folder, SMALL);
@@ -115,7 +118,9 @@ for (const kind of KINDS)
     });
 
     if (kind !== 'xfs')
-      test('a log from the first release, which reserves no space for a lock, opens and locks on a full disk', async () => {
+      test('a log from the first release, which reserves no space for a lock, opens and locks on a full disk', {
+        tags: 'extended',
+      }, async () => {
         const disk = keep(new LoopDisk(root, kind));
         const folder = join(disk.folder, 'log');
         await (await openLog(folder, SMALL)).close();

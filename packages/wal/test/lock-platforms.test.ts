@@ -38,15 +38,21 @@ describe.each(process.platform === 'linux' ? ['darwin', 'win32'] : [process.plat
   test.each([
     ['short', 'log'],
     ['long', 'a'.repeat(110)],
-  ])('a lock with a reused pid is taken over by exactly one contender, in a %s path', async (_, name) => {
-    const folder = join(newFolder('dsys-lock-'), name);
-    mkdirSync(folder);
-    await leaveWithReusedPid(folder, 'current');
-    const contenders = await Promise.all([contend(folder), contend(folder)]);
-    expect(contenders.map(({ outcome }) => outcome.split(':')[0]).sort()).toEqual(['locked', 'log-in-use']);
-  });
+  ])(
+    'a lock with a reused pid is taken over by exactly one contender, in a %s path',
+    { tags: 'extended' },
+    async (_, name) => {
+      const folder = join(newFolder('dsys-lock-'), name);
+      mkdirSync(folder);
+      await leaveWithReusedPid(folder, 'current');
+      const contenders = await Promise.all([contend(folder), contend(folder)]);
+      expect(contenders.map(({ outcome }) => outcome.split(':')[0]).sort()).toEqual(['locked', 'log-in-use']);
+    },
+  );
 
-  test('a live owner without a reachable socket excludes another time zone and an earlier release', async () => {
+  test('a live owner without a reachable socket excludes another time zone and an earlier release', {
+    tags: 'extended',
+  }, async () => {
     const folder = newFolder('dsys-lock-');
     expect((await contend(folder)).outcome).toBe('locked');
     for (const name of readdirSync(folder)) if (name.endsWith('.socket')) rmSync(join(folder, name));
@@ -54,7 +60,9 @@ describe.each(process.platform === 'linux' ? ['darwin', 'win32'] : [process.plat
     expect((await contend(folder, { version: 'released' })).outcome).toMatch(/^log-in-use/);
   });
 
-  test('a lock of an earlier release holds while its pid exists, and the error gives a remedy that works', async () => {
+  test('a lock of an earlier release holds while its pid exists, and the error gives a remedy that works', {
+    tags: 'extended',
+  }, async () => {
     const folder = newFolder('dsys-lock-');
     await leaveWithReusedPid(folder, 'released');
     expect((await contend(folder)).outcome).toMatch(/^log-in-use.*remove that file/);

@@ -94,7 +94,7 @@ testWith(
   },
 );
 
-test('concurrent acquires and releases never give the lock to two holders', async () => {
+test('concurrent acquires and releases never give the lock to two holders', { tags: 'extended' }, async () => {
   const folder = mkdtempSync(join(root, 'many-'));
   let [holders, turns] = [0, 0];
   const contender = async (acquire: typeof acquireLock): Promise<void> => {

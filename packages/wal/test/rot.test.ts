@@ -1,10 +1,9 @@
 /** Bit flips and truncated files. */
-import { extended, test } from '@dsys/machine-kit';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, turn } from './crashing.js';
 
-extended('flipping any bit of a small log is either detected or harmless', async () => {
+test('flipping any bit of a small log is either detected or harmless', { tags: 'extended' }, async () => {
   const files = new CrashFiles();
   const machine = new TestMachine(files);
   const log = await open(files, machine);
@@ -40,7 +39,9 @@ extended('flipping any bit of a small log is either detected or harmless', async
   expect(torn).toBeGreaterThan(100);
 });
 
-test('truncating a segment at any byte is either reported as corruption or loses nothing', async () => {
+test('truncating a segment at any byte is either reported as corruption or loses nothing', {
+  tags: 'extended',
+}, async () => {
   const files = new CrashFiles();
   const log = await open(files);
   for (let n = 1; n <= 4; n++) await log.append([record(n)]);

@@ -9,6 +9,7 @@ test.each([
   [40, Array.from({ length: 9 }, (_, i) => record(50 + i, 1200))], // Continues in the next segment.
 ])(
   'for any lost sectors of the last flush, acknowledged records survive and truncated ones never reappear (%i flushes)',
+  { tags: 'extended' },
   async (count, last) => {
     const files = await withHangingFlush(count, last);
     for (const keep of subsets(files.undecided, 300)) {

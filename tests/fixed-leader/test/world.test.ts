@@ -1,15 +1,14 @@
 import { explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
-import { extended, test } from '@dsys/machine-kit';
 import { simulateSeeds, World } from '@dsys/sim';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import type { FixedLeaderCore } from '../src/core.js';
 import { fixedLeader } from '../src/core.js';
 import type { FixedLeaderWords } from '../src/types.js';
 import { judge, system } from './system.js';
 
-test('all invariants hold in simulations with faults', () => {
+test('all invariants hold in simulations with faults', { tags: 'extended' }, () => {
   const size = { operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };
   const { failure, totals } = simulateSeeds(system, { seeds: 4, ...size, judge });
   expect(failure).toBeNull();
@@ -28,14 +27,14 @@ function exploreWith(protocol: Protocol<FixedLeaderWords>, writes: number) {
   return explore(worldSystem(world.boot()), { maxStates: 50_000 });
 }
 
-extended('exhaustive exploration of short runs finds no violation', () => {
+test('exhaustive exploration of short runs finds no violation', { tags: 'extended' }, () => {
   const { violation, isComplete, states, sometimes } = exploreWith(fixedLeader, 1);
   expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
   expect(states).toBeGreaterThan(100);
   expect(sometimes['an entry is applied']).toBeGreaterThan(0);
 });
 
-extended('exploration detects a leader that replicates entries before they are durable', () => {
+test('exploration detects a leader that replicates entries before they are durable', { tags: 'extended' }, () => {
   const hasty = intercept<FixedLeaderWords, FixedLeaderCore>(fixedLeader, {
     step(core, input, now) {
       if (input.type === 'persisted' && core.state.inFlight.every(({ id }) => id > input.id)) return [];

@@ -1,7 +1,6 @@
 import { defineService } from '@dsys/core/service';
-import { extended, test } from '@dsys/machine-kit';
 import { testCluster } from '@dsys/raft/service-testing';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS, virtualCluster } from './virtual-cluster.js';
 
@@ -61,7 +60,9 @@ test.each(PROTOCOL_NAMES)('on %s, a linked list is checked, backed up, restored,
 
 test('a linked list passes strict checks', () => passesStrictChecks(600));
 
-extended('a linked list of 100,000 survives a restore and a migration, and passes strict checks', async () => {
+test('a linked list of 100,000 survives a restore and a migration, and passes strict checks', {
+  tags: 'extended',
+}, async () => {
   await survives('Raft', 100_000);
   await passesStrictChecks(100_000);
 });

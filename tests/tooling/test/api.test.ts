@@ -16,7 +16,7 @@ function block(...lines: string[]): string {
 }
 
 describe('a report', () => {
-  test('lists exports by name, with full signatures and without comments', () => {
+  test('lists exports by name, with full signatures and without comments', { tags: 'extended' }, () => {
     const declarations = `
 /** Second. */
 export declare function second(a: string, b?: number): Map<string, number>;
@@ -34,7 +34,7 @@ export type Third = 'a' | 'b';
     );
   });
 
-  test('follows exports to the file that declares them, renamed ones and namespaces too', () => {
+  test('follows exports to the file that declares them, renamed ones and namespaces too', { tags: 'extended' }, () => {
     const more = {
       'dist/one.d.ts': 'export declare const one: 1;\nexport declare function f(): void;\n',
       'dist/two.d.ts': 'export declare const inner: 2;\n',
@@ -44,7 +44,7 @@ export type Third = 'a' | 'b';
     );
   });
 
-  test('shows every overload, and of a class what is public', () => {
+  test('shows every overload, and of a class what is public', { tags: 'extended' }, () => {
     const declarations = `
 export declare function f(a: string): string;
 export declare function f(a: number): number;
@@ -90,12 +90,12 @@ export {};
 describe('the check', () => {
   const declarations = { 'dist/index.d.ts': 'export declare const one: 1;\n' };
 
-  test('passes when api.md matches the exports', async () => {
+  test('passes when api.md matches the exports', { tags: 'extended' }, async () => {
     const report = apiReports(readMembers(folder(library('hash', declarations)))).get('packages/hash')!;
     expect(await api.run(folder(library('hash', { ...declarations, 'api.md': report })), () => {})).toEqual([]);
   });
 
-  test('finds a report that is missing or out of date, and shows the difference', async () => {
+  test('finds a report that is missing or out of date, and shows the difference', { tags: 'extended' }, async () => {
     expect(said(await api.run(folder(library('hash', declarations)), () => {}))).toEqual([
       'packages/hash/api.md: is not there',
     ]);

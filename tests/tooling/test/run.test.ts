@@ -108,7 +108,7 @@ describe('npm test', () => {
     expect(asked).toContain('--filter=@dsys/hashring --filter=@dsys/cli');
   });
 
-  test.each(['core', '@dsys/core'])('of %s includes tests/service', async (name) => {
+  test.each(['core', '@dsys/core'])('of %s includes tests/service', { tags: 'extended' }, async (name) => {
     const { root, run } = checkout(leaving('test.json', 'passed'));
     await run('test', name);
     expect(readFileSync(join(root, 'asked'), 'utf8')).toContain('--filter=@dsys/core --filter=@dsys/tests-service');
@@ -116,7 +116,7 @@ describe('npm test', () => {
 });
 
 describe('while turbo runs', () => {
-  test('lists the running tasks', async () => {
+  test('lists the running tasks', { tags: 'extended' }, async () => {
     const { root } = checkout(
       () => `mkdir -p packages/a/.turbo
 echo begun > packages/a/.turbo/turbo-build.log
@@ -145,7 +145,7 @@ exit 5`,
 });
 
 describe('every command', () => {
-  test('installs by the lockfile first, and lock updates it', async () => {
+  test('installs by the lockfile first, and lock updates it', { tags: 'extended' }, async () => {
     const { root, run } = checkout(leaving('test.json', 'passed'));
     await run('test');
     await run('lock');
@@ -154,7 +154,7 @@ describe('every command', () => {
     expect(asked.find((line) => line.includes('--no-frozen-lockfile'))).toBeDefined();
   });
 
-  test('passes the runtime and installed programs to turbo as cache keys', async () => {
+  test('passes the runtime and installed programs to turbo as cache keys', { tags: 'extended' }, async () => {
     const versions = folder({ '16/bin/server': '' });
     const lines = ['# comment', 'shell sh', 'nonsense no-such-program-here'];
     lines.push(`server ${versions}/*/bin/server`, `other ${versions}/*/bin/other`, '');
@@ -173,7 +173,7 @@ describe('every command', () => {
     expect((await program('cat', ['environment'], { cwd: root })).stdout.trim()).toMatch(/\|20$/);
   });
 
-  test('prints help, and rejects an unknown command', async () => {
+  test('prints help, and rejects an unknown command', { tags: 'extended' }, async () => {
     const { run } = checkout(() => '');
     const help = await run('help');
     expect(help.status).toBe(0);
@@ -184,7 +184,7 @@ describe('every command', () => {
     expect(unknown.stdout).toContain('There is no command "tset"');
   });
 
-  test('leaves the output to the command where it is for a program', async () => {
+  test('leaves the output to the command where it is for a program', { tags: 'extended' }, async () => {
     const ended = await checkout(() => '').run('bench', '--json');
     expect(ended.stdout).not.toContain('•');
     expect(ended.stderr).toContain('• Installing the workspace …');

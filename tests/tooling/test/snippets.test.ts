@@ -134,7 +134,9 @@ describe('the check', () => {
 
   const head = [`${fence}ts`, "import { double } from '@dsys/hash';"];
 
-  test('passes programs that compile, run and print the expected output, each in a separate scope', async () => {
+  test('passes programs that compile, run and print the expected output, each in a separate scope', {
+    tags: 'extended',
+  }, async () => {
     const first = [...head, 'const a = await Promise.resolve(double(2));', 'console.log(a); // → 4', fence];
     const second = [`${fence}ts`, 'const a = 1;', 'console.log(a); // → 1', fence];
     const cjs = [`${fence}cjs`, "const { double } = require('@dsys/hash');", 'console.log(double(4)); // → 8', fence];
@@ -142,7 +144,7 @@ describe('the check', () => {
     expect(await check({ 'packages/hash/README.md': page('# Title', ...first, ...second, ...cjs, ...js) })).toEqual([]);
   });
 
-  test('finds what does not, with the line of the page', async () => {
+  test('finds what does not, with the line of the page', { tags: 'extended' }, async () => {
     const findings = await check({
       'packages/hash/README.md': page('# A type error', ...head, '', "double('2');", fence),
       'docs/export.md': page(

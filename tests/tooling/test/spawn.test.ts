@@ -51,7 +51,7 @@ describe('on Windows', () => {
   });
 });
 
-test('no script starts a process without spawn.mjs', () => {
+test('no script starts a process without spawn.mjs', { tags: 'extended' }, () => {
   const repository = readRepository(ROOT);
   const scripts = repository.files.filter((file) => /^scripts\/.*\.(ts|mjs)$/.test(file));
   const direct = scripts.filter((file) => repository.source(file).text.includes("from 'node:child_process'"));

@@ -51,7 +51,7 @@ function broadcast({ n, t, f, begins }: Shape): TransitionSystem<State> {
   };
 }
 
-test('4 processes, 1 faulty: 14,424 states, 64 of them initial, 7 levels', () => {
+test('4 processes, 1 faulty: 14,424 states, 64 of them initial, 7 levels', { tags: 'extended' }, () => {
   const shape: Shape = { n: 4, t: 1, f: 1, begins: ['V0', 'V1'] };
   expect([...broadcast(shape).initial()]).toHaveLength(64);
   expect(explore(broadcast(shape))).toMatchObject({ states: 14_424, levels: 7, isComplete: true });

@@ -32,7 +32,7 @@ const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, 
 const kernels: HashKernel[] = ['wasm', 'typescript'];
 
 describe.each(kernels)('with %s', (kernel) => {
-  test('interleaved takers each receive their own hashes, in order', () => {
+  test('interleaved takers each receive their own hashes, in order', { tags: 'extended' }, () => {
     const key = fc.oneof(
       fc.string({ maxLength: 40 }),
       fc.string({ unit: 'binary', maxLength: 20 }),

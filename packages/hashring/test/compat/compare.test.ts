@@ -52,7 +52,7 @@ describe('exact comparison, if both use the same key hash', () => {
     expect(compare(libmemcachedWeighted(), libketama(), servers(10, 11_212)).moved).toBe(0);
   });
 
-  test('the exact share matches a large sample of keys', () => {
+  test('the exact share matches a large sample of keys', { tags: 'extended' }, () => {
     const pairs = [
       [libketama(), pythonHashRing()],
       [libmemcachedWeighted(), spymemcached()],
@@ -113,7 +113,7 @@ describe('exact comparison, if both use the same key hash', () => {
 });
 
 describe('sampled, where keys are hashed differently', () => {
-  test('another key hash sends nearly all keys elsewhere, and is named first', () => {
+  test('another key hash sends nearly all keys elsewhere, and is named first', { tags: 'extended' }, () => {
     const found = compare(libmemcached(), libmemcachedWeighted(), servers(10, 11_211));
     expect(found.method).toBe('sampled');
     expect(found.sampleSize).toBe(100_000);

@@ -69,7 +69,9 @@ describe('libhashkit names map to the right functions', () => {
   });
 });
 
-test('with hash crc all keys go to one server: the function leaves 15 bits, which is the first 1/131072 of the ring', () => {
+test('with hash crc all keys go to one server: the function leaves 15 bits, which is the first 1/131072 of the ring', {
+  tags: 'extended',
+}, () => {
   const servers = Array.from({ length: 20 }, (_, i) => `10.0.0.${i}:11211`);
   const ring = Ring.of(servers, { dialect: libmemcachedWeighted({ hash: 'crc' }) });
   expect(new Set(keys.map((key) => ring.owner(key))).size).toBe(1);

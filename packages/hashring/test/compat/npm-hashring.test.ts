@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 // @ts-expect-error It has no types.
 import Untyped from 'hashring';
-import { describe, expect } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { npmHashringDialect } from '../../src/compat/npm-dialect.js';
 import { NpmHashring, npmHashring } from '../../src/compat/npm-hashring.js';
 import type { NpmHashringOptions } from '../../src/compat/npm-options.js';
@@ -100,14 +99,14 @@ const keys = fc.array(
 describe('matches npm hashring 3.2.0', () => {
   test('the original is that version', () => expect(Original.version).toBe(NpmHashring.version));
 
-  test('for any servers, weights, options and keys', () => {
+  test('for any servers, weights, options and keys', { tags: 'extended' }, () => {
     fc.assert(
       fc.property(servers, options, keys, (s, o, k) => expectSame(...both(s, undefined, o), k)),
       { numRuns: 300 },
     );
   });
 
-  extended('after any series of add, remove and swap', () => {
+  test('after any series of add, remove and swap', { tags: 'extended' }, () => {
     const change = fc.oneof(
       fc.record({ op: fc.constant('add' as const), servers }),
       fc.record({ op: fc.constant('remove' as const), at: fc.nat({ max: 40 }) }),
@@ -149,7 +148,7 @@ describe('matches npm hashring 3.2.0', () => {
     }
   });
 
-  extended('with 1 to 60 equal servers, where rounding takes points away', () => {
+  test('with 1 to 60 equal servers, where rounding takes points away', { tags: 'extended' }, () => {
     for (let n = 1; n <= 60; n++) {
       const list = Array.from({ length: n }, (_, i) => `10.0.0.${i}:11211`);
       expectSame(...both(list), ['a', 'b', 'c', 'd', 'e', 'f']);

@@ -73,7 +73,9 @@ test('new nodes become transport peers before they are members, and are removed 
   expect(harness.addresses('n1')).toEqual(['at n2', 'at n3']);
 });
 
-test('voters that take over many keys migrate them in different orders, which avoids contention', () => {
+test('voters that take over many keys migrate them in different orders, which avoids contention', {
+  tags: 'extended',
+}, () => {
   const harness = begun();
   for (let i = 0; i < 2_000; i++) harness.ask('n1', 'set', '1', `key ${i}`);
   harness.settle();

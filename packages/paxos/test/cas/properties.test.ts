@@ -2,8 +2,8 @@
 
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
-import { extended, test } from '@dsys/machine-kit';
 import { nodeIds } from '@dsys/scenario-kit/conformance';
+import { test } from 'vitest';
 import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
 
 const CHANGES = ['get', 'set', 'delete', 'add'];
@@ -32,4 +32,5 @@ const subject: ProtocolUnderTest<CasTypes> = {
 /** These properties inspect each step several times and take about a second each. */
 const SLOW = /^(?:the same state|a clone|a core never modifies|a fingerprint|a run is reproducible)/;
 
-for (const { name, run } of protocolCases(subject, { seeds: 1 })) (SLOW.test(name) ? extended : test)(name, run);
+for (const { name, run } of protocolCases(subject, { seeds: 1 }))
+  test(name, { tags: SLOW.test(name) ? 'extended' : [] }, run);

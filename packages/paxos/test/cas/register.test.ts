@@ -307,7 +307,7 @@ describe('membership changes', () => {
   const NEW = ['n4', 'n5', 'n6'];
   const voters = NEW.map((id) => ({ id }));
 
-  test('replace all three nodes while serving clients', async () => {
+  test('replace all three nodes while serving clients', { tags: 'extended' }, async () => {
     const network = memoryNetwork();
     const nodes: CasRegister[] = await three({}, network);
     let isOver = false;

@@ -116,7 +116,7 @@ test('health names a state that cannot be serialized', async () => {
   expect(cluster.member('n1').health()).toMatchObject({ ready: false, reasons });
 });
 
-test('strict checks keep this.caller and this.now, and detect randomness', async () => {
+test('strict checks keep this.caller and this.now, and detect randomness', { tags: 'extended' }, async () => {
   const { cluster, run, db } = await start({ strict: true });
   expect(await run(db.query.whoAmI())).toBe('alice');
   await expect(run(db.call.now())).rejects.toThrow('no agreed clock');

@@ -109,7 +109,9 @@ test('a removed node that was down at the end of the change is not ready, and le
   expect(store.standing('n4')).toBe('left');
 });
 
-test('replacing each disk as soon as the previous one is ready loses no key, and keeps linearizable keys available', () => {
+test('replacing each disk as soon as the previous one is ready loses no key, and keeps linearizable keys available', {
+  tags: 'extended',
+}, () => {
   const store = new Store(THREE, { prefixes: { 'lock/': 'linearizable' } });
   const keys = store.fill([...keysOf(100), 'lock/1']);
   for (const id of THREE) {
@@ -131,7 +133,7 @@ test('a write on a wiped disk with the same incarnation is not mistaken for an e
   for (const id of THREE) expect(store.read(id, 'cart', { r: 2 }).values).toEqual(['bread', 'milk']);
 });
 
-test('no step of a membership change visits more than a bounded number of keys', () => {
+test('no step of a membership change visits more than a bounded number of keys', { tags: 'extended' }, () => {
   const store = new Store(['n1'], { n: 1 });
   const keys = keysOf(2.5 * SCAN_RECORDS);
   for (const key of keys) store.put('n1', key, '');

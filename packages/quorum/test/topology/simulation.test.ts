@@ -6,6 +6,7 @@ const only = process.env['DSYS_SEED'];
 
 test.each(only === undefined ? [1, 2, 3, 4] : [Number(only)])(
   'seed %i: no write is lost, and every change finishes',
+  { tags: 'extended' },
   (seed) => {
     expect(() => simulate(seed)).not.toThrow();
   },

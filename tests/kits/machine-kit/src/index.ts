@@ -10,4 +10,3 @@ export * from './programs.js';
 export { Rack } from './rack.js';
 export { newFolder, newScratch } from './scratch.js';
 export { blockThreadPool } from './thread-pool.js';
-export { extended, isExtended, test } from './tiers.js';

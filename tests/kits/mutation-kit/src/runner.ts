@@ -34,7 +34,7 @@ async function main(folder: string): Promise<void> {
       plugins: [faulty(mutant)],
       resolve: { conditions: ['@dsys/source'] },
       ssr: { resolve: { conditions: ['@dsys/source'] } },
-      test: { name: mutant.id, root: folder, include: [...mutant.killedBy], testTimeout: 10_000 },
+      test: { name: mutant.id, root: folder, include: [...mutant.killedBy], testTimeout: 10_000, strictTags: false },
     })),
   });
   await vitest.start();

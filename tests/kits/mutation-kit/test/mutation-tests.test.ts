@@ -5,7 +5,7 @@ import { type Mutant, visit } from '../src/index.js';
 const folder = fileURLToPath(new URL('fixture', import.meta.url));
 const base = { sentence: '', file: 'src/add.ts', killedBy: ['test/add.case.ts'] };
 
-test('killed, surviving and inapplicable mutants are distinguished', async () => {
+test('killed, surviving and inapplicable mutants are distinguished', { tags: 'extended' }, async () => {
   const mutants: Mutant[] = [
     { ...base, id: 'killed', find: 'a + b', replace: 'a - b' },
     { ...base, id: 'survives', find: 'a + b', replace: 'a * b' },
@@ -23,7 +23,7 @@ test('killed, surviving and inapplicable mutants are distinguished', async () =>
   expect(verdicts.get('elsewhere')?.fault).toContain('never loaded');
   expect(verdicts.get('late')).toMatchObject({ killedBy: [], fault: expect.stringContaining('time limit') });
   expect(verdicts.get('never')).toMatchObject({ killedBy: [expect.any(String)], fault: null });
-}, 60_000);
+});
 
 test('two mutants of one name are refused', async () => {
   const twin = { ...base, id: 'twin', find: 'a + b', replace: 'a - b' };

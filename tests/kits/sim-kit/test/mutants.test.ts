@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { extended, test } from '@dsys/machine-kit';
-import { afterAll, describe, expect } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { Checkout } from './checkout.js';
 
 /** A lock with fencing, and mutants that break it, hang it or change nothing. */
@@ -35,7 +34,9 @@ interface Kill {
 }
 
 describe('npm run mutants', () => {
-  extended('reports the detecting seed or survival, and fails if too few mutants are detected', async () => {
+  test('reports the detecting seed or survival, and fails if too few mutants are detected', {
+    tags: 'extended',
+  }, async () => {
     const { code, stdout } = await checkout.mutants('lock', '--only', 'L1,L2,L3', '--seconds', '4', '--json');
     const { control, kills } = JSON.parse(stdout) as { control: Kill; kills: Kill[] };
     expect(kills.map(({ id, found }) => [id, found === null])).toEqual([
@@ -47,7 +48,9 @@ describe('npm run mutants', () => {
     expect(code).toBe(1);
   });
 
-  extended('is a page, with the voice of each test and a word for what no schedule shows', async () => {
+  test('is a page, with the voice of each test and a word for what no schedule shows', {
+    tags: 'extended',
+  }, async () => {
     const { code } = await checkout.mutants('lock', '--only', 'L1,L3', '--seconds', '4', '--out', 'page.md');
     expect(code).toBe(0);
     const text = readFileSync(join(checkout.root, 'page.md'), 'utf8');
@@ -58,13 +61,13 @@ describe('npm run mutants', () => {
     expect(text).toContain('| L3 | It can’t be shown. | paper, test | no schedule | only people read it |');
   });
 
-  extended('notices what happens in many seeds, and with the fault in none of them', async () => {
+  test('notices what happens in many seeds, and with the fault in none of them', { tags: 'extended' }, async () => {
     const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '8', '--json');
     const { kills } = JSON.parse(stdout) as { kills: Kill[] };
     expect(kills[0]!.found!.what).toBe('coverage assertion never hit: somebody writes');
   });
 
-  test('--survivors keeps the detected rows and retries the others', async () => {
+  test('--survivors keeps the detected rows and retries the others', { tags: 'extended' }, async () => {
     const line = '| L1 | Nobody looks at the token. | paper, test | 0.7 s | found before |';
     checkout.write('known.md', `${line}\n| L2 | It has another name. | paper, test | survived | 9 s |\n`);
     const argv = ['lock', '--only', 'L1,L2', '--seconds', '1', '--out', 'known.md', '--survivors'];

@@ -73,12 +73,20 @@ function titleOf(template: string, values: readonly unknown[]): string {
     .replace(/\$(\w+)/g, (_, name: string) => show((values[0] as Record<string, unknown> | undefined)?.[name]));
 }
 
+/** Whether a test's options have the tag `extended`. Only short tests count, because `npm test` must kill the mutant. */
+function isExtended(options: unknown): boolean {
+  return [(options as { tags?: string | string[] }).tags].flat().includes('extended');
+}
+
 function withModifiers(add: (title: string, body: Body) => void) {
   const bodyIn = (rest: unknown[]): Body => rest.find((each) => typeof each === 'function') as Body;
-  const register: Register = (title, ...rest) => add(title, bodyIn(rest));
+  const register: Register = (title, ...rest) => {
+    if (!isExtended(rest[0])) add(title, bodyIn(rest));
+  };
   const each =
     (rows: readonly unknown[]): Register =>
     (title, ...rest) => {
+      if (isExtended(rest[0])) return;
       for (const row of rows) {
         const values: unknown[] = rows.every(Array.isArray) ? (row as unknown[]) : [row];
         add(titleOf(title, values), () => bodyIn(rest)(...values));

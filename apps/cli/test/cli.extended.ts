@@ -1,2 +1,0 @@
-/** Tests that are too slow for `npm test`. */
-import './cli.built.js';

@@ -1,2 +1,0 @@
-/** Runs the cases that are too slow for `npm test`. */
-import './ownership.test.js';

@@ -1,2 +1,0 @@
-/** Simulations that are too slow for `npm test`. */
-import './systems.test.js';

@@ -1,2 +1,0 @@
-/** Runs the extended tests that `npm test` omits. */
-import './world.test.js';

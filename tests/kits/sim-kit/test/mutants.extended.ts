@@ -1,2 +1,0 @@
-/** What `npm test` has no time for. */
-import './mutants.test.js';
