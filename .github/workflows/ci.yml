@@ -15,7 +15,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    timeout-minutes: 177
+    timeout-minutes: 131
     strategy:
       fail-fast: false
       matrix:

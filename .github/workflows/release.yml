@@ -12,7 +12,7 @@ jobs:
   release:
     if: github.repository == 'dsys/dsys'
     runs-on: ubuntu-latest
-    timeout-minutes: 177
+    timeout-minutes: 131
     permissions:
       contents: write # tags, and the branch of the pull request
       pull-requests: write

@@ -1,24 +1,53 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 const script = read('.ci/run');
-const [limitMinutes = 0, setupMinutes = 0] = (
-  /add up to (\d+) minutes, and the workflows allow (\d+) more/.exec(script) ?? []
-)
-  .slice(1)
-  .map(Number);
+const SETUP_MINUTES = 10;
 
-test('the header of .ci/run states the sum of its step limits', () => {
-  const limits = [...script.matchAll(/^step (\d+) /gm)].map(([, seconds]) => Number(seconds));
-  expect(limits).not.toEqual([]);
-  expect(Math.ceil(limits.reduce((sum, seconds) => sum + seconds) / 60)).toBe(limitMinutes);
+function steps(...flags: string[]): { limit: number; name: string }[] {
+  const lines = execFileSync('bash', [join(ROOT, '.ci/run'), '--list', ...flags], { encoding: 'utf8' });
+  return [...lines.matchAll(/^(\d+) (.+)$/gm)].map(([, limit, name]) => ({ limit: Number(limit), name: name! }));
+}
+
+const names = (...flags: string[]): string[] => steps(...flags).map(({ name }) => name);
+
+describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () => {
+  test('runs the fixed steps and one choice from each rotation', () => {
+    expect(names().slice(2)).toEqual([
+      'npm test',
+      'npm start',
+      'npm run check',
+      'upgrades from the latest release',
+      'seeds of the pool',
+      expect.stringMatching(/^seeds of raft/),
+      expect.stringMatching(/^extended \d/),
+      expect.stringMatching(/^generated mutants of /),
+      expect.stringMatching(/^(known bugs|soak) /),
+    ]);
+  });
+
+  test.each(['extended', 'known bugs'])('with --all, runs every share of "%s" once', (name) => {
+    const shares = names('--all').filter((each) => each.startsWith(name));
+    expect(shares.length).toBeGreaterThan(1);
+    expect(shares).toEqual(shares.map((_, i) => `${name} ${i + 1}/${shares.length}`));
+  });
+
+  test('with --only, runs the named step whatever the commit', () => {
+    expect(names('--only', 'extended 2/')).toHaveLength(1);
+  });
+
+  test.each(['ci', 'release'])('the %s workflow lets every step reach its limit', (name) => {
+    const minutes = Math.ceil(steps().reduce((sum, { limit }) => sum + limit, 0) / 60);
+    expect(read(`.github/workflows/${name}.yml`)).toContain(`timeout-minutes: ${minutes + SETUP_MINUTES}\n`);
+  });
 });
 
-test.each(['ci', 'release'])('the %s workflow lets every step reach its limit', (name) => {
-  expect(read(`.github/workflows/${name}.yml`)).toContain(`timeout-minutes: ${limitMinutes + setupMinutes}\n`);
+test('a scheduled workflow runs every choice of the rotations', () => {
+  expect(read('.github/workflows/nightly.yml')).toMatch(/schedule:.*\.ci\/run --all$/ms);
 });
 
 test('the workflow and .ci/run test the Node.js versions that the README lists', () => {

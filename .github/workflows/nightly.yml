@@ -1,0 +1,23 @@
+name: Nightly
+
+# A push runs one choice from each of the rotations in .ci/run. This runs all of them.
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v3
+      # As root, because a test of full disks mounts a small one.
+      - run: sudo env "PATH=$PATH" .ci/run --all
