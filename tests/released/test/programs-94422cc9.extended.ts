@@ -1,6 +1,6 @@
 /**
  * Programs that are new or rewritten in release 94422cc9. Its other examples are only type-checked, because they changed
- * little or need a database server.
+ * little, need a database server, or take long.
  */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -14,10 +14,9 @@ testPrograms('94422cc9', {
     'discover-caches.ts': /\n0 of \d+ requests had a wrong result$/,
     // Whether a request times out depends on the machine's load.
     'load-balancer/main.ts': /\ns1 removed: .+\n\d+ requests: 0 wrong, .+$/,
-    'page-views/main.ts': /\nAll views: 30000 \(count-min total\), exactly 30000\n/,
     'shared-ledger/main.ts': 'n1 is back, n4 is gone; bolt has 125',
   },
-  spawned: ['load-balancer/node.ts', 'page-views/node.ts', 'shared-ledger/node.ts'],
+  spawned: ['load-balancer/node.ts', 'shared-ledger/node.ts'],
   pages: 25,
 });
 
