@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { LeaseTimers } from '../src/driver/lease-timers.js';
 import { Machine } from './store-harness.js';
 
-/** A leader in term 1, without checkpoints, with one lease of 2 s, whose timer has started. Its expiries stay in `proposed`. */
-async function setUp() {
+/** A leader in term 1, without checkpoints, with one lease, whose timer has started. Its expiries stay in `proposed`. */
+async function setUp(ttlSeconds = 2) {
   const [machine, clock] = [new Machine(), new ManualClock()];
-  machine.apply({ type: 'grant', id: 7n, ttlSeconds: 2, quotaBytes: 1_000 });
+  machine.apply({ type: 'grant', id: 7n, ttlSeconds, quotaBytes: 1_000 });
   const leader = { term: 1, proposed: [], sync: async () => true };
   const timers = new LeaseTimers({
     clock,
@@ -68,4 +68,12 @@ test('K14: a leader that is elected again starts full timers', async () => {
   await tickAfter(5_000);
   await tickAfter(1_999);
   expect(leader.proposed).toEqual([]);
+});
+
+test('a lease whose checkpoint is due, but not its expiry, costs no read barrier', async () => {
+  const { leader, tickAfter } = await setUp(3_600);
+  let barriers = 0;
+  leader.sync = async () => ++barriers > 0;
+  await tickAfter(3_000_000);
+  expect([barriers, leader.proposed]).toEqual([0, []]);
 });

@@ -79,7 +79,7 @@ describe('two systems', () => {
     expect(disjointQuorums(row, row)).toEqual({ phase1: ['a', 'b', 'c'], phase2: ['d', 'e', 'f'] });
   });
 
-  test('the result matches a brute-force search for 500 pairs of small systems', { tags: 'extended' }, () => {
+  test('the result matches a brute-force search for 500 pairs of small systems', () => {
     let missed = 0;
     const isRight = (phase1, phase2) => {
       const found = disjointQuorums(phase1, phase2);

@@ -101,9 +101,7 @@ async function run(seed: number): Promise<{ arrived: number; lost: number; full:
   return { arrived, lost: queued - arrived, full };
 }
 
-test('delivery is at-most-once, ordered, reset by reconnects and eventually complete, and all cases are covered', {
-  tags: 'extended',
-}, async () => {
+test('delivery is at-most-once, ordered, reset by reconnects and eventually complete, and all cases are covered', async () => {
   const total = { arrived: 0, lost: 0, full: 0 };
   for (let seed = 1; seed <= 60; seed++) {
     try {

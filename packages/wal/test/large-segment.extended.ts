@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openLog } from '../src/file/index.js';
 
-test('a segment whose scan pauses for the event loop opens with all its records', { tags: 'extended' }, async () => {
+test('a segment whose scan pauses for the event loop opens with all its records', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'wal-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const written = await openLog(folder);

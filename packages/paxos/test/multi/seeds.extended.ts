@@ -3,7 +3,7 @@ import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
 import { MULTI } from '../seeds.js';
 
-test.each(MULTI)('%s: logs agree under fault injection', { tags: 'extended' }, (_name, system, run) => {
+test.each(MULTI)('%s: logs agree under fault injection', (_name, system, run) => {
   const brief = { ...run, operations: 150, maxUs: 20_000_000, tailUs: 2_000_000 };
   const { failure, totals } = runSeeds(system, brief, 1, 2);
   expect(failure).toBeNull();

@@ -7,7 +7,7 @@ import { nodeProcesses } from './processes.js';
 /** Buffers each process's unread messages, because two can arrive together. */
 const unheard = new Map<ChildProcess, AsyncIterator<unknown[]>>();
 
-test('three processes agree on one value, whichever of them is killed', { tags: 'extended' }, async () => {
+test('three processes agree on one value, whichever of them is killed', async () => {
   const nodes = await nodeProcesses(import.meta.dirname);
   const start = (id: string, value: string) => {
     const child = nodes.start(id, value);

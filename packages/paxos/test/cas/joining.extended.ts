@@ -12,7 +12,7 @@ async function partsOf(id: string, listen: string, peers: Readonly<Record<string
   return { cluster: 'c', id, transport, storage };
 }
 
-test('a node unknown to all members joins and receives all keys', { tags: 'extended' }, async () => {
+test('a node unknown to all members joins and receives all keys', async () => {
   const [n1, n2] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   await using first = await CasRegister.bootstrap({
     ...(await partsOf('n1', n1, {})),
@@ -24,7 +24,7 @@ test('a node unknown to all members joins and receives all keys', { tags: 'exten
   expect(await second.add('count', 1)).toEqual({ outcome: 'applied', value: new TextEncoder().encode('8') });
 });
 
-test('nodes restarted without a member list find their peers from storage', { tags: 'extended' }, async () => {
+test('nodes restarted without a member list find their peers from storage', async () => {
   const nodes = [];
   for (const id of ['n1', 'n2']) nodes.push({ id, address: `127.0.0.1:${await freePort()}`, disk: new MemoryDisk() });
   const peers = Object.fromEntries(nodes.map(({ id, address }) => [id, address]));

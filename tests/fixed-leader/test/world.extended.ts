@@ -8,7 +8,7 @@ import { fixedLeader } from '../src/core.js';
 import type { FixedLeaderWords } from '../src/types.js';
 import { judge, system } from './system.js';
 
-test('all invariants hold in simulations with faults', { tags: 'extended' }, () => {
+test('all invariants hold in simulations with faults', () => {
   const size = { operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };
   const { failure, totals } = simulateSeeds(system, { seeds: 4, ...size, judge });
   expect(failure).toBeNull();
@@ -27,14 +27,14 @@ function exploreWith(protocol: Protocol<FixedLeaderWords>, writes: number) {
   return explore(worldSystem(world.boot()), { maxStates: 50_000 });
 }
 
-test('exhaustive exploration of short runs finds no violation', { tags: 'extended' }, () => {
+test('exhaustive exploration of short runs finds no violation', () => {
   const { violation, isComplete, states, sometimes } = exploreWith(fixedLeader, 1);
   expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
   expect(states).toBeGreaterThan(100);
   expect(sometimes['an entry is applied']).toBeGreaterThan(0);
 });
 
-test('exploration detects a leader that replicates entries before they are durable', { tags: 'extended' }, () => {
+test('exploration detects a leader that replicates entries before they are durable', () => {
   const hasty = intercept<FixedLeaderWords, FixedLeaderCore>(fixedLeader, {
     step(core, input, now) {
       if (input.type === 'persisted' && core.state.inFlight.every(({ id }) => id > input.id)) return [];

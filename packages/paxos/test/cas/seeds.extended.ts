@@ -3,7 +3,7 @@ import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
 import { CAS } from '../seeds.js';
 
-test('registers on three nodes are linearizable under fault injection', { tags: 'extended' }, () => {
+test('registers on three nodes are linearizable under fault injection', () => {
   const [[, system, run]] = CAS;
   const { failure, totals } = runSeeds(system, { ...run, operations: 200, tailUs: 500_000 }, 1, 2);
   expect(failure).toBeNull();

@@ -3,7 +3,6 @@ import { run } from './example.js';
 
 test.each([['memory'], ['TCP', '--tcp']])(
   'ping-counter over %s: no number is issued twice when the leader stops',
-  { tags: 'extended' },
   async (carrier, ...flags) => {
     const lines = await run('advanced/ping-counter/main.ts', ...flags);
     expect(lines[0]).toBe(`three nodes over ${carrier}`);

@@ -59,7 +59,6 @@ test.each([
   ],
 ] as [string, () => Promise<{ node: QuorumNode | CasRegister; server: Server }>, string[]][])(
   'dsys %s backup and restore leave nothing after Ctrl-C',
-  { tags: 'extended' },
   async (family, begin, more) => {
     const { node, server } = await begin();
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

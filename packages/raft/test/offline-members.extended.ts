@@ -8,11 +8,9 @@ import { RaftNode } from '../src/driver/index.js';
 const OLD = ['n1', 'n2', 'n3'];
 const stateMachine = { apply: () => new Uint8Array(), snapshot: () => new Uint8Array(), restore: () => undefined };
 /** Only guards against a hang; no machine is this slow. */
-const PATIENT = { timeout: 50_000 };
+const PATIENT = { timeout: 500_000 };
 
-test('a member that was down while all others were replaced rejoins once it has them as peers', {
-  tags: 'extended',
-}, async () => {
+test('a member that was down while all others were replaced rejoins once it has them as peers', async () => {
   const at = new Map();
   for (const id of [...OLD, 'n4', 'n5']) at.set(id, `127.0.0.1:${await freePort()}`);
   const membersOf = (ids) => ids.map((id) => ({ id, address: at.get(id) }));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fuzz } from './fuzz.js';
 
-test('20,000 inputs each throw DecodeError or are canonical encodings', { tags: 'extended' }, () => {
+test('20,000 inputs each throw DecodeError or are canonical encodings', () => {
   const { count, taken } = fuzz(20_000, 1);
   // Both cases must occur, or the fuzzer never got past the first byte.
   expect(taken).toBeGreaterThan(count / 100);

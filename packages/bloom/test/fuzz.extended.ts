@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fuzz } from './fuzz.js';
 
-test('20,000 fuzzed inputs each decode or throw a DecodeError', { tags: 'extended' }, () => {
+test('20,000 fuzzed inputs each decode or throw a DecodeError', () => {
   expect(fuzz(20_000, 1).taken).toBeGreaterThan(100);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, turn } from './crashing.js';
 
-test('flipping any bit of a small log is either detected or harmless', { tags: 'extended' }, async () => {
+test('flipping any bit of a small log is either detected or harmless', async () => {
   const files = new CrashFiles();
   const machine = new TestMachine(files);
   const log = await open(files, machine);
@@ -39,9 +39,7 @@ test('flipping any bit of a small log is either detected or harmless', { tags: '
   expect(torn).toBeGreaterThan(100);
 });
 
-test('truncating a segment at any byte is either reported as corruption or loses nothing', {
-  tags: 'extended',
-}, async () => {
+test('truncating a segment at any byte is either reported as corruption or loses nothing', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   for (let n = 1; n <= 4; n++) await log.append([record(n)]);
