@@ -331,4 +331,14 @@ export const logRows: readonly Row[] = [
     regression: 'P13: false hints elect no successor while the leader has a lease',
     systems: ['multi-paxos-hints-leases'],
   },
+  {
+    id: 'P13f',
+    sentence: 'A node declares that it serves no lease reads whenever it leads.',
+    file: 'src/driver/multi-paxos-node.ts',
+    find: 'const ballot = leaseFreeBallotOf(this.core.state);',
+    replace: "const ballot = this.core.state.role === 'leader' ? this.core.state.promised : null;",
+    killedBy: ['../../tests/service/test/lease-read-guarantees.test.ts'],
+    regression: 'R11, P13: followers that lose the leader commit nothing until its lease has ended',
+    unshowable: 'The simulated clusters with lease reads run the core without this driver.',
+  },
 ];

@@ -145,4 +145,14 @@ export const reads: readonly Row[] = [
     regression: 'R11: false hints elect no successor while the leader has a lease',
     systems: ['raft-hints'],
   },
+  {
+    id: 'R11j',
+    sentence: 'A node declares that it serves no lease reads whenever it leads.',
+    file: 'src/driver/raft-node.ts',
+    find: 'const term = leaseFreeTermOf(this.core.state);',
+    replace: "const term = this.core.state.role === 'leader' ? this.core.state.term : null;",
+    killedBy: ['../../tests/service/test/lease-read-guarantees.test.ts'],
+    regression: 'R11, P13: followers that lose the leader commit nothing until its lease has ended',
+    unshowable: 'The simulated clusters with lease reads run the core without this driver.',
+  },
 ];
