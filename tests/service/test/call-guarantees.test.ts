@@ -68,7 +68,7 @@ test("C36: a client's call is not repeated in a new session if its member has fo
   expect([await s.run(outcome), await s.run(client.query.count())]).toEqual(['OutcomeUnknown session-expired', 11]);
 });
 
-test('a client sends its cluster ID with commands, queries, polls and the end of its session', async () => {
+test('a client sends its cluster ID with commands, queries and polls', async () => {
   const s = await scenario('Raft', ALONE);
   const client = await s.connect();
   const sent = new Set<string>();
