@@ -2,8 +2,8 @@
 
 import type { PositionMismatch } from './executor/storage-out-of-order.js';
 import { incrementalRecovery, type RecoveryGenerator, runToCompletion } from './protocol/incremental-recovery.js';
-import { WrongProtocolLog } from './protocol/other-log.js';
 import type { ProtocolTypes } from './protocol/protocol-types.js';
+import { WrongProtocolLog } from './protocol/wrong-protocol-log.js';
 
 /** @deprecated Use {@link ProtocolTypes}. */
 export type Vocabulary = ProtocolTypes;

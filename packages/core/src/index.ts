@@ -43,7 +43,6 @@ export {
   runToCompletion,
 } from './protocol/incremental-recovery.js';
 export type { Command, CommonInput, Input, Ref } from './protocol/input.js';
-export { WrongProtocolLog } from './protocol/other-log.js';
 export type {
   Answer,
   Answered,
@@ -68,3 +67,4 @@ export type { ProtocolTypes } from './protocol/protocol-types.js';
 export type { StateMachine } from './protocol/state-machine.js';
 export { suspendResumeHooks, suspendResumeInput } from './protocol/suspend-resume.js';
 export type { Action, Violation, World } from './protocol/world.js';
+export { WrongProtocolLog } from './protocol/wrong-protocol-log.js';

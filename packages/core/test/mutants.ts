@@ -310,8 +310,8 @@ export const mutants: readonly Mutant[] = [
     id: 'C30',
     sentence: 'The fingerprint omits pending writes.',
     file: 'src/executor/persist-queue.ts',
-    find: 'const flying = this.inFlight === null ?',
-    replace: 'const flying = true ?',
+    find: 'const inFlight = this.inFlight === null ?',
+    replace: 'const inFlight = true ?',
     killedBy: LIFE,
   },
   {

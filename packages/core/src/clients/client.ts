@@ -384,16 +384,16 @@ export class Client implements Renewable {
   }
 
   /** Sends one attempt to the presumed leader, and uses the reply to choose the next node. */
-  private async attempt(question: WireRequest, over: CancelSignal): Promise<Attempt> {
+  private async attempt(request: WireRequest, over: CancelSignal): Promise<Attempt> {
     const { id, url } = this.nodes.next();
-    const heard = await this.deadlines.attempt(this.transport, id, url, encodeRequest(question), over);
-    if (heard.type !== 'reply') {
+    const result = await this.deadlines.attempt(this.transport, id, url, encodeRequest(request), over);
+    if (result.type !== 'reply') {
       this.nodes.failed(id);
-      return heard;
+      return result;
     }
     let reply: Reply;
     try {
-      reply = decodeReply(heard.bytes);
+      reply = decodeReply(result.bytes);
     } catch (error) {
       if (!isDecodeError(error)) throw error;
       this.nodes.failed(id);

@@ -101,16 +101,16 @@ export function handlerOf(
   for (const [option, callback] of Object.entries({ query: given.query, urlOf: given.urlOf }))
     if ((callback ?? null) !== null && typeof callback !== 'function') throw wrongType(option, 'a function', callback);
   return async (frame, { signal }) => {
-    const most = maxRequestBytes + HEAD_BYTES;
-    if (frame.length > most) return encodeReply(refused(`a request has at most ${maxRequestBytes} bytes`));
-    let question: WireRequest;
+    const maxBytes = maxRequestBytes + HEAD_BYTES;
+    if (frame.length > maxBytes) return encodeReply(refused(`a request has at most ${maxRequestBytes} bytes`));
+    let request: WireRequest;
     try {
-      question = decodeRequest(frame);
+      request = decodeRequest(frame);
     } catch (error) {
       if (!isDecodeError(error)) throw error;
       return encodeReply(refused(error.message));
     }
-    return encodeReply(await answer(node, question, given, signal));
+    return encodeReply(await answer(node, request, given, signal));
   };
 }
 

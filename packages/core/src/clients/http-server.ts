@@ -127,8 +127,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const given = resolveOptions('listenForClients', options, names, { suggestions: { port: 'listen', host: 'listen' } });
   const { node, listen = '127.0.0.1:0', tls, authorize, maxOpen = 1024, maxRequestBytes = 1 << 20 } = given;
   const { host, port } = parse(listen);
-  const isOpenToOthers = tls === undefined && authorize === undefined;
-  if (isOpenToOthers && !isLoopback(host))
+  const isUnprotected = tls === undefined && authorize === undefined;
+  if (isUnprotected && !isLoopback(host))
     throw outOfRange('listen', 'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set', listen);
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
   const apply = (_: unknown, next: ClientCredentials): void => server.setSecureContext(serverTlsOf(next));
@@ -184,19 +184,22 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       lastReplyMs = clock.now();
       maybeEndAll();
     });
-    const say = (status: number, text: string): void => void response.writeHead(status, TEXT).end(`${text}\n`);
+    const respond = (status: number, text: string): void => void response.writeHead(status, TEXT).end(`${text}\n`);
     const { headers, socket } = request;
     // A web page can make its own host name resolve to this machine, and its browser would let it read the replies.
-    if (isOpenToOthers && !isLoopback(hostIn(headers.host)))
-      return say(421, 'the Host header must be localhost or a loopback address');
-    if (request.method !== 'POST') return say(405, 'the method must be POST');
+    if (isUnprotected && !isLoopback(hostIn(headers.host)))
+      return respond(421, 'the Host header must be localhost or a loopback address');
+    if (request.method !== 'POST') return respond(405, 'the method must be POST');
     const isBatch = headers['content-type'] === BATCH_CONTENT_TYPE;
-    if (!isBatch && headers['content-type'] !== CONTENT_TYPE) return say(415, `content-type must be ${CONTENT_TYPE}`);
+    if (!isBatch && headers['content-type'] !== CONTENT_TYPE)
+      return respond(415, `content-type must be ${CONTENT_TYPE}`);
     if (authorize !== undefined && !(await authorize({ headers, address: socket.remoteAddress ?? '' })))
-      return say(403, 'the request is not authorized');
-    const most = isBatch ? MAX_BATCH_BODY_BYTES : maxRequestBytes + HEAD_BYTES;
-    const tooLong = isBatch ? `a batch has at most ${most} bytes` : `a request has at most ${maxRequestBytes} bytes`;
-    if (Number(headers['content-length'] ?? 0) > most) return say(413, tooLong);
+      return respond(403, 'the request is not authorized');
+    const maxBytes = isBatch ? MAX_BATCH_BODY_BYTES : maxRequestBytes + HEAD_BYTES;
+    const tooLong = isBatch
+      ? `a batch has at most ${maxBytes} bytes`
+      : `a request has at most ${maxRequestBytes} bytes`;
+    if (Number(headers['content-length'] ?? 0) > maxBytes) return respond(413, tooLong);
     const reply = (bytes: Uint8Array): void =>
       void response.writeHead(200, { ...REPLY_HEADERS, 'content-length': `${bytes.length}` }).end(bytes);
     // These rejections use status 200. A client cannot distinguish a 5xx from the node from a 5xx from a proxy that had
@@ -206,8 +209,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     let body: Uint8Array | null;
     open++;
     try {
-      body = await readAtMost(request, most);
-      if (body === null) return say(413, tooLong);
+      body = await readAtMost(request, maxBytes);
+      if (body === null) return respond(413, tooLong);
       if (left.signal.aborted) return;
       isAnswering = true;
       answering++;
@@ -219,7 +222,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       serveBatch(decodeBatch(body), response, left.signal);
     } catch (error) {
       if (!isDecodeError(error)) throw error;
-      say(400, `invalid batch: ${error.message}`);
+      respond(400, `invalid batch: ${error.message}`);
     }
   };
 

@@ -53,8 +53,8 @@ export class Nodes {
   /** Handles a redirect. It can add a node or move one that an earlier redirect added, but never a configured node. */
   sentTo(from: string, { leader, url }: Extract<Reply, { type: 'elsewhere' }>): void {
     if (leader !== null && url !== null && !this.given.has(leader)) {
-      const hasRoom = this.urls.has(leader) || this.urls.size < this.given.size + MAX_LEARNED;
-      if (hasRoom && this.mayFollow({ id: leader, url }, this.urls.get(from)!)) this.urls.set(leader, url);
+      const hasCapacity = this.urls.has(leader) || this.urls.size < this.given.size + MAX_LEARNED;
+      if (hasCapacity && this.mayFollow({ id: leader, url }, this.urls.get(from)!)) this.urls.set(leader, url);
     }
     if (from !== this.preferred) return;
     if (leader === null || leader === from || !this.urls.has(leader)) return this.failed(from);

@@ -92,7 +92,7 @@ export async function backUpLog<S extends SnapshotHead>(
       if (index === 0) return 'failed'; // Nothing is committed yet.
       if (signal?.aborted) return 'ended';
       let stop: () => void = () => undefined;
-      const told = new Promise<'failed' | 'taken' | 'ended'>((resolve) => {
+      const reported = new Promise<'failed' | 'taken' | 'ended'>((resolve) => {
         const stopListening = node.on('snapshot', ({ what }) => {
           if (what !== 'sent') resolve(what === 'failed' ? 'failed' : 'taken');
         });
@@ -104,7 +104,7 @@ export async function backUpLog<S extends SnapshotHead>(
         };
       });
       node.takeSnapshot();
-      const what = await Promise.race([told, ended.then(() => 'ended' as const)]).finally(stop);
+      const what = await Promise.race([reported, ended.then(() => 'ended' as const)]).finally(stop);
       if (what !== 'taken') return what;
     }
   }

@@ -31,7 +31,7 @@ export interface Clock {
 }
 
 /** The runtime globals that a clock uses. */
-export interface Surroundings {
+export interface Globals {
   readonly performance: { now(): number };
   readonly setTimeout: (run: () => void, delayMs: number) => unknown;
   readonly clearTimeout: (timer: unknown) => void;
@@ -53,16 +53,15 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const SYSTEM = /* @__PURE__ */ Symbol.for('@dsys/core/system-clock');
 
 /** Creates a clock from the current runtime's timers. */
-export const systemClock = (): Clock =>
-  Object.assign(clockOf(globalThis as unknown as Surroundings), { [SYSTEM]: true });
+export const systemClock = (): Clock => Object.assign(clockOf(globalThis as unknown as Globals), { [SYSTEM]: true });
 
 /** Whether this clock is known to run by itself. Any other clock may stand still until its owner advances it. */
 export const isSystemClock = (clock: Clock): boolean => SYSTEM in clock;
 
 /** Creates a clock from these globals. */
-export function clockOf(surroundings: Surroundings): Clock {
+export function clockOf(globals: Globals): Clock {
   // Only these globals are read: a page may not be allowed to read all of them (`localStorage` throws in a sandbox).
-  const { performance, setTimeout, clearTimeout, setImmediate, clearImmediate, MessageChannel } = surroundings;
+  const { performance, setTimeout, clearTimeout, setImmediate, clearImmediate, MessageChannel } = globals;
   const now = () => performance.now();
   const wakeAfter = (delayMs: number, wake: () => void) => {
     const timer = setTimeout(wake, Math.min(delayMs, LONGEST_TIMER_MS));

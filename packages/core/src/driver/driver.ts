@@ -356,7 +356,7 @@ export class Driver<V extends ProtocolTypes> {
       this.state = 'closing';
       this.halt();
       this.observer.log('info', 'the node is closing', { abandon });
-      this.observer.listening.tell('closing', { abandon });
+      this.observer.listening.emit('closing', { abandon });
     }
     return this.ending.begin(abandon);
   }
@@ -417,7 +417,7 @@ export class Driver<V extends ProtocolTypes> {
     this.halt();
     void this.ending.begin(true);
     this.observer.log('error', 'the node has stopped', { part, error: failure.message });
-    if (this.observer.listening.tell('failed', failure)) return;
+    if (this.observer.listening.emit('failed', failure)) return;
     queueMicrotask(() => {
       throw failure;
     });

@@ -44,21 +44,21 @@ export class EventListeners<V extends ProtocolTypes> {
 
   /** See `Driver.on`. */
   on<K extends keyof DriverEvents<V>>(name: K, listener: (event: DriverEvents<V>[K]) => void): () => void {
-    const those = this.listeners[name];
-    if (those === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
+    const listeners = this.listeners[name];
+    if (listeners === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
     const entry = { call: listener };
-    those.add(entry);
+    listeners.add(entry);
     return () => {
-      those.delete(entry);
+      listeners.delete(entry);
     };
   }
 
   /** Calls the listeners of this event. Returns whether there were any. */
-  tell<K extends keyof DriverEvents<V>>(name: K, event: DriverEvents<V>[K]): boolean {
-    const those = this.listeners[name];
-    if (those.size === 0) return false;
-    for (const { call } of [...those]) callSafely(() => call(event));
+  emit<K extends keyof DriverEvents<V>>(name: K, event: DriverEvents<V>[K]): boolean {
+    const listeners = this.listeners[name];
+    if (listeners.size === 0) return false;
+    for (const { call } of [...listeners]) callSafely(() => call(event));
     return true;
   }
 }

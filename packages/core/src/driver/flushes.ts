@@ -71,7 +71,7 @@ export class Flushes<V extends ProtocolTypes> {
         const [flush, appended] = await new Promise<[Flush, Appended]>((resolve, reject) => {
           signal?.removeEventListener('abort', onAbort);
           signal?.addEventListener('abort', (onAbort = () => reject(signal.reason)));
-          this.onBegin = (begun, written) => void written.then((result) => resolve([begun, result]), reject);
+          this.onBegin = (started, written) => void written.then((result) => resolve([started, result]), reject);
           executor.pump();
         });
         if (flush.lastId >= lastId) return this.flushed(flush, appended);

@@ -43,15 +43,15 @@ interface Waiting {
   inboxBytes: number;
 }
 
-const nothingWaits = (): Waiting => ({ heldFrames: 0, heldBytes: 0, inboxFrames: 0, inboxBytes: 0 });
+const emptyCounts = (): Waiting => ({ heldFrames: 0, heldBytes: 0, inboxFrames: 0, inboxBytes: 0 });
 
 /** Limits, verifies and decodes incoming frames. */
 export class FrameGate<Message> {
   private readonly options: FrameGateOptions<Message>;
   /** Frames by peer, in order of arrival. A peer has a queue only while one of its frames is being verified. */
-  private readonly lines = new Map<NodeId, Held[]>();
+  private readonly queues = new Map<NodeId, Held[]>();
   /** The counts of all peers together. */
-  private readonly all = nothingWaits();
+  private readonly all = emptyCounts();
   /** The counts of each peer that has frames waiting. */
   private readonly waiting = new Map<NodeId, Waiting>();
   private isClosed = false;
@@ -64,7 +64,7 @@ export class FrameGate<Message> {
   arrive(from: NodeId, frame: Uint8Array): void {
     const { guard, onFault } = this.options;
     if (this.isClosed) return;
-    if (!this.hasRoom(from, frame.length)) return onFault(from, 'full', null);
+    if (!this.hasCapacity(from, frame.length)) return onFault(from, 'full', null);
     if (guard === null) return this.decode(from, frame, frame.length);
     let opened: ReturnType<FrameAuthenticator['open']>;
     try {
@@ -72,9 +72,9 @@ export class FrameGate<Message> {
     } catch (error) {
       return onFault(from, 'unverified', error);
     }
-    const line = this.lines.get(from);
-    if (isPromise(opened)) this.hold(from, frame.length, opened, line);
-    else if (line !== undefined) line.push(this.held(from, frame.length, opened));
+    const queue = this.queues.get(from);
+    if (isPromise(opened)) this.hold(from, frame.length, opened, queue);
+    else if (queue !== undefined) queue.push(this.held(from, frame.length, opened));
     else this.release(from, frame.length, opened, null);
   }
 
@@ -92,7 +92,7 @@ export class FrameGate<Message> {
   /** Drops all queued and future frames. */
   close(): void {
     this.isClosed = true;
-    this.lines.clear();
+    this.queues.clear();
   }
 
   /** Frames that wait to be verified or stepped. */
@@ -100,7 +100,7 @@ export class FrameGate<Message> {
     return framesOf(this.all);
   }
 
-  private hasRoom(from: NodeId, size: number): boolean {
+  private hasCapacity(from: NodeId, size: number): boolean {
     const { maxFrames, maxBytes } = this.options;
     const mine = this.waiting.get(from);
     const freeFrames = maxFrames - framesOf(this.all);
@@ -113,16 +113,16 @@ export class FrameGate<Message> {
   private waitingOf(from: NodeId): Waiting {
     let waiting = this.waiting.get(from);
     if (waiting === undefined) {
-      waiting = nothingWaits();
+      waiting = emptyCounts();
       this.waiting.set(from, waiting);
     }
     return waiting;
   }
 
-  private hold(from: NodeId, size: number, opening: Promise<Uint8Array | null>, line: Held[] = []): void {
+  private hold(from: NodeId, size: number, opening: Promise<Uint8Array | null>, queue: Held[] = []): void {
     const held = this.held(from, size, null, false);
-    line.push(held);
-    this.lines.set(from, line);
+    queue.push(held);
+    this.queues.set(from, queue);
     const settle = (bytes: Uint8Array | null, error: unknown) => {
       Object.assign(held, { bytes, error, isSettled: true });
       this.advance(from);
@@ -140,14 +140,14 @@ export class FrameGate<Message> {
 
   /** Delivers the verified frames at the head of a peer's queue. */
   private advance(from: NodeId): void {
-    const line = this.lines.get(from);
-    if (line === undefined) return;
-    while (line[0]?.isSettled) {
-      const { size, bytes, error } = line.shift()!;
+    const queue = this.queues.get(from);
+    if (queue === undefined) return;
+    while (queue[0]?.isSettled) {
+      const { size, bytes, error } = queue.shift()!;
       this.countHeld(from, -1, -size);
       this.release(from, size, bytes, error);
     }
-    if (line.length === 0) this.lines.delete(from);
+    if (queue.length === 0) this.queues.delete(from);
   }
 
   private release(from: NodeId, size: number, bytes: Uint8Array | null, error: unknown): void {

@@ -62,7 +62,7 @@ export interface Health {
 }
 
 /** The measurements from which a node's health is derived. */
-export interface Vitals {
+export interface HealthInputs {
   readonly state: 'running' | 'closing' | 'closed' | 'failed';
   readonly failure: string | null;
   readonly storage: Pick<StorageStatus, 'full' | 'state' | 'sharesThreadPool'>;
@@ -78,7 +78,7 @@ export interface Vitals {
 
 const FATAL: readonly HealthCode[] = ['closed', 'failed', 'disk-hangs', 'transport-closed'];
 
-export function healthOf(vitals: Vitals): Health {
+export function healthOf(vitals: HealthInputs): Health {
   const { state, failure, storage, flushingMs, lag, limits } = vitals;
   const reasons: HealthReason[] = [];
   const add = (code: HealthCode, detail: string) => reasons.push({ code, detail });
@@ -102,7 +102,7 @@ export function healthOf(vitals: Vitals): Health {
   };
 }
 
-function warningsOf(vitals: Vitals): HealthWarning[] {
+function warningsOf(vitals: HealthInputs): HealthWarning[] {
   const { warnings, averageFlushMs, limits } = vitals;
   const all = warnings.map(({ kind, detail }): HealthWarning => ({ code: kind, detail }));
   if (averageFlushMs >= limits.warnFlushMs) all.push({ code: 'disk-slow', detail: slowFlushesDetail(vitals) });
@@ -112,12 +112,12 @@ function warningsOf(vitals: Vitals): HealthWarning[] {
 const SHARED_POOL =
   "The log has no I/O thread, and shares the runtime's thread pool with the application's crypto, zlib, DNS and file calls. If the disk is not busy, make fewer such calls at once or raise UV_THREADPOOL_SIZE";
 
-function pendingFlushDetail({ flushingMs, storage }: Vitals): string {
+function pendingFlushDetail({ flushingMs, storage }: HealthInputs): string {
   const symptom = `a flush has taken ${Math.round(flushingMs)} ms so far`;
   return storage.sharesThreadPool ? `${symptom}. ${SHARED_POOL}` : symptom;
 }
 
-function slowFlushesDetail({ averageFlushMs, storage }: Vitals): string {
+function slowFlushesDetail({ averageFlushMs, storage }: HealthInputs): string {
   const symptom = `recent flushes took ${Math.round(averageFlushMs)} ms on average, and every write waits for one`;
   if (storage.sharesThreadPool) return `${symptom}. ${SHARED_POOL}`;
   return `the disk is slow: ${symptom}. Move the log to a faster or less busy disk`;

@@ -40,14 +40,14 @@ export function loadStorage(storage: Storage, options: LoadOptions): Promise<Loa
 async function readAll(storage: Storage, { signal, now, slicer, onProgress }: LoadOptions): Promise<Loaded> {
   const records: StoredRecord[] = [];
   let damage: Loaded['damage'] = null;
-  let toldAt = now();
+  let reportedAt = now();
   try {
     for await (const record of storage.load()) {
       signal?.throwIfAborted();
       records.push(record);
       if (slicer.isDue) await slicer.turn();
-      if (records.length % 1024 !== 0 || now() - toldAt < PROGRESS_MS) continue;
-      toldAt = now();
+      if (records.length % 1024 !== 0 || now() - reportedAt < PROGRESS_MS) continue;
+      reportedAt = now();
       onProgress(records.length);
     }
   } catch (error) {

@@ -141,8 +141,8 @@ export class LogNode<
     if (answer.outcome !== 'applied') return answer as ProposeResult<No>;
     const { index, result } = answer as Applied;
     if (session === undefined) return { outcome: 'applied', index, answer: result };
-    const said = answerOf(result, session, sequence);
-    return said.outcome === 'applied' ? { ...said, index } : said;
+    const response = answerOf(result, session, sequence);
+    return response.outcome === 'applied' ? { ...response, index } : response;
   }
 
   /**

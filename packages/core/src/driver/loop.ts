@@ -20,17 +20,17 @@ import { Wake } from './wake.js';
 /** Completed work: the input that the core will receive, and the call that notifies the executor. */
 export interface Completion<V extends ProtocolTypes> {
   readonly completes: Input<V> | null;
-  readonly tell: (executor: Executor<V>, now: number) => void;
+  readonly notify: (executor: Executor<V>, now: number) => void;
 }
 
 /**
- * Creates a completion. `tell` is an argument rather than an inline property, because `tsx` and name-preserving
+ * Creates a completion. `notify` is an argument rather than an inline property, because `tsx` and name-preserving
  * bundlers would define its name on every flush, which measured 1% of a busy node's time.
  */
 export const completion = <V extends ProtocolTypes>(
   completes: Completion<V>['completes'],
-  tell: Completion<V>['tell'],
-): Completion<V> => ({ completes, tell });
+  notify: Completion<V>['notify'],
+): Completion<V> => ({ completes, notify });
 
 /** The clock, the limits and the callbacks of a loop. */
 export interface LoopOptions<V extends ProtocolTypes> {
@@ -63,7 +63,7 @@ export class Loop<V extends ProtocolTypes> {
   private suspend: { readonly clocks: SuspendDetector; readonly input: Input<V> } | null = null;
   private inbox: (Input<V> | Completion<V>)[] = [];
   private commands: Command[] = [];
-  private asks: { readonly ref: number; readonly input: Input<V> }[] = [];
+  private requests: { readonly ref: number; readonly input: Input<V> }[] = [];
   private cancelTurn: (() => void) | null = null;
   private isInTurn = false;
   private isStopped = false;
@@ -105,7 +105,7 @@ export class Loop<V extends ProtocolTypes> {
   }
 
   ask(ref: number, input: Input<V>): void {
-    this.asks.push({ ref, input });
+    this.requests.push({ ref, input });
     this.schedule();
   }
 
@@ -117,7 +117,7 @@ export class Loop<V extends ProtocolTypes> {
     this.wake.stop();
     this.inbox = [];
     this.commands = [];
-    this.asks = [];
+    this.requests = [];
   }
 
   /** The last inputs, oldest first. */
@@ -137,11 +137,11 @@ export class Loop<V extends ProtocolTypes> {
     this.isInTurn = true;
     try {
       this.options.beforeTurn();
-      const isAgain = this.rounds(executor);
+      const needsAnotherTurn = this.rounds(executor);
       if (this.isStopped) return;
       this.options.afterTurn(executor);
       this.isInTurn = false;
-      if (isAgain || this.hasWork) this.schedule();
+      if (needsAnotherTurn || this.hasWork) this.schedule();
       this.wake.arm(executor.deadline(), this.now());
     } catch (error) {
       this.options.onThrow(error);
@@ -151,23 +151,23 @@ export class Loop<V extends ProtocolTypes> {
   }
 
   private get hasWork(): boolean {
-    return this.inbox.length + this.commands.length + this.asks.length > 0;
+    return this.inbox.length + this.commands.length + this.requests.length > 0;
   }
 
   /** Steps and pumps until the inbox is empty, in a few rounds at most. Returns whether another turn is wanted. */
   private rounds(executor: Executor<V>): boolean {
-    let isAgain = false;
+    let needsAnotherTurn = false;
     for (let round = 0; round < ROUNDS; round++) {
       this.stepInbox(executor);
       this.stepProposals(executor);
-      this.stepAsks(executor);
+      this.stepRequests(executor);
       if (this.isStopped) return false;
-      isAgain ||= this.stepTimeout(executor);
+      needsAnotherTurn ||= this.stepTimeout(executor);
       if (this.isStopped) return false;
       executor.pump();
       if (this.inbox.length === 0) break;
     }
-    return isAgain;
+    return needsAnotherTurn;
   }
 
   /** Steps `timeout` if it is due. Returns true if a poll phase must run first. */
@@ -188,13 +188,13 @@ export class Loop<V extends ProtocolTypes> {
     this.options.onTaken();
     for (const item of inbox) {
       if (this.isStopped) return;
-      if (!('tell' in item)) {
+      if (!('notify' in item)) {
         this.step(executor, item);
         continue;
       }
       const now = this.now();
       if (item.completes !== null) this.last.note(item.completes, now);
-      item.tell(executor, now);
+      item.notify(executor, now);
     }
   }
 
@@ -209,12 +209,12 @@ export class Loop<V extends ProtocolTypes> {
     }
   }
 
-  private stepAsks(executor: Executor<V>): void {
-    const { asks } = this;
-    if (asks.length === 0) return;
+  private stepRequests(executor: Executor<V>): void {
+    const { requests } = this;
+    if (requests.length === 0) return;
     this.stepIfSuspended(executor);
-    this.asks = [];
-    for (const { ref, input } of asks) {
+    this.requests = [];
+    for (const { ref, input } of requests) {
       if (this.isStopped) return;
       if (!this.options.isWithdrawn(ref)) this.step(executor, input);
     }

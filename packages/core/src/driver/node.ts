@@ -73,7 +73,7 @@ export class ProtocolNode<V extends ProtocolTypes, Events extends object> {
   /** The driver that runs this node. */
   protected readonly driver: Driver<V>;
   private readonly events: ReadonlyMap<unknown, EventSource>;
-  private readonly hasRoom: () => boolean;
+  private readonly hasCapacity: () => boolean;
   private readonly nameInWarnings: string | undefined;
 
   /** @throws TypeError if the driver is missing. */
@@ -82,7 +82,7 @@ export class ProtocolNode<V extends ProtocolTypes, Events extends object> {
     if (typeof driver?.propose !== 'function') throw wrongType('driver', 'a Driver', driver);
     this.driver = driver;
     this.events = eventSourcesOf(parts);
-    this.hasRoom = hasRoom;
+    this.hasCapacity = hasRoom;
     this.nameInWarnings = className;
   }
 
@@ -96,7 +96,7 @@ export class ProtocolNode<V extends ProtocolTypes, Events extends object> {
    * node has stopped.
    */
   waitForCapacity(): Promise<void> {
-    return this.driver.waitForCapacity(this.hasRoom);
+    return this.driver.waitForCapacity(this.hasCapacity);
   }
 
   /** @deprecated Use {@link ProtocolNode.waitForCapacity}. */

@@ -48,7 +48,7 @@ export class Observer<V extends ProtocolTypes> {
   }
 
   emit(event: V['event']): void {
-    this.tell(() => this.listening.tell('event', event));
+    this.dispatch(() => this.listening.emit('event', event));
   }
 
   /** Emits the events that were buffered during startup. */
@@ -56,18 +56,18 @@ export class Observer<V extends ProtocolTypes> {
     const { early } = this;
     if (early === null) return;
     this.early = null;
-    for (const tell of early) tell();
+    for (const callback of early) callback();
   }
 
-  private tell(tell: () => void): void {
-    if (this.early === null) tell();
-    else this.early.push(tell);
+  private dispatch(callback: () => void): void {
+    if (this.early === null) callback();
+    else this.early.push(callback);
   }
 
   frameFault(from: NodeId, reason: FrameFault, error: unknown): void {
     this.counts.rejected[reason]++;
     const detail = faultDetail(error);
-    this.listening.tell('rejected', { from, reason, detail });
+    this.listening.emit('rejected', { from, reason, detail });
     const since = this.countSince('rejected');
     if (since > 0) this.log('warn', 'a frame was dropped', { from, reason, detail, since });
   }
@@ -94,12 +94,12 @@ export class Observer<V extends ProtocolTypes> {
   flushed(records: number, tookMs: number): void {
     this.counts.flushes++;
     this.metrics?.flushed(records, tookMs);
-    this.diskIs('ok');
+    this.setDiskState('ok');
   }
 
   full(): void {
     this.counts.refusedFlushes++;
-    this.diskIs('full');
+    this.setDiskState('full');
   }
 
   applied(entries: number, tookMs: number): void {
@@ -110,9 +110,9 @@ export class Observer<V extends ProtocolTypes> {
   warning(warning: TransportWarning): void {
     const { kind, peer, detail } = warning;
     this.log('warn', 'transport problem needs operator attention', { kind, peer, detail });
-    this.tell(() => {
-      this.listening.tell('warning', warning);
-      this.listening.tell('trouble', warning);
+    this.dispatch(() => {
+      this.listening.emit('warning', warning);
+      this.listening.emit('trouble', warning);
     });
   }
 
@@ -146,10 +146,10 @@ export class Observer<V extends ProtocolTypes> {
     this.metrics?.close();
   }
 
-  private diskIs(state: 'full' | 'ok'): void {
+  private setDiskState(state: 'full' | 'ok'): void {
     if (this.isFull === (state === 'full')) return;
     this.isFull = state === 'full';
     this.log(this.isFull ? 'error' : 'info', this.isFull ? 'the disk is full' : 'the disk is no longer full');
-    this.listening.tell('disk', { state });
+    this.listening.emit('disk', { state });
   }
 }

@@ -6,7 +6,7 @@ export interface PeersHooks {
   /** The transport rejected an address. */
   readonly onRefused: (error: unknown) => void;
   /** The configured address differs from the one in the log. */
-  readonly onConfigured: (peer: NodeId, told: string, logged: string) => void;
+  readonly onConfigured: (peer: NodeId, configured: string, logged: string) => void;
   /** A peer's address changed, because the log has a newer one or the previous one was unreachable. */
   readonly onMoved: (peer: NodeId, address: string, before: string) => void;
 }
@@ -32,7 +32,7 @@ export class Peers {
   /** The addresses that the transport is using. */
   private taken: ReadonlyMap<NodeId, string> = new Map();
   /** The addresses configured at startup, unless the log has a newer one. */
-  private readonly told = new Map<NodeId, string>();
+  private readonly configured = new Map<NodeId, string>();
   /** The addresses in the log at startup. Null until the protocol has reported its peers. */
   private outdated: ReadonlyMap<NodeId, string> | null = null;
   /** Peers that are dialed at the log's address, because their configured address was unreachable. */
@@ -48,7 +48,7 @@ export class Peers {
   /** Gives the transport's configured addresses precedence over those that are currently in the log. */
   preferConfigured(): void {
     for (const [id, address] of this.transport.peerAddresses?.() ?? [])
-      if (address !== '' && id !== this.transport.self) this.told.set(id, address);
+      if (address !== '' && id !== this.transport.self) this.configured.set(id, address);
   }
 
   set(peers: readonly Peer[]): void {
@@ -56,7 +56,7 @@ export class Peers {
     const before = this.taken;
     this.outdated ??= this.compare(peers);
     const wanted = new Map([...this.newcomers(peers), ...peers.map((peer) => [peer.id, this.newestOf(peer)] as const)]);
-    if (this.tryAll(wanted) !== null) this.takeUsable(wanted);
+    if (this.tryAll(wanted) !== null) this.addUsable(wanted);
     for (const [id, address] of this.taken) {
       const last = before.get(id);
       if (last !== undefined && last !== address) this.hooks.onMoved(id, address, last);
@@ -67,7 +67,9 @@ export class Peers {
   tryOthers(unreachable: readonly NodeId[]): readonly NodeId[] {
     const some = this.named.filter(
       ({ id, address }) =>
-        unreachable.includes(id) && this.outdated?.get(id) === address && (this.told.get(id) ?? address) !== address,
+        unreachable.includes(id) &&
+        this.outdated?.get(id) === address &&
+        (this.configured.get(id) ?? address) !== address,
     );
     for (const { id } of some) if (!this.asLogged.delete(id)) this.asLogged.add(id);
     if (some.length > 0) this.set(this.named);
@@ -82,8 +84,8 @@ export class Peers {
   /** Returns the log's addresses at startup, and reports those that differ from the configuration. */
   private compare(peers: readonly Peer[]): ReadonlyMap<NodeId, string> {
     for (const { id, address } of peers) {
-      const told = this.told.get(id);
-      if (told !== undefined && told !== address) this.hooks.onConfigured(id, told, address);
+      const configured = this.configured.get(id);
+      if (configured !== undefined && configured !== address) this.hooks.onConfigured(id, configured, address);
     }
     return new Map(peers.map(({ id, address }) => [id, address]));
   }
@@ -94,20 +96,20 @@ export class Peers {
    */
   private newcomers(peers: readonly Peer[]): readonly (readonly [NodeId, string])[] {
     const logged = this.outdated!;
-    const isAsBefore = peers.length === logged.size && peers.every(({ id }) => logged.has(id));
-    return isAsBefore ? [...this.told].filter(([id]) => !logged.has(id)) : [];
+    const isUnchanged = peers.length === logged.size && peers.every(({ id }) => logged.has(id));
+    return isUnchanged ? [...this.configured].filter(([id]) => !logged.has(id)) : [];
   }
 
   private newestOf({ id, address }: Peer): string {
-    const told = this.told.get(id);
-    if (told === undefined) return address;
-    if (this.outdated?.get(id) === address) return this.asLogged.has(id) ? address : told;
-    this.told.delete(id);
+    const configured = this.configured.get(id);
+    if (configured === undefined) return address;
+    if (this.outdated?.get(id) === address) return this.asLogged.has(id) ? address : configured;
+    this.configured.delete(id);
     return address;
   }
 
   /** Adds the new addresses one at a time, so that a rejected address does not drop any other peer. */
-  private takeUsable(wanted: ReadonlyMap<NodeId, string>): void {
+  private addUsable(wanted: ReadonlyMap<NodeId, string>): void {
     let usable = new Map([...this.taken].filter(([id]) => wanted.has(id)));
     for (const [id, address] of wanted) {
       if (usable.get(id) === address) continue;

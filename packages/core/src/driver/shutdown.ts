@@ -19,7 +19,7 @@ export class Shutdown {
   private readonly promise: Promise<void>;
   private resolve: () => void = () => undefined;
   private reject: (error: unknown) => void = () => undefined;
-  private isBegun = false;
+  private isStarted = false;
   private isAbandoned = false;
 
   constructor(options: ShutdownOptions) {
@@ -37,8 +37,8 @@ export class Shutdown {
     if (abandon && !this.isAbandoned) {
       this.isAbandoned = true;
       this.follow(this.abandon());
-    } else if (!abandon && !this.isBegun && !this.isAbandoned) {
-      this.isBegun = true;
+    } else if (!abandon && !this.isStarted && !this.isAbandoned) {
+      this.isStarted = true;
       this.follow(this.closeGracefully());
     }
     return this.promise;

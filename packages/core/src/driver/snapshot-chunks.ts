@@ -47,11 +47,11 @@ export class SnapshotChunks<V extends ProtocolTypes> {
   }
 
   write(chunk: WriteSnapshot): void {
-    this.inTurn(chunk.name, () => this.writeChunk(chunk));
+    this.enqueue(chunk.name, () => this.writeChunk(chunk));
   }
 
   remove(name: string): void {
-    this.inTurn(name, async () => {
+    this.enqueue(name, async () => {
       this.forgetReads(({ name: other }) => other === name);
       const writer = this.writers.get(name);
       this.writers.delete(name);
@@ -176,7 +176,7 @@ export class SnapshotChunks<V extends ProtocolTypes> {
   }
 
   /** Runs one operation at a time for each name. */
-  private inTurn(name: string, run: () => Promise<void>): void {
+  private enqueue(name: string, run: () => Promise<void>): void {
     const done = (this.busy.get(name) ?? Promise.resolve())
       .then(run)
       .catch((error: unknown) => this.options.onFailed(name, error))

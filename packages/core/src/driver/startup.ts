@@ -182,9 +182,9 @@ function checked<V extends ProtocolTypes>({
   errors,
 }: StartOptions<V>): Protocol<V> {
   const check = (id: string, { core, outputs }: Recovered<V>): Recovered<V> => {
-    const isThere = isInitialized(core);
-    if (how !== 'restart' && isThere) throw new (errors?.AlreadyInitialized ?? AlreadyInitialized)(id, className);
-    if (how === 'restart' && !isThere) throw new (errors?.NotInitialized ?? NotInitialized)(id, className);
+    const hasState = isInitialized(core);
+    if (how !== 'restart' && hasState) throw new (errors?.AlreadyInitialized ?? AlreadyInitialized)(id, className);
+    if (how === 'restart' && !hasState) throw new (errors?.NotInitialized ?? NotInitialized)(id, className);
     // A node that knows no members keeps the transport's configured peers, because one of them will add it.
     return { core, outputs: outputs.filter((output) => output.type !== 'peers' || output.peers.length > 0) };
   };
@@ -201,8 +201,8 @@ function checked<V extends ProtocolTypes>({
 function commandLimitFor<V extends ProtocolTypes>(given: LogNodeOptions<V>): DriverOptions<V>['limits'] {
   const { commandBytes, storage, transport } = given;
   if (!Number.isSafeInteger(commandBytes) || commandBytes! < 1) return {}; // The core reports an invalid value.
-  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
-  return { commandBytes: Math.max(1, Math.min(commandBytes!, most)) };
+  const maxBytes = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
+  return { commandBytes: Math.max(1, Math.min(commandBytes!, maxBytes)) };
 }
 
 /** Upper bound on the overhead of a message or record with one entry. The cluster name alone can take 64 bytes. */

@@ -32,7 +32,7 @@ export class Wake {
    * Returns the driver's next action: wait for the deadline, deliver `timeout` to the core, or run another turn first.
    */
   verdict(deadline: number | null, now: number): 'wait' | 'timeout' | 'turn' {
-    this.see(deadline, now);
+    this.trackDeadline(deadline, now);
     if (deadline === null || now < deadline) return 'wait';
     const isLate = (now - deadline) * 2 > deadline - this.since;
     if (!isLate || this.hasWaited) return 'timeout';
@@ -45,7 +45,7 @@ export class Wake {
    * heartbeat.
    */
   arm(deadline: number | null, now: number): void {
-    this.see(deadline, now);
+    this.trackDeadline(deadline, now);
     if (deadline === null || this.armedFor <= deadline) return;
     this.disarm?.();
     this.armedFor = deadline;
@@ -73,7 +73,7 @@ export class Wake {
     this.onWake();
   }
 
-  private see(deadline: number | null, now: number): void {
+  private trackDeadline(deadline: number | null, now: number): void {
     if (deadline === this.deadline) return;
     this.deadline = deadline;
     this.since = now;

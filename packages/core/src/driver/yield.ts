@@ -2,7 +2,7 @@
 import { type Clock, systemClock } from './clock.js';
 
 /** Duration of a time slice, in milliseconds. Even with an overrun, it stays far below a heartbeat interval. */
-const PIECE_MS = 10;
+const SLICE_MS = 10;
 
 /** Tracks the current time slice. */
 export class TimeSlicer {
@@ -23,7 +23,7 @@ export class TimeSlicer {
   get isDue(): boolean {
     const now = this.clock.now();
     this.since ??= now;
-    return now - this.since >= PIECE_MS;
+    return now - this.since >= SLICE_MS;
   }
 
   /** Resolves in a later turn, and starts a new slice. Rejects with the signal's reason. */

@@ -62,7 +62,7 @@ export class ApplyQueue {
       this.lastIndex = work.index;
       this.lagEntries += work.entries.length;
       this.lagBytes += byteCount(work.entries);
-      this.waiting.push(...inParts(work, this.limits.maxEntries));
+      this.waiting.push(...splitWork(work, this.limits.maxEntries));
     } else {
       assert(work.index === this.lastIndex, 'a snapshot must be taken at the index of the last apply output');
       this.waiting.push(work);
@@ -136,15 +136,15 @@ export class ApplyQueue {
 
   /** Includes the entries' bytes, because the core may already have discarded a queued entry. */
   fingerprint(): string {
-    const flying = this.inFlight === null ? '' : shown(this.inFlight);
-    return `${flying}<${this.waiting.map(shown).join()}<${this.lastIndex},${this.handedIndex},${this.installedIndex}`;
+    const inFlight = this.inFlight === null ? '' : describe(this.inFlight);
+    return `${inFlight}<${this.waiting.map(describe).join()}<${this.lastIndex},${this.handedIndex},${this.installedIndex}`;
   }
 
   /** Dequeues as many entries as fit in one batch. */
   private batch(): Entries {
     const { maxEntries, maxBytes } = this.limits;
     const first = this.waiting[0] as Entries;
-    // In the common case a single item waits and fits into one batch. `inParts` has already bounded its entries.
+    // In the common case a single item waits and fits into one batch. `splitWork` has already bounded its entries.
     if (this.waiting.length === 1 && this.lagBytes <= maxBytes) {
       this.waiting.pop();
       return first;
@@ -177,7 +177,7 @@ export class ApplyQueue {
 /**
  * Splits a large item, such as the whole log after a restart. Otherwise each batch would copy all remaining entries.
  */
-function inParts(work: Entries, maxEntries: number): readonly Entries[] {
+function splitWork(work: Entries, maxEntries: number): readonly Entries[] {
   const { entries, refs, index } = work;
   if (entries.length <= maxEntries) return [work];
   const parts: Entries[] = [];
@@ -196,7 +196,7 @@ function entriesAbove(work: Entries, index: number): Entries {
   return { ...work, entries: work.entries.slice(from), refs: work.refs.slice(from) };
 }
 
-function shown(work: ApplyWork): string {
+function describe(work: ApplyWork): string {
   if (work.type !== 'entries') return `${work.type}${work.index}:${work.name}`;
   const entries = work.entries.map(({ index, bytes }, i) => `${index}@${work.refs[i] ?? ''}=${bytes.join('.')}`);
   return `${work.index}:${entries.join(' ')}`;

@@ -101,7 +101,7 @@ export class Executor<V extends ProtocolTypes> {
       this.perform(null, outputs, now);
       this.stepOwed(now);
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -119,7 +119,7 @@ export class Executor<V extends ProtocolTypes> {
       this.perform(input, this.core.step(input, now), now);
       this.stepOwed(now);
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -149,7 +149,7 @@ export class Executor<V extends ProtocolTypes> {
       const work = this.applies.next();
       if (work !== null) this.host.apply(work);
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -166,7 +166,7 @@ export class Executor<V extends ProtocolTypes> {
       const { id, position } = this.persists.flushed(appended);
       this.stepCore({ type: 'persisted', id, position }, now);
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -189,7 +189,7 @@ export class Executor<V extends ProtocolTypes> {
     try {
       this.finish(this.applies.done(), results, now);
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -365,7 +365,7 @@ export class Executor<V extends ProtocolTypes> {
     try {
       run();
     } catch (error) {
-      throw this.dying(error);
+      throw this.markFailed(error);
     } finally {
       this.isBusy = false;
     }
@@ -380,7 +380,7 @@ export class Executor<V extends ProtocolTypes> {
   }
 
   /** Marks the node as failed, and returns the error. */
-  private dying(error: unknown): unknown {
+  private markFailed(error: unknown): unknown {
     this.failed(String(error));
     return error;
   }

@@ -102,10 +102,14 @@ export class PersistQueue {
    * so the core's own fingerprint covers them.
    */
   fingerprint(): string {
-    const shown = (first: number, last: number, { compactTo, essential }: Pick<Waiting, 'compactTo' | 'essential'>) =>
+    const describe = (
+      first: number,
+      last: number,
+      { compactTo, essential }: Pick<Waiting, 'compactTo' | 'essential'>,
+    ) =>
       `${first - this.lastId}..${last - this.lastId}${essential ? 'e' : ''}${compactTo === null ? '' : `c${compactTo - this.nextPosition}`}`;
-    const flying = this.inFlight === null ? '' : shown(this.inFlight.firstId, this.inFlight.lastId, this.inFlight);
-    return `${flying}<${this.waiting.map((each) => shown(each.id, each.id, each)).join()}`;
+    const inFlight = this.inFlight === null ? '' : describe(this.inFlight.firstId, this.inFlight.lastId, this.inFlight);
+    return `${inFlight}<${this.waiting.map((each) => describe(each.id, each.id, each)).join()}`;
   }
 
   /**

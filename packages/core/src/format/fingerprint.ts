@@ -137,13 +137,13 @@ function printer<T>(rules: Rules<T>, inner: Print<unknown> | undefined, hasLabel
   function shapeOf(keys: readonly string[]): Shape {
     for (const shape of shapes) if (isSame(shape.keys, keys)) return shape;
     const ruleOf = (key: string) => (rules[key as keyof T] ?? defaultRule(key)) as Rule<unknown>;
-    const shown = keys.filter((key) => ruleOf(key) !== omit).sort(typeFirst);
-    const properties = shown.map((key, i) => ({
+    const included = keys.filter((key) => ruleOf(key) !== omit).sort(typeFirst);
+    const properties = included.map((key, i) => ({
       key,
       label: `${i === 0 ? '' : ' '}${hasLabels ? `${key}:` : ''}`,
       rule: ruleOf(key),
     }));
-    shapes.push({ keys, properties, tag: hasLabels ? '{' : `${tagOf(shown.join())}{` });
+    shapes.push({ keys, properties, tag: hasLabels ? '{' : `${tagOf(included.join())}{` });
     return shapes.at(-1)!;
   }
 

@@ -1,7 +1,7 @@
 /** The replay loop that all protocols share. What a record means is up to each protocol's `replay.ts`. */
 import { isDecodeError, wrongType } from '@dsys/codec';
 import type { Position, StoredRecord } from '@dsys/wal';
-import { WrongProtocolLog } from '../protocol/other-log.js';
+import { WrongProtocolLog } from '../protocol/wrong-protocol-log.js';
 import { type ProtocolName, writerOf } from './log-writer.js';
 
 /** The usual writer of each protocol's log, as errors name it. */

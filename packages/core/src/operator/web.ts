@@ -2,7 +2,7 @@ import { type AdminOptions, configurable, createAccessCheck } from './access.js'
 import { checkRoutes, type Routes, replyTo } from './routes.js';
 
 /** The web-standard globals that the handler uses. */
-interface Surroundings {
+interface Globals {
   readonly Response: new (
     body: string | ReadableStream<Uint8Array>,
     init: { readonly status: number; readonly headers: Record<string, string> },
@@ -33,7 +33,7 @@ export function handlerFor(routes: Routes, options: AdminOptions = {}): (request
   checkRoutes(routes);
   const checkAccess = createAccessCheck('handlerFor', options);
   const checksHost = options.allowedHosts !== undefined;
-  const { Response } = globalThis as unknown as Surroundings;
+  const { Response } = globalThis as unknown as Globals;
   const handler = async ({ method, url, headers, body, signal }: Request): Promise<Response> => {
     const path = url.replace(/^[a-z]+:\/\/[^/]*/i, '').replace(/[?#].*$/s, '');
     const contentType = headers.get('content-type');
@@ -64,7 +64,7 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
 }
 
 function streamOf(chunks: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
-  const { ReadableStream } = globalThis as unknown as Surroundings;
+  const { ReadableStream } = globalThis as unknown as Globals;
   const source = chunks[Symbol.asyncIterator]();
   return new ReadableStream({
     async pull(controller) {

@@ -40,7 +40,7 @@ export class WrongDisk extends BrandedError {
 
   constructor(found: Identity, expected: Identity) {
     super(
-      `The disk belongs to ${shown(found)}, but was given to ${shown(expected)}. Give this node its own disk, or start a new member on an empty one.`,
+      `The disk belongs to ${describe(found)}, but was given to ${describe(expected)}. Give this node its own disk, or start a new member on an empty one.`,
     );
     this.found = found;
     this.expected = expected;
@@ -51,7 +51,7 @@ export class WrongDisk extends BrandedError {
 export const isSameIdentity = (a: Identity, b: Identity): boolean =>
   a.cluster === b.cluster && a.group === b.group && a.id === b.id && a.incarnation === b.incarnation;
 
-const shown = ({ cluster, group, id, incarnation }: Identity): string =>
+const describe = ({ cluster, group, id, incarnation }: Identity): string =>
   `node ${id} (incarnation ${incarnation}) of cluster ${cluster}, group ${group}`;
 
 /** Maximum length of a cluster name, in UTF-8 bytes. */

@@ -68,8 +68,8 @@ export function runToCompletion<T>(pieces: Generator<unknown, T>): T {
 /** Returns the generator of a protocol's `recover`, or a single-step generator if it has none. */
 export function recoveryGeneratorOf<V extends ProtocolTypes>(protocol: Protocol<V>): RecoveryGenerator<V> {
   const { begin } = protocol.recover as { readonly begin?: RecoveryGenerator<V> };
-  const inOne: RecoveryGenerator<V> = function* (options, recovery, records) {
+  const inOneStep: RecoveryGenerator<V> = function* (options, recovery, records) {
     return (now) => protocol.recover(options, recovery, records, now);
   };
-  return begin ?? inOne;
+  return begin ?? inOneStep;
 }

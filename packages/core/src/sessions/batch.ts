@@ -11,11 +11,11 @@ export interface Batch {
   readonly toApply: readonly Entry[];
 }
 
-export function judgeAll(table: SessionTable, entries: readonly Entry[]): Batch {
+export function classifyAll(table: SessionTable, entries: readonly Entry[]): Batch {
   const verdicts: Verdict[] = [];
   const toApply: Entry[] = [];
   for (const entry of entries) {
-    const verdict = table.judge(entry);
+    const verdict = table.classify(entry);
     verdicts.push(verdict);
     if (verdict.type === 'apply' || verdict.type === 'pass') toApply.push(verdict.entry);
   }

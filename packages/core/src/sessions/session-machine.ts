@@ -1,7 +1,7 @@
 /** Sessions for the synchronous, cloneable state machines that `@dsys/sim` runs. */
 import { wrongType } from '@dsys/codec';
 import type { Entry } from '../protocol/output.js';
-import { judgeAll, resultsOf } from './batch.js';
+import { classifyAll, resultsOf } from './batch.js';
 import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.js';
 import { SessionTable } from './table.js';
 import { type SessionOptions, sessionSettings } from './with-sessions.js';
@@ -52,7 +52,7 @@ function wrap<M extends SynchronousMachine>(machine: M, kept: SessionTable): Ses
   return {
     machine,
     apply(entries) {
-      const batch = judgeAll(table, entries);
+      const batch = classifyAll(table, entries);
       return resultsOf(batch, batch.toApply.length === 0 ? [] : machine.apply(batch.toApply));
     },
     snapshot() {

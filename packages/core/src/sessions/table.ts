@@ -64,7 +64,7 @@ export type Verdict =
   /** A command without a session. The state machine's result is returned unwrapped. */
   | { readonly type: 'pass'; readonly entry: Entry }
   | { readonly type: 'repeat'; readonly answer: Answer }
-  | { readonly type: 'say'; readonly result: Uint8Array };
+  | { readonly type: 'respond'; readonly result: Uint8Array };
 
 export class SessionTable {
   readonly settings: SessionSettings;
@@ -83,24 +83,24 @@ export class SessionTable {
    * Classifies one entry and updates the table. All entries that need applying must be applied before the table is
    * encoded.
    */
-  judge(entry: Entry): Verdict {
+  classify(entry: Entry): Verdict {
     const command = decodeCommand(entry.bytes);
     if (command === null) return { type: 'pass', entry };
-    if (command === 'malformed') return say({ outcome: 'malformed' });
+    if (command === 'malformed') return respond({ outcome: 'malformed' });
     if (command.type === 'plain') return { type: 'apply', entry: { ...entry, bytes: command.payload }, keep: null };
     const nowMs = timeOf(entry);
     this.expire(nowMs);
     if (command.type === 'open') return this.open(entry.index, nowMs);
     const session = this.sessions.get(command.session);
-    if (session === undefined) return say({ outcome: 'session-expired' });
+    if (session === undefined) return respond({ outcome: 'session-expired' });
     if (command.type === 'close') {
       this.sessions.delete(command.session);
-      return say({ outcome: 'closed' });
+      return respond({ outcome: 'closed' });
     }
     if (command.session !== this.latest) this.moveToEnd(command.session, session);
     session.heardMs = nowMs;
     if (command.firstUnanswered > session.firstUnanswered) forget(session, command.firstUnanswered);
-    return command.type === 'keepAlive' ? say({ outcome: 'kept' }) : this.once(session, command, entry);
+    return command.type === 'keepAlive' ? respond({ outcome: 'kept' }) : this.once(session, command, entry);
   }
 
   private moveToEnd(id: number, session: Session): void {
@@ -118,15 +118,15 @@ export class SessionTable {
     }
     this.sessions.set(index, { heardMs: nowMs, firstUnanswered: 1, answers: new Map() });
     this.latest = index;
-    return say({ outcome: 'opened', session: index });
+    return respond({ outcome: 'opened', session: index });
   }
 
   private once(session: Session, command: SessionCommand & { type: 'command' }, entry: Entry): Verdict {
     const { sequence, payload } = command;
-    if (sequence < session.firstUnanswered) return say({ outcome: 'acknowledged' });
+    if (sequence < session.firstUnanswered) return respond({ outcome: 'acknowledged' });
     const known = session.answers.get(sequence);
     if (known !== undefined) return { type: 'repeat', answer: known };
-    if (session.answers.size >= this.settings.maxUnanswered) return say({ outcome: 'too-many-unanswered' });
+    if (session.answers.size >= this.settings.maxUnanswered) return respond({ outcome: 'too-many-unanswered' });
     const answer: Answer = { result: null };
     session.answers.set(sequence, answer);
     return { type: 'apply', entry: { ...entry, bytes: payload }, keep: answer };
@@ -260,4 +260,7 @@ function timeOf(entry: Entry): number {
   );
 }
 
-const say = (result: Parameters<typeof encodeResult>[0]): Verdict => ({ type: 'say', result: encodeResult(result) });
+const respond = (result: Parameters<typeof encodeResult>[0]): Verdict => ({
+  type: 'respond',
+  result: encodeResult(result),
+});

@@ -12,7 +12,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { Entry } from '../protocol/output.js';
 import type { StateMachine } from '../protocol/state-machine.js';
-import { judgeAll, resultsOf } from './batch.js';
+import { classifyAll, resultsOf } from './batch.js';
 import { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 import { type SessionSettings, SessionTable } from './table.js';
 
@@ -73,7 +73,7 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
   const wrapped: Wrapped = {
     [HAS_SESSIONS]: () => table,
     apply(entries: readonly Entry[]): readonly Uint8Array[] | Promise<readonly Uint8Array[]> {
-      const batch = judgeAll(table, entries);
+      const batch = classifyAll(table, entries);
       const applied = batch.toApply.length === 0 ? [] : stateMachine.apply(batch.toApply);
       return 'then' in applied ? applied.then((results) => resultsOf(batch, results)) : resultsOf(batch, applied);
     },

@@ -40,7 +40,7 @@ const percentOf = (snapshot: Pick<SnapshotHead, 'bytes'> | null, percent: number
   ((snapshot?.bytes ?? 0) * percent) / 100;
 
 /** Returns the number of entries that take as much memory as a state of this size, up to the limit. */
-const entriesWorth = (stateBytes: number, snapshotAfterEntries: number): number =>
+const equivalentEntries = (stateBytes: number, snapshotAfterEntries: number): number =>
   Math.min(Math.floor(stateBytes / ENTRY_HEAP_BYTES), MAX_ENTRIES_FACTOR * snapshotAfterEntries);
 
 /** @internal Returns the log growth, in bytes, that triggers the next snapshot. */
@@ -68,7 +68,7 @@ export function isSnapshotDue(
   const stateBytes = percentOf(latest, snapshotAfterPercent);
   return (
     log.bytesBetween(after, index) > snapshotThreshold(latest, options) ||
-    index - after > Math.max(snapshotAfterEntries, entriesWorth(stateBytes, snapshotAfterEntries))
+    index - after > Math.max(snapshotAfterEntries, equivalentEntries(stateBytes, snapshotAfterEntries))
   );
 }
 
@@ -87,13 +87,13 @@ export function retentionIndex(
 ): number {
   const keepFrom = (maxBytes: number, maxEntries: number): number =>
     Math.max(log.keepFrom(index, maxBytes), index - maxEntries);
-  const most = keepFrom(
+  const limit = keepFrom(
     Math.max(keepBytes, snapshotAfterBytes ?? keepBytes) + bytes,
-    snapshotAfterEntries + entriesWorth(bytes, snapshotAfterEntries),
+    snapshotAfterEntries + equivalentEntries(bytes, snapshotAfterEntries),
   );
   let kept = keepFrom(keepBytes, Math.floor(snapshotAfterEntries / 2));
   for (const { sending, matchIndex } of peers)
-    kept = Math.min(kept, Math.max(most, sending === null ? matchIndex : sending.point.index));
+    kept = Math.min(kept, Math.max(limit, sending === null ? matchIndex : sending.point.index));
   return kept;
 }
 

@@ -79,18 +79,18 @@ export async function readParts(
     throw wrongType('chunks', 'an async iterable of Uint8Arrays', chunks);
   const { wrong } = requireOptions(format);
   let place = 0;
-  let isWhole = false;
+  let isComplete = false;
   for await (const sealed of envelopesIn(chunks[Symbol.asyncIterator](), format))
     try {
       const { before, records } = pieceIn(sealed, format);
-      isWhole = records.length === 0;
-      if (before !== place || (isWhole && place === 0)) throw wrong('a piece of it is missing');
+      isComplete = records.length === 0;
+      if (before !== place || (isComplete && place === 0)) throw wrong('a piece of it is missing');
       for (const record of records) take(record, place++);
-      if (isWhole) place = 0;
+      if (isComplete) place = 0;
     } catch (error) {
       throw isDecodeError(error) ? wrong(error.message, { cause: error }) : error;
     }
-  if (!isWhole) throw wrong('it is cut short');
+  if (!isComplete) throw wrong('it is cut short');
 }
 
 async function* envelopesIn(

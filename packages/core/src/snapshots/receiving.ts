@@ -131,13 +131,13 @@ export function chunkWritten<S extends SnapshotHead>(
   }
   receiver.receiving = null;
   if (offset === null) return null;
-  if (isWhole(receiving, info)) return { snapshot: { ...snapshot, name }, offset: null };
+  if (isComplete(receiving, info)) return { snapshot: { ...snapshot, name }, offset: null };
   out.push({ type: 'removeSnapshot', name });
   return { snapshot, offset: 0 };
 }
 
 /** Whether the written snapshot matches the sender's metadata. */
-function isWhole({ point, digest }: Receiving, info: SnapshotInfo | null): boolean {
+function isComplete({ point, digest }: Receiving, info: SnapshotInfo | null): boolean {
   const isIntact = info !== null && info.bytes === point.bytes && info.checksum === point.checksum;
   return isIntact && (digest === undefined || digest.hex() === point.digest);
 }

@@ -121,8 +121,8 @@ function replaceSnapshot<S extends SnapshotHead>(keeper: SnapshotState<S>, snaps
  * newest snapshot is durable.
  */
 export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgress>, out: SnapshotOutputs): void {
-  const fed = new Set<string>();
-  for (const { sending } of peers) if (sending !== null) fed.add(sending.point.name);
-  for (const name of keeper.outdated) if (!fed.has(name)) out.push({ type: 'removeSnapshot', name });
-  keeper.outdated = keeper.outdated.filter((name) => fed.has(name));
+  const inTransfer = new Set<string>();
+  for (const { sending } of peers) if (sending !== null) inTransfer.add(sending.point.name);
+  for (const name of keeper.outdated) if (!inTransfer.has(name)) out.push({ type: 'removeSnapshot', name });
+  keeper.outdated = keeper.outdated.filter((name) => inTransfer.has(name));
 }

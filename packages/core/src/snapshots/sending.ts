@@ -122,9 +122,9 @@ export function chunkRead<S extends SnapshotHead>(
     const { sending } = peer;
     if (sending?.stage !== 'reading' || sending.point.name !== name || sending.offset !== offset) continue;
     const { point } = sending;
-    const isRight =
+    const isValid =
       bytes !== null && isLast === (offset + bytes.length === point.bytes) && (isLast || bytes.length > 0);
-    if (!isRight) {
+    if (!isValid) {
       peer.sending = null; // `retrySending` restarts the transfer.
       continue;
     }

@@ -2,7 +2,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { ProtocolLawBroken } from './law-broken.js';
-import { LAWS } from './properties.js';
+import { PROPERTIES } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
 /** One conformance test. */
@@ -63,12 +63,12 @@ export function protocolCases<V extends ProtocolTypes>(
   // A non-numeric seed would run nothing and pass.
   const last = Number.MAX_SAFE_INTEGER - seeds;
   if (!(Number.isInteger(seed) && seed >= 0 && seed <= last)) throw outOfRange('seed', `an integer 0..${last}`, seed);
-  return LAWS.map(({ id, name, check }) => ({
+  return PROPERTIES.map(({ id, name, check }) => ({
     name,
     run() {
       for (let each = seed; each < seed + seeds; each++)
         for (const { fault } of check(subject, each))
-          if (fault?.law === id) throw new ProtocolLawBroken(name, fault.what, each, fault.cause);
+          if (fault?.property === id) throw new ProtocolLawBroken(name, fault.what, each, fault.cause);
     },
   }));
 }

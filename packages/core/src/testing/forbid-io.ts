@@ -1,7 +1,7 @@
-import { Broken } from './watch.js';
+import { PropertyViolation } from './watch.js';
 
 /** The nondeterministic functions that a core must not call, grouped by the object that holds them. */
-const WORLD: readonly (readonly [holder: readonly string[], names: readonly string[]])[] = [
+const FORBIDDEN: readonly (readonly [holder: readonly string[], names: readonly string[]])[] = [
   [[], ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'requestAnimationFrame', 'fetch', 'Date']],
   [['Math'], ['random']],
   [['performance'], ['now']],
@@ -9,10 +9,10 @@ const WORLD: readonly (readonly [holder: readonly string[], names: readonly stri
   [['process'], ['hrtime', 'nextTick']],
 ];
 
-/** Runs a function with clocks, timers and randomness disabled. Calling any of them violates the property `law`. */
-export function withoutIo<T>(law: string, run: () => T): T {
+/** Runs a function with clocks, timers and randomness disabled. Calling any of them violates `property`. */
+export function withoutIo<T>(property: string, run: () => T): T {
   const undo: (() => void)[] = [];
-  for (const [path, names] of WORLD) {
+  for (const [path, names] of FORBIDDEN) {
     const holder = path.reduce<unknown>((from, key) => (from as Record<string, unknown>)?.[key], globalThis) as
       | Record<string, unknown>
       | undefined;
@@ -21,7 +21,7 @@ export function withoutIo<T>(law: string, run: () => T): T {
       const own = Object.getOwnPropertyDescriptor(holder, name);
       // Not an arrow function, so that `new` also reaches it.
       const forbidden = function forbidden(): never {
-        throw new Broken(law, `it calls ${[...path, name].join('.')}`);
+        throw new PropertyViolation(property, `it calls ${[...path, name].join('.')}`);
       };
       Object.assign(forbidden, { now: forbidden }); // Covers `Date.now`.
       Object.defineProperty(holder, name, { value: forbidden, configurable: true, writable: true });

@@ -4,12 +4,12 @@ import type { CoreOf } from '../protocol/core.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { withoutIo } from './forbid-io.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { freeze, notPlain, shown } from './shown.js';
+import { freeze, notPlain, serialize } from './serialize.js';
 import { Trial } from './trial.js';
-import { Broken, type Watch } from './watch.js';
+import { PropertyViolation, type Watch } from './watch.js';
 
 /** A property, and the function that checks it for one seed. */
-export interface Law {
+export interface Property {
   readonly id: string;
   readonly name: string;
   check<V extends ProtocolTypes>(subject: ProtocolUnderTest<V>, seed: number): Trial<V>[];
@@ -20,9 +20,9 @@ function watched(
   id: string,
   name: string,
   watch: <V extends ProtocolTypes>(subject: ProtocolUnderTest<V>, broken: (what: string) => never) => Watch<V>,
-): Law {
+): Property {
   const broken = (what: string): never => {
-    throw new Broken(id, what);
+    throw new PropertyViolation(id, what);
   };
   return { id, name, check: (subject, seed) => [new Trial(subject, seed, watch(subject, broken)).run()] };
 }
@@ -38,18 +38,18 @@ function difference(a: string, b: string): string {
 const named = <V extends ProtocolTypes>(core: CoreOf<V>, now: number): string =>
   core.fingerprint(now, (id) => `<${[...id].reverse().join('')}>`);
 
-export const LAWS: readonly Law[] = [
+export const PROPERTIES: readonly Property[] = [
   watched('rules', 'the executor accepts all outputs, and the core never throws', () => ({})),
 
   watched('same', 'the same state and input give the same outputs and the same next state', (_, broken) => ({
     step(core, input, now) {
       const twin = core.clone();
       const [outputs, again] = [core.step(input, now), twin.step(input, now)];
-      const [a, b] = [shown(outputs), shown(again)];
-      if (a !== b) broken(`after ${shown(input)}: ${difference(a, b)}`);
+      const [a, b] = [serialize(outputs), serialize(again)];
+      if (a !== b) broken(`after ${serialize(input)}: ${difference(a, b)}`);
       const [next, other] = [core.fingerprint(now), twin.fingerprint(now)];
-      if (next !== other) broken(`after ${shown(input)}: ${difference(next, other)}`);
-      if (core.deadline() !== twin.deadline()) broken(`after ${shown(input)} the deadlines differ`);
+      if (next !== other) broken(`after ${serialize(input)}: ${difference(next, other)}`);
+      if (core.deadline() !== twin.deadline()) broken(`after ${serialize(input)} the deadlines differ`);
       return outputs;
     },
   })),
@@ -73,7 +73,7 @@ export const LAWS: readonly Law[] = [
     const seen: { readonly value: unknown; readonly text: string }[] = [];
     return {
       step(core, input, now) {
-        const taken = shown(input);
+        const taken = serialize(input);
         let outputs: ReturnType<typeof core.step>;
         try {
           outputs = core.step(freeze(input), now);
@@ -82,10 +82,10 @@ export const LAWS: readonly Law[] = [
           if (error instanceof TypeError) broken(`at ${taken}: ${error.message}`);
           throw error;
         }
-        if (shown(input) !== taken) broken(`at ${taken}: the core modified the input's bytes`);
+        if (serialize(input) !== taken) broken(`at ${taken}: the core modified the input's bytes`);
         for (const { value, text } of seen)
-          if (shown(value) !== text) broken(`at ${taken}: the core modified the earlier output ${text}`);
-        for (const output of outputs) seen.push({ value: freeze(output), text: shown(output) });
+          if (serialize(value) !== text) broken(`at ${taken}: the core modified the earlier output ${text}`);
+        for (const output of outputs) seen.push({ value: freeze(output), text: serialize(output) });
         if (seen.length > 40) seen.splice(0, seen.length - 40);
         return [...outputs];
       },
@@ -120,7 +120,7 @@ export const LAWS: readonly Law[] = [
       recover(recover, recovery, records) {
         const probe = () => {
           const { core, outputs } = recover({ boot: 1, now: 0 });
-          return `${core.fingerprint(0)} ${shown(outputs)}`;
+          return `${core.fingerprint(0)} ${serialize(outputs)}`;
         };
         const core = probe();
         if (probe() !== core) broken('the same records produced two different cores');
@@ -148,17 +148,17 @@ export const LAWS: readonly Law[] = [
       const { protocol } = subject;
       const samples = new Map<string, unknown>();
       const sent = (message: unknown) => {
-        if (samples.size < 12) samples.set(shown(message), message);
+        if (samples.size < 12) samples.set(serialize(message), message);
       };
       const trial = new Trial(subject, seed, { sent }).run();
       if (samples.size === 0) return [trial];
       const codec = { encode: protocol.encodeMessage, decode: protocol.decodeMessage, samples: [...samples.values()] };
-      for (const law of codecLaws<unknown>(codec, { seed, runs: 200 })) {
+      for (const property of codecLaws<unknown>(codec, { seed, runs: 200 })) {
         try {
-          law.check();
+          property.check();
         } catch (error) {
           trial.fault ??= {
-            law: 'messages',
+            property: 'messages',
             what: isError(error) ? error.message : String(error),
             cause: error,
           };
@@ -175,7 +175,7 @@ export const LAWS: readonly Law[] = [
       const later = subject.carriesTime === true ? 0 : 1_000_000_007;
       const [first, again] = [new Trial(subject, seed).run(), new Trial(subject, seed, {}, later).run()];
       const [a, b] = [first.trace.join('\n'), again.trace.join('\n')];
-      if (a !== b) again.fault ??= { law: 'repeats', what: difference(a, b), cause: null };
+      if (a !== b) again.fault ??= { property: 'repeats', what: difference(a, b), cause: null };
       return [first, again];
     },
   },
@@ -186,7 +186,7 @@ export const LAWS: readonly Law[] = [
     check(subject, seed) {
       const trial = new Trial(subject, seed);
       const what = notPlain(subject.options(trial.ids, trial.ids[0]!), 'options');
-      if (what !== null) trial.fault = { law: 'options', what, cause: null };
+      if (what !== null) trial.fault = { property: 'options', what, cause: null };
       return [trial];
     },
   },
@@ -197,7 +197,7 @@ export const LAWS: readonly Law[] = [
     check(subject, seed) {
       const trial = new Trial(subject, seed).run();
       if (subject.appliesProposals !== false && trial.fault === null && trial.appliedCount === 0)
-        trial.fault = { law: 'progress', what: 'nothing was applied in 400 ms without faults', cause: null };
+        trial.fault = { property: 'progress', what: 'nothing was applied in 400 ms without faults', cause: null };
       return [trial];
     },
   },

@@ -10,8 +10,8 @@ import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../protocol/ou
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { Intercepted } from './intercept.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { shown } from './shown.js';
-import { Broken, type Surroundings } from './watch.js';
+import { serialize } from './serialize.js';
+import { PropertyViolation, type TrialContext } from './watch.js';
 
 /**
  * One simulated node: a disk, snapshots and, while it runs, an executor and a state machine that records its entries.
@@ -20,16 +20,16 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   readonly id: NodeId;
   readonly disk: MemoryDisk = new MemoryDisk();
   executor: Executor<V> | null = null;
-  private readonly trial: Surroundings<V>;
+  private readonly trial: TrialContext<V>;
   /** Incremented by each crash, which cancels the work that was started before. */
-  private life = 0;
+  private generation = 0;
   private state: (readonly [index: number, bytes: readonly number[]])[] = [];
   private readonly snapshots = new Map<string, Uint8Array>();
   private readonly unfinished = new Map<string, number[]>();
   private readonly open = new Set<Ref>();
   private lastRef = 0;
 
-  constructor(id: NodeId, trial: Surroundings<V>) {
+  constructor(id: NodeId, trial: TrialContext<V>) {
     this.id = id;
     this.trial = trial;
   }
@@ -54,7 +54,7 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   crash(survivors: number): void {
     this.disk.crash({ survivors });
     this.executor = null;
-    this.life++;
+    this.generation++;
     this.state = [];
     this.unfinished.clear();
     this.open.clear();
@@ -82,7 +82,7 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   }
 
   stepped(input: Input<V> | null, outputs: readonly Output<V>[]): void {
-    this.trial.note(`${this.id} ${shown(input)} ${shown(outputs)}`);
+    this.trial.note(`${this.id} ${serialize(input)} ${serialize(outputs)}`);
   }
 
   send(to: NodeId | readonly NodeId[], message: V['message'], _lane: Lane): void {
@@ -119,12 +119,12 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
       if (work.type === 'install') {
         const bytes = this.snapshots.get(work.name);
         if (bytes === undefined)
-          throw new Broken('rules', `the core installs ${work.name}, but there is no such snapshot`);
+          throw new PropertyViolation('rules', `the core installs ${work.name}, but there is no such snapshot`);
         this.state = JSON.parse(String.fromCharCode(...bytes)) as typeof this.state;
         return executor.appliedDone(now);
       }
       const { name, index } = work;
-      const captured = Uint8Array.from(JSON.stringify(this.state), (letter) => letter.charCodeAt(0));
+      const captured = Uint8Array.from(JSON.stringify(this.state), (character) => character.charCodeAt(0));
       executor.appliedDone(now);
       this.later(this.trial.diskMs(), (later) =>
         later.snapshotted(this.trial.now, name, index, this.finish(name, captured)),
@@ -133,7 +133,8 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   }
 
   answer(ref: Ref, answer: Answer<V>): void {
-    if (!this.open.delete(ref)) throw new Broken('refs', `${this.id} responds to ref ${ref}, which is not pending`);
+    if (!this.open.delete(ref))
+      throw new PropertyViolation('refs', `${this.id} responds to ref ${ref}, which is not pending`);
     this.trial.answered(answer.outcome);
   }
 
@@ -175,9 +176,9 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   }
 
   private later(ms: number, act: (executor: Executor<V>) => void): void {
-    const { life } = this;
+    const { generation } = this;
     this.trial.at(ms, () => {
-      if (this.life === life) act(this.executor!);
+      if (this.generation === generation) act(this.executor!);
     });
   }
 }

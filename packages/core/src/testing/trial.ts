@@ -8,13 +8,13 @@ import { below, between, chance, pick, type Random, seededRandom, split } from '
 import type { NodeId } from '@dsys/transport';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { shown } from './shown.js';
+import { serialize } from './serialize.js';
 import { TrialNode } from './trial-node.js';
-import { Broken, type Surroundings, type Watch } from './watch.js';
+import { PropertyViolation, type TrialContext, type Watch } from './watch.js';
 
 /** A violated property and its details. */
 export interface Fault {
-  readonly law: string;
+  readonly property: string;
   readonly what: string;
   readonly cause: unknown;
 }
@@ -27,28 +27,28 @@ const FAULT_FREE_MS = 400;
 const MAX_TIMEOUTS = 16;
 
 /** One simulation run. */
-export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
+export class Trial<V extends ProtocolTypes> implements TrialContext<V> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
   readonly nodes: readonly TrialNode<V>[];
   readonly random: Random;
   /** The initial time of every node's clock. */
-  readonly began: number;
+  readonly startedAt: number;
   now: number;
-  isCalm = false;
+  isFaultFree = false;
   fault: Fault | null = null;
   appliedCount = 0;
   readonly trace: string[] = [];
   private readonly pace: { readonly message: number; readonly disk: number; readonly crash: number };
-  private readonly coming: { readonly at: number; readonly act: () => void }[] = [];
+  private readonly scheduled: { readonly at: number; readonly act: () => void }[] = [];
   /** The entry applied at each index, for comparing nodes. */
   private readonly entries = new Map<number, string>();
 
-  constructor(subject: ProtocolUnderTest<V>, seed: number, watch: Watch<V> = {}, began = 0) {
+  constructor(subject: ProtocolUnderTest<V>, seed: number, watch: Watch<V> = {}, startedAt = 0) {
     this.subject = subject;
     this.watch = watch;
-    this.began = began;
-    this.now = began;
+    this.startedAt = startedAt;
+    this.now = startedAt;
     this.random = split(seededRandom(seed), 'trial');
     this.pace = {
       message: pick(this.random, [2, 8, 20]),
@@ -69,63 +69,63 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
       this.repeatRandomly(20, () => this.ask());
       this.repeatRandomly(this.pace.crash, () => this.crashOne());
       this.runFor(FAULT_PHASE_MS);
-      this.isCalm = true;
+      this.isFaultFree = true;
       for (const node of this.nodes) if (node.executor === null) node.start();
       this.runFor(FAULT_FREE_MS);
     } catch (error) {
-      const law = error instanceof Broken ? error.law : 'rules';
-      const isOurs = error instanceof Broken || error instanceof InvariantViolation;
-      this.fault = { law, what: isOurs ? error.message : `it threw: ${String(error)}`, cause: error };
+      const property = error instanceof PropertyViolation ? error.property : 'rules';
+      const isOurs = error instanceof PropertyViolation || error instanceof InvariantViolation;
+      this.fault = { property, what: isOurs ? error.message : `it threw: ${String(error)}`, cause: error };
     }
     return this;
   }
 
   at(ms: number, act: () => void): void {
     const at = this.now + ms;
-    const behind = this.coming.findIndex((other) => other.at > at);
-    this.coming.splice(behind === -1 ? this.coming.length : behind, 0, { at, act });
+    const behind = this.scheduled.findIndex((other) => other.at > at);
+    this.scheduled.splice(behind === -1 ? this.scheduled.length : behind, 0, { at, act });
   }
 
   diskMs(): number {
-    return this.isCalm ? 1 : between(this.random, 1, this.pace.disk);
+    return this.isFaultFree ? 1 : between(this.random, 1, this.pace.disk);
   }
 
   carry(from: NodeId, to: NodeId, message: V['message']): void {
     this.watch.sent?.(message);
-    if (!this.isCalm && chance(this.random, 0.05)) return;
+    if (!this.isFaultFree && chance(this.random, 0.05)) return;
     const { protocol } = this.subject;
     const bytes = protocol.encodeMessage(message);
     const arrive = () =>
       this.nodes.find(({ id }) => id === to)?.step({ type: 'receive', from, message: protocol.decodeMessage(bytes) });
-    this.at(this.isCalm ? 1 : between(this.random, 1, this.pace.message), arrive);
-    if (!this.isCalm && chance(this.random, 0.1)) this.at(between(this.random, 1, 4 * this.pace.message), arrive);
+    this.at(this.isFaultFree ? 1 : between(this.random, 1, this.pace.message), arrive);
+    if (!this.isFaultFree && chance(this.random, 0.1)) this.at(between(this.random, 1, 4 * this.pace.message), arrive);
   }
 
   /** Checks that every node applies the same entry at this index. */
   decided(index: number, bytes: Uint8Array): void {
     const meant = this.entries.get(index);
-    const means = shown(bytes);
+    const means = serialize(bytes);
     if (meant !== undefined && meant !== means)
-      throw new Broken('entries', `index ${index} was ${meant}, and is now ${means}`);
+      throw new PropertyViolation('entries', `index ${index} was ${meant}, and is now ${means}`);
     this.entries.set(index, means);
   }
 
   answered(outcome: string): void {
-    if (outcome === 'applied' && this.isCalm) this.appliedCount++;
+    if (outcome === 'applied' && this.isFaultFree) this.appliedCount++;
   }
 
   note(line: string): void {
-    this.trace.push(`${this.now - this.began} ${line}`);
+    this.trace.push(`${this.now - this.startedAt} ${line}`);
   }
 
   private runFor(ms: number): void {
     for (const end = this.now + ms; ; ) {
       const wake = Math.min(...this.nodes.map(({ executor }) => executor?.deadline() ?? Infinity));
-      const [next] = this.coming;
+      const [next] = this.scheduled;
       const at = Math.max(this.now, Math.min(wake, next?.at ?? Infinity));
       if (at > end) break;
       this.now = at;
-      if (next !== undefined && next.at <= at) this.coming.shift()!.act();
+      if (next !== undefined && next.at <= at) this.scheduled.shift()!.act();
       else for (const node of this.nodes) this.timeOut(node);
       for (const { executor } of this.nodes) executor?.pump();
     }
@@ -134,7 +134,10 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
   private timeOut(node: TrialNode<V>): void {
     for (let count = 0; node.executor?.timeout(this.now) === true; count++)
       if (count === MAX_TIMEOUTS)
-        throw new Broken('deadline', `${node.id} keeps requesting a timeout at ${this.now - this.began}`);
+        throw new PropertyViolation(
+          'deadline',
+          `${node.id} keeps requesting a timeout at ${this.now - this.startedAt}`,
+        );
   }
 
   private ask(): void {
@@ -145,7 +148,7 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
 
   private crashOne(): void {
     const node = pick(this.random, this.nodes);
-    if (this.isCalm || node.executor === null) return;
+    if (this.isFaultFree || node.executor === null) return;
     this.note(`${node.id} crashes`);
     node.crash(below(this.random, node.disk.inFlight + 1));
     this.at(between(this.random, 1, 40), () => {

@@ -26,17 +26,17 @@ export interface Watch<V extends ProtocolTypes> {
 }
 
 /** Thrown when a property is violated. It ends the trial. */
-export class Broken extends Error {
-  readonly law: string;
+export class PropertyViolation extends Error {
+  readonly property: string;
 
-  constructor(law: string, what: string) {
+  constructor(property: string, what: string) {
     super(what);
-    this.law = law;
+    this.property = property;
   }
 }
 
 /** The trial, as its nodes see it. */
-export interface Surroundings<V extends ProtocolTypes> {
+export interface TrialContext<V extends ProtocolTypes> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
   readonly ids: readonly NodeId[];

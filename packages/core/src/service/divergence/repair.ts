@@ -52,7 +52,7 @@ export class Repair {
     transfer.expire();
     await this.attempt(() => quarantine.storeMarker());
     if (!quarantine.isExcluded) return;
-    await this.handOver();
+    await this.transferLeadership();
     if (quarantine.stage === 'replaced') await this.attempt(() => this.confirm());
     if (quarantine.stage === 'confirmed') await this.attempt(() => this.readmit());
     if (quarantine.stage !== 'diverged') return;
@@ -63,7 +63,7 @@ export class Repair {
   }
 
   /** This member may be the only one with the whole log, so it leads until a member that serves has caught up. */
-  private async handOver(): Promise<void> {
+  private async transferLeadership(): Promise<void> {
     const { id, leader, clock, node, registry, signal, silenceMs } = this.context;
     if (leader !== id) return;
     const { reports, majority } = tally(registry().checksums, node);
@@ -89,7 +89,7 @@ export class Repair {
     const donor = donors[this.failures % donors.length]!.id;
     settings.log('info', 'copying the state of another member', { node: id, donor });
     const copy = await transfer.fetch(donor);
-    await this.handOver();
+    await this.transferLeadership();
     // A leader acts on its registry, which the replacement sets back for a moment.
     if (!(await this.until(() => replaceable.index >= copy.index && this.context.leader !== id)))
       throw new Error(`this member still leads, or has not caught up with ${donor}`);

@@ -3,7 +3,7 @@ import { builtInClassOf, isMap, isSet } from '@dsys/codec';
 /**
  * Serializes a value, including bytes, maps and sets. Equal values with the same insertion order produce equal text.
  */
-export function shown(value: unknown): string {
+export function serialize(value: unknown): string {
   return (
     JSON.stringify(value, (_key, part: unknown) => {
       if (ArrayBuffer.isView(part)) return `bytes ${(part as Uint8Array).join()}`;
@@ -28,7 +28,7 @@ export function notPlain(value: unknown, path: string): string | null {
   return null;
 }
 
-/** Deep-freezes a value, so that a mutation throws. Typed arrays cannot be frozen, so compare them with `shown`. */
+/** Deep-freezes a value, so that a mutation throws. Typed arrays cannot be frozen, so compare them with `serialize`. */
 export function freeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value)) return value;
   Object.freeze(value);
