@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { blockThreadPool, newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { perform } from '../src/file/file-call.js';
-import { readWhole } from '../src/file/filesystem.js';
+import { readEntireFile } from '../src/file/filesystem.js';
 import { openLog } from '../src/file/index.js';
 import { IoThread } from '../src/file/io-thread.js';
 import { thisMachine } from '../src/file/machine.js';
@@ -38,7 +38,7 @@ test('a write and a read that exceed the shared memory are complete', async () =
   await file.write(bytes, 5);
   await file.close();
   expect(bytes.equals(readFileSync(path).subarray(5))).toBe(true);
-  expect(bytes.equals((await readWhole(files, path)).subarray(5))).toBe(true);
+  expect(bytes.equals((await readEntireFile(files, path)).subarray(5))).toBe(true);
 });
 
 test('errors have the message and the fields that Node.js gives them', async () => {

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { WalError } from '../src/errors.js';
-import { errorCode, type FileSystem, readWhole, removeIfThere } from '../src/file/filesystem.js';
+import { errorCode, type FileSystem, readEntireFile, removeIfExists } from '../src/file/filesystem.js';
 
 /** A lock that is held. */
 export interface Lock {
@@ -53,7 +53,7 @@ export async function acquireLock(
         await files.rename(join(folder, successor), target);
         return;
       } finally {
-        await removeIfThere(files, join(folder, successor));
+        await removeIfExists(files, join(folder, successor));
       }
     }
     throw new WalError('log-in-use', `${path} changes hands too fast: several processes want this log`);
@@ -61,7 +61,7 @@ export async function acquireLock(
 
   async function create(target: string): Promise<boolean> {
     const draft = join(folder, `lock-${own.token}.tmp`);
-    await removeIfThere(files, draft);
+    await removeIfExists(files, draft);
     const file = await files.open(draft, 'create');
     try {
       await file.write(new TextEncoder().encode(`${JSON.stringify(own)}\n`), 0);
@@ -75,19 +75,19 @@ export async function acquireLock(
       if (errorCode(error) === 'EEXIST') return false;
       throw error;
     } finally {
-      await removeIfThere(files, draft);
+      await removeIfExists(files, draft);
     }
   }
 
   async function release(): Promise<void> {
-    if ((await readHolder(files, path))?.token === own.token) await removeIfThere(files, path);
+    if ((await readHolder(files, path))?.token === own.token) await removeIfExists(files, path);
   }
 }
 
 async function readHolder(files: FileSystem, target: string): Promise<Holder | null> {
   let text: string;
   try {
-    text = new TextDecoder().decode(await readWhole(files, target));
+    text = new TextDecoder().decode(await readEntireFile(files, target));
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return null;
     throw error;

@@ -60,7 +60,7 @@ export function isDiskFull(error: unknown): boolean {
 }
 
 /** Reads a whole file at once. */
-export async function readWhole(files: FileSystem, path: string): Promise<Uint8Array> {
+export async function readEntireFile(files: FileSystem, path: string): Promise<Uint8Array> {
   const file = await files.open(path, 'read');
   try {
     const bytes = new Uint8Array(await file.size());
@@ -72,7 +72,7 @@ export async function readWhole(files: FileSystem, path: string): Promise<Uint8A
 }
 
 /** Removes a file if it exists. */
-export async function removeIfThere(files: FileSystem, path: string): Promise<void> {
+export async function removeIfExists(files: FileSystem, path: string): Promise<void> {
   try {
     await files.remove(path);
   } catch (error) {

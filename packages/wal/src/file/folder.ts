@@ -15,13 +15,13 @@ import { xxh64Bytes } from '@dsys/hash';
 import { WalError } from '../errors.js';
 import { FORMAT_VERSION, LOG_ID_BYTES } from '../format/segment.js';
 import type { SegmentFile } from '../format/walk.js';
-import { errorCode, type FileSystem, readWhole } from './filesystem.js';
+import { errorCode, type FileSystem, readEntireFile } from './filesystem.js';
 
 export const MANIFEST = 'dsys-wal';
 export const DRAFT = 'dsys-wal.tmp';
 export const SNAPSHOTS = 'snapshots';
 /** Earlier releases treat this file as an incomplete spare and remove it. */
-export const ROOM_FOR_LOCK = 'spare-0.tmp';
+export const LOCK_RESERVE = 'spare-0.tmp';
 
 /** The contents of the file `dsys-wal`. */
 export interface Manifest {
@@ -65,7 +65,7 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
   const unfinished: string[] = [];
   const foreign: string[] = [];
   for (const name of names.sort()) {
-    if (name === ROOM_FOR_LOCK) continue;
+    if (name === LOCK_RESERVE) continue;
     if (/^\d{16}\.wal$/.test(name)) segments.push({ name, number: Number(name.slice(0, 16)) });
     else if (/^spare-\d+\.wal$/.test(name)) spares.push(name);
     else if (/^(?:spare-\d+|dsys-wal)\.tmp$/.test(name)) unfinished.push(name);
@@ -75,14 +75,14 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
       foreign.push(name);
   }
   const isOurs = names.includes(MANIFEST) || names.includes(DRAFT);
-  const strange = foreign[0] ?? segments[0]?.name ?? spares[0];
-  if (!isOurs && strange !== undefined)
+  const unexpected = foreign[0] ?? segments[0]?.name ?? spares[0];
+  if (!isOurs && unexpected !== undefined)
     throw new WalError(
       'log-other-kind',
-      `${folder} contains ${strange} but no log; use an empty directory for a new log`,
+      `${folder} contains ${unexpected} but no log; use an empty directory for a new log`,
     );
   const manifest = names.includes(MANIFEST)
-    ? parseManifest(new TextDecoder().decode(await readWhole(files, join(folder, MANIFEST))), folder)
+    ? parseManifest(new TextDecoder().decode(await readEntireFile(files, join(folder, MANIFEST))), folder)
     : null;
   return { manifest, segments, spares, unfinished };
 }

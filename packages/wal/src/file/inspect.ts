@@ -73,13 +73,13 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
   // `walkLog` reports events synchronously. For backpressure, delay its next read until they have been consumed.
   let events: WalkEvent[] = [];
   let wake: () => void = () => undefined;
-  let goOn: () => void = () => undefined;
+  let resume: () => void = () => undefined;
   const source = sourceOf(nodeFiles, path, manifest, segments);
   const paced = {
     ...source,
     async read(segment: (typeof segments)[number]) {
       wake();
-      if (events.length > 0) await new Promise<void>((taken) => (goOn = taken));
+      if (events.length > 0) await new Promise<void>((taken) => (resume = taken));
       return source.read(segment);
     },
   };
@@ -94,7 +94,7 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
     const taken = events;
     events = [];
     yield* taken;
-    goOn();
+    resume();
     const outcome = ended as { end: WalkEnd } | { error: unknown } | null;
     if (outcome !== null && events.length === 0) {
       if ('error' in outcome) throw outcome.error;

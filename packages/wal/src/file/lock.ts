@@ -20,8 +20,8 @@
  */
 import { join } from 'node:path';
 import { WalError } from '../errors.js';
-import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
-import { ROOM_FOR_LOCK } from './folder.js';
+import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
+import { LOCK_RESERVE } from './folder.js';
 import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness, thisProcess } from './holder.js';
 import { listenAsOwner, probeOwner, probePipe, socketName } from './owner-liveness.js';
 
@@ -48,13 +48,13 @@ export async function acquireLock(
   { takeOver }: { readonly takeOver: boolean },
 ): Promise<Lock> {
   for (let isFull = false; ; isFull = true) {
-    await refuseInUse(files, folder, takeOver);
+    await rejectIfInUse(files, folder, takeOver);
     try {
       return await tryToAcquire(files, folder, { takeOver, isFull });
     } catch (error) {
       if (!isDiskFull(error)) throw error;
-      if (isFull) throw noRoom(folder, error);
-      await removeIfThere(files, join(folder, ROOM_FOR_LOCK));
+      if (isFull) throw noSpace(folder, error);
+      await removeIfExists(files, join(folder, LOCK_RESERVE));
     }
   }
 }
@@ -84,27 +84,27 @@ async function tryToAcquire(
       if (await create(target)) return;
       const holder = await readHolder(files, target);
       if (holder === null) continue; // The lock was just released.
-      await refuseAlive(folder, holder, own, takeOver && name === LOCK);
+      await rejectIfAlive(folder, holder, own, takeOver && name === LOCK);
       const successor = `lock-after-${holder.token}`;
-      if (successor === name) throw notOurs(target);
+      if (successor === name) throw foreignLock(target);
       await claim(successor);
       try {
         if ((await readHolder(files, target))?.token !== holder.token) continue; // another process has taken it over first
         await files.rename(join(folder, successor), target);
         return;
       } finally {
-        await removeIfThere(files, join(folder, successor));
+        await removeIfExists(files, join(folder, successor));
       }
     }
-    throw changesHands(folder);
+    throw lockContended(folder);
   }
 
   /** Returns `false` if the name exists, or if the lock's owner removed the temporary file. */
   async function create(target: string): Promise<boolean> {
     const draft = join(folder, `lock-${own.token}.tmp`);
     try {
-      await removeIfThere(files, draft);
-      await writeWhole(draft);
+      await removeIfExists(files, draft);
+      await writeDraft(draft);
       await files.link(draft, target);
       return true;
     } catch (error) {
@@ -112,11 +112,11 @@ async function tryToAcquire(
       if (['EEXIST', 'ENOENT'].includes(errorCode(error) ?? '')) return false;
       throw error;
     } finally {
-      await removeIfThere(files, draft);
+      await removeIfExists(files, draft);
     }
   }
 
-  async function writeWhole(draft: string): Promise<void> {
+  async function writeDraft(draft: string): Promise<void> {
     const file = await files.open(draft, 'create');
     try {
       await file.write(new TextEncoder().encode(`${JSON.stringify(own)}\n`), 0);
@@ -144,7 +144,7 @@ async function tryToAcquire(
   /** Removes the lock file before closing the socket, so that the owner is reachable while the file exists. */
   async function release(): Promise<void> {
     try {
-      if ((await readHolder(files, path))?.token === own.token) await removeIfThere(files, path);
+      if ((await readHolder(files, path))?.token === own.token) await removeIfExists(files, path);
     } finally {
       await ownerSocket?.end();
     }
@@ -152,14 +152,14 @@ async function tryToAcquire(
 }
 
 /** Rejects with `log-in-use` when a process has the log in this folder open. Takes no lock, and writes nothing. */
-export async function refuseInUse(files: FileSystem, folder: string, takeOver = false): Promise<void> {
+export async function rejectIfInUse(files: FileSystem, folder: string, takeOver = false): Promise<void> {
   // A release may finish, and leave the map, while the file is being read.
   const pending = new Map(pendingReleases);
   const holder = await readHolder(files, join(folder, LOCK));
   if (holder === null) return;
   const release = pending.get(holder.token);
   if (release !== undefined && (await finishesInTime(release))) return;
-  await refuseAlive(folder, holder, thisProcess(), takeOver);
+  await rejectIfAlive(folder, holder, thisProcess(), takeOver);
 }
 
 function finishesInTime(release: Promise<void>): Promise<boolean> {
@@ -181,17 +181,17 @@ async function sweep(files: FileSystem, folder: string, own: string): Promise<vo
     const [, token, kind] = /^lock-(?:after-)?([0-9a-f]{16})(\.tmp|\.socket)?$/.exec(name) ?? [];
     if (token === undefined || token === own) continue;
     if (kind !== '.socket' || (await probeOwner(folder, token)) === 'dead')
-      await removeIfThere(files, join(folder, name));
+      await removeIfExists(files, join(folder, name));
   }
 }
 
 /** Placeholder token for a lock file whose contents were lost. No process has it. */
-const NOBODY = '0'.repeat(16);
+const UNKNOWN_TOKEN = '0'.repeat(16);
 
 async function readHolder(files: FileSystem, target: string): Promise<Holder | null> {
   let bytes: Uint8Array;
   try {
-    bytes = await readWhole(files, target);
+    bytes = await readEntireFile(files, target);
   } catch (error) {
     // `open` gives these errors for a symbolic link to a socket, and for one to a missing file.
     if (errorCode(error) === 'ENXIO' || errorCode(error) === 'ENOENT') return readLinkedHolder(files, target);
@@ -199,10 +199,10 @@ async function readHolder(files: FileSystem, target: string): Promise<Holder | n
   }
   // Earlier releases did not sync the file, so a power failure could leave it empty or zeroed. Its owner died in that
   // failure.
-  if (bytes.every((byte) => byte === 0)) return { ...NO_PROCESS, token: NOBODY };
+  if (bytes.every((byte) => byte === 0)) return { ...NO_PROCESS, token: UNKNOWN_TOKEN };
   const holder = parseHolder(new TextDecoder().decode(bytes));
   if (holder !== null) return holder;
-  throw notOurs(target);
+  throw foreignLock(target);
 }
 
 const NO_PROCESS = { pid: 0, bootId: '', started: '', namespace: '' };
@@ -213,25 +213,25 @@ async function readLinkedHolder(files: FileSystem, target: string): Promise<Hold
     text = await files.readSymlink(target);
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return null;
-    throw notOurs(target);
+    throw foreignLock(target);
   }
   const [, token] = /^lock-([0-9a-f]{16})\.socket$/.exec(text) ?? [];
-  if (token === undefined) throw notOurs(target);
+  if (token === undefined) throw foreignLock(target);
   return { ...NO_PROCESS, token, listens: true };
 }
 
 /** Rejects with `log-in-use` unless the holder is dead, or can't be seen and `takeOver` is set. */
-async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
-  if (holder.token === NOBODY) return;
+async function rejectIfAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
+  if (holder.token === UNKNOWN_TOKEN) return;
   const isElsewhere = holder.pid !== 0 && holder.namespace !== own.namespace;
-  const life = await livenessOf(folder, holder, own);
-  if (life === 'dead' || (life === 'unknown' && takeOver)) return;
+  const liveness = await livenessOf(folder, holder, own);
+  if (liveness === 'dead' || (liveness === 'unknown' && takeOver)) return;
   const who = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
   const where = isElsewhere ? `${who} of another container or pid namespace` : who;
   // A holder that is known only by its pid counts as alive, but the pid may belong to another program by now.
   const isOnlyPid = holder.started === '' && holder.listens !== true && holder.hasPipe !== true;
   const advice =
-    life === 'alive' && !isOnlyPid
+    liveness === 'alive' && !isOnlyPid
       ? 'Close it there first. If this directory is a copy of an open log, remove the `lock*` files from the copy'
       : 'This process cannot check whether that one is still running. If you are sure that it has exited, remove that file';
   throw new WalError('log-in-use', `${folder} is open in ${where} (${join(folder, LOCK)}). ${advice}.`);
@@ -251,16 +251,16 @@ async function combinedLiveness(folder: string, holder: Holder, own: Holder): Pr
   return byProcess === 'dead' ? bySocket : byProcess;
 }
 
-function noRoom(folder: string, cause: unknown): WalError {
+function noSpace(folder: string, cause: unknown): WalError {
   const message = `not enough disk space to create ${join(folder, LOCK)}; free about 1 MiB`;
   return new WalError('log-full', message, { cause });
 }
 
-function notOurs(target: string): WalError {
+function foreignLock(target: string): WalError {
   return new WalError('log-in-use', `${target} is not a valid lock file; if no process has the log open, remove it`);
 }
 
-function changesHands(folder: string): WalError {
+function lockContended(folder: string): WalError {
   const path = join(folder, LOCK);
   return new WalError('log-in-use', `${path} keeps changing owner; several processes are competing for this log`);
 }

@@ -48,9 +48,9 @@ export class FileLog implements Storage {
   private compactions = 0;
   private compaction: Promise<void> = Promise.resolve();
   /** Set if the disk was too full to record a compaction. Its segments are then freed after the next flush. */
-  private owesFreeing = false;
+  private hasDeferredFree = false;
   /** Whether the compaction that discards corrupted data is in progress. */
-  private isHealing = false;
+  private isRepairing = false;
 
   /** Use `openLog`. */
   constructor(parts: FileLogParts) {
@@ -64,7 +64,7 @@ export class FileLog implements Storage {
     this.segments = new LogSegments(parts);
     this.writer = new LogWriter(parts, this.segments, {
       areInProgress: () => this.compactions > 0,
-      onFlushed: () => this.freeOwed(),
+      onFlushed: () => this.freeDeferred(),
     });
   }
 
@@ -79,7 +79,7 @@ export class FileLog implements Storage {
   }
 
   async *load(): AsyncGenerator<StoredRecord> {
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     const { machine, folder, manifest } = this.parts;
     const upTo = this.writer.durable;
     this.segments.readers++;
@@ -99,7 +99,7 @@ export class FileLog implements Storage {
 
   async append(records: readonly Uint8Array[], options: AppendOptions = {}): Promise<Appended> {
     const { essential = false } = resolveOptions('append', options, { essential: true });
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     if (this.writer.failure !== null) throw this.writer.failure;
     if (this.damage !== null) throw this.damage;
     const appended = this.writer.submit(records, essential);
@@ -112,10 +112,10 @@ export class FileLog implements Storage {
   }
 
   async compact(upTo: Position, carry: readonly Uint8Array[]): Promise<Appended> {
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     if (this.writer.failure !== null) throw this.writer.failure;
     // Wait for the compaction that repairs the log.
-    if (this.isHealing) return this.compaction.then(() => this.compact(upTo, carry));
+    if (this.isRepairing) return this.compaction.then(() => this.compact(upTo, carry));
     const { tail } = this.parts;
     const { damage } = this;
     integerWithin('upTo', upTo, 1, tail.nextPosition);
@@ -126,7 +126,7 @@ export class FileLog implements Storage {
     }
     // Submit the carried records synchronously, so that they precede the records of any later `append`.
     const carried = this.writer.submit(carry, true, upTo > this.segments.start ? MARK_BYTES : 0);
-    this.isHealing = damage !== null;
+    this.isRepairing = damage !== null;
     const before = this.compaction;
     this.compactions++;
     const done = this.truncatePrefix(
@@ -219,15 +219,15 @@ export class FileLog implements Storage {
           // The carried records are already in the log, so the compaction cannot be rejected. The next flush writes the
           // mark and frees the segments.
           if (errorCode(error) !== 'log-full') throw error;
-          this.owesFreeing = true;
+          this.hasDeferredFree = true;
         });
       }
-      if (this.isHealing) this.damage = null;
-      if (!this.owesFreeing) await this.freeSegments();
+      if (this.isRepairing) this.damage = null;
+      if (!this.hasDeferredFree) await this.freeSegments();
       return appended;
     } finally {
       this.compactions--;
-      this.isHealing = false;
+      this.isRepairing = false;
     }
   }
 
@@ -244,13 +244,13 @@ export class FileLog implements Storage {
    * Frees the segments that a compaction on a full disk could not free. The flush that just completed has recorded that
    * compaction.
    */
-  private freeOwed(): void {
-    if (!this.owesFreeing) return;
-    this.owesFreeing = false;
+  private freeDeferred(): void {
+    if (!this.hasDeferredFree) return;
+    this.hasDeferredFree = false;
     this.compaction = this.compaction.then(() => this.freeSegments()).catch(() => undefined);
   }
 
-  private refuseWhenClosed(): void {
+  private throwIfClosed(): void {
     if (this.writer.isClosed) throw closed();
   }
 }

@@ -20,7 +20,7 @@ import {
   RECORDS_OFFSET,
   segmentSeed,
 } from '../format/segment.js';
-import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
+import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
 import {
   DRAFT,
   type FolderContents,
@@ -143,7 +143,7 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
   const lock = await machine.lock(path, { takeOver: takeOverLock });
   try {
     const contents = (await readFolder(files, path))!;
-    for (const name of contents.unfinished) if (name !== DRAFT) await removeIfThere(files, join(path, name));
+    for (const name of contents.unfinished) if (name !== DRAFT) await removeIfExists(files, join(path, name));
     const manifest = contents.manifest ?? (await draft(machine, path, segmentBytes));
     const limit = appendLimit(manifest.segmentBytes);
     const maxRecordBytes = options.maxRecordBytes ?? Math.min(4 << 20, limit - 32);
@@ -200,7 +200,7 @@ async function makeSnapshots(files: FileSystem, folder: string): Promise<void> {
 async function draft(machine: Machine, folder: string, segmentBytes: number): Promise<Manifest> {
   const { files } = machine;
   const manifest = { logId: machine.random(LOG_ID_BYTES), segmentBytes };
-  await removeIfThere(files, join(folder, DRAFT));
+  await removeIfExists(files, join(folder, DRAFT));
   const file = await files.open(join(folder, DRAFT), 'create');
   try {
     await file.write(new TextEncoder().encode(manifestLine(manifest)), 0);
@@ -216,7 +216,7 @@ async function createLog(site: Site, contents: FolderContents): Promise<FileLog>
   const { machine, folder, manifest } = site;
   const { files } = machine;
   for (const name of [...contents.segments.map((segment) => segment.name), ...contents.spares])
-    await removeIfThere(files, join(folder, name));
+    await removeIfExists(files, join(folder, name));
   const pool = newPool(site, { nextNumber: 1, spares: [] });
   await syncFoldersAbove(files, folder);
   await makeSnapshots(files, folder);
@@ -240,7 +240,7 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
   const { machine, folder, manifest } = site;
   const { files } = machine;
   const { segmentBytes, logId } = manifest;
-  await removeIfThere(files, join(folder, DRAFT));
+  await removeIfExists(files, join(folder, DRAFT));
   await makeSnapshots(files, folder);
   const survey = await scanLog(sourceOf(files, folder, manifest, contents.segments));
   const { end, damage } = survey;
@@ -255,8 +255,8 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
     // Leave a corrupted log unchanged until the caller compacts past the corruption.
     const pool = newPool(site, { nextNumber: highest + 1, spares: contents.spares });
     const tail = new LogTail({ segmentBytes, boot, nextPosition: damage.resumeAt, place: null });
-    const strays = contents.segments.filter(({ number }) => !survey.segments.some((used) => used.number === number));
-    return new FileLog({ ...site, pool, tail, survey, snapshots: await snapshotsOf(site), strays });
+    const orphans = contents.segments.filter(({ number }) => !survey.segments.some((used) => used.number === number));
+    return new FileLog({ ...site, pool, tail, survey, snapshots: await snapshotsOf(site), strays: orphans });
   }
   const last = survey.segments.at(-1)!;
   const pool = newPool(site, { nextNumber: last.number + 1, spares: contents.spares });
@@ -312,7 +312,7 @@ async function rewriteUnrecorded(
   for (const { name, number, end } of segments) {
     if (number < unsettledFrom.segment.number) continue;
     const path = join(folder, name);
-    const bytes = await readWhole(machine.files, path);
+    const bytes = await readEntireFile(machine.files, path);
     const offset = number === unsettledFrom.segment.number ? unsettledFrom.offset : RECORDS_OFFSET;
     const from = offset - (offset % BLOCK_BYTES);
     const to = Math.min(bytes.length, end + BLOCK_BYTES - (end % BLOCK_BYTES));

@@ -116,11 +116,11 @@ interface Address {
 }
 
 /** A socket path is limited to 107 bytes on Linux and 103 on macOS. Node.js silently truncates longer paths. */
-const LONGEST_PATH = 103;
+const MAX_PATH_BYTES = 103;
 
 async function addressOf(folder: string, name: string): Promise<Address> {
   const path = join(folder, name);
-  if (Buffer.byteLength(path) <= LONGEST_PATH) return { path, release: async () => undefined };
+  if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: async () => undefined };
   if (process.platform !== 'linux') throw new Error(`${path} is too long for the address of a socket`);
   const descriptor = await openFolder(folder, constants.O_RDONLY | constants.O_DIRECTORY);
   return { path: `/proc/self/fd/${descriptor}/${name}`, release: () => closeFolder(descriptor) };

@@ -13,8 +13,8 @@
 import { join } from 'node:path';
 import { BLOCK_BYTES, encodeSegmentHeader, RECORDS_OFFSET, type Seed, segmentSeed } from '../format/segment.js';
 import type { SegmentFile } from '../format/walk.js';
-import { type DiskFile, type FileSystem, isDiskFull, removeIfThere, SYNC_BYTES } from './filesystem.js';
-import { ROOM_FOR_LOCK, segmentName } from './folder.js';
+import { type DiskFile, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
+import { LOCK_RESERVE, segmentName } from './folder.js';
 
 /** A segment that can be written to. */
 export interface OpenSegment extends SegmentFile {
@@ -37,7 +37,7 @@ export interface PoolOptions {
 const READY = 2;
 /** Preallocation syncs in larger steps than a snapshot does, because a fast writer may be waiting for the segment. */
 const PIECE_BYTES = 4 * SYNC_BYTES;
-const ROOM_FOR_LOCK_BYTES = 512 * 1024;
+const LOCK_RESERVE_BYTES = 512 * 1024;
 
 export class SegmentPool {
   private readonly options: PoolOptions;
@@ -50,7 +50,7 @@ export class SegmentPool {
   private work: Promise<void> | null = null;
   /** Whether a spare is being made the next segment. */
   private isActivating = false;
-  private hasRoomForLock = false;
+  private hasLockReserve = false;
   /** Whether the last attempt to prepare a segment failed because the disk was full. */
   isFull = false;
 
@@ -175,22 +175,22 @@ export class SegmentPool {
       else if (!(await this.preallocate())) return;
     }
     this.isFull = false;
-    await this.keepRoomForLock();
+    await this.reserveSpaceForLock();
   }
 
   /**
    * Reserves space for the next lock in a placeholder file. XFS cannot create any file on a full disk (freeing 256 KiB
    * was enough, measured).
    */
-  private async keepRoomForLock(): Promise<void> {
-    if (this.hasRoomForLock) return;
-    this.hasRoomForLock = true;
+  private async reserveSpaceForLock(): Promise<void> {
+    if (this.hasLockReserve) return;
+    this.hasLockReserve = true;
     const { files, folder, segmentBytes } = this.options;
-    if ((await files.list(folder)).includes(ROOM_FOR_LOCK)) return;
+    if ((await files.list(folder)).includes(LOCK_RESERVE)) return;
     try {
-      const file = await files.open(join(folder, ROOM_FOR_LOCK), 'create');
+      const file = await files.open(join(folder, LOCK_RESERVE), 'create');
       try {
-        await file.write(new Uint8Array(Math.min(ROOM_FOR_LOCK_BYTES, segmentBytes)), 0);
+        await file.write(new Uint8Array(Math.min(LOCK_RESERVE_BYTES, segmentBytes)), 0);
       } finally {
         await file.close();
       }
@@ -250,7 +250,7 @@ export class SegmentPool {
       await files.syncFolder(folder);
     } catch (error) {
       if (!isDiskFull(error)) throw error;
-      await removeIfThere(files, draft);
+      await removeIfExists(files, draft);
       this.isFull = true;
       return false;
     }

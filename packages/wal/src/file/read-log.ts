@@ -4,7 +4,7 @@ import type { SnapshotStore } from '../snapshot.js';
 import type { Position, StoredRecord } from '../storage.js';
 import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
 import { readRecords } from './load.js';
-import { refuseInUse } from './lock.js';
+import { rejectIfInUse } from './lock.js';
 import { nodeFiles } from './node-files.js';
 import { scanLog, sourceOf } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
@@ -45,7 +45,7 @@ export async function readLog(folder: string): Promise<ClosedLog> {
   const path = pathOf(folder);
   const contents = await readFolder(nodeFiles, path);
   if (contents?.manifest == null) throw new WalError('log-missing', `there is no log in ${path}`);
-  await refuseInUse(nodeFiles, path);
+  await rejectIfInUse(nodeFiles, path);
   const { manifest } = contents;
   const { end, segments, damage } = await scanLog(sourceOf(nodeFiles, path, manifest, contents.segments));
   return {

@@ -74,7 +74,7 @@ export async function scanLog(source: LogSource): Promise<Survey> {
     while (flushes.length > 1 && flushes[1]!.position <= frontier + 1) flushes = flushes.slice(1);
   };
   const end = await walkLog({ ...source, pause: () => setImmediate() }, visit);
-  if (segments.length === 0) damage ??= nothingThere(source);
+  if (segments.length === 0) damage ??= emptyLogDamage(source);
   // A crash during a compaction may have left some of the segments that it was freeing.
   while (segments.length > 1 && segments[1]!.first <= end.start) segments.shift();
   if (end.unreadable !== null && damage === null) {
@@ -90,7 +90,7 @@ export async function scanLog(source: LogSource): Promise<Survey> {
 }
 
 /** Describes a log without any record. That is corruption, because a fully created log has at least one mark. */
-function nothingThere({ segments }: LogSource): Damage {
+function emptyLogDamage({ segments }: LogSource): Damage {
   const reason = segments.length === 0 ? 'there is no segment at all' : 'no segment holds a record';
   return {
     segment: segments[0]?.name ?? null,

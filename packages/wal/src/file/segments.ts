@@ -17,7 +17,7 @@ export class LogSegments {
   readers = 0;
   /** Segments that receive no more records, but whose files are still open. */
   private left: OpenSegment[] = [];
-  private readonly strays: SegmentFile[];
+  private readonly orphans: SegmentFile[];
 
   constructor(parts: FileLogParts) {
     const { pool, tail, survey } = parts;
@@ -25,7 +25,7 @@ export class LogSegments {
     this.tail = tail;
     this.used = survey === null ? [] : [...survey.segments];
     this.start = survey?.end.start ?? 1;
-    this.strays = [...(parts.strays ?? [])];
+    this.orphans = [...(parts.strays ?? [])];
   }
 
   /**
@@ -52,11 +52,11 @@ export class LogSegments {
   /**
    * Rolls back a flush that ran out of space (see `LogTail.retreat`). Segments started since then return to the pool.
    */
-  async retreat(flush: Flush, isThere: boolean): Promise<void> {
+  async rollBack(flush: Flush, wasOnDisk: boolean): Promise<void> {
     const { tail, pool } = this;
     const { segment } = flush.images[0]!;
     const entered = [...this.left, tail.end.segment!].filter(({ number }) => number > segment.number);
-    tail.retreat(flush, isThere);
+    tail.retreat(flush, wasOnDisk);
     this.left = this.left.filter(({ number }) => number < segment.number);
     this.used = this.used.filter(({ number }) => number <= segment.number);
     this.used.at(-1)!.end = tail.end.offset;
@@ -64,7 +64,7 @@ export class LogSegments {
   }
 
   /** Returns the segments that this durable flush has completed. The caller closes their files. */
-  leftBehind({ images }: Flush): readonly OpenSegment[] {
+  completedBy({ images }: Flush): readonly OpenSegment[] {
     if (this.left.length === 0) return this.left;
     const behind = this.left.filter(({ number }) => number < images.at(-1)!.segment.number);
     this.left = this.left.filter((segment) => !behind.includes(segment));
@@ -74,8 +74,8 @@ export class LogSegments {
   /** Frees the segments that lie before `start`, oldest first, so that the rest has no gap. */
   async free(): Promise<void> {
     const { pool } = this;
-    let freed = this.strays.length;
-    for (const stray of this.strays.splice(0)) await pool.free(stray);
+    let freed = this.orphans.length;
+    for (const orphan of this.orphans.splice(0)) await pool.free(orphan);
     while (this.readers === 0 && this.used.length > 1 && this.used[1]!.first <= this.start) {
       const oldest = this.used[0]!;
       this.used = this.used.slice(1); // Unlist the segment first, so that a concurrent `load` does not open it.

@@ -20,7 +20,7 @@ import {
   type SnapshotStore,
   type SnapshotWriter,
 } from '../snapshot.js';
-import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfThere, SYNC_BYTES } from './filesystem.js';
+import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
@@ -41,7 +41,7 @@ export class FileSnapshots implements SnapshotStore {
   /** Opens a folder of snapshots, and removes unfinished ones. */
   static async open(files: FileSystem, folder: string): Promise<FileSnapshots> {
     const unfinished = (await files.list(folder)).filter((name) => name.endsWith(UNFINISHED));
-    for (const name of unfinished) await removeIfThere(files, join(folder, name));
+    for (const name of unfinished) await removeIfExists(files, join(folder, name));
     return new FileSnapshots(files, folder);
   }
 
@@ -52,11 +52,11 @@ export class FileSnapshots implements SnapshotStore {
 
   async create(name: string): Promise<SnapshotWriter> {
     checkSnapshotName(name);
-    this.refuseWhenEnded();
+    this.throwIfEnded();
     const { files, folder, writing } = this;
     if (writing.has(name) || (await files.list(folder)).includes(`${name}${SUFFIX}`) || writing.has(name))
       throw new WalError('snapshot-exists', `snapshot "${name}" already exists`);
-    this.refuseWhenEnded();
+    this.throwIfEnded();
     const path = join(folder, `${name}${UNFINISHED}`);
     const release = (): void => void writing.delete(name);
     const made = files
@@ -135,7 +135,7 @@ export class FileSnapshots implements SnapshotStore {
 
   async remove(name: string): Promise<void> {
     checkSnapshotName(name);
-    this.refuseWhenEnded();
+    this.throwIfEnded();
     try {
       await this.files.remove(join(this.folder, `${name}${SUFFIX}`));
     } catch (error) {
@@ -144,7 +144,7 @@ export class FileSnapshots implements SnapshotStore {
     await this.files.syncFolder(this.folder);
   }
 
-  private refuseWhenEnded(): void {
+  private throwIfEnded(): void {
     if (this.isEnded) throw new WalError('log-closed', 'the log is closed');
   }
 
@@ -188,15 +188,15 @@ class FileSnapshotWriter implements SnapshotWriter {
   }
 
   write(chunk: Uint8Array): Promise<void> {
-    if (this.isComplete) return Promise.reject(this.hasEnded());
+    if (this.isComplete) return Promise.reject(this.closedError());
     const pieces: Uint8Array[] = [];
     this.digest.update(chunk, (sealed) => pieces.push(sealed.slice()));
-    return this.inTurn(() => this.put(pieces));
+    return this.enqueue(() => this.put(pieces));
   }
 
   finish(): Promise<SnapshotInfo> {
     this.isComplete = true;
-    return this.inTurn(async () => {
+    return this.enqueue(async () => {
       const { files, folder, name, file, path, release } = this.parts;
       const pieces: Uint8Array[] = [];
       const checksum = this.digest.finish((sealed) => pieces.push(sealed.slice()));
@@ -207,7 +207,7 @@ class FileSnapshotWriter implements SnapshotWriter {
       try {
         await files.syncFolder(folder);
       } catch (error) {
-        await removeIfThere(files, join(folder, `${name}${SUFFIX}`));
+        await removeIfExists(files, join(folder, `${name}${SUFFIX}`));
         throw error;
       }
       this.state = 'finished';
@@ -234,9 +234,9 @@ class FileSnapshotWriter implements SnapshotWriter {
     }
   }
 
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
+  private enqueue<T>(work: () => Promise<T>): Promise<T> {
     const done = this.queue.then(async () => {
-      if (this.state !== 'open') throw this.hasEnded();
+      if (this.state !== 'open') throw this.closedError();
       try {
         return await work();
       } catch (error) {
@@ -248,7 +248,7 @@ class FileSnapshotWriter implements SnapshotWriter {
     return done;
   }
 
-  private hasEnded(): WalError {
+  private closedError(): WalError {
     return new WalError('snapshot-failed', `the writer of snapshot "${this.parts.name}" is closed`);
   }
 
@@ -262,7 +262,7 @@ class FileSnapshotWriter implements SnapshotWriter {
     this.state = 'ended';
     const { files, file, path, release } = this.parts;
     await file.close().catch(() => undefined);
-    await removeIfThere(files, path).catch(() => undefined);
+    await removeIfExists(files, path).catch(() => undefined);
     release();
   }
 }

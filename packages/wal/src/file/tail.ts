@@ -44,7 +44,7 @@ export interface Flush {
   records: number;
 }
 
-interface Gathering extends Flush {
+interface PendingFlush extends Flush {
   readonly images: Image[];
 }
 
@@ -60,7 +60,7 @@ export interface TailOptions {
 }
 
 const IMAGE_BYTES = 64 * 1024;
-const LARGEST_KEPT_IMAGE = 1024 * 1024;
+const MAX_REUSED_IMAGE_BYTES = 1024 * 1024;
 
 export class LogTail {
   /** Boot count written into new records. */
@@ -70,7 +70,7 @@ export class LogTail {
   private offset: number;
   /** The bytes before `offset` in its block. */
   private readonly block: Uint8Array = new Uint8Array(BLOCK_BYTES);
-  private gathering: Gathering | null = null;
+  private pending: PendingFlush | null = null;
   private readonly idleBuffers: Uint8Array[] = [];
   /** The position that the next record gets. */
   nextPosition: number;
@@ -86,12 +86,12 @@ export class LogTail {
 
   /** Whether a flush could begin now. */
   get isGathering(): boolean {
-    return this.gathering !== null;
+    return this.pending !== null;
   }
 
   /** The images of the next flush, segment by segment. */
   get images(): readonly Image[] {
-    return this.gathering?.images ?? [];
+    return this.pending?.images ?? [];
   }
 
   /** The location after the last encoded record. */
@@ -106,7 +106,7 @@ export class LogTail {
 
   /** Whether records with this encoded size, plus the preceding mark, fit in the segment. */
   fits(recordBytes: number): boolean {
-    const mark = this.gathering === null ? MARK_BYTES : 0;
+    const mark = this.pending === null ? MARK_BYTES : 0;
     return this.segment !== null && this.offset + mark + recordBytes <= this.segmentBytes;
   }
 
@@ -117,27 +117,27 @@ export class LogTail {
   place(records: readonly Uint8Array[], next: () => OpenSegment): OpenSegment | null {
     let entered: OpenSegment | null = null;
     if (records.length === 0 && !this.fits(0)) entered = this.enter(next());
-    if (records.length === 0 && this.gathering === null) this.begin();
+    if (records.length === 0 && this.pending === null) this.begin();
     for (const record of records) {
       const bytes = bytesOnDisk(record.length);
       if (!this.fits(bytes)) {
         assert(entered === null, 'one append fits in one segment');
         entered = this.enter(next());
-      } else if (this.gathering === null) this.begin();
-      const image = this.imageWithRoom(bytes);
+      } else if (this.pending === null) this.begin();
+      const image = this.imageWithSpace(bytes);
       const { segment, view, at } = image;
       const place = { boot: this.boot, position: this.nextPosition };
       image.at = writeData(image.bytes, view, at, place, record, segment.seed);
       this.offset += bytes;
-      this.gathering!.last = this.nextPosition++;
-      this.gathering!.records++;
+      this.pending!.last = this.nextPosition++;
+      this.pending!.records++;
     }
     return entered;
   }
 
   /** Finalizes the pending flush by adding its marks and padding. Pass the result to `write`. */
   seal(claims: MarkPayload): Flush {
-    const flush = this.gathering!;
+    const flush = this.pending!;
     assert(flush !== null, 'a flush is pending when it is sealed');
     for (const image of flush.images) {
       const { segment, base, markAt, position } = image;
@@ -153,7 +153,7 @@ export class LogTail {
         this.block.set(image.bytes.subarray(from, end));
       }
     }
-    this.gathering = null;
+    this.pending = null;
     return flush;
   }
 
@@ -162,7 +162,7 @@ export class LogTail {
     const image = flush.images[from];
     if (image === undefined) {
       for (const { bytes } of flush.images)
-        if (bytes.length <= LARGEST_KEPT_IMAGE && this.idleBuffers.length < 2) this.idleBuffers.push(bytes);
+        if (bytes.length <= MAX_REUSED_IMAGE_BYTES && this.idleBuffers.length < 2) this.idleBuffers.push(bytes);
       done(null);
       return;
     }
@@ -183,7 +183,7 @@ export class LogTail {
     this.offset = base + markAt;
     this.block.set(bytes.subarray(0, markAt));
     this.nextPosition = position;
-    this.gathering = null;
+    this.pending = null;
     if (isThere) this.boot++;
   }
 
@@ -200,17 +200,17 @@ export class LogTail {
     const base = roundDown(this.offset);
     const kept = this.offset - base;
     const bytes = this.idleBuffers.pop() ?? new Uint8Array(IMAGE_BYTES);
-    const isContinued = this.gathering === null;
+    const isContinued = this.pending === null;
     if (isContinued) bytes.set(this.block.subarray(0, kept));
     const view = new DataView(bytes.buffer);
     const position = this.nextPosition;
-    this.gathering ??= { images: [], last: position - 1, records: 0 };
-    this.gathering.images.push({ segment, base, bytes, view, at: kept + MARK_BYTES, markAt: kept, position });
+    this.pending ??= { images: [], last: position - 1, records: 0 };
+    this.pending.images.push({ segment, base, bytes, view, at: kept + MARK_BYTES, markAt: kept, position });
     this.offset += MARK_BYTES;
   }
 
-  private imageWithRoom(bytes: number): Image {
-    const image = this.gathering!.images.at(-1)!;
+  private imageWithSpace(bytes: number): Image {
+    const image = this.pending!.images.at(-1)!;
     reserve(image, image.at + bytes);
     return image;
   }
@@ -220,11 +220,11 @@ export class LogTail {
  * Erases the first mark of a partly written flush, which invalidates the records after it. Returns whether the mark was
  * on disk.
  */
-export async function unwrite({ images }: Flush): Promise<boolean> {
+export async function eraseFlush({ images }: Flush): Promise<boolean> {
   const { segment, base, bytes, markAt } = images[0]!;
-  const there = new Uint8Array(MARK_BYTES);
-  await segment.file.read(there, base + markAt);
-  if (there.some((byte, i) => byte !== bytes[markAt + i])) return false;
+  const onDisk = new Uint8Array(MARK_BYTES);
+  await segment.file.read(onDisk, base + markAt);
+  if (onDisk.some((byte, i) => byte !== bytes[markAt + i])) return false;
   const before = new Uint8Array(roundUp(markAt + RECORD_HEADER_BYTES));
   before.set(bytes.subarray(0, markAt));
   await durably(segment.file, before, base);

@@ -14,9 +14,9 @@ import type { Appended, Position } from '../storage.js';
 import { isDiskFull } from './filesystem.js';
 import type { FileLogParts } from './log.js';
 import type { LogSegments } from './segments.js';
-import { type Flush, unwrite } from './tail.js';
+import { eraseFlush, type Flush } from './tail.js';
 
-const LOOK_FOR_ROOM_MS = 1000;
+const DISK_FULL_RETRY_MS = 1000;
 
 /** The records of one call. */
 interface Batch {
@@ -99,13 +99,13 @@ export class LogWriter {
   }
 
   /**
-   * Resolves when the records are durable. An empty list writes only a mark. `roomBehind` is the number of bytes that
-   * must be free after the records.
+   * Resolves when the records are durable. An empty list writes only a mark. `reservedBytes` is the number of bytes
+   * that must be free after the records.
    */
-  submit(records: readonly Uint8Array[], essential: boolean, roomBehind = 0): Promise<Appended> {
+  submit(records: readonly Uint8Array[], essential: boolean, reservedBytes = 0): Promise<Appended> {
     if (this.isAbandoned) throw closed();
     if (this.isStuck) return Promise.reject(full());
-    const bytes = this.measure(records) + roomBehind;
+    const bytes = this.measure(records) + reservedBytes;
     return new Promise((resolve, reject) => {
       const batch: Batch = { records, essential, bytes, resolve, reject, appended: { first: 0, last: -1 } };
       if (!this.isShort && this.waiting.length === 0 && this.place(batch)) return;
@@ -209,11 +209,11 @@ export class LogWriter {
   };
 
   private readonly ended = (error: Error | null): void => {
-    const flown = this.inFlight!;
+    const finished = this.inFlight!;
     if (error !== null) this.fail(error);
     this.inFlight = null;
     this.isShort = false;
-    if (error === null) this.completed(flown);
+    if (error === null) this.completed(finished);
     if (this.waiting.length > 0) this.provide();
     if (this.idleWaiters.length > 0) for (const resolve of this.idleWaiters.splice(0)) resolve();
   };
@@ -232,8 +232,8 @@ export class LogWriter {
       tail.write(flush, this.written);
       return;
     }
-    const isThere = await this.unwriteOnceThereIsRoom(flush);
-    await this.segments.retreat(flush, isThere);
+    const wasOnDisk = await this.eraseFlushWithRetry(flush);
+    await this.segments.rollBack(flush, wasOnDisk);
     this.isShort = false;
     this.inFlight = null;
     this.refuse([...batches, ...this.gathered.splice(0)]);
@@ -244,18 +244,18 @@ export class LogWriter {
    * Erases the flush from disk, waiting for free space if necessary. Its callers can be rejected only after that. Later
    * records are rejected immediately.
    */
-  private async unwriteOnceThereIsRoom(flush: Flush): Promise<boolean> {
+  private async eraseFlushWithRetry(flush: Flush): Promise<boolean> {
     const { machine, pool } = this.parts;
     for (;;)
       try {
-        const isThere = await pool.makingRoom(() => unwrite(flush));
+        const wasOnDisk = await pool.makingRoom(() => eraseFlush(flush));
         this.isStuck = false;
-        return isThere;
+        return wasOnDisk;
       } catch (error) {
         if (!isDiskFull(error) || this.isClosed) throw error;
         this.isStuck = true;
         this.refuse([]);
-        await new Promise<void>((resolve) => machine.after(LOOK_FOR_ROOM_MS, resolve));
+        await new Promise<void>((resolve) => machine.after(DISK_FULL_RETRY_MS, resolve));
       }
   }
 
@@ -265,7 +265,7 @@ export class LogWriter {
     this.recorded = Math.max(this.recorded, frontier);
     this.flushes++;
     this.compactions.onFlushed();
-    for (const { file } of this.segments.leftBehind(flush)) file.close().catch((error: unknown) => this.fail(error));
+    for (const { file } of this.segments.completedBy(flush)) file.close().catch((error: unknown) => this.fail(error));
     this.issue();
     for (const { resolve, appended } of batches) resolve(appended);
     if (this.inFlight !== null || this.recorded === this.durable || this.isClosed) return;

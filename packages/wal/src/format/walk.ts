@@ -333,7 +333,7 @@ interface ScanState {
 function learn(seen: ScanState, reader: RecordReader): MarkPayload {
   if (reader.type === DATA) {
     seen.highest = Math.max(seen.highest, reader.position);
-    return NO_CLAIMS;
+    return EMPTY_MARK;
   }
   const claims = reader.claims();
   seen.frontier = Math.max(seen.frontier, claims.frontier);
@@ -341,7 +341,7 @@ function learn(seen: ScanState, reader: RecordReader): MarkPayload {
   return claims;
 }
 
-const NO_CLAIMS: MarkPayload = { frontier: 0, start: 1 };
+const EMPTY_MARK: MarkPayload = { frontier: 0, start: 1 };
 
 /**
  * Searches every 8-byte offset after `from`, in this and all later segments, and updates `seen` from each valid record.

@@ -102,7 +102,7 @@ export class MemoryDisk {
   private issued: Position = 0;
   private compactions: readonly PendingCompaction[] = [];
   /** Positions of corrupted records, in ascending order. */
-  private rotten: readonly Position[] = [];
+  private corrupted: readonly Position[] = [];
   private state: StorageStatus['state'] = 'closed';
   private boots = 0;
   private isFull = false;
@@ -138,7 +138,7 @@ export class MemoryDisk {
    */
   open(): void {
     if (this.state !== 'closed') throw new WalError('log-in-use', 'this memory disk is already open');
-    const unrecorded = this.rotten.find((position) => position > this.recorded);
+    const unrecorded = this.corrupted.find((position) => position > this.recorded);
     if (unrecorded !== undefined) {
       this.cut(unrecorded);
       this.torn = { position: unrecorded, segment: null, offset: 0 };
@@ -164,7 +164,7 @@ export class MemoryDisk {
   /** Returns every intact durable record, including records after a corrupted one. */
   inspect(): StoredRecord[] {
     const durable = this.records.slice(this.begin, this.begin + (this.durable - this.start + 1));
-    return durable.filter(({ position }) => !this.rotten.includes(position));
+    return durable.filter(({ position }) => !this.corrupted.includes(position));
   }
 
   /**
@@ -174,7 +174,7 @@ export class MemoryDisk {
    */
   append(records: readonly Uint8Array[], options: AppendOptions = {}): Appended {
     const { essential = false } = resolveOptions('append', options, { essential: true });
-    this.refuseUnless('open');
+    this.requireState('open');
     this.checkSizes(records);
     if (this.isFull && !essential)
       throw new WalError('log-full', 'the memory disk is full; compact the log or call setFull(false)');
@@ -183,8 +183,8 @@ export class MemoryDisk {
 
   /** Stages the `carry` records. The records before `upTo` are deleted when `carry` is durable. */
   compact(upTo: Position, carry: readonly Uint8Array[]): Appended {
-    if (this.damaged === null) this.refuseUnless('open');
-    else this.refuseUnless('damaged');
+    if (this.damaged === null) this.requireState('open');
+    else this.requireState('damaged');
     integerWithin('upTo', upTo, 1, this.next);
     if (this.damaged !== null && upTo !== this.damaged.resumeAt)
       throw outOfRange('upTo', `${this.damaged.resumeAt} (resumeAt), because the log is damaged`, upTo);
@@ -269,7 +269,7 @@ export class MemoryDisk {
    */
   damage(position: Position): void {
     integerWithin('position', position, this.start, this.durable);
-    this.rotten = [...new Set([...this.rotten, position])].sort((a, b) => a - b);
+    this.corrupted = [...new Set([...this.corrupted, position])].sort((a, b) => a - b);
   }
 
   /** Sets whether the disk is full. A full disk accepts only essential records. */
@@ -299,7 +299,7 @@ export class MemoryDisk {
     copy.recorded = this.recorded;
     copy.issued = this.issued;
     copy.compactions = this.compactions;
-    copy.rotten = this.rotten;
+    copy.corrupted = this.corrupted;
     copy.state = this.state;
     copy.boots = this.boots;
     copy.isFull = this.isFull;
@@ -353,7 +353,7 @@ export class MemoryDisk {
     this.durable = Math.min(this.next - 1, Math.max(this.durable, from - 1));
     this.issued = this.durable;
     this.recorded = Math.min(this.recorded, this.durable);
-    this.rotten = this.rotten.filter((position) => position < from);
+    this.corrupted = this.corrupted.filter((position) => position < from);
   }
 
   /** Deletes the records before `upTo`. */
@@ -361,7 +361,7 @@ export class MemoryDisk {
     if (upTo <= this.start) return;
     this.begin += upTo - this.start;
     this.start = upTo;
-    this.rotten = this.rotten.filter((position) => position >= upTo);
+    this.corrupted = this.corrupted.filter((position) => position >= upTo);
     if (this.damaged !== null) {
       this.damaged = null;
       this.state = 'open';
@@ -376,10 +376,10 @@ export class MemoryDisk {
   }
 
   private firstDamage(): DamagedLog | null {
-    const [first] = this.rotten;
+    const [first] = this.corrupted;
     if (this.damaged !== null || first === undefined) return this.damaged;
     let last = first;
-    while (this.rotten.includes(last + 1)) last++;
+    while (this.corrupted.includes(last + 1)) last++;
     const place = { segment: null, offset: 0, endOffset: 0 };
     this.damaged = new DamagedLog({ ...place, first, last, resumeAt: this.next, reason: 'the record rotted' });
     this.state = 'damaged';
@@ -392,7 +392,7 @@ export class MemoryDisk {
     return this.failed;
   }
 
-  private refuseUnless(wanted: StorageStatus['state']): void {
+  private requireState(wanted: StorageStatus['state']): void {
     if (this.failed !== null) throw this.failed;
     if (this.state === wanted) return;
     if (this.state === 'closed') throw new WalError('log-closed', 'the log is closed');

@@ -84,20 +84,20 @@ export class MemoryStorage implements Storage {
   }
 
   async *load(): AsyncGenerator<StoredRecord> {
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     const { records, damage } = this.disk.load();
     yield* records;
     if (damage !== null) throw damage;
   }
 
   async append(records: readonly Uint8Array[], options?: AppendOptions): Promise<Appended> {
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     const appended = this.disk.append(records, options);
     return this.flushed(appended);
   }
 
   async compact(upTo: Position, carry: readonly Uint8Array[]): Promise<Appended> {
-    this.refuseWhenClosed();
+    this.throwIfClosed();
     const carried = this.disk.compact(upTo, carry);
     return this.flushed(carried);
   }
@@ -162,20 +162,20 @@ export class MemoryStorage implements Storage {
     this.pumping = true;
     await null; // so that other records of this turn join the flush
     while (this.waiters.length > 0 && !this.isClosed) {
-      const going = this.waiters;
+      const flushing = this.waiters;
       this.waiters = [];
       this.disk.flush();
       await (this.flushTakes?.() ?? null);
       if (this.disk.status().flushes >= this.hangsAt) await new Promise<void>((resolve) => (this.resume = resolve));
       if (this.isClosed) {
-        this.waiters = [...going, ...this.waiters];
+        this.waiters = [...flushing, ...this.waiters];
         break;
       }
       try {
         if (this.disk.isFlushing) this.disk.flushed();
-        for (const { resolve, appended } of going) resolve(appended);
+        for (const { resolve, appended } of flushing) resolve(appended);
       } catch (error) {
-        this.waiters = [...going, ...this.waiters];
+        this.waiters = [...flushing, ...this.waiters];
         this.rejectAll(error);
       }
     }
@@ -190,7 +190,7 @@ export class MemoryStorage implements Storage {
     for (const { reject } of rejected) reject(error);
   }
 
-  private refuseWhenClosed(): void {
+  private throwIfClosed(): void {
     if (this.isClosed) throw new WalError('log-closed', 'the log is closed');
   }
 }

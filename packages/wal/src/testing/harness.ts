@@ -36,9 +36,9 @@ export class ConformanceError extends BrandedError {
   readonly code = 'not-conformant';
 }
 
-/** Fails the test with the given guarantee unless `isSo` is true. */
-export function holds(isSo: boolean, promise: string): asserts isSo {
-  if (!isSo) throw new ConformanceError(`the storage violates the guarantee: ${promise}`);
+/** Fails the test with the given guarantee unless `condition` is true. */
+export function holds(condition: boolean, guarantee: string): asserts condition {
+  if (!condition) throw new ConformanceError(`the storage violates the guarantee: ${guarantee}`);
 }
 
 /** Returns deterministic test bytes derived from `number`. */
@@ -59,9 +59,9 @@ export function shown(position: number, bytes: Uint8Array): string {
 }
 
 /** Returns the `code` of the error that a promise rejects with, or its name; `null` when the promise resolves. */
-export async function rejection(promise: Promise<unknown>): Promise<string | null> {
+export async function rejection(guarantee: Promise<unknown>): Promise<string | null> {
   try {
-    await promise;
+    await guarantee;
     return null;
   } catch (error) {
     const { code, name } = error as { code?: unknown; name?: unknown };

@@ -275,9 +275,9 @@ const logCases: readonly CaseDraft[] = [
       holds(broken.status().state === 'open', 'the log is usable after that compaction');
       await broken.append([record(51)]);
       await broken.close();
-      const sound = await harness.open();
-      holds((await loaded(sound)).length === 2, 'the repaired log contains the carried records and later ones');
-      await sound.close();
+      const intact = await harness.open();
+      holds((await loaded(intact)).length === 2, 'the repaired log contains the carried records and later ones');
+      await intact.close();
     },
   },
   {
