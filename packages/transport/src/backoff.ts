@@ -14,7 +14,7 @@ export function backoffMs(failures: number, random: number): number {
  * A connection that closes sooner than this counts as a failure, because a peer may accept a node and disconnect it
  * immediately.
  */
-const LASTING_MS = 1000;
+const STABLE_CONNECTION_MS = 1000;
 
 /** Reconnect delays for one peer. Consecutive failures increase the delay, and a stable connection resets it. */
 export class Backoff {
@@ -28,7 +28,7 @@ export class Backoff {
 
   /** Records a disconnect or failed dial, and returns the milliseconds until the next dial. */
   next(now: number, random: number): number {
-    if (this.connectedAt !== null && now - this.connectedAt >= LASTING_MS) this.failures = 0;
+    if (this.connectedAt !== null && now - this.connectedAt >= STABLE_CONNECTION_MS) this.failures = 0;
     this.connectedAt = null;
     return backoffMs(this.failures++, random);
   }

@@ -21,7 +21,7 @@ const MAX_SESSIONS = 16;
 export class Sessions {
   private readonly order: number[] = [];
 
-  letIn(session: number): void {
+  add(session: number): void {
     if (this.order.includes(session)) return;
     this.order.push(session);
     if (this.order.length > MAX_SESSIONS) this.order.shift();

@@ -1,7 +1,7 @@
 import type { Limits } from './limits.js';
 
 /** The array is compacted once this many frames have been removed from its front. */
-const TAKEN_TO_CUT = 1024;
+const COMPACT_THRESHOLD = 1024;
 
 /**
  * Send queue for one peer and lane, bounded in bytes and in frames. A frame counts toward the limits until it is
@@ -80,7 +80,7 @@ export class FrameQueue {
     if (this.next === this.frames.length) {
       this.frames = [];
       this.next = 0;
-    } else if (this.next >= TAKEN_TO_CUT && this.next * 2 >= this.frames.length) {
+    } else if (this.next >= COMPACT_THRESHOLD && this.next * 2 >= this.frames.length) {
       this.frames = this.frames.slice(this.next);
       this.next = 0;
     }
@@ -119,8 +119,8 @@ export class FrameQueue {
   }
 
   private isBelowLowWater(): boolean {
-    const hasRoom = this.countedBytes + this.refusedBytes <= this.maxBytes;
-    return hasRoom && this.countedBytes * 2 <= this.maxBytes && this.countedFrames * 2 <= this.maxFrames;
+    const hasCapacity = this.countedBytes + this.refusedBytes <= this.maxBytes;
+    return hasCapacity && this.countedBytes * 2 <= this.maxBytes && this.countedFrames * 2 <= this.maxFrames;
   }
 
   private wake(): void {

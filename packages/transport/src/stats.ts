@@ -37,16 +37,16 @@ export class TransportStats {
     warning: new Set(),
     trouble: new Set(),
   };
-  private readonly lasting = new ActiveWarnings();
+  private readonly active = new ActiveWarnings();
 
   /** Subscribes to an event, and returns a function that unsubscribes. */
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
-    const those = this.listeners[name];
-    if (those === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
+    const listeners = this.listeners[name];
+    if (listeners === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
     const entry = { call: listener };
-    those.add(entry);
+    listeners.add(entry);
     return () => {
-      those.delete(entry);
+      listeners.delete(entry);
     };
   }
 
@@ -71,40 +71,40 @@ export class TransportStats {
   dropped(peer: NodeId, lane: Lane, frames: number, reason: DropReason): void {
     if (frames === 0) return;
     this.totals.framesDropped += frames;
-    this.tell('dropped', { peer, lane, frames, reason });
+    this.emit('dropped', { peer, lane, frames, reason });
   }
 
   /** Emits `up`. */
   up(peer: NodeId): void {
-    this.tell('up', { peer });
+    this.emit('up', { peer });
   }
 
   /** Emits `down`. */
   down(peer: NodeId, reason: string): void {
-    this.tell('down', { peer, reason });
+    this.emit('down', { peer, reason });
   }
 
   /** Counts a rejection and emits `rejected`. */
   rejected(event: TransportEvents['rejected']): void {
     this.totals.rejections++;
-    this.tell('rejected', event);
+    this.emit('rejected', event);
   }
 
   /** Records a warning. Emits `warning` if it is new or has a new reason or address. */
   warning(warning: TransportWarning): void {
-    if (!this.lasting.begin(warning)) return;
-    this.tell('warning', warning);
-    this.tell('trouble', warning);
+    if (!this.active.begin(warning)) return;
+    this.emit('warning', warning);
+    this.emit('trouble', warning);
   }
 
   /** Clears an active warning. */
   clearWarning(kind: TransportWarning['kind'], peer: NodeId): void {
-    this.lasting.end(kind, peer);
+    this.active.end(kind, peer);
   }
 
   /** Returns the active warnings, oldest first. */
   warnings(): readonly TransportWarning[] {
-    return this.lasting.list();
+    return this.active.list();
   }
 
   /** @deprecated Use `warning`. */
@@ -122,10 +122,10 @@ export class TransportStats {
     return this.warnings();
   }
 
-  private tell<K extends keyof TransportEvents>(name: K, event: TransportEvents[K]): void {
-    const those: Listeners[K] = this.listeners[name];
-    if (those.size === 0) return;
-    for (const { call } of [...those]) {
+  private emit<K extends keyof TransportEvents>(name: K, event: TransportEvents[K]): void {
+    const listeners: Listeners[K] = this.listeners[name];
+    if (listeners.size === 0) return;
+    for (const { call } of [...listeners]) {
       try {
         call(event);
       } catch (error) {

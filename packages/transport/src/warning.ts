@@ -56,7 +56,7 @@ const MAX_REASONS = 64;
 
 /** The active warnings: at most one per kind and node. */
 export class ActiveWarnings {
-  private readonly lasting = new Map<string, { latest: TransportWarning; readonly told: Set<string> }>();
+  private readonly active = new Map<string, { latest: TransportWarning; readonly reported: Set<string> }>();
 
   /**
    * Records a warning. Returns whether to emit it: it is new, or has a reason or address that has not been reported
@@ -65,25 +65,25 @@ export class ActiveWarnings {
   begin(warning: TransportWarning): boolean {
     const key = keyOf(warning.kind, warning.peer);
     const reason = reasonOf(warning);
-    const known = this.lasting.get(key);
+    const known = this.active.get(key);
     if (known === undefined) {
-      this.lasting.set(key, { latest: warning, told: new Set([reason]) });
+      this.active.set(key, { latest: warning, reported: new Set([reason]) });
       return true;
     }
     known.latest = warning;
-    if (known.told.has(reason)) return false;
-    if (known.told.size >= MAX_REASONS) known.told.clear();
-    known.told.add(reason);
+    if (known.reported.has(reason)) return false;
+    if (known.reported.size >= MAX_REASONS) known.reported.clear();
+    known.reported.add(reason);
     return true;
   }
 
   end(kind: TransportWarning['kind'], peer: NodeId): void {
-    this.lasting.delete(keyOf(kind, peer));
+    this.active.delete(keyOf(kind, peer));
   }
 
   /** Returns the active warnings, oldest first. */
   list(): TransportWarning[] {
-    return [...this.lasting.values()].map(({ latest }) => latest);
+    return [...this.active.values()].map(({ latest }) => latest);
   }
 }
 

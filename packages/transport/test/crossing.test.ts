@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { openMessagePorts, type PortLike } from '../src/message-port/index.js';
-import { encodeGreeting } from '../src/tcp/hello.js';
+import { encodeHandshake } from '../src/tcp/hello.js';
 import { openTcp } from '../src/tcp/index.js';
 import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
 import { ManualClock, Network, until } from './tcp-network.js';
@@ -116,7 +116,7 @@ test('a peer with a huge idle timeout is not flooded with heartbeats', async () 
     maxFrameBytes: 1000,
     idleTimeoutMs: 2 ** 32 - 1,
   } as const;
-  socket.write(encodeGreeting({ kind: 'hello', hello }));
+  socket.write(encodeHandshake({ kind: 'hello', hello }));
   await sleep(100);
   bytes = 0;
   await sleep(400); // a beat is due every 500 ms

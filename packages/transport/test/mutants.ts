@@ -176,7 +176,7 @@ export const mutants: readonly Mutant[] = [
     id: 'T21',
     sentence: 'A dead link is never detected.',
     file: 'src/piped/link.ts',
-    find: 'now - this.lastHeard >= idleTimeoutMs && !isLate',
+    find: 'now - this.lastReceived >= idleTimeoutMs && !isLate',
     replace: 'false',
     killedBy: LINKS,
   },

@@ -80,7 +80,7 @@ test('the failed broker is tried last, even if the client shuffles its servers',
   expect(servers).toEqual(['x:1', 'y:1', 'frozen:1']);
 });
 
-test('after failover to a broker with a smaller max_payload, larger frames are too-large and no line closes', async () => {
+test('after failover to a broker with a smaller max_payload, larger frames are too-large and no connection closes', async () => {
   const broker = new MemoryBroker();
   const { a, b, bothUp, close } = await pair(broker);
   const downs: string[] = [];

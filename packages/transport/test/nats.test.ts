@@ -51,7 +51,7 @@ test('a non-canonical token decodes to no ID', () => {
 test('headers round-trip, and arbitrary bytes never throw', () => {
   const numbers = fc.record({
     isByDialler: fc.boolean(),
-    line: fc.nat({ max: 2 ** 48 - 1 }),
+    connectionId: fc.nat({ max: 2 ** 48 - 1 }),
     sequence: fc.nat({ max: 2 ** 32 - 1 }),
   });
   fc.assert(
@@ -62,7 +62,7 @@ test('headers round-trip, and arbitrary bytes never throw', () => {
     }),
   );
   fc.assert(fc.property(fc.uint8Array(), (bytes) => void readHead(bytes)));
-  expect(readHead(wrap({ isByDialler: true, line: 1, sequence: 0 }, new Uint8Array(0)))).toBeNull();
+  expect(readHead(wrap({ isByDialler: true, connectionId: 1, sequence: 0 }, new Uint8Array(0)))).toBeNull();
 });
 
 test('nodes with dots and stars in their IDs connect, and no other node receives their frames', async () => {
@@ -79,7 +79,7 @@ test('nodes with dots and stars in their IDs connect, and no other node receives
   for (const { transport } of [a, b, c]) await transport.close();
 });
 
-test('two nodes that list each other create one line, and each emits up once', async () => {
+test('two nodes that list each other create one connection, and each emits up once', async () => {
   const { a, b, close } = await pair(new MemoryBroker());
   for (let n = 0; n < 20; n++) {
     a.transport.send('b', Uint8Array.of(n));
@@ -102,7 +102,7 @@ test('a node without configured peers accepts a node that dials it', async () =>
   await a.transport.close();
 });
 
-test('a message lost by the broker closes the line on both sides, and later frames are not delivered', async () => {
+test('a message lost by the broker closes the connection on both sides, and later frames are not delivered', async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   a.transport.send('b', Uint8Array.of(1));
@@ -125,7 +125,7 @@ test('a restarted peer is detected on the first message, long before the idle ti
   const killed = broker.clients.get('b')!;
   killed.cut();
   broker.clients.delete('b');
-  // It has no peers, so `a` sends first, on a line that this process has never seen.
+  // It has no peers, so `a` sends first, on a connection that this process has never seen.
   const again = await node(broker, 'b');
   a.transport.send('b', Uint8Array.of(1));
   await until(() => a.events.includes('down b broken') && again.events.includes('up a'));
@@ -140,13 +140,13 @@ test('foreign messages are rejected and counted without affecting peers', async 
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   const stranger = await broker.connect('stranger');
-  const hello = (line: number, message: Uint8Array): Uint8Array =>
-    wrap({ isByDialler: true, line, sequence: 0 }, message);
+  const hello = (connectionId: number, message: Uint8Array): Uint8Array =>
+    wrap({ isByDialler: true, connectionId, sequence: 0 }, message);
   stranger.publish('dsys.default.a.b', new Uint8Array(0));
   stranger.publish('dsys.default.a.b', new Uint8Array(5000).fill(0xff));
   stranger.publish('dsys.default.a.=zz', hello(1, Uint8Array.of(1)));
   stranger.publish('dsys.default.a.x', hello(2, Uint8Array.of(1, 2, 3)));
-  stranger.publish('dsys.default.a.x', wrap({ isByDialler: false, line: 3, sequence: 9 }, Uint8Array.of(3, 0)));
+  stranger.publish('dsys.default.a.x', wrap({ isByDialler: false, connectionId: 3, sequence: 9 }, Uint8Array.of(3, 0)));
   await until(() => a.transport.counters().rejections >= 4);
   expect(a.events.slice(1)).toEqual([
     'rejected b not-dsys',
@@ -165,8 +165,8 @@ test('invalid handshakes leave no state behind', async () => {
   const { a, b, close } = await pair(broker);
   const stranger = await broker.connect('stranger');
   const count = 5000;
-  for (let line = 0; line < count; line++)
-    stranger.publish('dsys.default.a.x', wrap({ isByDialler: true, line, sequence: 0 }, Uint8Array.of(1)));
+  for (let connectionId = 0; connectionId < count; connectionId++)
+    stranger.publish('dsys.default.a.x', wrap({ isByDialler: true, connectionId, sequence: 0 }, Uint8Array.of(1)));
   await until(() => a.transport.counters().rejections === count);
   a.transport.send('b', Uint8Array.of(1));
   await until(() => b.got.length === 1);
@@ -205,14 +205,14 @@ test('an unanswered dial times out even if the peer has connected or been remove
   const machine = new ManualMachine();
   const connection = (): Promise<NatsConnectionLike> => broker.connect('a');
   const a = await openNatsOn(machine, { self: 'a', connection, peers: everybody('b', 'c') });
-  const { lines } = (a as unknown as { exchange: { lines: Map<string, unknown> } }).exchange;
+  const { connections } = (a as unknown as { exchange: { connections: Map<string, unknown> } }).exchange;
   machine.pass(0);
-  expect(lines.size).toBe(2);
+  expect(connections.size).toBe(2);
   const b = await node(broker, 'b', { peers: everybody('a') });
   await until(() => b.events.includes('up a'));
   a.setPeers(everybody('b'));
   machine.pass(2000);
-  expect([...lines.keys()]).toEqual([expect.stringMatching(/^from \d+ b$/)]);
+  expect([...connections.keys()]).toEqual([expect.stringMatching(/^from \d+ b$/)]);
   await Promise.all([a.close(), b.transport.close()]);
   expect(machine.next).toBeNull();
 });

@@ -9,7 +9,7 @@ describe('admission control', () => {
     const admission = new AdmissionControl(limits);
     const enter = (address: string): Admitted | string => {
       const admitted = admission.enter(address, () => undefined);
-      if (typeof admitted !== 'string') admission.letIn(admitted);
+      if (typeof admitted !== 'string') admission.markEstablished(admitted);
       return admitted;
     };
     const first = enter('10.0.0.1') as Admitted;
@@ -28,7 +28,7 @@ describe('admission control', () => {
     const admission = new AdmissionControl({ ...limits, maxConnections: 100, maxConnectionsPerAddress: 100 });
     const gone: number[] = [];
     const guests = [0, 1, 2, 3].map((n) => admission.enter('10.0.0.1', () => gone.push(n)) as Admitted);
-    admission.letIn(guests[0]!);
+    admission.markEstablished(guests[0]!);
     admission.enter('10.0.0.1', () => gone.push(4));
     expect(gone).toEqual([]);
     admission.enter('10.0.0.1', () => gone.push(5));

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { alternating, connectToAny, type Wires, withPreviousAddresses } from '../src/tcp/happy-eyeballs.js';
+import { alternating, connectToAny, type SocketApi, withPreviousAddresses } from '../src/tcp/happy-eyeballs.js';
 import { ManualMachine } from './manual-harness.js';
 import { isUp, Network, until } from './tcp-network.js';
 
@@ -101,8 +101,8 @@ describe('a name', () => {
 
   test('keeps its previous addresses while a lookup is slow, until a lookup changes them or fails', () => {
     const machine = new ManualMachine();
-    let respond: Parameters<Wires['lookup']>[1];
-    const wires = withPreviousAddresses(machine, { lookup: (_host, done) => void (respond = done) } as Wires);
+    let respond: Parameters<SocketApi['lookup']>[1];
+    const wires = withPreviousAddresses(machine, { lookup: (_host, done) => void (respond = done) } as SocketApi);
     const lookUp = (host: string, takesMs: number, found: string | null): string[] => {
       const results: string[] = [];
       wires.lookup(host, (error, addresses) => results.push(error?.message ?? addresses.join()));

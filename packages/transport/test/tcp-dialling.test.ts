@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { encodeGreeting, GreetingReader, type Hello } from '../src/tcp/hello.js';
+import { encodeHandshake, HandshakeReader, type Hello } from '../src/tcp/hello.js';
 import { eventsOf, isUp, ManualClock, Network, turns, until } from './tcp-network.js';
 
 const network = new Network();
@@ -13,11 +13,11 @@ function answering(
   keeps: (socket: Socket) => boolean = () => false,
 ): (socket: Socket) => void {
   return (socket) => {
-    const reader = new GreetingReader();
+    const reader = new HandshakeReader();
     socket.once('data', (chunk) => {
       const step = reader.push(chunk);
-      if (step === 'more' || !('greeting' in step) || step.greeting.kind === 'refusal') return;
-      const { hello } = step.greeting;
+      if (step === 'more' || !('message' in step) || step.message.kind === 'refusal') return;
+      const { hello } = step.message;
       if (hello.lane === 'bulk') return;
       onDial();
       const bytes = reply(hello);
@@ -40,7 +40,7 @@ describe('a failed dial is retried', () => {
       answering(
         (hello) => {
           if (!isGood) return null;
-          return encodeGreeting({
+          return encodeHandshake({
             kind: 'welcome',
             hello: { ...hello, from: 'n2', to: 'n1', session: 5, serial: dials },
           });
@@ -133,7 +133,7 @@ describe('a failed dial is retried', () => {
   ])('if the wrong node responds: %s', async (reason, wrong) => {
     const { address } = await network.listening(
       answering(
-        (hello) => encodeGreeting({ kind: 'welcome', hello: { ...hello, from: 'n2', to: 'n1', ...wrong } }),
+        (hello) => encodeHandshake({ kind: 'welcome', hello: { ...hello, from: 'n2', to: 'n1', ...wrong } }),
         () => undefined,
       ),
     );

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { beat, FrameReader, goodbye, writeLength } from '../src/tcp/frames.js';
+import { FrameReader, goodbye, heartbeat, writeLength } from '../src/tcp/frames.js';
 import { fuzzFrames } from './tcp-fuzz.js';
 
 const MAX = 1000;
@@ -42,7 +42,7 @@ describe('frames on a stream', () => {
         fc.array(piece, { maxLength: 30 }),
         fc.array(fc.integer({ min: 1, max: 70 }), { minLength: 1 }),
         (pieces, cuts) => {
-          const stream = Buffer.concat(pieces.map((one) => (one === 'beat' ? beat() : framed(one))));
+          const stream = Buffer.concat(pieces.map((one) => (one === 'beat' ? heartbeat() : framed(one))));
           const { reader, frames } = reading();
           for (let at = 0, i = 0; at < stream.length; i++) {
             const next = at + cuts[i % cuts.length]!;

@@ -1,7 +1,14 @@
 import { ByteReader, ByteWriter } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { encodeGreeting, type Greeting, GreetingReader, type Hello, readHello, writeHello } from '../src/tcp/hello.js';
+import {
+  encodeHandshake,
+  type HandshakeMessage,
+  HandshakeReader,
+  type Hello,
+  readHello,
+  writeHello,
+} from '../src/tcp/hello.js';
 import { codeOf, REASONS, reasonOf } from '../src/tcp/reason.js';
 import { type Expectation, validateHello } from '../src/tcp/validate-handshake.js';
 
@@ -19,8 +26,8 @@ const hello: Hello = {
   idleTimeoutMs: 2000,
 };
 
-function read(bytes: Uint8Array, chunkBytes = bytes.length): ReturnType<GreetingReader['push']> {
-  const reader = new GreetingReader();
+function read(bytes: Uint8Array, chunkBytes = bytes.length): ReturnType<HandshakeReader['push']> {
+  const reader = new HandshakeReader();
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     const step = reader.push(bytes.subarray(at, at + chunkBytes));
     if (step !== 'more') return step;
@@ -28,7 +35,7 @@ function read(bytes: Uint8Array, chunkBytes = bytes.length): ReturnType<Greeting
   return 'more';
 }
 
-const greetings: readonly Greeting[] = [
+const messages: readonly HandshakeMessage[] = [
   { kind: 'hello', hello },
   {
     kind: 'welcome',
@@ -54,12 +61,12 @@ describe('handshake messages', () => {
   test.each([1, 2, 5, 11, 13, 1000])(
     'are decoded from chunks of %i bytes, and trailing bytes are preserved',
     (chunkBytes) => {
-      for (const greeting of greetings) {
-        const bytes = encodeGreeting(greeting);
-        expect(read(bytes, chunkBytes)).toEqual({ greeting, rest: null });
+      for (const message of messages) {
+        const bytes = encodeHandshake(message);
+        expect(read(bytes, chunkBytes)).toEqual({ message, rest: null });
         const more = Buffer.concat([bytes, Buffer.from('frames')]);
         const step = read(more);
-        expect(step).toMatchObject({ greeting });
+        expect(step).toMatchObject({ message });
         expect(String(step !== 'more' && 'rest' in step ? step.rest : '')).toBe('frames');
       }
     },
@@ -79,8 +86,8 @@ describe('handshake messages', () => {
 
   test('a refusal with a lone surrogate or an oversized detail can still be encoded', () => {
     const detail = `\ud800${'x'.repeat(5000)}`;
-    expect(read(encodeGreeting({ kind: 'refusal', reason: 'stale', detail }))).toMatchObject({
-      greeting: { kind: 'refusal', reason: 'stale' },
+    expect(read(encodeHandshake({ kind: 'refusal', reason: 'stale', detail }))).toMatchObject({
+      message: { kind: 'refusal', reason: 'stale' },
     });
   });
 
@@ -100,7 +107,7 @@ describe('handshake messages', () => {
   });
 
   test('the version 1 encoding is stable', () => {
-    expect(Buffer.from(encodeGreeting({ kind: 'hello', hello })).toString('hex')).toBe(
+    expect(Buffer.from(encodeHandshake({ kind: 'hello', hello })).toString('hex')).toBe(
       '647379737463700a01012e00' +
         '0103' + // protocol
         '057465737473' + // clusterId

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { goodbye } from '../src/tcp/frames.js';
-import { encodeGreeting } from '../src/tcp/hello.js';
+import { encodeHandshake } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
 import { isUp, type ManualClock, Network, type Stranger, turns, until } from './tcp-network.js';
 import { answer, framed, honest, lonelyNode, reasonTold, said } from './tcp-unauthenticated.js';
@@ -15,7 +15,7 @@ describe('a connection is rejected with a reason and reported:', () => {
     ['another program', Buffer.from('GET / HTTP/1.1\r\nhost: n1\r\n\r\n'), 'not-dsys', null],
     ['another format version', Buffer.from('dsystcp\n\x02\x01\x00\x00'), 'other-carrier-version', null],
     ['a malformed hello', Buffer.from('dsystcp\n\x01\x01\x03\x00\x01\x00\x00'), 'malformed-hello', null],
-    ['a welcome where a hello is due', encodeGreeting({ kind: 'welcome', hello: honest }), 'malformed-hello', null],
+    ['a welcome where a hello is due', encodeHandshake({ kind: 'welcome', hello: honest }), 'malformed-hello', null],
     ['a node of another cluster', said({ clusterId: 'production' }), 'other-cluster', 'n2'],
     ['no common protocol version', said({ protocol: { min: 4, max: 9 } }), 'no-common-protocol', 'n2'],
     ['a node that expects another node', said({ to: 'n3' }), 'wrong-node', 'n2'],

@@ -1,6 +1,6 @@
 import { connect as connectTls } from 'node:tls';
 import type { SendResult, Transport } from '../src/index.js';
-import { encodeGreeting } from '../src/tcp/hello.js';
+import { encodeHandshake } from '../src/tcp/hello.js';
 import type { Credentials } from '../src/tcp/index.js';
 
 /** Presents one node's ID with another node's certificate, and sends frames whether or not it was admitted. */
@@ -23,7 +23,7 @@ export async function openImpostor({
   const life = { incarnation: 9, boot: 9, session: 1, serial: 1 };
   const limits = { maxFrameBytes: 1000, idleTimeoutMs: 1000 };
   const ids = { clusterId: 'tests', from: claimed, to, lane: 'control' } as const;
-  socket.write(encodeGreeting({ kind: 'hello', hello: { protocol: { min: 1, max: 1 }, ...ids, ...life, ...limits } }));
+  socket.write(encodeHandshake({ kind: 'hello', hello: { protocol: { min: 1, max: 1 }, ...ids, ...life, ...limits } }));
   await new Promise<void>((resolve) => {
     socket.once('data', () => resolve());
     socket.once('close', () => resolve());

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { type ClaimOnConnection, settleClaim } from '../src/tcp/tie-break.js';
+import { breakTie, type ConnectionIdentity } from '../src/tcp/tie-break.js';
 
-const claim = (over: Partial<ClaimOnConnection['claim']> = {}, dialledBy = 'n2'): ClaimOnConnection => ({
-  claim: { incarnation: 1, boot: 1, session: 1, serial: 1, ...over },
+const claim = (over: Partial<ConnectionIdentity['identity']> = {}, dialledBy = 'n2'): ConnectionIdentity => ({
+  identity: { incarnation: 1, boot: 1, session: 1, serial: 1, ...over },
   dialledBy,
 });
 
-const dispute = { self: 'n1', peer: 'n2', latest: null, current: null, isIntroducing: false };
+const dispute = { self: 'n1', peer: 'n2', latest: null, current: null, isAwaitingWelcome: false };
 
 describe('of two connections of one node', () => {
-  test.each<[string, ClaimOnConnection, ClaimOnConnection, string]>([
+  test.each<[string, ConnectionIdentity, ConnectionIdentity, string]>([
     ['a higher boot wins', claim({ boot: 4 }), claim({ boot: 5 }), 'take'],
     ['a lower boot loses', claim({ boot: 5 }), claim({ boot: 4, serial: 9 }), 'stale'],
     ['a higher incarnation wins, whatever the boot', claim({ boot: 9 }), claim({ incarnation: 2 }), 'take'],
@@ -21,21 +21,21 @@ describe('of two connections of one node', () => {
     ['on a simultaneous open, the lower ID’s dial wins', claim({ serial: 3 }, 'n1'), claim({ serial: 2 }), 'duplicate'],
   ])('%s', (_, current, candidate, ruling) => {
     const latest = { incarnation: 0, boot: 0 };
-    expect(settleClaim({ ...dispute, latest, current, candidate })).toBe(ruling);
+    expect(breakTie({ ...dispute, latest, current, candidate })).toBe(ruling);
   });
 
   test('an older process is rejected even after the newer one has disconnected', () => {
     const latest = { incarnation: 1, boot: 5 };
-    expect(settleClaim({ ...dispute, latest, candidate: claim({ boot: 4 }) })).toBe('stale');
-    expect(settleClaim({ ...dispute, latest, candidate: claim({ boot: 5 }) })).toBe('take');
+    expect(breakTie({ ...dispute, latest, candidate: claim({ boot: 4 }) })).toBe('stale');
+    expect(breakTie({ ...dispute, latest, candidate: claim({ boot: 5 }) })).toBe('take');
   });
 
   test('while its own hello is pending, the lower ID rejects a dial and the higher ID accepts it', () => {
-    const isIntroducing = true;
-    expect(settleClaim({ ...dispute, isIntroducing, candidate: claim() })).toBe('duplicate');
-    const higher = { ...dispute, self: 'n2', peer: 'n1', isIntroducing, candidate: claim({}, 'n1') };
-    expect(settleClaim(higher)).toBe('take');
-    expect(settleClaim({ ...higher, candidate: claim({}, 'n2') })).toBe('take');
+    const isAwaitingWelcome = true;
+    expect(breakTie({ ...dispute, isAwaitingWelcome, candidate: claim() })).toBe('duplicate');
+    const higher = { ...dispute, self: 'n2', peer: 'n1', isAwaitingWelcome, candidate: claim({}, 'n1') };
+    expect(breakTie(higher)).toBe('take');
+    expect(breakTie({ ...higher, candidate: claim({}, 'n2') })).toBe('take');
   });
 });
 
@@ -48,7 +48,7 @@ describe('simultaneous dials', () => {
   interface Side {
     serial: number;
     introducing: boolean;
-    current: ClaimOnConnection | null;
+    current: ConnectionIdentity | null;
     inbox: Message[];
   }
   const sides = ['n1', 'n2'] as const;
@@ -83,13 +83,13 @@ describe('simultaneous dials', () => {
     if (isOurs && !side.introducing) return; // we have hung up on that dial
     if (isOurs) side.introducing = false;
     const candidate = claim({ serial: message.serial }, message.on);
-    const ruling = settleClaim({
+    const ruling = breakTie({
       self: id,
       peer,
       latest: null,
       current: side.current,
       candidate,
-      isIntroducing: side.introducing,
+      isAwaitingWelcome: side.introducing,
     });
     if (ruling === 'take') {
       side.current = candidate;

@@ -1,6 +1,6 @@
 import { Random } from '@dsys/codec/testing';
 import { afterEach, expect, test } from 'vitest';
-import { encodeGreeting, type Hello } from '../src/tcp/hello.js';
+import { encodeHandshake, type Hello } from '../src/tcp/hello.js';
 import { isUp, Network, turns, until } from './tcp-network.js';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
@@ -44,7 +44,7 @@ test.each(Array.from({ length: 4 * scale }, (_, i) => [i + 1]))(
     for (let i = 0; i < 500; i++) {
       const stranger = await network.stranger(n1);
       const bytes = Buffer.concat([
-        encodeGreeting({ kind: 'hello', hello: { ...hello, lane: i % 2 === 0 ? 'control' : 'bulk', serial: i + 1 } }),
+        encodeHandshake({ kind: 'hello', hello: { ...hello, lane: i % 2 === 0 ? 'control' : 'bulk', serial: i + 1 } }),
         ...Array.from({ length: 20 }, () =>
           Buffer.from([random.below(40), random.below(20) === 0 ? 9 : 0, 0, 0, 7, 7, 7]),
         ),

@@ -1,6 +1,6 @@
 /** Helpers for sending raw bytes to a node. */
 import { writeLength } from '../src/tcp/frames.js';
-import { encodeGreeting, type Greeting, GreetingReader, type Hello } from '../src/tcp/hello.js';
+import { encodeHandshake, type HandshakeMessage, HandshakeReader, type Hello } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
 import { eventsOf, ManualClock, type Network, type Stranger } from './tcp-network.js';
 
@@ -20,12 +20,12 @@ export const honest: Hello = {
 };
 
 export const said = (hello: Partial<Hello> = {}): Uint8Array =>
-  encodeGreeting({ kind: 'hello', hello: { ...honest, ...hello } });
+  encodeHandshake({ kind: 'hello', hello: { ...honest, ...hello } });
 
 /** Decodes the node's first response. */
-export function answer(stranger: Stranger): Greeting | null {
-  const step = new GreetingReader().push(stranger.heard);
-  return step !== 'more' && 'greeting' in step ? step.greeting : null;
+export function answer(stranger: Stranger): HandshakeMessage | null {
+  const step = new HandshakeReader().push(stranger.heard);
+  return step !== 'more' && 'message' in step ? step.message : null;
 }
 
 export const reasonTold = (stranger: Stranger): string => {

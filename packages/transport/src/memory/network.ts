@@ -142,7 +142,7 @@ export class MemoryNetwork {
     for (const link of this.row) {
       const { from, to } = link;
       for (const lane of LANES)
-        if (isMeant(link, lane, which))
+        if (matchesFilter(link, lane, which))
           for (const frame of link.queue(lane).list()) found.push({ from: from.self, to, lane, frame });
     }
     return found;
@@ -309,7 +309,7 @@ export class MemoryNetwork {
     for (let at = 0; at < this.row.length; at++) {
       const link = this.row.at(at);
       const lane = which.lane !== undefined && link.queue(which.lane).waiting > 0 ? which.lane : link.nextLane();
-      if (lane !== null && !isMeant(link, lane, which)) continue;
+      if (lane !== null && !matchesFilter(link, lane, which)) continue;
       this.row.leave(at);
       if (lane !== null) {
         this.row.push(link);
@@ -335,7 +335,7 @@ const LANES = ['control', 'bulk'] as const;
 
 const pair = (a: NodeId, b: NodeId): string => JSON.stringify(a < b ? [a, b] : [b, a]);
 
-function isMeant({ from, to }: Link, lane: Lane, which: FrameFilter): boolean {
+function matchesFilter({ from, to }: Link, lane: Lane, which: FrameFilter): boolean {
   return (which.from ?? from.self) === from.self && (which.to ?? to) === to && (which.lane ?? lane) === lane;
 }
 

@@ -1,5 +1,5 @@
 /** The array is compacted when it has this many free slots at the front, and at least as many free slots as items. */
-const FREE_TO_CUT = 1024;
+const COMPACT_THRESHOLD = 1024;
 
 /** A FIFO queue. Removing the first item takes amortized constant time. */
 export class Fifo<T> {
@@ -29,7 +29,7 @@ export class Fifo<T> {
       return;
     }
     this.places[this.first++] = undefined;
-    if (this.first < FREE_TO_CUT || this.first < this.length) return;
+    if (this.first < COMPACT_THRESHOLD || this.first < this.length) return;
     this.places = this.places.slice(this.first);
     this.first = 0;
   }

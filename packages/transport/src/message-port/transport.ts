@@ -103,7 +103,7 @@ class Ports extends OverHub implements MessagePortTransport {
       serial,
       handshakeTimeoutMs: 0,
     };
-    this.hub.connect(link, (itself) => openPort(port, itself));
+    this.hub.connect(link, (ownLink) => openPort(port, ownLink));
   }
 
   async close(): Promise<void> {

@@ -23,7 +23,7 @@ export interface BrokerWatchParts {
 export class BrokerWatch {
   private readonly parts: BrokerWatchParts;
   private silentTurns = 0;
-  private isAsking = false;
+  private isPinging = false;
   private cancel: () => void = () => undefined;
 
   constructor(parts: BrokerWatchParts) {
@@ -31,14 +31,14 @@ export class BrokerWatch {
   }
 
   /** Records a message from the broker. */
-  heard(): void {
+  recordActivity(): void {
     this.silentTurns = 0;
   }
 
   start(connection: NatsConnectionLike): void {
     this.stop();
     this.silentTurns = 0;
-    this.isAsking = false;
+    this.isPinging = false;
     this.wait(connection);
   }
 
@@ -48,26 +48,26 @@ export class BrokerWatch {
 
   private wait(connection: NatsConnectionLike): void {
     const { machine, idleTimeoutMs } = this.parts;
-    this.cancel = machine.after(idleTimeoutMs / TURNS, () => this.look(connection));
+    this.cancel = machine.after(idleTimeoutMs / TURNS, () => this.check(connection));
   }
 
-  private look(connection: NatsConnectionLike): void {
+  private check(connection: NatsConnectionLike): void {
     if (this.silentTurns++ >= TURNS) return this.parts.onSilent(connection);
     // No ping is needed if a message arrived since the last check.
-    if (!this.isAsking && this.silentTurns > 1) this.ask(connection);
+    if (!this.isPinging && this.silentTurns > 1) this.ping(connection);
     this.wait(connection);
   }
 
   /** Pings the broker. In the NATS protocol, a flush is a ping and resolves on the pong. */
-  private ask(connection: NatsConnectionLike): void {
-    this.isAsking = true;
+  private ping(connection: NatsConnectionLike): void {
+    this.isPinging = true;
     connection.flush().then(
       () => {
-        this.isAsking = false;
-        this.heard();
+        this.isPinging = false;
+        this.recordActivity();
       },
       () => {
-        this.isAsking = false;
+        this.isPinging = false;
       },
     );
   }

@@ -1,13 +1,13 @@
 import { Backoff } from '../backoff.js';
 import type { Machine } from '../piped/machine.js';
-import type { Reach } from '../reach.js';
+import type { Reachability } from '../reachability.js';
 
 /** The node with the lower ID dials immediately. The other waits this long, to avoid a simultaneous open. */
 const HEAD_START_MS = 50;
 
 export interface CallerParts {
   readonly machine: Machine;
-  readonly reach: Reach;
+  readonly reachability: Reachability;
   /** Whether this node's ID sorts after the peer's ID. */
   readonly isHigher: boolean;
   /** Whether dialing is pointless, because the peer is connected or there is no broker. */
@@ -37,9 +37,9 @@ export class Caller {
 
   /** Handles a disconnect or a failed dial. */
   onDown({ reason, detail }: { readonly reason: string; readonly detail: string }): void {
-    const { machine, reach } = this.parts;
-    reach.seek();
-    if (reason !== 'duplicate') reach.failed({ address: '', reason, detail });
+    const { machine, reachability } = this.parts;
+    reachability.startGracePeriod();
+    if (reason !== 'duplicate') reachability.failed({ address: '', reason, detail });
     this.wait(this.backoff.next(machine.now(), machine.random()));
   }
 
@@ -47,20 +47,20 @@ export class Caller {
   onUp(): void {
     this.backoff.connected(this.parts.machine.now());
     this.stop();
-    this.parts.reach.rest();
+    this.parts.reachability.clear();
   }
 
   /** Handles the loss of the broker connection. */
   onBrokerLost(detail: string): void {
     this.stop();
-    this.parts.reach.seek();
-    this.parts.reach.failed({ address: '', reason: 'broken', detail });
+    this.parts.reachability.startGracePeriod();
+    this.parts.reachability.failed({ address: '', reason: 'broken', detail });
   }
 
   /** Stops dialing the peer. */
   end(): void {
     this.stop();
-    this.parts.reach.rest();
+    this.parts.reachability.clear();
   }
 
   private stop(): void {
@@ -76,7 +76,7 @@ export class Caller {
   private dial(): void {
     this.stop();
     if (this.parts.isIdle()) return;
-    this.parts.reach.seek();
+    this.parts.reachability.startGracePeriod();
     this.parts.dial();
   }
 }

@@ -1,10 +1,10 @@
 /**
- * The 12-byte header of each message on a line (a virtual connection through the broker):
+ * The 12-byte header of each message on a virtual connection through the broker:
  *
- *     version u8 │ 1 from the dialer, else 0 │ line ID u48 │ sequence number u32
+ *     version u8 │ 1 from the dialer, else 0 │ connection ID u48 │ sequence number u32
  *
- * A broker silently drops messages that it cannot deliver. The sequence numbers reveal the gap, and the line is then
- * closed, because delivering later frames would violate the ordering guarantee.
+ * A broker silently drops messages that it cannot deliver. The sequence numbers reveal the gap, and the connection is
+ * then closed, because delivering later frames would violate the ordering guarantee.
  */
 
 /** Length of the header. */
@@ -16,20 +16,20 @@ const VERSION = 1;
 export interface Head {
   /** Whether the sender is the node that dialed. */
   readonly isByDialler: boolean;
-  /** The line's ID: a random number below 2^48. */
-  readonly line: number;
+  /** The connection's ID: a random number below 2^48. */
+  readonly connectionId: number;
   /** Sequence number per direction. It starts at 0 and wraps after 2^32 - 1. */
   readonly sequence: number;
 }
 
 /** Returns the header, followed by a copy of the message. */
-export function wrap({ isByDialler, line, sequence }: Head, message: Uint8Array): Uint8Array<ArrayBuffer> {
+export function wrap({ isByDialler, connectionId, sequence }: Head, message: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(HEAD_BYTES + message.length);
   const view = new DataView(bytes.buffer);
   view.setUint8(0, VERSION);
   view.setUint8(1, isByDialler ? 1 : 0);
-  view.setUint16(2, Math.floor(line / 2 ** 32));
-  view.setUint32(4, line >>> 0);
+  view.setUint16(2, Math.floor(connectionId / 2 ** 32));
+  view.setUint32(4, connectionId >>> 0);
   view.setUint32(8, sequence);
   bytes.set(message, HEAD_BYTES);
   return bytes;
@@ -41,7 +41,7 @@ export function readHead(bytes: Uint8Array): Head | null {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEAD_BYTES);
   return {
     isByDialler: bytes[1] === 1,
-    line: view.getUint16(2) * 2 ** 32 + view.getUint32(4),
+    connectionId: view.getUint16(2) * 2 ** 32 + view.getUint32(4),
     sequence: view.getUint32(8),
   };
 }

@@ -1,9 +1,9 @@
 /**
- * Virtual connections, called lines, between nodes over one broker connection. A line is a `Pipe`: messages arrive
- * intact and in order, or the line closes.
+ * Virtual connections between nodes over one broker connection. Each is a `Pipe`: messages arrive intact and in order,
+ * or the connection closes.
  *
- *     n1 ── dial: message 0 of a new line ──► n2         the dialer chooses the line ID
- *     n1 ◄── message 0, 1, … ──────────────── n2         a gap or an unknown line ID closes both ends
+ *     n1 ── dial: message 0 of a new connection ──► n2      the dialer chooses the connection ID
+ *     n1 ◄── message 0, 1, … ────────────────────── n2      a gap or an unknown connection ID closes both ends
  */
 import type { Hub } from '../piped/hub.js';
 import type { Link, LinkOptions, Pipe } from '../piped/link.js';
@@ -12,13 +12,13 @@ import type { NodeId } from '../transport.js';
 import { HEAD_BYTES, readHead, wrap } from './envelope.js';
 import type { Subjects } from './subject.js';
 
-interface Line {
+interface VirtualConnection {
   readonly peer: NodeId;
   readonly number: number;
   readonly isDialled: boolean;
-  /** Number of messages sent and received on the line. */
+  /** Number of messages sent and received on the connection. */
   sent: number;
-  heard: number;
+  received: number;
   link(): Link;
 }
 
@@ -32,16 +32,16 @@ export interface ExchangeParts {
 }
 
 /** Maximum number of abandoned dials to remember. */
-const MAX_GIVEN_UP = 256;
+const MAX_ABANDONED = 256;
 const MAX_DIAL_TIMEOUT_MS = 60_000;
 
 export class Exchange {
   private readonly parts: ExchangeParts;
-  private readonly lines = new Map<string, Line>();
+  private readonly connections = new Map<string, VirtualConnection>();
   /** Dials that were abandoned without a response, oldest first. */
-  private readonly givenUp = new Set<string>();
+  private readonly abandoned = new Set<string>();
   /** Peers that have responded to a dial that this process never made. */
-  private readonly strayAnswers = new Set<NodeId>();
+  private readonly unexpectedResponders = new Set<NodeId>();
   /** Increased handshake timeouts for peers whose earlier response arrived too late. */
   private readonly dialTimeoutsMs = new Map<NodeId, number>();
 
@@ -49,7 +49,7 @@ export class Exchange {
     this.parts = parts;
   }
 
-  /** Opens a line and sends the hello. The line closes if the peer does not respond within the handshake timeout. */
+  /** Opens a connection and sends the hello. It closes if the peer does not respond within the handshake timeout. */
   dial(peer: NodeId): Link {
     const number = Math.floor(this.parts.random() * 2 ** 48);
     return this.open(peer, number, {
@@ -76,30 +76,31 @@ export class Exchange {
         detail: 'the message does not start with the @dsys/transport header',
       });
     const message = bytes.subarray(HEAD_BYTES);
-    let line = this.lines.get(keyOf(peer, head.line, !head.isByDialler));
-    if (line === undefined) {
-      if (!head.isByDialler && head.sequence === 0) this.onAnswer(peer, head.line);
-      if (!head.isByDialler || head.sequence !== 0) return this.disown(peer, head.line, head.isByDialler, message);
-      this.open(peer, head.line, {
+    let connection = this.connections.get(keyOf(peer, head.connectionId, !head.isByDialler));
+    if (connection === undefined) {
+      if (!head.isByDialler && head.sequence === 0) this.onUnmatchedResponse(peer, head.connectionId);
+      if (!head.isByDialler || head.sequence !== 0)
+        return this.reset(peer, head.connectionId, head.isByDialler, message);
+      this.open(peer, head.connectionId, {
         isDialled: false,
         expected: peer,
         address: subject,
         token: null,
         handshakeTimeoutMs,
       });
-      line = this.lines.get(keyOf(peer, head.line, false))!;
+      connection = this.connections.get(keyOf(peer, head.connectionId, false))!;
     }
-    const missing = (head.sequence - line.heard) >>> 0;
+    const missing = (head.sequence - connection.received) >>> 0;
     // Two processes subscribe as this peer, and both have responded.
-    if (missing > 0 && head.sequence === 0 && line.isDialled) hub.claimedTwice(peer);
-    if (missing > 0) return line.link().end('broken', `message ${line.heard} was lost in transit`);
-    line.heard = (line.heard + 1) >>> 0;
-    line.link().onMessage(message);
+    if (missing > 0 && head.sequence === 0 && connection.isDialled) hub.reportDuplicateId(peer);
+    if (missing > 0) return connection.link().end('broken', `message ${connection.received} was lost in transit`);
+    connection.received = (connection.received + 1) >>> 0;
+    connection.link().onMessage(message);
   }
 
-  /** Closes all lines. Called when the broker connection is lost. */
+  /** Closes all virtual connections. Called when the broker connection is lost. */
   endAll(detail: string): void {
-    for (const line of [...this.lines.values()]) line.link().onEnd(detail);
+    for (const connection of [...this.connections.values()]) connection.link().onEnd(detail);
   }
 
   private open(peer: NodeId, number: number, options: LinkOptions): Link {
@@ -108,12 +109,12 @@ export class Exchange {
     const key = keyOf(peer, number, isDialled);
     const subject = subjects.to(peer);
     return hub.connect(options, (link): Pipe => {
-      const line: Line = { peer, number, isDialled, sent: 0, heard: 0, link };
-      this.lines.set(key, line);
+      const connection: VirtualConnection = { peer, number, isDialled, sent: 0, received: 0, link };
+      this.connections.set(key, connection);
       return {
         send: (message) => {
-          const head = { isByDialler: isDialled, line: number, sequence: line.sent };
-          line.sent = (line.sent + 1) >>> 0;
+          const head = { isByDialler: isDialled, connectionId: number, sequence: connection.sent };
+          connection.sent = (connection.sent + 1) >>> 0;
           try {
             this.parts.publish(subject, wrap(head, message));
           } catch (error) {
@@ -122,28 +123,28 @@ export class Exchange {
           }
         },
         close: () => {
-          this.lines.delete(key);
-          if (isDialled && line.heard === 0) this.giveUp(key);
+          this.connections.delete(key);
+          if (isDialled && connection.received === 0) this.abandon(key);
         },
       };
     });
   }
 
-  private giveUp(key: string): void {
-    this.givenUp.add(key);
-    const [oldest] = this.givenUp;
-    if (this.givenUp.size > MAX_GIVEN_UP) this.givenUp.delete(oldest!);
+  private abandon(key: string): void {
+    this.abandoned.add(key);
+    const [oldest] = this.abandoned;
+    if (this.abandoned.size > MAX_ABANDONED) this.abandoned.delete(oldest!);
   }
 
   /**
-   * Handles a handshake response on a line that is not open. If this process dialed the line, the response came too
+   * Handles a handshake response on a connection that is not open. If this process dialed it, the response came too
    * late, so the timeout is doubled; otherwise every dial would time out in the same way. If not, another process with
    * the same ID dialed it. One such response is tolerated, because it may be meant for this node's previous process.
    */
-  private onAnswer(peer: NodeId, line: number): void {
-    if (!this.givenUp.delete(keyOf(peer, line, true))) {
-      if (this.strayAnswers.has(peer)) this.parts.hub.claimedTwice(this.parts.hub.self);
-      else if (this.strayAnswers.size < MAX_GIVEN_UP) this.strayAnswers.add(peer);
+  private onUnmatchedResponse(peer: NodeId, connectionId: number): void {
+    if (!this.abandoned.delete(keyOf(peer, connectionId, true))) {
+      if (this.unexpectedResponders.has(peer)) this.parts.hub.reportDuplicateId(this.parts.hub.self);
+      else if (this.unexpectedResponders.size < MAX_ABANDONED) this.unexpectedResponders.add(peer);
       return;
     }
     const before = this.dialTimeoutsMs.get(peer) ?? this.parts.handshakeTimeoutMs;
@@ -151,25 +152,25 @@ export class Exchange {
   }
 
   /**
-   * Resets a line that is closed at this end. The reply has an out-of-order sequence number, so the peer closes the
-   * line too.
+   * Resets a connection that is closed at this end. The reply has an out-of-order sequence number, so the peer closes
+   * its end too.
    */
-  private disown(peer: NodeId, line: number, isByDialler: boolean, message: Uint8Array): void {
+  private reset(peer: NodeId, connectionId: number, isByDialler: boolean, message: Uint8Array): void {
     if (isGoodbye(message)) return;
-    // The line may belong to another process with this ID. If each process reset the other's lines, none would stay
-    // open.
-    if (this.parts.hub.isClaimedTwice) return;
+    // The connection may belong to another process with this ID. If each process reset the other's connections,
+    // none would stay open.
+    if (this.parts.hub.hasDuplicateId) return;
     const goodbye = encodeGoodbye('broken', 'the receiver does not know this connection');
     try {
       this.parts.publish(
         this.parts.subjects.to(peer),
-        wrap({ isByDialler: !isByDialler, line, sequence: 2 ** 32 - 1 }, goodbye),
+        wrap({ isByDialler: !isByDialler, connectionId, sequence: 2 ** 32 - 1 }, goodbye),
       );
     } catch {
-      // The peer will close the line on its idle timeout.
+      // The peer will close the connection on its idle timeout.
     }
   }
 }
 
-const keyOf = (peer: NodeId, line: number, isDialled: boolean): string =>
-  `${isDialled ? 'to' : 'from'} ${line} ${peer}`;
+const keyOf = (peer: NodeId, connectionId: number, isDialled: boolean): string =>
+  `${isDialled ? 'to' : 'from'} ${connectionId} ${peer}`;

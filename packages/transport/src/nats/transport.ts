@@ -8,7 +8,7 @@ import { Hub, PIPED_OPTION_NAMES, type PipedOptions } from '../piped/hub.js';
 import type { Link, Refusal } from '../piped/link.js';
 import type { Machine } from '../piped/machine.js';
 import { OverHub } from '../piped/over-hub.js';
-import { Reach } from '../reach.js';
+import { Reachability } from '../reachability.js';
 import type { NodeId } from '../transport.js';
 import { BrokerWatch, leaveBroker } from './broker-watch.js';
 import { Caller } from './caller.js';
@@ -19,7 +19,7 @@ import { Subjects } from './subject.js';
 /** Upper bound on the header bytes that a message adds to a frame. */
 const HEADER_ALLOWANCE_BYTES = 1024;
 /** Minimum `max_payload`. A batch holds up to 64 KiB of frames plus their lengths. The server's default is 1 MiB. */
-const LEAST_PAYLOAD_BYTES = 128 * 1024;
+const MIN_PAYLOAD_BYTES = 128 * 1024;
 const LARGEST_DEFAULT_FRAME_BYTES = 8 << 20;
 /** Time that `close` waits for its goodbye messages to be flushed. */
 const GOODBYE_FLUSH_MS = 500;
@@ -145,19 +145,19 @@ export async function openNatsOn(machine: Machine, options: NatsOptions): Promis
 /** Returns the server's maximum message size. Throws if it is too small for a batch. */
 function checkPayload({ info }: NatsConnectionLike): number {
   const payload = info?.max_payload ?? 1 << 20;
-  if (payload >= LEAST_PAYLOAD_BYTES) return payload;
-  throw outOfRange('max_payload of the server', `at least ${LEAST_PAYLOAD_BYTES}`, payload);
+  if (payload >= MIN_PAYLOAD_BYTES) return payload;
+  throw outOfRange('max_payload of the server', `at least ${MIN_PAYLOAD_BYTES}`, payload);
 }
 
 function fittingFrameBytes(connection: NatsConnectionLike, wanted?: number): number {
-  const most = checkPayload(connection) - HEADER_ALLOWANCE_BYTES;
-  if (wanted !== undefined && wanted > most)
+  const maxBytes = checkPayload(connection) - HEADER_ALLOWANCE_BYTES;
+  if (wanted !== undefined && wanted > maxBytes)
     throw outOfRange(
       'maxFrameBytes',
-      `at most ${most} (the server's max_payload minus ${HEADER_ALLOWANCE_BYTES})`,
+      `at most ${maxBytes} (the server's max_payload minus ${HEADER_ALLOWANCE_BYTES})`,
       wanted,
     );
-  return wanted ?? Math.min(most, LARGEST_DEFAULT_FRAME_BYTES);
+  return wanted ?? Math.min(maxBytes, LARGEST_DEFAULT_FRAME_BYTES);
 }
 
 class Nats extends OverHub implements NatsTransport {
@@ -169,7 +169,7 @@ class Nats extends OverHub implements NatsTransport {
   private readonly callers = new Map<NodeId, Caller>();
   private readonly watchOfBroker: BrokerWatch;
   /** The largest frame that the latest server accepts. */
-  private mostFrameBytes = Infinity;
+  private currentMaxFrameBytes = Infinity;
   /** Creates a new connection. `null` if the caller supplied the connection. */
   private readonly connect: (() => NatsConnectionLike | Promise<NatsConnectionLike>) | null;
   private connection: NatsConnectionLike | null = null;
@@ -198,7 +198,7 @@ class Nats extends OverHub implements NatsTransport {
       ...options,
       machine,
       idleTimeoutMs,
-      mostFrameBytes: () => this.serverFrameLimit(),
+      currentMaxFrameBytes: () => this.serverFrameLimit(),
       onUp: (link) => this.callers.get(link.peer!.from)?.onUp(),
       onEnded: (link, end) => this.onEnded(link, end),
     });
@@ -208,7 +208,8 @@ class Nats extends OverHub implements NatsTransport {
       handshakeTimeoutMs: this.handshakeTimeoutMs,
       random: () => machine.random(),
       publish: (subject, bytes) => {
-        // While disconnected, the client would buffer the message and deliver it after the line has closed.
+        // While disconnected, the client would buffer the message and deliver it after the virtual connection has
+        // closed.
         if (this.isConnected) this.connection?.publish(subject, bytes);
       },
     });
@@ -224,7 +225,7 @@ class Nats extends OverHub implements NatsTransport {
     this.subscription = connection.subscribe(this.subjects.own, {
       callback: (error, message) => {
         if (connection !== this.connection) return;
-        this.watchOfBroker.heard();
+        this.watchOfBroker.recordActivity();
         if (error !== null) this.refused(error);
         else if (this.early === null) this.exchange.onMessage(message.subject, message.data);
         else if (this.early.length < MAX_EARLY) this.early.push(message);
@@ -259,7 +260,12 @@ class Nats extends OverHub implements NatsTransport {
       if (id === this.self || this.callers.has(id)) continue;
       const caller = new Caller({
         machine: this.machine,
-        reach: new Reach({ machine: this.machine, stats: this.hub.stats, peer: id, graceMs: this.handshakeTimeoutMs }),
+        reachability: new Reachability({
+          machine: this.machine,
+          stats: this.hub.stats,
+          peer: id,
+          graceMs: this.handshakeTimeoutMs,
+        }),
         isHigher: this.self > id,
         isIdle: () => !this.isConnected || this.hub.isUp(id),
         dial: () => this.exchange.dial(id),
@@ -332,8 +338,8 @@ class Nats extends OverHub implements NatsTransport {
   private serverFrameLimit(): number {
     // The client has no `info` while it is reconnecting.
     const payload = this.connection?.info?.max_payload;
-    if (payload !== undefined) this.mostFrameBytes = Math.max(1, payload - HEADER_ALLOWANCE_BYTES);
-    return this.mostFrameBytes;
+    if (payload !== undefined) this.currentMaxFrameBytes = Math.max(1, payload - HEADER_ALLOWANCE_BYTES);
+    return this.currentMaxFrameBytes;
   }
 
   private onReconnected(connection: NatsConnectionLike): void {

@@ -14,7 +14,7 @@ import type { Lane, NodeId, SendResult } from '../transport.js';
 import { Link, type LinkHost, type LinkOptions, type Pipe, type Refusal } from './link.js';
 import type { Machine } from './machine.js';
 import type { PipeReason } from './reason.js';
-import { settleLinks } from './tie-break.js';
+import { breakTie } from './tie-break.js';
 import type { PipeHello } from './wire.js';
 
 /** Options shared by the WebSocket, MessagePort and NATS transports. */
@@ -48,7 +48,7 @@ export interface HubOptions extends PipedOptions {
   readonly machine: Machine;
   readonly idleTimeoutMs: number;
   /** Current frame size limit, for transports whose limit can change. */
-  mostFrameBytes?(): number;
+  currentMaxFrameBytes?(): number;
   /** Maximum number of incoming connections with an incomplete handshake. A new one evicts the oldest. */
   readonly maxWaiting?: number;
   /** Authorizes an incoming connection by its ID and token. Called after all other checks. */
@@ -105,7 +105,7 @@ export class Hub {
       idleTimeoutMs,
       delaysAcknowledgements: () => this.delaysAcknowledgements,
       hello: (link) => this.hello(link),
-      judge: (link, hello) => this.judge(link, hello),
+      checkHello: (link, hello) => this.checkHello(link, hello),
       up: (link) => this.onUp(link),
       frame: (link, frame, lane) => this.onFrame(link, frame, lane),
       ended: (link, end) => this.onEnded(link, end),
@@ -113,7 +113,7 @@ export class Hub {
   }
 
   get maxFrameBytes(): number {
-    return Math.min(this.host.limits.maxFrameBytes, this.options.mostFrameBytes?.() ?? Infinity);
+    return Math.min(this.host.limits.maxFrameBytes, this.options.currentMaxFrameBytes?.() ?? Infinity);
   }
 
   /** Implements `Transport.send`. */
@@ -142,11 +142,11 @@ export class Hub {
    * have not detected yet.
    */
   renewSession(): void {
-    this.session = this.drawSession();
+    this.session = this.randomSession();
     for (const peer of this.peers.values()) peer.ownSession = null;
   }
 
-  private drawSession(): number {
+  private randomSession(): number {
     return Math.floor(this.options.machine.random() * Number.MAX_SAFE_INTEGER);
   }
 
@@ -222,7 +222,7 @@ export class Hub {
     };
   }
 
-  private judge(link: Link, hello: PipeHello): Refusal | null | Promise<Refusal | null> {
+  private checkHello(link: Link, hello: PipeHello): Refusal | null | Promise<Refusal | null> {
     const { from, to, clusterId } = hello;
     const { expected, isDialled, address } = link.options;
     if (clusterId !== this.clusterId)
@@ -236,8 +236,8 @@ export class Hub {
     if (to !== '' && to !== this.self)
       return { reason: 'wrong-node', detail: `the remote node expected ${to}, but this node is ${this.self}` };
     if (this.named?.has(from) === false) return { reason: 'unknown-node', detail: `${from} is not a configured peer` };
-    const rival = this.peers.get(from)?.link ?? null;
-    const refusal = rival === null ? null : this.dispute(link, hello, rival);
+    const existing = this.peers.get(from)?.link ?? null;
+    const refusal = existing === null ? null : this.resolveConflict(link, hello, existing);
     if (refusal !== null || isDialled || this.options.authorize === undefined) return refusal;
     const verdict = this.options.authorize(hello, address);
     const refused = { reason: 'token', detail: `${from} was not authorized` } as const;
@@ -248,48 +248,49 @@ export class Hub {
       if (this.named?.has(from) === false)
         return { reason: 'unknown-node', detail: `${from} is not a configured peer` };
       const late = this.peers.get(from)?.link ?? null;
-      return late === null ? null : this.dispute(link, hello, late);
+      return late === null ? null : this.resolveConflict(link, hello, late);
     });
   }
 
   /** Whether another process is using this node's ID. */
-  get isClaimedTwice(): boolean {
+  get hasDuplicateId(): boolean {
     return this.stats.warnings().some(({ kind, peer }) => kind === 'claimed-twice' && peer === this.self);
   }
 
   /** Reports that two processes use `id`. Their addresses are unknown. */
-  claimedTwice(id: NodeId): void {
-    const words = `Two processes use the node ID ${id}. Stop whichever should not be running`;
-    this.duplicateIds.refused(id, ['', ''], words);
+  reportDuplicateId(id: NodeId): void {
+    const description = `Two processes use the node ID ${id}. Stop whichever should not be running`;
+    this.duplicateIds.refused(id, ['', ''], description);
   }
 
-  private dispute(link: Link, hello: PipeHello, rival: Link): Refusal | null {
+  private resolveConflict(link: Link, hello: PipeHello, existing: Link): Refusal | null {
     const { from } = hello;
     const { sessions } = this.peers.get(from)!;
-    const ruling = settleLinks({ self: this.self, link, hello, rival, sessions });
-    if (ruling === 'take') return null;
-    if (ruling === 'duplicate') return { reason: ruling, detail: 'another connection to this node takes precedence' };
-    const addresses = [rival.options.address, link.options.address] as const;
-    const [stays, goes] = addresses.map((address) => address || 'an unknown address');
-    const words = `Two processes use the node ID ${from}: a newer one at ${stays}, which stays connected, and an older one at ${goes}. Stop whichever should not be running`;
-    this.duplicateIds.refused(from, addresses, words);
-    return { reason: ruling, detail: `a newer process with the node ID ${from} is already connected` };
+    const decision = breakTie({ self: this.self, link, hello, existing, sessions });
+    if (decision === 'take') return null;
+    if (decision === 'duplicate')
+      return { reason: decision, detail: 'another connection to this node takes precedence' };
+    const addresses = [existing.options.address, link.options.address] as const;
+    const [winner, loser] = addresses.map((address) => address || 'an unknown address');
+    const description = `Two processes use the node ID ${from}: a newer one at ${winner}, which stays connected, and an older one at ${loser}. Stop whichever should not be running`;
+    this.duplicateIds.refused(from, addresses, description);
+    return { reason: decision, detail: `a newer process with the node ID ${from} is already connected` };
   }
 
   private onUp(link: Link): void {
     this.waiting.delete(link);
     const { from, session } = link.peer!;
     const peer = this.peers.get(from) ?? newPeer();
-    const rival = peer.link;
-    if (rival !== null) {
-      const isSame = rival.peer!.session === session;
-      rival.end(isSame ? 'duplicate' : 'superseded', 'replaced by a newer connection');
+    const existing = peer.link;
+    if (existing !== null) {
+      const isSame = existing.peer!.session === session;
+      existing.end(isSame ? 'duplicate' : 'superseded', 'replaced by a newer connection');
       // Closing the old link emits `down`, and a listener may have removed the node or closed the transport.
       if (!link.isUp) return;
       if (this.named?.has(from) === false) return link.end('removed', 'the node was removed by setPeers');
     }
     peer.link = link;
-    peer.sessions.letIn(session);
+    peer.sessions.add(session);
     this.peers.set(from, peer);
     this.options.onUp?.(link);
     this.stats.up(from);
@@ -319,9 +320,9 @@ export class Hub {
       this.stats.rejected({ peer: link.claimed, address: link.options.address, reason, detail });
     if (!isOurs && id === null && !QUIET.has(reason)) {
       const { expected, address } = link.options;
-      const words = `the remote node reported: ${detail}`;
-      this.stats.rejected({ peer: expected || null, address, reason, detail: words });
-      if (reason === 'claimed-twice') this.duplicateIds.refused(this.self, ['', ''], words);
+      const description = `the remote node reported: ${detail}`;
+      this.stats.rejected({ peer: expected || null, address, reason, detail: description });
+      if (reason === 'claimed-twice') this.duplicateIds.refused(this.self, ['', ''], description);
     }
     if (id !== null) {
       const dropped = reason === 'removed' || (reason === 'closed' && isOurs) ? reason : 'down';
@@ -331,7 +332,7 @@ export class Hub {
       if (peer?.link === link) {
         peer.link = null;
         // The peer may not have detected the disconnect. A new session ID in the next hello invalidates the old link.
-        if (reason !== 'duplicate' && reason !== 'superseded') peer.ownSession = this.drawSession();
+        if (reason !== 'duplicate' && reason !== 'superseded') peer.ownSession = this.randomSession();
         if (this.named?.has(id) !== true) this.peers.delete(id);
         this.stats.down(id, reason);
       }

@@ -51,7 +51,7 @@ export interface LinkHost {
   /** Builds this node's hello. */
   hello(link: Link): PipeHello;
   /** Validates the remote hello. Returns `null` to accept it. */
-  judge(link: Link, hello: PipeHello): Refusal | null | Promise<Refusal | null>;
+  checkHello(link: Link, hello: PipeHello): Refusal | null | Promise<Refusal | null>;
   up(link: Link): void;
   frame(link: Link, frame: Uint8Array, lane: Lane): void;
   /**
@@ -118,12 +118,12 @@ export class Link {
   /** Counts of non-empty batches: acknowledged by the peer, received, and acknowledged to the peer. */
   private acknowledged = 0;
   private received = 0;
-  private told = 0;
+  private acknowledgedToPeer = 0;
   /** Cancels the timer of a delayed acknowledgement. Null if none is delayed. */
   private cancelDelay: (() => void) | null = null;
   private isFlushDue = false;
   private lastSent: number;
-  private lastHeard: number;
+  private lastReceived: number;
   /** A heartbeat is sent after this long without an outgoing message. */
   private heartbeatMs = Infinity;
   private cancelTimer: (() => void) | null = null;
@@ -133,7 +133,7 @@ export class Link {
     this.pipe = pipe;
     this.options = options;
     this.queues = { control: new FrameQueue(host.limits), bulk: new FrameQueue(host.limits) };
-    this.lastSent = this.lastHeard = host.machine.now();
+    this.lastSent = this.lastReceived = host.machine.now();
     if (options.isDialled) this.transmit(encodeHello(host.hello(this)));
     if (options.handshakeTimeoutMs > 0)
       this.cancelTimer = host.machine.after(options.handshakeTimeoutMs, () => {
@@ -163,12 +163,12 @@ export class Link {
   /** Handles a message from the pipe. */
   onMessage(bytes: Uint8Array): void {
     if (this.state === 'ended') return;
-    this.lastHeard = this.host.machine.now();
+    this.lastReceived = this.host.machine.now();
     try {
       this.take(decodeMessage(bytes));
       // Browsers run the timers of a hidden tab once a minute
       // (https://developer.chrome.com/blog/timer-throttling-in-chrome-88), but deliver messages at once. Incoming heartbeats therefore trigger outgoing ones.
-      this.maybeBeat();
+      this.maybeSendHeartbeat();
     } catch (error) {
       if (!isDecodeError(error)) throw error;
       const reason =
@@ -206,15 +206,15 @@ export class Link {
         this.end(message.reason, message.detail);
         return;
       case 'hello':
-        if (this.state === 'greeting') this.takeHello(message.hello);
+        if (this.state === 'greeting') this.onHello(message.hello);
         else this.end('malformed-frame', 'received a second hello');
     }
   }
 
-  private takeHello(hello: PipeHello): void {
+  private onHello(hello: PipeHello): void {
     this.state = 'judging';
     this.claimed = hello.from;
-    const verdict = this.host.judge(this, hello);
+    const verdict = this.host.checkHello(this, hello);
     if (verdict === null || !('then' in verdict)) this.settle(hello, verdict);
     else
       verdict.then(
@@ -250,7 +250,7 @@ export class Link {
     }
     this.received++;
     this.endDelay();
-    if (isSmall && this.received === this.told + 1 && this.host.delaysAcknowledgements())
+    if (isSmall && this.received === this.acknowledgedToPeer + 1 && this.host.delaysAcknowledgements())
       this.cancelDelay = this.host.machine.after(MAX_DELAY_MS, () => this.transmitBatch([]));
     else this.flushSoon();
   }
@@ -292,7 +292,7 @@ export class Link {
       if (frames.length === 0) break;
       this.transmitBatch(frames);
     }
-    if (this.told < this.received && this.cancelDelay === null) this.transmitBatch([]);
+    if (this.acknowledgedToPeer < this.received && this.cancelDelay === null) this.transmitBatch([]);
   }
 
   private gather(): LanedFrame[] {
@@ -323,7 +323,7 @@ export class Link {
   }
 
   private transmitBatch(frames: readonly LanedFrame[]): void {
-    this.told = this.received;
+    this.acknowledgedToPeer = this.received;
     this.endDelay();
     this.transmit(encodeBatch(this.received, frames));
   }
@@ -343,22 +343,22 @@ export class Link {
     if (theirs > 0) this.heartbeatMs = heartbeatMs;
     let due = machine.now() + heartbeatMs;
     let lateAt: number | null = null;
-    const look = (): void => {
+    const check = (): void => {
       const now = machine.now();
       // A late timer means that this process was paused and may have unread messages, so the link gets one more
       // interval. It gets another only if a message arrived in between, because every timer is late in a hidden tab.
-      const isLate = now - due > heartbeatMs / 2 && (lateAt === null || this.lastHeard >= lateAt);
+      const isLate = now - due > heartbeatMs / 2 && (lateAt === null || this.lastReceived >= lateAt);
       lateAt = isLate ? now : null;
-      if (idleTimeoutMs > 0 && now - this.lastHeard >= idleTimeoutMs && !isLate)
-        return this.end('silent', `no data received for ${Math.round(now - this.lastHeard)} ms`);
-      this.maybeBeat();
+      if (idleTimeoutMs > 0 && now - this.lastReceived >= idleTimeoutMs && !isLate)
+        return this.end('silent', `no data received for ${Math.round(now - this.lastReceived)} ms`);
+      this.maybeSendHeartbeat();
       due = now + heartbeatMs;
-      this.cancelTimer = machine.after(heartbeatMs, look);
+      this.cancelTimer = machine.after(heartbeatMs, check);
     };
-    this.cancelTimer = machine.after(heartbeatMs, look);
+    this.cancelTimer = machine.after(heartbeatMs, check);
   }
 
-  private maybeBeat(): void {
+  private maybeSendHeartbeat(): void {
     if (this.state === 'up' && this.host.machine.now() - this.lastSent >= this.heartbeatMs * 0.9)
       this.transmitBatch([]);
   }

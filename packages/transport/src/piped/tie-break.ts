@@ -7,13 +7,13 @@ import type { NodeId } from '../transport.js';
 import type { Link } from './link.js';
 import type { PipeHello } from './wire.js';
 
-export interface Dispute {
+export interface TieBreak {
   readonly self: NodeId;
   /** The new link. `hello` is the remote hello received on it. */
   readonly link: Link;
   readonly hello: PipeHello;
   /** The established link. */
-  readonly rival: Link;
+  readonly existing: Link;
   /** The sessions that have been admitted under the peer's ID. */
   readonly sessions: Sessions;
 }
@@ -27,16 +27,17 @@ export interface Dispute {
  *   that the lower ID connected last wins. Across sessions, each side keeps the port that it connected last, regardless
  *   of when the hellos arrive.
  */
-export function settleLinks({ self, link, hello, rival, sessions }: Dispute): 'take' | 'duplicate' | 'claimed-twice' {
+export function breakTie({ self, link, hello, existing, sessions }: TieBreak): 'take' | 'duplicate' | 'claimed-twice' {
   const { from, session, token } = hello;
   const { serial, isDialled } = link.options;
-  const isSame = rival.peer!.session === session;
+  const isSame = existing.peer!.session === session;
   const isOurs = self < from;
   if (serial !== undefined) {
-    const isOlder = isOurs || !isSame ? serial < rival.options.serial! : Number(token) < Number(rival.peer!.token);
+    const isOlder =
+      isOurs || !isSame ? serial < existing.options.serial! : Number(token) < Number(existing.peer!.token);
     return isOlder ? 'duplicate' : 'take';
   }
-  if (!isSame) return sessions.isBefore(session, rival.peer!.session) ? 'claimed-twice' : 'take';
-  const isSimultaneous = rival.options.isDialled !== isDialled;
+  if (!isSame) return sessions.isBefore(session, existing.peer!.session) ? 'claimed-twice' : 'take';
+  const isSimultaneous = existing.options.isDialled !== isDialled;
   return isSimultaneous && isDialled !== isOurs ? 'duplicate' : 'take';
 }

@@ -54,8 +54,8 @@ export class Outgoing {
     });
   }
 
-  private async until(isSo: () => boolean): Promise<void> {
-    while (this.failure === null && !isSo())
+  private async until(condition: () => boolean): Promise<void> {
+    while (this.failure === null && !condition())
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });

@@ -143,15 +143,20 @@ export class Streams {
     const { boot, onStream, windowBytes = 1 << 20, maxIncoming = 16, watch } = options;
     checkCallback('onStream', onStream);
     checkWatch(watch);
-    const most = transport.maxFrameBytes - CHUNK_OVERHEAD_BYTES;
-    if (most < 1)
+    const maxChunkBytes = transport.maxFrameBytes - CHUNK_OVERHEAD_BYTES;
+    if (maxChunkBytes < 1)
       throw new RangeError(`the transport's maxFrameBytes (${transport.maxFrameBytes}) is too small to hold a chunk`);
     this.transport = transport;
     this.boot = integerWithin('boot', boot, 0, Number.MAX_SAFE_INTEGER);
     this.onStream = onStream ?? null;
     this.windowBytes = integerWithin('windowBytes', windowBytes, 1, 2 ** 40);
     this.maxIncoming = integerWithin('maxIncoming', maxIncoming, 1, 2 ** 16);
-    this.maxChunkBytes = integerWithin('maxChunkBytes', options.maxChunkBytes ?? Math.min(65_536, most), 1, most);
+    this.maxChunkBytes = integerWithin(
+      'maxChunkBytes',
+      options.maxChunkBytes ?? Math.min(65_536, maxChunkBytes),
+      1,
+      maxChunkBytes,
+    );
     this.stops.push(transport.receive((from, frame) => this.arrive(from, frame)));
     if (watch !== undefined) this.stops.push(watch.on('down', ({ peer }) => this.lose(peer)));
   }
@@ -206,7 +211,7 @@ export class Streams {
       await stream.finished();
       return { bytes: offset };
     } catch (error) {
-      void letGo(chunks);
+      void closeSource(chunks);
       if (!this.isClosed) void this.abort(stream, id, error);
       throw error;
     } finally {
@@ -220,7 +225,7 @@ export class Streams {
     if (this.isClosed) return;
     for (const [key, { from, stream }] of this.incoming) {
       stream.fail(new CallError('closed', 'the stream endpoint is closed'));
-      this.tell(from, { kind: 'refuse', id: idOf(key), code: 'aborted', reason: 'the other side was closed' });
+      this.sendMessage(from, { kind: 'refuse', id: idOf(key), code: 'aborted', reason: 'the other side was closed' });
     }
     this.isClosed = true;
     for (const stop of this.stops) stop();
@@ -247,13 +252,13 @@ export class Streams {
       return;
     }
     const isForOpener = message.kind === 'credit' || message.kind === 'done' || message.kind === 'refuse';
-    if (isForOpener) this.steer(from, message);
+    if (isForOpener) this.onControl(from, message);
     else if (message.kind === 'open') this.accept(from, message.id, message.head);
     else this.take(from, message);
   }
 
   /** Handles a frame for an outgoing stream. */
-  private steer(from: NodeId, message: StreamMessage): void {
+  private onControl(from: NodeId, message: StreamMessage): void {
     const stream = message.id.boot === this.boot ? this.outgoing.get(message.id.number) : undefined;
     if (stream?.to !== from) {
       this.ignored++;
@@ -294,7 +299,7 @@ export class Streams {
         new CallError('busy', `already receiving ${this.maxIncoming} streams (maxIncoming)`),
       );
     const stream = new Incoming(this.windowBytes, {
-      grant: (offset) => void this.steerWhenWritable(from, key, { kind: 'credit', id, offset }),
+      grant: (offset) => void this.sendControlWhenWritable(from, key, { kind: 'credit', id, offset }),
     });
     this.incoming.set(key, { from, stream });
     stream.begin();
@@ -314,7 +319,7 @@ export class Streams {
       answer = { kind: 'refuse', id, code, reason: reasonOf(error) };
     }
     // The stream counts toward `maxIncoming` until its response is queued, which also bounds the waiting responses.
-    await this.steerWhenWritable(context.from, key, answer);
+    await this.sendControlWhenWritable(context.from, key, answer);
     this.incoming.delete(key);
   }
 
@@ -323,10 +328,10 @@ export class Streams {
    * backlog here.
    */
   private refuse(to: NodeId, id: CallId, { code, message }: CallError): void {
-    this.tell(to, { kind: 'refuse', id, code, reason: message });
+    this.sendMessage(to, { kind: 'refuse', id, code, reason: message });
   }
 
-  private tell(to: NodeId, message: StreamMessage): void {
+  private sendMessage(to: NodeId, message: StreamMessage): void {
     if (!this.isClosed) this.transport.send(to, encodeStreamMessage(message), 'control');
   }
 
@@ -334,7 +339,7 @@ export class Streams {
    * Sends on the control lane, waiting for capacity while the stream is open. The message is dropped if the peer is
    * down.
    */
-  private async steerWhenWritable(to: NodeId, key: string, message: StreamMessage): Promise<void> {
+  private async sendControlWhenWritable(to: NodeId, key: string, message: StreamMessage): Promise<void> {
     const frame = encodeStreamMessage(message);
     while (this.incoming.has(key) && this.transport.send(to, frame, 'control') === 'full')
       await this.transport.writable(to, 'control');
@@ -380,7 +385,7 @@ function idOf(key: string): CallId {
 }
 
 /** Closes the source. The caller doesn't wait, since a source may hang. */
-async function letGo(chunks: AsyncIterator<Uint8Array> | Iterator<Uint8Array>): Promise<void> {
+async function closeSource(chunks: AsyncIterator<Uint8Array> | Iterator<Uint8Array>): Promise<void> {
   try {
     await chunks.return?.();
   } catch {

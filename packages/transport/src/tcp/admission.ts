@@ -48,9 +48,9 @@ export class AdmissionControl {
     if (ofGroup >= this.limits.maxConnectionsPerAddress) return 'too-many-from-address';
     if (this.total >= this.limits.maxConnections) return 'too-many';
     if (this.pending.size >= this.limits.maxWaiting) {
-      const longest = this.longestOfMost();
-      this.pending.delete(longest);
-      longest.evict();
+      const oldest = this.evictionCandidate();
+      this.pending.delete(oldest);
+      oldest.evict();
     }
     const admitted = { group, evict };
     this.total++;
@@ -60,7 +60,7 @@ export class AdmissionControl {
   }
 
   /** Records that the connection has completed its handshake. */
-  letIn(admitted: Admitted): void {
+  markEstablished(admitted: Admitted): void {
     this.pending.delete(admitted);
   }
 
@@ -74,12 +74,12 @@ export class AdmissionControl {
   }
 
   /** Returns the oldest pending connection of the address with the most pending connections. */
-  private longestOfMost(): Admitted {
+  private evictionCandidate(): Admitted {
     const counts = new Map<string, number>();
     for (const { group } of this.pending) counts.set(group, (counts.get(group) ?? 0) + 1);
-    const most = Math.max(...counts.values());
-    const longest = [...this.pending].find(({ group }) => counts.get(group) === most);
-    assert(longest !== undefined, 'a connection is pending when the limit is reached');
-    return longest;
+    const maxCount = Math.max(...counts.values());
+    const oldest = [...this.pending].find(({ group }) => counts.get(group) === maxCount);
+    assert(oldest !== undefined, 'a connection is pending when the limit is reached');
+    return oldest;
   }
 }

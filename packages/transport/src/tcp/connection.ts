@@ -13,10 +13,10 @@
 import type { Socket } from 'node:net';
 import type { FrameQueue } from '../frame-queue.js';
 import type { Machine } from '../piped/machine.js';
-import { beat, FrameReader, type FrameSink, goodbye, LENGTH_BYTES, writeLength } from './frames.js';
+import { FrameReader, type FrameSink, goodbye, heartbeat, LENGTH_BYTES, writeLength } from './frames.js';
 import type { Reason } from './reason.js';
 import { lingerThenDestroy } from './socket.js';
-import type { ClaimOnConnection } from './tie-break.js';
+import type { ConnectionIdentity } from './tie-break.js';
 
 /**
  * Frames up to this size are copied into the write buffer, because three corked socket writes cost more than the copy.
@@ -28,7 +28,7 @@ const IN_FLIGHT_BYTES = 512 * 1024;
 /** Maximum bytes per write, so that bulk transfers do not block the event loop. */
 const WRITE_BYTES = 256 * 1024;
 
-export interface ConnectionParts extends ClaimOnConnection {
+export interface ConnectionParts extends ConnectionIdentity {
   readonly socket: Socket;
   /** The other side's address. */
   readonly address: string;
@@ -48,7 +48,7 @@ export interface ConnectionParts extends ClaimOnConnection {
 }
 
 /** Why a connection ended. */
-export interface Ending {
+export interface CloseReason {
   readonly reason: Reason;
   readonly detail: string;
   /** Whether the other side ended it. */
@@ -59,11 +59,11 @@ export class Connection implements FrameSink {
   readonly parts: ConnectionParts;
   private readonly socket: Socket;
   private readonly reader: FrameReader;
-  private onDown: ((ending: Ending) => void) | null = null;
+  private onDown: ((closeReason: CloseReason) => void) | null = null;
   private isScheduled = false;
   private inFlight = 0;
-  private heardAt: number;
-  private spokeAt: number;
+  private receivedAt: number;
+  private sentAt: number;
   /** Time at which the partially received frame started, or `null`. */
   private unfinishedSince: number | null = null;
   private spare: Uint8Array | null = null;
@@ -73,11 +73,11 @@ export class Connection implements FrameSink {
     this.parts = parts;
     this.socket = parts.socket;
     this.reader = new FrameReader(parts.maxFrameBytes, this);
-    this.heardAt = this.spokeAt = parts.machine.now();
+    this.receivedAt = this.sentAt = parts.machine.now();
   }
 
   /** Starts reading and writing. `onDown` is called once, whichever side closes the connection. */
-  start(onDown: (ending: Ending) => void): void {
+  start(onDown: (closeReason: CloseReason) => void): void {
     const { socket } = this;
     this.onDown = onDown;
     socket.on('data', this.onData);
@@ -123,18 +123,18 @@ export class Connection implements FrameSink {
   }
 
   /** Checks the timeouts and sends a heartbeat if one is due. Called several times per `heartbeatMs`. */
-  pulse(now: number): void {
+  tick(now: number): void {
     const { heartbeatMs, idleTimeoutMs, frameTimeoutMs } = this.parts;
-    if (now - this.heardAt >= idleTimeoutMs)
-      return this.close('silent', `no data received for ${Math.round(now - this.heardAt)} ms`);
+    if (now - this.receivedAt >= idleTimeoutMs)
+      return this.close('silent', `no data received for ${Math.round(now - this.receivedAt)} ms`);
     if (!this.reader.isUnfinished) this.unfinishedSince = null;
     else this.unfinishedSince ??= now;
     if (this.unfinishedSince !== null && now - this.unfinishedSince >= frameTimeoutMs)
       return this.close('slow-frame', `a frame was still incomplete after ${frameTimeoutMs} ms`);
-    if (now - this.spokeAt < heartbeatMs || this.inFlight > 0) return;
-    this.spokeAt = now;
+    if (now - this.sentAt < heartbeatMs || this.inFlight > 0) return;
+    this.sentAt = now;
     this.spare = null; // Release the buffer of an idle connection.
-    this.socket.write(beat());
+    this.socket.write(heartbeat());
   }
 
   /** Sends a goodbye and closes the connection. Queued frames are not sent. */
@@ -159,7 +159,7 @@ export class Connection implements FrameSink {
   }
 
   private readonly onData = (chunk: Uint8Array): void => {
-    this.heardAt = this.parts.machine.now();
+    this.receivedAt = this.parts.machine.now();
     this.reader.push(chunk);
     if (this.reader.fault !== null && this.onDown !== null) this.close(this.reader.fault, this.describe());
   };
@@ -170,19 +170,19 @@ export class Connection implements FrameSink {
       : 'the remote node sent an unknown signal';
   }
 
-  private end(ending: Ending): void {
+  private end(closeReason: CloseReason): void {
     const { onDown } = this;
     if (onDown === null) return;
     this.onDown = null;
     this.reader.stop();
-    onDown(ending);
+    onDown(closeReason);
   }
 
   private readonly flush = (): void => {
     this.isScheduled = false;
     const { queue } = this.parts;
     if (this.onDown === null || queue.waiting === 0 || this.inFlight >= IN_FLIGHT_BYTES) return;
-    this.spokeAt = this.parts.machine.now();
+    this.sentAt = this.parts.machine.now();
     this.writeBatch();
   };
 

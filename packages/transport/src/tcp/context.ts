@@ -6,13 +6,13 @@ import type { TransportCounters, TransportEvents } from '../events.js';
 import { checkNodeId } from '../node-id.js';
 import { warnIfUnknown } from '../options.js';
 import type { Machine } from '../piped/machine.js';
-import { Reach } from '../reach.js';
+import { Reachability } from '../reachability.js';
 import { type OnFrame, Receiver } from '../receiver.js';
 import { TransportStats } from '../stats.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
 import type { TransportWarning } from '../warning.js';
 import { type Address, formatAddress, parseAddress } from './address.js';
-import type { Ending } from './connection.js';
+import type { CloseReason } from './connection.js';
 import { ExpiryWatch } from './expiry.js';
 import { Handshakes } from './handshake.js';
 import { HeartbeatTimer } from './heartbeat.js';
@@ -40,7 +40,7 @@ export class TcpTransportImpl implements TcpTransport {
   private readonly known = new Map<NodeId, Peer>();
   private readonly up = new Set<NodeId>();
   private readonly handshakes: Handshakes;
-  private readonly pulse: HeartbeatTimer;
+  private readonly heartbeatTimer: HeartbeatTimer;
   private readonly receiver = new Receiver();
   private closing: Promise<void> | null = null;
 
@@ -54,12 +54,12 @@ export class TcpTransportImpl implements TcpTransport {
     this.self = settings.self;
     this.maxFrameBytes = settings.limits.maxFrameBytes;
     this.tls = tls;
-    this.pulse = new HeartbeatTimer(machine, {
+    this.heartbeatTimer = new HeartbeatTimer(machine, {
       idleTimeoutMs: settings.idleTimeoutMs,
       minHeartbeatMs: () =>
-        Math.min(settings.heartbeatMs, ...this.links().map((link) => link.standing?.heartbeatMs ?? Infinity)),
+        Math.min(settings.heartbeatMs, ...this.links().map((link) => link.established?.heartbeatMs ?? Infinity)),
       onTick: (now) => {
-        for (const link of this.links()) link.pulse(now);
+        for (const link of this.links()) link.tick(now);
       },
     });
     const reject = (peer: NodeId | null, address: string, reason: Reason, detail: string): void =>
@@ -76,8 +76,8 @@ export class TcpTransportImpl implements TcpTransport {
       onFrame: (from, lane, frame) => this.onFrame(from, lane, frame),
       onRejected: reject,
       onDialFailed: (peer, failure) => this.losses.onDialFailed(peer, failure),
-      onCertificate: (from, validity) => this.expiry.look(from, validity),
-      onBeats: (heartbeatMs) => this.pulse.quicken(heartbeatMs),
+      onCertificate: (from, validity) => this.expiry.check(from, validity),
+      onHeartbeatInterval: (heartbeatMs) => this.heartbeatTimer.shortenInterval(heartbeatMs),
     });
     const { admission, handshakeTimeoutMs } = settings;
     this.listener = !listens
@@ -96,7 +96,7 @@ export class TcpTransportImpl implements TcpTransport {
   async begin(listen: Address | null, peers: ReadonlyMap<NodeId, string>): Promise<void> {
     const parsed = this.parsePeers(peers);
     if (listen !== null) await this.listener?.listen(listen);
-    this.pulse.start();
+    this.heartbeatTimer.start();
     this.applyPeers(parsed);
     // Deferred, so that the caller of `openTcp` can add its listeners first.
     if (this.tls?.usesCertificates) this.machine.after(0, () => this.watchOwnCertificate());
@@ -192,7 +192,7 @@ export class TcpTransportImpl implements TcpTransport {
   }
 
   private async closeNow(): Promise<void> {
-    this.pulse.stop();
+    this.heartbeatTimer.stop();
     this.handshakes.close();
     this.duplicateIds.close();
     this.expiry.stop();
@@ -233,21 +233,21 @@ export class TcpTransportImpl implements TcpTransport {
     }
     for (const [id, address] of peers) {
       const peer = this.known.get(id);
-      if (peer === undefined) this.meet(id, address);
+      if (peer === undefined) this.addPeer(id, address);
       else if (formatAddress(peer.address) !== formatAddress(address)) {
         peer.address = address;
-        for (const link of peer.links) link.dialAfresh();
+        for (const link of peer.links) link.restartDial();
       }
     }
   }
 
-  private meet(id: NodeId, address: Address): void {
+  private addPeer(id: NodeId, address: Address): void {
     const { self, settings, machine, stats } = this;
     const { limits, connectTimeoutMs } = settings;
     const peer: Peer = new Peer(
       id,
       address,
-      new Reach({ machine, stats, peer: id, graceMs: connectTimeoutMs }),
+      new Reachability({ machine, stats, peer: id, graceMs: connectTimeoutMs }),
       (lane) =>
         new Link({
           self,
@@ -261,12 +261,12 @@ export class TcpTransportImpl implements TcpTransport {
     );
     this.known.set(id, peer);
     for (const link of peer.links) link.begin(this.handshakes.diallerFor(peer, link));
-    peer.reach.seek();
+    peer.reachability.startGracePeriod();
   }
 
   private part(peer: Peer, reason: 'closed' | 'removed'): void {
     for (const link of peer.links) link.end(reason);
-    peer.reach.rest();
+    peer.reachability.clear();
   }
 
   private onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void {
@@ -289,14 +289,14 @@ export class TcpTransportImpl implements TcpTransport {
   private onLinkUp(peer: Peer): void {
     if (!peer.isUp || this.up.has(peer.id)) return;
     this.up.add(peer.id);
-    peer.reach.rest();
+    peer.reachability.clear();
     this.stats.up(peer.id);
   }
 
-  private onLinkDown(peer: Peer, { reason, detail, isByPeer }: Ending): void {
+  private onLinkDown(peer: Peer, { reason, detail, isByPeer }: CloseReason): void {
     if (isRejection(reason))
       this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `reported by ${peer.id}` : detail);
-    peer.reach.seek();
+    peer.reachability.startGracePeriod();
     if (this.closing === null) this.losses.onLinkDown(peer, reason);
     if (this.up.delete(peer.id)) this.stats.down(peer.id, reason);
   }

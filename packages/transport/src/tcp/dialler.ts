@@ -12,11 +12,11 @@ import { connect as connectTls } from 'node:tls';
 import { Backoff } from '../backoff.js';
 import type { Machine } from '../piped/machine.js';
 import type { Address } from './address.js';
-import { type AttemptsParts, abandon, connectToAny, type Wires, withPreviousAddresses } from './happy-eyeballs.js';
-import { encodeGreeting, type Hello } from './hello.js';
+import { type AttemptsParts, abandon, connectToAny, type SocketApi, withPreviousAddresses } from './happy-eyeballs.js';
+import { encodeHandshake, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
-import { awaitGreeting } from './socket.js';
-import { type Shown, shownOn, type TlsPolicy } from './tls.js';
+import { awaitHandshake } from './socket.js';
+import { type PeerCertificate, peerCertificateOf, type TlsPolicy } from './tls.js';
 
 /** A connection on which the peer has replied with a welcome. The socket is paused, and the recipient owns it. */
 export interface Welcome {
@@ -24,7 +24,7 @@ export interface Welcome {
   readonly hello: Hello;
   readonly rest: Uint8Array | null;
   /** The other side's certificate; `null` without TLS. */
-  readonly shown: Shown | null;
+  readonly certificate: PeerCertificate | null;
 }
 
 /** Why a dial failed. */
@@ -50,32 +50,32 @@ export interface DiallerParts {
 
 export class Dialler {
   private readonly parts: DiallerParts;
-  private readonly wires: Wires;
+  private readonly socketApi: SocketApi;
   private stage: 'idle' | 'waiting' | 'connecting' | 'introducing' = 'idle';
   private readonly backoff = new Backoff();
   /** Time at which this node sent its latest hello. */
-  private saidAt = 0;
+  private helloSentAt = 0;
   /** Cancels the current backoff delay or dial. */
   private undo: (() => void) | null = null;
 
   constructor(parts: DiallerParts) {
     this.parts = parts;
-    this.wires = withPreviousAddresses(parts.machine);
+    this.socketApi = withPreviousAddresses(parts.machine);
   }
 
   /**
    * Whether this node's hello is awaiting a response. After a quarter of `handshakeTimeoutMs` it counts as lost, so
    * that it cannot block the peer's own dial.
    */
-  get isIntroducing(): boolean {
+  get isAwaitingWelcome(): boolean {
     const { machine, handshakeTimeoutMs } = this.parts;
-    return this.stage === 'introducing' && machine.now() - this.saidAt < handshakeTimeoutMs / 4;
+    return this.stage === 'introducing' && machine.now() - this.helloSentAt < handshakeTimeoutMs / 4;
   }
 
   /** Dials, either immediately or after the backoff delay. */
-  start({ atOnce }: { readonly atOnce: boolean }): void {
+  start({ immediately }: { readonly immediately: boolean }): void {
     if (this.stage !== 'idle') return;
-    if (atOnce) return this.dial();
+    if (immediately) return this.dial();
     this.stage = 'waiting';
     const { machine } = this.parts;
     // The timer keeps the process alive, since a node that only dials may have nothing else that does.
@@ -112,15 +112,15 @@ export class Dialler {
     const cancel = machine.after(connectTimeoutMs, () =>
       fail('connect-timeout', `the connection attempt timed out after ${connectTimeoutMs} ms`),
     );
-    const introduce = (socket: Socket): void => {
+    const sendHello = (socket: Socket): void => {
       cancel();
-      this.introduce(socket);
+      this.sendHello(socket);
     };
     const attempts: AttemptsParts = {
       machine,
       onConnected: (socket) => {
-        if (tls === null) return introduce(socket);
-        const end = secure(socket, tls, introduce, fail);
+        if (tls === null) return sendHello(socket);
+        const end = secure(socket, tls, sendHello, fail);
         this.undo = () => {
           cancel();
           end();
@@ -128,33 +128,35 @@ export class Dialler {
       },
       onFailed: (detail) => fail('broken', detail),
     };
-    const giveUp = connectToAny(this.parts.address(), attempts, this.wires);
+    const giveUp = connectToAny(this.parts.address(), attempts, this.socketApi);
     this.undo = () => {
       cancel();
       giveUp();
     };
   }
 
-  private introduce(socket: Socket): void {
+  private sendHello(socket: Socket): void {
     this.stage = 'introducing';
     const { machine, tls, handshakeTimeoutMs } = this.parts;
-    this.saidAt = machine.now();
-    const cancel = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
-      if ('greeting' in heard && heard.greeting.kind === 'welcome') {
-        const shown = tls?.usesCertificates ? shownOn(socket as Parameters<typeof shownOn>[0], tls) : null;
+    this.helloSentAt = machine.now();
+    const cancel = awaitHandshake(socket, handshakeTimeoutMs, machine, (result) => {
+      if ('message' in result && result.message.kind === 'welcome') {
+        const certificate = tls?.usesCertificates
+          ? peerCertificateOf(socket as Parameters<typeof peerCertificateOf>[0], tls)
+          : null;
         this.stage = 'idle';
         this.undo = null;
-        this.parts.onWelcome({ socket, hello: heard.greeting.hello, rest: heard.rest, shown });
+        this.parts.onWelcome({ socket, hello: result.message.hello, rest: result.rest, certificate });
         return;
       }
       abandon(socket);
-      this.failed(failureOf(heard));
+      this.failed(failureOf(result));
     });
     this.undo = () => {
       cancel();
       abandon(socket);
     };
-    socket.write(encodeGreeting({ kind: 'hello', hello: this.parts.hello() }));
+    socket.write(encodeHandshake({ kind: 'hello', hello: this.parts.hello() }));
   }
 
   private failed(failure: DialFailure): void {
@@ -191,10 +193,10 @@ function secure(
   };
 }
 
-function failureOf(heard: Parameters<Parameters<typeof awaitGreeting>[3]>[0]): DialFailure {
-  if ('fault' in heard) return { reason: heard.fault, detail: heard.detail, isByPeer: false };
-  const { greeting } = heard;
-  if (greeting.kind === 'refusal') return { reason: greeting.reason, detail: greeting.detail, isByPeer: true };
+function failureOf(result: Parameters<Parameters<typeof awaitHandshake>[3]>[0]): DialFailure {
+  if ('fault' in result) return { reason: result.fault, detail: result.detail, isByPeer: false };
+  const { message } = result;
+  if (message.kind === 'refusal') return { reason: message.reason, detail: message.detail, isByPeer: true };
   return {
     reason: 'malformed-hello',
     detail: 'the remote node replied with a hello instead of a welcome',

@@ -30,12 +30,12 @@ export class ExpiryWatch {
   start(self: NodeId, chain: readonly Validity[]): void {
     this.cancel();
     const expiring = chain.filter((validity) => expiresSoon(validity, Date.now()));
-    this.look(self, firstToEnd(expiring.length > 0 ? expiring : chain));
+    this.check(self, firstToEnd(expiring.length > 0 ? expiring : chain));
     this.cancel = this.machine.after(checkIntervalOf(chain), () => this.start(self, chain));
   }
 
   /** Checks a node's certificate, and raises or clears its warning. */
-  look(node: NodeId, validity: Validity): void {
+  check(node: NodeId, validity: Validity): void {
     const now = Date.now();
     if (!expiresSoon(validity, now)) return this.stats.clearWarning('certificate', node);
     const detail = expiryText(node, validity, now);

@@ -19,7 +19,7 @@ import { REASONS, reasonOf } from './reason.js';
 
 export const LENGTH_BYTES = 4;
 const FIRST_SIGNAL = 0xffff_ff00;
-const BEAT = 0xffff_fff0;
+const HEARTBEAT = 0xffff_fff0;
 const UNPINNED_BYTES = 16 * 1024;
 const RUN_BYTES = 8 * 1024;
 
@@ -43,7 +43,7 @@ function signal(word: number): Uint8Array {
   return bytes;
 }
 
-export const beat = (): Uint8Array => signal(BEAT);
+export const heartbeat = (): Uint8Array => signal(HEARTBEAT);
 export const goodbye = (reason: Reason): Uint8Array => signal(FIRST_SIGNAL + REASONS.indexOf(reason));
 
 /** Splits a byte stream into frames. It ignores all input after a protocol error or `stop`. */
@@ -171,9 +171,9 @@ export class FrameReader {
   }
 
   private onSignal(word: number): void {
-    if (word === BEAT) return;
+    if (word === HEARTBEAT) return;
     if (word < FIRST_SIGNAL) this.fault = 'oversized-frame';
-    else if (word > BEAT) this.fault = 'malformed-frame';
+    else if (word > HEARTBEAT) this.fault = 'malformed-frame';
     this.stop();
     if (this.fault === null) this.sink.onGoodbye(reasonOf(word - FIRST_SIGNAL));
   }

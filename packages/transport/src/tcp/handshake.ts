@@ -15,15 +15,15 @@ import { formatAddress } from './address.js';
 import { Connection } from './connection.js';
 import { type DialFailure, Dialler, type Welcome } from './dialler.js';
 import { goodbye } from './frames.js';
-import { encodeGreeting, type Hello } from './hello.js';
+import { encodeHandshake, type Hello } from './hello.js';
 import type { Link } from './link.js';
 import type { Caller } from './listener.js';
 import type { Peer } from './peer.js';
 import type { Reason } from './reason.js';
 import type { Settings } from './settings.js';
 import { lingerThenDestroy } from './socket.js';
-import { type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
-import type { Shown, TlsPolicy } from './tls.js';
+import { type ConnectionIdentity, compareRuns, type ProcessRun } from './tie-break.js';
+import type { PeerCertificate, TlsPolicy } from './tls.js';
 import { validateHello } from './validate-handshake.js';
 
 export interface HandshakesParts {
@@ -38,7 +38,7 @@ export interface HandshakesParts {
   /** Called with the certificate of each admitted peer. */
   onCertificate(peer: NodeId, validity: Validity): void;
   /** Called with the heartbeat interval of each new connection. */
-  onBeats(heartbeatMs: number): void;
+  onHeartbeatInterval(heartbeatMs: number): void;
 }
 
 export class Handshakes {
@@ -80,62 +80,62 @@ export class Handshakes {
   }
 
   /** Handles the hello of an incoming connection. */
-  onCaller({ socket, hello, rest, shown, address, letIn }: Caller): void {
+  onCaller({ socket, hello, rest, certificate, address, markEstablished }: Caller): void {
     const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
       if (!quietly) this.parts.onRejected(hello.from, address, reason, detail);
-      lingerThenDestroy(socket, encodeGreeting({ kind: 'refusal', reason, detail }), this.parts.machine);
+      lingerThenDestroy(socket, encodeHandshake({ kind: 'refusal', reason, detail }), this.parts.machine);
     };
     if (this.isClosed) return refuse('closed', 'the transport is closed', { quietly: true });
-    const judgement = this.judge(hello, null, shown);
-    if ('fault' in judgement) return refuse(judgement.fault, judgement.detail);
+    const validation = this.checkHello(hello, null, certificate);
+    if ('fault' in validation) return refuse(validation.fault, validation.detail);
     const peer = this.parts.peer(hello.from)!;
     const link = peer.link(hello.lane);
-    const claim = { claim: hello, dialledBy: peer.id };
-    const ruling = peer.judge(hello.lane, claim);
-    if (ruling === 'duplicate')
-      return refuse(ruling, 'another connection to this node takes precedence', { quietly: true });
-    if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
-    letIn();
-    socket.write(encodeGreeting({ kind: 'welcome', hello: this.helloTo(peer.id, hello.lane) }));
-    this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
+    const identity = { identity: hello, dialledBy: peer.id };
+    const decision = peer.decide(hello.lane, identity);
+    if (decision === 'duplicate')
+      return refuse(decision, 'another connection to this node takes precedence', { quietly: true });
+    if (decision !== 'take') return refuse(decision, this.explainRejection(peer, hello, address));
+    markEstablished();
+    socket.write(encodeHandshake({ kind: 'welcome', hello: this.helloTo(peer.id, hello.lane) }));
+    this.connect(peer, link, identity, { socket, hello, rest, certificate, address }, validation.protocol);
   }
 
   /** Handles the welcome on an outgoing connection. */
-  private onWelcome(peer: Peer, link: Link, { socket, hello, rest, shown }: Welcome): void {
+  private onWelcome(peer: Peer, link: Link, { socket, hello, rest, certificate }: Welcome): void {
     const address = formatAddress(peer.address);
     const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
       if (!quietly) {
         this.parts.onRejected(hello.from, address, reason, detail);
-        peer.reach.failed({ address, reason, detail });
+        peer.reachability.failed({ address, reason, detail });
       }
       lingerThenDestroy(socket, goodbye(reason), this.parts.machine);
       link.redial();
     };
-    const judgement = this.judge(hello, peer.id, shown);
-    if ('fault' in judgement) return refuse(judgement.fault, judgement.detail);
+    const validation = this.checkHello(hello, peer.id, certificate);
+    if ('fault' in validation) return refuse(validation.fault, validation.detail);
     if (hello.lane !== link.lane)
       return refuse('malformed-hello', `the remote node replied for the wrong lane, ${hello.lane}`);
-    const claim = { claim: hello, dialledBy: this.parts.settings.self };
-    const ruling = peer.judge(link.lane, claim);
-    if (ruling === 'duplicate')
-      return refuse(ruling, 'another connection to this node takes precedence', { quietly: true });
-    if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
-    this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
+    const identity = { identity: hello, dialledBy: this.parts.settings.self };
+    const decision = peer.decide(link.lane, identity);
+    if (decision === 'duplicate')
+      return refuse(decision, 'another connection to this node takes precedence', { quietly: true });
+    if (decision !== 'take') return refuse(decision, this.explainRejection(peer, hello, address));
+    this.connect(peer, link, identity, { socket, hello, rest, certificate, address }, validation.protocol);
   }
 
   /**
    * Returns the rejection detail for an outdated process, and reports a duplicate ID if a newer process is connected.
    */
-  private dismiss(peer: Peer, hello: Hello, address: string): string {
+  private explainRejection(peer: Peer, hello: Hello, address: string): string {
     const { id, latest } = peer;
     const other = peer.laterThan(hello);
     const seen = latest === null ? 'none' : describe(latest);
     if (other !== null) {
-      const words = `Two processes use the node ID ${id}: a newer one at ${other} (${seen}), which stays connected, and an older one at ${address} (${describe(hello)}). Stop whichever should not be running`;
-      this.parts.duplicateIds.refused(id, [other, address], words);
+      const description = `Two processes use the node ID ${id}: a newer one at ${other} (${seen}), which stays connected, and an older one at ${address} (${describe(hello)}). Stop whichever should not be running`;
+      this.parts.duplicateIds.refused(id, [other, address], description);
     }
-    const isLifeOver = latest !== null && compareLives(hello, latest) < 0;
-    return isLifeOver
+    const isOlderRun = latest !== null && compareRuns(hello, latest) < 0;
+    return isOlderRun
       ? `the remote node has ${describe(hello)}, but ${seen} has already connected`
       : `a newer process with the node ID ${id} is already connected from ${other}`;
   }
@@ -144,13 +144,13 @@ export class Handshakes {
     this.parts.onDialFailed(peer, failure);
     const { reason, detail, isByPeer } = failure;
     const address = formatAddress(peer.address);
-    const words = isByPeer ? `${peer.id} reported: ${detail}` : detail;
-    if (!QUIET_FAILURES.includes(reason)) this.parts.onRejected(peer.id, address, reason, words);
-    if (reason !== 'duplicate') peer.reach.failed({ address, reason, detail: words });
+    const description = isByPeer ? `${peer.id} reported: ${detail}` : detail;
+    if (!QUIET_FAILURES.includes(reason)) this.parts.onRejected(peer.id, address, reason, description);
+    if (reason !== 'duplicate') peer.reachability.failed({ address, reason, detail: description });
     // If a peer that admitted this node earlier now rejects it as stale, a newer process with this ID is running
     // elsewhere.
-    const isBeaten = reason === 'claimed-twice' || (reason === 'stale' && peer.latest !== null);
-    if (isByPeer && isBeaten) this.parts.duplicateIds.refused(this.parts.settings.self, ['', ''], words);
+    const isSuperseded = reason === 'claimed-twice' || (reason === 'stale' && peer.latest !== null);
+    if (isByPeer && isSuperseded) this.parts.duplicateIds.refused(this.parts.settings.self, ['', ''], description);
     link.redial();
   }
 
@@ -162,28 +162,38 @@ export class Handshakes {
     return { protocol, clusterId, from, to, lane, incarnation, boot, session, serial, maxFrameBytes, idleTimeoutMs };
   }
 
-  private judge(hello: Hello, dialled: NodeId | null, shown: Shown | null): ReturnType<typeof validateHello> {
+  private checkHello(
+    hello: Hello,
+    dialled: NodeId | null,
+    certificate: PeerCertificate | null,
+  ): ReturnType<typeof validateHello> {
     const { self, clusterId, protocol } = this.parts.settings;
     const isPeer = (id: NodeId): boolean => this.parts.peer(id) !== undefined;
-    return validateHello(hello, { self, clusterId, protocol, dialled, names: shown?.names ?? null, isPeer });
+    return validateHello(hello, { self, clusterId, protocol, dialled, names: certificate?.names ?? null, isPeer });
   }
 
   private connect(
     peer: Peer,
     link: Link,
-    claim: ClaimOnConnection,
-    { socket, hello, rest, shown, address }: Pick<Caller, 'socket' | 'hello' | 'rest' | 'shown' | 'address'>,
+    identity: ConnectionIdentity,
+    {
+      socket,
+      hello,
+      rest,
+      certificate,
+      address,
+    }: Pick<Caller, 'socket' | 'hello' | 'rest' | 'certificate' | 'address'>,
     protocol: number,
   ): void {
     const { settings, machine } = this.parts;
     const { limits, idleTimeoutMs, frameTimeoutMs } = settings;
     // Send heartbeats often enough for the peer's `idleTimeoutMs`, which may be shorter than ours.
     const heartbeatMs = Math.min(settings.heartbeatMs, hello.idleTimeoutMs >> 2);
-    peer.meet(hello);
+    peer.recordProcess(hello);
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
     const connection = new Connection({
-      ...claim,
+      ...identity,
       socket,
       address,
       queue: link.queue,
@@ -197,9 +207,9 @@ export class Handshakes {
       frameTimeoutMs,
       onFrame: (frame) => this.parts.onFrame(peer.id, link.lane, frame),
     });
-    if (shown !== null && shown.validity !== null) this.parts.onCertificate(peer.id, shown.validity);
+    if (certificate !== null && certificate.validity !== null) this.parts.onCertificate(peer.id, certificate.validity);
     link.adopt(connection);
-    this.parts.onBeats(heartbeatMs);
+    this.parts.onHeartbeatInterval(heartbeatMs);
   }
 }
 
@@ -209,4 +219,4 @@ export class Handshakes {
  */
 const QUIET_FAILURES: readonly Reason[] = ['broken', 'connect-timeout', 'duplicate', 'closed'];
 
-const describe = ({ incarnation, boot }: Life): string => `incarnation ${incarnation}, boot ${boot}`;
+const describe = ({ incarnation, boot }: ProcessRun): string => `incarnation ${incarnation}, boot ${boot}`;

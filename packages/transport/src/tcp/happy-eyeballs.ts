@@ -19,13 +19,13 @@ const MAX_ADDRESSES = 8;
 const SLOW_LOOKUP_MS = 250;
 
 /** DNS lookup and socket creation. Tests inject fakes. */
-export interface Wires {
+export interface SocketApi {
   /** The addresses of a name, in the order in which they should be tried. */
   lookup(host: string, done: (error: Error | null, addresses: readonly string[]) => void): void;
   connect(address: Address): Socket;
 }
 
-const SYSTEM: Wires = {
+const SYSTEM: SocketApi = {
   lookup: (host, done) =>
     lookup(host, { all: true }, (error, found) =>
       done(error, error === null ? found.map(({ address }) => address) : []),
@@ -38,10 +38,10 @@ const SYSTEM: Wires = {
  * busy application could otherwise keep a node from reconnecting. An outdated address is harmless, because the handshake
  * checks who answers.
  */
-export function withPreviousAddresses(machine: Machine, wires: Wires = SYSTEM): Wires {
+export function withPreviousAddresses(machine: Machine, socketApi: SocketApi = SYSTEM): SocketApi {
   let previous: { readonly host: string; readonly addresses: readonly string[] } | null = null;
   return {
-    connect: wires.connect,
+    connect: socketApi.connect,
     lookup(host, done) {
       let isDone = false;
       const cancel = machine.after(SLOW_LOOKUP_MS, () => {
@@ -49,7 +49,7 @@ export function withPreviousAddresses(machine: Machine, wires: Wires = SYSTEM): 
         isDone = true;
         done(null, previous.addresses);
       });
-      wires.lookup(host, (error, addresses) => {
+      socketApi.lookup(host, (error, addresses) => {
         cancel();
         previous = error === null ? { host, addresses } : null;
         if (!isDone) done(error, addresses);
@@ -67,9 +67,9 @@ export interface AttemptsParts {
 }
 
 /** Calls either `onConnected` or `onFailed`, once. The returned function cancels all attempts. */
-export function connectToAny({ host, port }: Address, parts: AttemptsParts, wires: Wires): () => void {
+export function connectToAny({ host, port }: Address, parts: AttemptsParts, socketApi: SocketApi): () => void {
   const { machine, onConnected, onFailed } = parts;
-  const underWay = new Set<Socket>();
+  const inProgress = new Set<Socket>();
   const errors: string[] = [];
   let waiting: string[] = [];
   let isOver = false;
@@ -78,28 +78,28 @@ export function connectToAny({ host, port }: Address, parts: AttemptsParts, wire
   const stop = (): void => {
     isOver = true;
     cancelNext();
-    for (const socket of underWay) abandon(socket);
-    underWay.clear();
+    for (const socket of inProgress) abandon(socket);
+    inProgress.clear();
   };
   const tryNext = (): void => {
     cancelNext();
     const address = waiting.shift();
     if (address === undefined) {
-      if (underWay.size > 0) return;
+      if (inProgress.size > 0) return;
       stop();
       return onFailed(errors.join('; '));
     }
-    const socket = wires.connect({ host: address, port });
-    underWay.add(socket);
+    const socket = socketApi.connect({ host: address, port });
+    inProgress.add(socket);
     const onError = (error: Error): void => {
       if (isOver) return;
-      underWay.delete(socket);
+      inProgress.delete(socket);
       errors.push(error.message);
       tryNext();
     };
     socket.on('error', onError).once('connect', () => {
       if (isOver) return;
-      underWay.delete(socket);
+      inProgress.delete(socket);
       stop();
       onConnected(socket.off('error', onError));
     });
@@ -112,7 +112,7 @@ export function connectToAny({ host, port }: Address, parts: AttemptsParts, wire
 
   if (isIP(host) !== 0) begin([host]);
   else
-    wires.lookup(host, (error, addresses) => {
+    socketApi.lookup(host, (error, addresses) => {
       if (isOver) return;
       if (error !== null) errors.push(error.message);
       begin(addresses);

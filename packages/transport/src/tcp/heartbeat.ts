@@ -37,7 +37,7 @@ export class HeartbeatTimer {
   }
 
   /** Restarts the timer if a new connection needs a shorter heartbeat interval. */
-  quicken(heartbeatMs: number): void {
+  shortenInterval(heartbeatMs: number): void {
     if (heartbeatMs < this.heartbeatMs && this.cancel !== null) this.start();
   }
 

@@ -1,5 +1,6 @@
 /**
- * Wire format of the handshake messages ("greetings"), which precede all frames. The dialer sends `hello`. The listener replies with `welcome`, which has the same fields, or with `refusal` and a reason.
+ * Wire format of the handshake messages, which precede all frames. The dialer sends `hello`. The listener replies with
+ * `welcome`, which has the same fields, or with `refusal` and a reason.
  *
  *     0         8        9      10       12
  *     │ magic   │version │ kind │ length │ body of this length, at most 2048
@@ -61,24 +62,24 @@ export interface Hello {
   readonly idleTimeoutMs: number;
 }
 
-/** One greeting, decoded. */
-export type Greeting =
+/** One handshake message, decoded. */
+export type HandshakeMessage =
   | { readonly kind: 'hello' | 'welcome'; readonly hello: Hello }
   | { readonly kind: 'refusal'; readonly reason: Reason; readonly detail: string };
 
 const KINDS = ['hello', 'welcome', 'refusal'] as const;
 
-export function encodeGreeting(greeting: Greeting): Uint8Array {
+export function encodeHandshake(message: HandshakeMessage): Uint8Array {
   const writer = new ByteWriter({ maxBytes: MAX_BODY_BYTES, chunkBytes: 128 });
-  if (greeting.kind === 'refusal') {
-    writeU8(writer, codeOf(greeting.reason));
-    writeString(writer, shortened(greeting.detail), MAX_DETAIL_BYTES);
-  } else writeHello(writer, greeting.hello);
+  if (message.kind === 'refusal') {
+    writeU8(writer, codeOf(message.reason));
+    writeString(writer, shortened(message.detail), MAX_DETAIL_BYTES);
+  } else writeHello(writer, message.hello);
   const body = writer.view();
   const bytes = new Uint8Array(HEAD_BYTES + body.length);
   bytes.set(MAGIC);
   bytes[8] = FORMAT_VERSION;
-  bytes[9] = KINDS.indexOf(greeting.kind) + 1;
+  bytes[9] = KINDS.indexOf(message.kind) + 1;
   new DataView(bytes.buffer).setUint16(10, body.length, true);
   bytes.set(body, HEAD_BYTES);
   return bytes;
@@ -133,18 +134,18 @@ export function readHello(reader: ByteReader): Hello {
 }
 
 /** Result of reading one chunk: more input is needed, the message is complete, or it is invalid. */
-export type GreetingStep =
+export type HandshakeStep =
   | 'more'
-  | { readonly greeting: Greeting; readonly rest: Uint8Array | null }
+  | { readonly message: HandshakeMessage; readonly rest: Uint8Array | null }
   | { readonly fault: 'not-dsys' | 'other-carrier-version' | 'malformed-hello'; readonly detail: string };
 
-/** Reads one greeting from chunks of any size. */
-export class GreetingReader {
+/** Reads one handshake message from chunks of any size. */
+export class HandshakeReader {
   private readonly bytes = new Uint8Array(HEAD_BYTES + MAX_BODY_BYTES);
   private have = 0;
 
   /** Takes the next chunk. Do not call it again after a result other than `more`. */
-  push(chunk: Uint8Array): GreetingStep {
+  push(chunk: Uint8Array): HandshakeStep {
     const before = this.have;
     const taken = Math.min(chunk.length, this.bytes.length - before);
     this.bytes.set(taken === chunk.length ? chunk : chunk.subarray(0, taken), before);
@@ -155,16 +156,16 @@ export class GreetingReader {
     const end = HEAD_BYTES + this.bytes[10]! + this.bytes[11]! * 256;
     if (this.have < end) return 'more';
     try {
-      const greeting = this.decode(this.bytes.subarray(HEAD_BYTES, end));
+      const message = this.decode(this.bytes.subarray(HEAD_BYTES, end));
       const used = end - before;
-      return { greeting, rest: used < chunk.length ? chunk.subarray(used) : null };
+      return { message, rest: used < chunk.length ? chunk.subarray(used) : null };
     } catch (error) {
       if (!isDecodeError(error)) throw error;
       return { fault: 'malformed-hello', detail: error.message };
     }
   }
 
-  private faultOfHead(): GreetingStep | null {
+  private faultOfHead(): HandshakeStep | null {
     const { bytes, have } = this;
     for (let i = 0; i < Math.min(have, MAGIC.length); i++)
       if (bytes[i] !== MAGIC[i])
@@ -186,7 +187,7 @@ export class GreetingReader {
       : null;
   }
 
-  private decode(body: Uint8Array): Greeting {
+  private decode(body: Uint8Array): HandshakeMessage {
     const kind = KINDS[this.bytes[9]! - 1]!;
     const reader = new ByteReader(body);
     if (kind !== 'refusal') return { kind, hello: readHello(reader) };

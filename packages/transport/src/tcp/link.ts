@@ -8,9 +8,9 @@ import type { DropReason } from '../events.js';
 import { FrameQueue } from '../frame-queue.js';
 import type { Limits } from '../limits.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { Connection, ConnectionParts, Ending } from './connection.js';
+import type { CloseReason, Connection, ConnectionParts } from './connection.js';
 import type { Dialler } from './dialler.js';
-import { type ClaimOnConnection, type Life, settleClaim } from './tie-break.js';
+import { breakTie, type ConnectionIdentity, type ProcessRun } from './tie-break.js';
 
 export interface LinkParts {
   readonly self: NodeId;
@@ -18,7 +18,7 @@ export interface LinkParts {
   readonly lane: Lane;
   readonly limits: Limits;
   onUp(link: Link): void;
-  onDown(link: Link, ending: Ending): void;
+  onDown(link: Link, closeReason: CloseReason): void;
   onDropped(link: Link, frames: number, reason: DropReason): void;
 }
 
@@ -42,7 +42,7 @@ export class Link {
   /** Dials whenever there is no connection. */
   begin(dialler: Dialler): void {
     this.dialler = dialler;
-    dialler.start({ atOnce: true });
+    dialler.start({ immediately: true });
   }
 
   get isUp(): boolean {
@@ -50,7 +50,7 @@ export class Link {
   }
 
   /** Identity, address and heartbeat interval of the current connection, or `null` if disconnected. */
-  get standing(): Pick<ConnectionParts, 'claim' | 'address' | 'heartbeatMs'> | null {
+  get established(): Pick<ConnectionParts, 'identity' | 'address' | 'heartbeatMs'> | null {
     return this.connection?.parts ?? null;
   }
 
@@ -76,21 +76,21 @@ export class Link {
   }
 
   /** Decides whether a new connection may replace the current one. See `tie-break.ts`. */
-  judge(candidate: ClaimOnConnection, latest: Life | null): 'take' | 'stale' | 'duplicate' {
-    return settleClaim({
+  decide(candidate: ConnectionIdentity, latest: ProcessRun | null): 'take' | 'stale' | 'duplicate' {
+    return breakTie({
       self: this.parts.self,
       peer: this.peer,
       latest,
       current: this.connection?.parts ?? null,
       candidate,
-      isIntroducing: this.dialler?.isIntroducing ?? false,
+      isAwaitingWelcome: this.dialler?.isAwaitingWelcome ?? false,
     });
   }
 
-  /** Takes a connection that `judge` accepted. */
+  /** Takes a connection that `decide` accepted. */
   adopt(connection: Connection): void {
     const { dialler, connection: before } = this;
-    connection.start((ending) => this.onDown(connection, ending));
+    connection.start((closeReason) => this.onDown(connection, closeReason));
     // A listener for the previous connection's `down` event may have removed this link.
     if (dialler === null) return connection.close('removed', 'the link was closed');
     dialler.stop();
@@ -108,7 +108,7 @@ export class Link {
 
   /** Redials after a failed dial, following the backoff delay. */
   redial(): void {
-    if (this.connection === null) this.dialler?.start({ atOnce: false });
+    if (this.connection === null) this.dialler?.start({ immediately: false });
   }
 
   skipBackoff(): void {
@@ -116,10 +116,10 @@ export class Link {
   }
 
   /** Restarts dialing after an address change, because a pending dial still targets the old address. */
-  dialAfresh(): void {
+  restartDial(): void {
     if (this.connection !== null || this.dialler === null) return;
     this.dialler.stop();
-    this.dialler.start({ atOnce: true });
+    this.dialler.start({ immediately: true });
   }
 
   private drop(reason: DropReason): void {
@@ -127,8 +127,8 @@ export class Link {
     if (frames > 0) this.parts.onDropped(this, frames, reason);
   }
 
-  pulse(now: number): void {
-    this.connection?.pulse(now);
+  tick(now: number): void {
+    this.connection?.tick(now);
   }
 
   /** Closes the link permanently. */
@@ -142,13 +142,13 @@ export class Link {
     );
   }
 
-  private onDown(connection: Connection, ending: Ending): void {
+  private onDown(connection: Connection, closeReason: CloseReason): void {
     this.drop('down');
     if (this.connection === connection) {
       this.connection = null;
       this.largest = this.parts.limits.maxFrameBytes;
     }
-    this.parts.onDown(this, ending);
+    this.parts.onDown(this, closeReason);
     this.redial();
   }
 }

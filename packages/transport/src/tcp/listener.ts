@@ -8,10 +8,10 @@ import { inspect } from 'node:util';
 import type { Machine } from '../piped/machine.js';
 import { type Address, formatAddress } from './address.js';
 import { AdmissionControl, type AdmissionLimits, type Admitted } from './admission.js';
-import { encodeGreeting, type Hello } from './hello.js';
+import { encodeHandshake, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
-import { awaitGreeting, lingerThenDestroy } from './socket.js';
-import { type Shown, shownOn, type TlsPolicy } from './tls.js';
+import { awaitHandshake, lingerThenDestroy } from './socket.js';
+import { type PeerCertificate, peerCertificateOf, type TlsPolicy } from './tls.js';
 
 /** An incoming connection whose hello has arrived. The socket is paused, and the recipient owns it. */
 export interface Caller {
@@ -19,11 +19,11 @@ export interface Caller {
   readonly hello: Hello;
   readonly rest: Uint8Array | null;
   /** The client's certificate, or `null` without mutual TLS. */
-  readonly shown: Shown | null;
+  readonly certificate: PeerCertificate | null;
   /** `host:port`. */
   readonly address: string;
   /** Admits the connection, so that it no longer counts as pending. */
-  letIn(): void;
+  markEstablished(): void;
 }
 
 export interface ListenerParts {
@@ -35,15 +35,15 @@ export interface ListenerParts {
   onRejected(address: string, reason: Reason, detail: string): void;
 }
 
-const NO_ROOM = 'too many connections are open';
+const TOO_MANY_CONNECTIONS = 'too many connections are open';
 
 /** An incoming connection whose hello has not arrived yet. */
-interface Stranger {
+interface PendingConnection {
   readonly raw: Socket;
   readonly admitted: Admitted;
   readonly address: string;
   /** Stops waiting for the hello. */
-  forget: () => void;
+  cancel: () => void;
 }
 
 export class Listener {
@@ -52,12 +52,12 @@ export class Listener {
   private readonly server: Server;
   /** Performs the handshake on each socket that `server` accepts. */
   private readonly secure: TlsServer | null;
-  private readonly strangers = new Set<Stranger>();
+  private readonly pendingConnections = new Set<PendingConnection>();
   /**
    * Connections in a TLS handshake, keyed by socket addresses. The TLS server reports a different socket object with
    * the same addresses.
    */
-  private readonly shaking = new Map<string, Stranger>();
+  private readonly tlsHandshakes = new Map<string, PendingConnection>();
 
   constructor(parts: ListenerParts) {
     const { tls, admission, handshakeTimeoutMs } = parts;
@@ -114,9 +114,9 @@ export class Listener {
 
   /** Closes all connections whose hello has not arrived. */
   closePending(): void {
-    for (const stranger of this.strangers) {
-      stranger.forget();
-      stranger.raw.destroy();
+    for (const pending of this.pendingConnections) {
+      pending.cancel();
+      pending.raw.destroy();
     }
   }
 
@@ -128,86 +128,86 @@ export class Listener {
     raw.on('error', () => raw.destroy());
     const admitted = this.admission.enter(raw.remoteAddress ?? '', () => {
       // Do not report a connection that has already been rejected.
-      if (this.strangers.has(stranger))
+      if (this.pendingConnections.has(pending))
         this.parts.onRejected(address, 'too-many', 'too many pending handshakes; the oldest connection was closed');
-      stranger.forget();
+      pending.cancel();
       raw.destroy();
     });
     if (typeof admitted === 'string') {
-      this.parts.onRejected(address, admitted, NO_ROOM);
-      if (tls === null) raw.end(encodeGreeting({ kind: 'refusal', reason: admitted, detail: NO_ROOM }));
+      this.parts.onRejected(address, admitted, TOO_MANY_CONNECTIONS);
+      if (tls === null) raw.end(encodeHandshake({ kind: 'refusal', reason: admitted, detail: TOO_MANY_CONNECTIONS }));
       raw.destroySoon();
       return;
     }
-    const stranger: Stranger = { raw, admitted, address, forget: () => undefined };
-    this.strangers.add(stranger);
+    const pending: PendingConnection = { raw, admitted, address, cancel: () => undefined };
+    this.pendingConnections.add(pending);
     raw.once('close', () => {
-      this.strangers.delete(stranger);
-      this.shaking.delete(key);
+      this.pendingConnections.delete(pending);
+      this.tlsHandshakes.delete(key);
       this.admission.leave(admitted);
     });
-    if (this.secure === null) return this.hear(raw, stranger, null);
+    if (this.secure === null) return this.awaitHello(raw, pending, null);
     const cancel = machine.after(handshakeTimeoutMs, () => {
-      this.shaking.delete(key);
+      this.tlsHandshakes.delete(key);
       this.parts.onRejected(address, 'hello-timeout', `the TLS handshake took longer than ${handshakeTimeoutMs} ms`);
       raw.destroy();
     });
-    stranger.forget = () => {
+    pending.cancel = () => {
       cancel();
-      this.shaking.delete(key);
+      this.tlsHandshakes.delete(key);
     };
-    raw.once('close', () => stranger.forget());
-    this.shaking.set(key, stranger);
+    raw.once('close', () => pending.cancel());
+    this.tlsHandshakes.set(key, pending);
     this.secure.emit('connection', raw);
   }
 
   private onSecure(socket: TLSSocket): void {
-    const stranger = this.shaking.get(keyOf(socket));
-    if (stranger === undefined) {
+    const pending = this.tlsHandshakes.get(keyOf(socket));
+    if (pending === undefined) {
       socket.destroy();
       return;
     }
-    stranger.forget();
+    pending.cancel();
     socket.on('error', () => socket.destroy());
     const tls = this.parts.tls!;
     const requiresCa = tls.isMutual && tls.identify === undefined;
     // Verify the certificate after the TLS handshake, so that a rejection can include the reason.
-    if (requiresCa && !socket.authorized) this.refuse(socket, stranger, 'certificate', whyUntrusted(socket));
-    else this.hear(socket, stranger, tls.isMutual ? shownOn(socket, tls) : null);
+    if (requiresCa && !socket.authorized) this.refuse(socket, pending, 'certificate', untrustedReason(socket));
+    else this.awaitHello(socket, pending, tls.isMutual ? peerCertificateOf(socket, tls) : null);
   }
 
   private onHandshakeFailed(error: Error & { code?: string }, socket: TLSSocket): void {
-    const stranger = this.shaking.get(keyOf(socket));
+    const pending = this.tlsHandshakes.get(keyOf(socket));
     socket.destroy();
-    if (stranger === undefined) return; // Already rejected for another reason.
-    stranger.forget();
-    if (error.code !== 'ECONNRESET') this.parts.onRejected(stranger.address, 'not-dsys', error.message);
+    if (pending === undefined) return; // Already rejected for another reason.
+    pending.cancel();
+    if (error.code !== 'ECONNRESET') this.parts.onRejected(pending.address, 'not-dsys', error.message);
   }
 
-  private hear(socket: Socket, stranger: Stranger, shown: Shown | null): void {
+  private awaitHello(socket: Socket, pending: PendingConnection, certificate: PeerCertificate | null): void {
     const { machine, handshakeTimeoutMs } = this.parts;
-    const { address, admitted } = stranger;
-    stranger.forget = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
-      if ('greeting' in heard && heard.greeting.kind === 'hello') {
-        this.strangers.delete(stranger);
-        const { hello } = heard.greeting;
-        const letIn = (): void => this.admission.letIn(admitted);
-        this.parts.onCaller({ socket, hello, rest: heard.rest, shown, address, letIn });
-      } else if (!('fault' in heard))
-        this.refuse(socket, stranger, 'malformed-hello', 'the first message is not a hello');
+    const { address, admitted } = pending;
+    pending.cancel = awaitHandshake(socket, handshakeTimeoutMs, machine, (result) => {
+      if ('message' in result && result.message.kind === 'hello') {
+        this.pendingConnections.delete(pending);
+        const { hello } = result.message;
+        const markEstablished = (): void => this.admission.markEstablished(admitted);
+        this.parts.onCaller({ socket, hello, rest: result.rest, certificate, address, markEstablished });
+      } else if (!('fault' in result))
+        this.refuse(socket, pending, 'malformed-hello', 'the first message is not a hello');
       // A client that disconnects is not a rejection: peers cancel dials that they no longer need.
-      else if (heard.fault !== 'broken') this.refuse(socket, stranger, heard.fault, heard.detail);
+      else if (result.fault !== 'broken') this.refuse(socket, pending, result.fault, result.detail);
     });
   }
 
-  private refuse(socket: Socket, stranger: Stranger, reason: Reason, detail: string): void {
-    this.strangers.delete(stranger);
-    this.parts.onRejected(stranger.address, reason, detail);
-    lingerThenDestroy(socket, encodeGreeting({ kind: 'refusal', reason, detail }), this.parts.machine);
+  private refuse(socket: Socket, pending: PendingConnection, reason: Reason, detail: string): void {
+    this.pendingConnections.delete(pending);
+    this.parts.onRejected(pending.address, reason, detail);
+    lingerThenDestroy(socket, encodeHandshake({ kind: 'refusal', reason, detail }), this.parts.machine);
   }
 }
 
-function whyUntrusted(socket: TLSSocket): string {
+function untrustedReason(socket: TLSSocket): string {
   return socket.getPeerX509Certificate() === undefined
     ? 'the client presented no certificate'
     : String(socket.authorizationError);

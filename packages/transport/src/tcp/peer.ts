@@ -1,25 +1,25 @@
 import { Sessions } from '../duplicate-id.js';
-import type { Reach } from '../reach.js';
+import type { Reachability } from '../reachability.js';
 import type { Lane, NodeId } from '../transport.js';
 import type { Address } from './address.js';
 import type { Link } from './link.js';
-import { type Claim, type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
+import { type ConnectionIdentity, compareRuns, type PeerIdentity, type ProcessRun } from './tie-break.js';
 
 /** A remote node: its address, its two lanes, and the highest incarnation and boot count seen from it. */
 export class Peer {
   readonly id: NodeId;
   address: Address;
-  readonly reach: Reach;
+  readonly reachability: Reachability;
   readonly control: Link;
   readonly bulk: Link;
-  latest: Life | null = null;
+  latest: ProcessRun | null = null;
   /** The sessions seen with the latest incarnation and boot count. */
   private readonly sessions = new Sessions();
 
-  constructor(id: NodeId, address: Address, reach: Reach, link: (lane: Lane) => Link) {
+  constructor(id: NodeId, address: Address, reachability: Reachability, link: (lane: Lane) => Link) {
     this.id = id;
     this.address = address;
-    this.reach = reach;
+    this.reachability = reachability;
     this.control = link('control');
     this.bulk = link('bulk');
   }
@@ -37,30 +37,32 @@ export class Peer {
     return this.control.isUp && this.bulk.isUp;
   }
 
-  /** Returns the address of a connected process that has this peer's ID and is newer than `claim`, or `null`. */
-  laterThan(claim: Claim): string | null {
-    const later = this.links.find(({ standing }) => standing !== null && this.isBefore(claim, standing.claim));
-    return later?.standing?.address ?? null;
+  /** Returns the address of a connected process that has this peer's ID and is newer than `identity`, or `null`. */
+  laterThan(identity: PeerIdentity): string | null {
+    const later = this.links.find(
+      ({ established }) => established !== null && this.isBefore(identity, established.identity),
+    );
+    return later?.established?.address ?? null;
   }
 
   /** Decides whether a new connection may take over a lane. See `tie-break.ts`. */
-  judge(lane: Lane, candidate: ClaimOnConnection): 'take' | 'stale' | 'duplicate' | 'claimed-twice' {
-    const ruling = this.link(lane).judge(candidate, this.latest);
-    return ruling === 'take' && this.laterThan(candidate.claim) !== null ? 'claimed-twice' : ruling;
+  decide(lane: Lane, candidate: ConnectionIdentity): 'take' | 'stale' | 'duplicate' | 'claimed-twice' {
+    const decision = this.link(lane).decide(candidate, this.latest);
+    return decision === 'take' && this.laterThan(candidate.identity) !== null ? 'claimed-twice' : decision;
   }
 
   /** Records a process as the peer's newest, and closes the connections of older processes. */
-  meet(claim: Claim): void {
-    const { incarnation, boot, session } = claim;
-    if (this.latest === null || compareLives(claim, this.latest) > 0) this.sessions.clear();
+  recordProcess(identity: PeerIdentity): void {
+    const { incarnation, boot, session } = identity;
+    if (this.latest === null || compareRuns(identity, this.latest) > 0) this.sessions.clear();
     this.latest = { incarnation, boot };
-    this.sessions.letIn(session);
+    this.sessions.add(session);
     for (const link of this.links)
-      if (link.standing !== null && this.isBefore(link.standing.claim, claim)) link.supersede();
+      if (link.established !== null && this.isBefore(link.established.identity, identity)) link.supersede();
   }
 
-  private isBefore(a: Claim, b: Claim): boolean {
-    const lives = compareLives(a, b);
-    return lives !== 0 ? lives < 0 : this.sessions.isBefore(a.session, b.session);
+  private isBefore(a: PeerIdentity, b: PeerIdentity): boolean {
+    const order = compareRuns(a, b);
+    return order !== 0 ? order < 0 : this.sessions.isBefore(a.session, b.session);
   }
 }

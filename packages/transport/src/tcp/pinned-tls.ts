@@ -13,7 +13,7 @@ import { checkCredentials } from '../credentials.js';
 import { secureContextOf } from '../driver/certificates/secure-context.js';
 import { type Validity, validityOf } from '../driver/certificates/validity.js';
 import type { NodeId } from '../transport.js';
-import { clientOptionsOf, type Shown, serverOptionsOf, type TlsPolicy } from './tls.js';
+import { clientOptionsOf, type PeerCertificate, serverOptionsOf, type TlsPolicy } from './tls.js';
 
 /** Returns the ID to which an Ed25519 public key, in hexadecimal, is pinned. */
 export type Pins = (publicKey: string) => NodeId | undefined;
@@ -63,7 +63,7 @@ export class PinnedCertificate {
   }
 }
 
-function identify(certificate: X509Certificate, pins: Pins): Shown {
+function identify(certificate: X509Certificate, pins: Pins): PeerCertificate {
   const publicKey = publicKeyOf(certificate);
   const validity = validityOf(certificate);
   return {

@@ -1,33 +1,38 @@
 /** Socket helpers for receiving the handshake and for closing gracefully. */
 import type { Socket } from 'node:net';
 import type { Machine } from '../piped/machine.js';
-import { type Greeting, GreetingReader } from './hello.js';
+import { type HandshakeMessage, HandshakeReader } from './hello.js';
 import type { Reason } from './reason.js';
 
 /** Time allowed for sending the final message, in milliseconds. */
 const LINGER_MS = 250;
 
 /** The received handshake message, or the reason why none was received. */
-export type Heard =
-  | { readonly greeting: Greeting; readonly rest: Uint8Array | null }
+export type HandshakeResult =
+  | { readonly message: HandshakeMessage; readonly rest: Uint8Array | null }
   | { readonly fault: Reason; readonly detail: string };
 
 /**
  * Calls `done` once, with the handshake message, an error, or a timeout after `ms`. The socket is then paused and this
  * function's listeners are removed. The returned function cancels the wait.
  */
-export function awaitGreeting(socket: Socket, ms: number, machine: Machine, done: (heard: Heard) => void): () => void {
-  const reader = new GreetingReader();
+export function awaitHandshake(
+  socket: Socket,
+  ms: number,
+  machine: Machine,
+  done: (result: HandshakeResult) => void,
+): () => void {
+  const reader = new HandshakeReader();
   const stop = (): void => {
     cancel();
     socket.off('data', onData).off('error', onError).off('close', onClose);
     socket.pause();
   };
-  const finish = (heard: Heard): void => {
+  const finish = (result: HandshakeResult): void => {
     stop();
     // An `error` event without a listener would crash the process, so keep one until the next owner adds its own.
     if (!socket.destroyed) socket.on('error', ignore);
-    done(heard);
+    done(result);
   };
   const onData = (chunk: Uint8Array): void => {
     const step = reader.push(chunk);

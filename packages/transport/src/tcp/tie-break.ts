@@ -16,7 +16,7 @@
 import type { NodeId } from '../transport.js';
 
 /** The identity that the peer presented in the handshake. */
-export interface Claim {
+export interface PeerIdentity {
   readonly incarnation: number;
   readonly boot: number;
   readonly session: number;
@@ -24,41 +24,41 @@ export interface Claim {
 }
 
 /** The peer's identity as presented on one connection. */
-export interface ClaimOnConnection {
-  readonly claim: Claim;
+export interface ConnectionIdentity {
+  readonly identity: PeerIdentity;
   readonly dialledBy: NodeId;
 }
 
 /** Identifies one run of a node: its storage generation and boot count. */
-export type Life = Pick<Claim, 'incarnation' | 'boot'>;
+export type ProcessRun = Pick<PeerIdentity, 'incarnation' | 'boot'>;
 
 /** Returns a negative number if `a` is the older run. */
-export function compareLives(a: Life, b: Life): number {
+export function compareRuns(a: ProcessRun, b: ProcessRun): number {
   return a.incarnation !== b.incarnation ? a.incarnation - b.incarnation : a.boot - b.boot;
 }
 
 /** Inputs to the tie-break for a new connection. */
-export interface Dispute {
+export interface TieBreak {
   readonly self: NodeId;
   readonly peer: NodeId;
   /** The newest run of the peer that this node has seen. */
-  readonly latest: Life | null;
-  readonly current: ClaimOnConnection | null;
-  readonly candidate: ClaimOnConnection;
+  readonly latest: ProcessRun | null;
+  readonly current: ConnectionIdentity | null;
+  readonly candidate: ConnectionIdentity;
   /** Whether this node's hello to the peer is awaiting a response. */
-  readonly isIntroducing: boolean;
+  readonly isAwaitingWelcome: boolean;
 }
 
 /** Returns `take`, or the reason for refusing the candidate. */
-export function settleClaim(dispute: Dispute): 'take' | 'stale' | 'duplicate' {
-  const { self, peer, latest, current, candidate, isIntroducing } = dispute;
-  if (latest !== null && compareLives(candidate.claim, latest) < 0) return 'stale';
+export function breakTie(tieBreak: TieBreak): 'take' | 'stale' | 'duplicate' {
+  const { self, peer, latest, current, candidate, isAwaitingWelcome } = tieBreak;
+  if (latest !== null && compareRuns(candidate.identity, latest) < 0) return 'stale';
   if (current === null) {
-    const isSimultaneous = isIntroducing && candidate.dialledBy === peer;
+    const isSimultaneous = isAwaitingWelcome && candidate.dialledBy === peer;
     return isSimultaneous && self < peer ? 'duplicate' : 'take';
   }
-  const lives = compareLives(candidate.claim, current.claim);
-  if (lives !== 0) return lives > 0 ? 'take' : 'stale';
-  if (candidate.claim.session !== current.claim.session) return 'take';
-  return candidate.claim.serial > current.claim.serial ? 'take' : 'duplicate';
+  const order = compareRuns(candidate.identity, current.identity);
+  if (order !== 0) return order > 0 ? 'take' : 'stale';
+  if (candidate.identity.session !== current.identity.session) return 'take';
+  return candidate.identity.serial > current.identity.serial ? 'take' : 'duplicate';
 }

@@ -72,7 +72,7 @@ export interface TlsPolicy {
   serverOptions(): NodeTls;
   clientOptions(): ConnectionOptions;
   /** Identifies the other side without a CA. A certificate that it does not accept has no names. */
-  identify?(certificate: X509Certificate): Shown;
+  identify?(certificate: X509Certificate): PeerCertificate;
 }
 
 /** TLS with certificates. The credentials can be rotated while connections are open. */
@@ -158,7 +158,7 @@ function load(self: NodeId | null, given: Credentials): Loaded {
 }
 
 /** The parts of a certificate that are needed after its signature was verified. */
-export interface Shown {
+export interface PeerCertificate {
   readonly names: readonly string[];
   readonly validity: Validity | null;
 }
@@ -167,7 +167,7 @@ export interface Shown {
  * Reads the other side's certificate; without one, `names` is empty. Call it once for each socket, since Node returns
  * nothing the second time.
  */
-export function shownOn(socket: TLSSocket, tls: TlsPolicy): Shown {
+export function peerCertificateOf(socket: TLSSocket, tls: TlsPolicy): PeerCertificate {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return { names: [], validity: null };
   if (tls.identify !== undefined) return tls.identify(certificate);

@@ -1,4 +1,4 @@
-import { holds, inbox, numbered, sendWhenPossible, settle, shown, until } from './harness.js';
+import { describeFrame, holds, inbox, numbered, sendWhenPossible, settle, until } from './harness.js';
 import type { CaseDraft } from './suite.js';
 
 const LANES = ['control', 'bulk'] as const;
@@ -9,10 +9,10 @@ export const frameCases: readonly CaseDraft[] = [
     name: 'frames of any size arrive intact, with the ID of their sender',
     async run(harness) {
       const [a, b, c] = [await harness.open('a'), await harness.open('b'), await harness.open('c')];
-      const most = Math.min(a.maxFrameBytes, b.maxFrameBytes);
+      const maxBytes = Math.min(a.maxFrameBytes, b.maxFrameBytes);
       const sizes = [0, 1, 2, 3, 4, 126, 127, 128, 255, 256, 257, 1000, 16_384, 65_535, 65_536, 65_537, 200_000]
-        .filter((size) => size < most)
-        .concat(most);
+        .filter((size) => size < maxBytes)
+        .concat(maxBytes);
       const got = inbox(b);
       const gotByA = inbox(a);
       for (const lane of LANES)
@@ -22,7 +22,7 @@ export const frameCases: readonly CaseDraft[] = [
       await until(harness, () => got.length >= 2 * sizes.length, 'frames arrive');
       await until(harness, () => gotByA.length >= 2, 'frames arrive in the other direction');
       await settle(harness);
-      const expected = [...sizes, ...sizes].map((size) => `a ${shown(numbered(size, size))}`).sort();
+      const expected = [...sizes, ...sizes].map((size) => `a ${describeFrame(numbered(size, size))}`).sort();
       holds(
         [...got].sort().join() === expected.join(),
         'a frame arrives intact, with the ID of its sender',
@@ -56,7 +56,7 @@ export const frameCases: readonly CaseDraft[] = [
         const lane = n % 3 === 0 ? 'bulk' : 'control';
         const frame = numbered(n, Math.min(4 + ((n * 7919) % 700), a.maxFrameBytes));
         await sendWhenPossible(harness, a, 'b', frame, lane);
-        expected[lane].push(`a ${shown(frame)}`);
+        expected[lane].push(`a ${describeFrame(frame)}`);
         if (n % 500 === 0) await harness.pass();
       }
       const received = (): number => got.length;
@@ -117,7 +117,7 @@ export const frameCases: readonly CaseDraft[] = [
       }
       await until(harness, () => gotB.length >= 3 && gotC.length >= 3, 'a frame that goes to several peers arrives');
       holds(around.length === 1000 && frame.length === 300, 'the bytes of a frame are not detached');
-      holds(shown(frame) === '5/300', 'the bytes of a frame are not changed');
+      holds(describeFrame(frame) === '5/300', 'the bytes of a frame are not changed');
       holds(
         around.every((byte, i) => (i >= 100 && i < 400) || byte === 0xee),
         'the bytes around a frame are not changed',
@@ -141,11 +141,11 @@ export const frameCases: readonly CaseDraft[] = [
         if (n % 10 === 0) await harness.pass();
       }
       await until(harness, () => kept.length >= 300, 'frames queued for a reading peer arrive');
-      const changed = kept.findIndex((frame, n) => shown(frame) !== `${n}/${size(n)}`);
+      const changed = kept.findIndex((frame, n) => describeFrame(frame) !== `${n}/${size(n)}`);
       holds(
         changed < 0,
         'a frame that was received does not change',
-        `frame ${changed} is ${changed < 0 ? '' : shown(kept[changed]!)}`,
+        `frame ${changed} is ${changed < 0 ? '' : describeFrame(kept[changed]!)}`,
       );
     },
   },

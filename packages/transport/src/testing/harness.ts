@@ -44,10 +44,10 @@ export class ConformanceError extends BrandedError {
   readonly code = 'not-conformant';
 }
 
-/** Fails the test with the given guarantee unless `isSo` is true. */
-export function holds(isSo: boolean, promise: string, found = ''): asserts isSo {
-  if (!isSo)
-    throw new ConformanceError(`the transport violates the guarantee: ${promise}${found === '' ? '' : `; ${found}`}`);
+/** Fails the test with the given guarantee unless `condition` is true. */
+export function holds(condition: boolean, guarantee: string, found = ''): asserts condition {
+  if (!condition)
+    throw new ConformanceError(`the transport violates the guarantee: ${guarantee}${found === '' ? '' : `; ${found}`}`);
 }
 
 /** Number of steps to wait for an expected event, and for an event that must not occur. */
@@ -55,23 +55,23 @@ const TIMEOUT_STEPS = 2000;
 const SETTLE_STEPS = 20;
 
 /**
- * Waits until `isSo` returns true, or fails. The timeout restarts whenever `progress` changes, so a slow machine does
- * not fail the test.
+ * Waits until `condition` returns true, or fails. The timeout restarts whenever `progress` changes, so a slow machine
+ * does not fail the test.
  */
 export async function until(
   harness: TransportHarness,
-  isSo: () => boolean,
-  promise: string,
+  condition: () => boolean,
+  guarantee: string,
   progress: () => number = () => 0,
 ): Promise<void> {
   let before = progress();
-  for (let still = 0; still < TIMEOUT_STEPS && !isSo(); still++) {
+  for (let still = 0; still < TIMEOUT_STEPS && !condition(); still++) {
     await harness.pass();
     const now = progress();
     if (now !== before) still = 0;
     before = now;
   }
-  holds(isSo(), promise, `timed out after ${TIMEOUT_STEPS} steps`);
+  holds(condition(), guarantee, `timed out after ${TIMEOUT_STEPS} steps`);
 }
 
 /** Waits long enough for all in-flight frames to arrive. */
@@ -95,7 +95,7 @@ export function numbered(number: number, byteCount: number): Uint8Array {
 }
 
 /** Formats a `numbered` frame as `number/length`, with the offset of any corruption. */
-export function shown(frame: Uint8Array): string {
+export function describeFrame(frame: Uint8Array): string {
   const { length } = frame;
   if (length < 4) return `${frame.join(' ')}/${length}`;
   const number = frame[0]! | (frame[1]! << 8) | (frame[2]! << 16) | (frame[3]! << 24);
@@ -107,7 +107,7 @@ export function shown(frame: Uint8Array): string {
 /** Collects the frames that a node receives from now on, as `from number/length`. */
 export function inbox(transport: Transport): string[] {
   const got: string[] = [];
-  transport.receive((from, frame) => got.push(`${from} ${shown(frame)}`));
+  transport.receive((from, frame) => got.push(`${from} ${describeFrame(frame)}`));
   return got;
 }
 
@@ -139,17 +139,17 @@ export async function fill(
   lane?: 'control' | 'bulk',
 ): Promise<number> {
   const { bytes, frames } = harness.mostWaiting;
-  const most = Math.min(frames, Math.ceil(bytes / Math.max(1, frame.length))) + 1;
+  const maxFrames = Math.min(frames, Math.ceil(bytes / Math.max(1, frame.length))) + 1;
   let taken = 0;
   // The queue drains into kernel buffers at first. It counts as full once several steps free no capacity.
-  for (let calm = 0; calm < 5; calm++) {
+  for (let idleSteps = 0; idleSteps < 5; idleSteps++) {
     let result: SendResult = 'queued';
-    for (; taken <= most; taken++) {
+    for (; taken <= maxFrames; taken++) {
       result = transport.send(to, frame, lane);
       if (result !== 'queued') break;
-      calm = 0;
+      idleSteps = 0;
     }
-    holds(taken <= most, 'the queue for a stalled peer is bounded in bytes and in frames');
+    holds(taken <= maxFrames, 'the queue for a stalled peer is bounded in bytes and in frames');
     holds(result === 'full', 'send returns full when the queue is full', `send returned ${result}`);
     await harness.pass();
   }

@@ -34,7 +34,7 @@ export const identityCases: readonly CaseDraft[] = [
     async run(harness) {
       const a = await harness.open('a');
       const got = inbox(a);
-      const lives = [
+      const runs = [
         { incarnation: 1, boot: 5 },
         { incarnation: 1, boot: 4 },
         { incarnation: 2, boot: 1 },
@@ -42,25 +42,25 @@ export const identityCases: readonly CaseDraft[] = [
       ];
       const isLater = [true, false, true, false];
       const open = [];
-      for (const [i, life] of lives.entries()) {
-        const node = await harness.openLife!('b', life);
+      for (const [i, run] of runs.entries()) {
+        const node = await harness.openLife!('b', run);
         open.push(node);
         const mine = (): boolean => got.some((frame) => frame.startsWith(`b ${i}/`));
-        const speak = (): void => {
+        const sendFrames = (): void => {
           node.send('a', numbered(i, 20));
         };
         if (isLater[i])
           await until(
             harness,
             () => {
-              speak();
+              sendFrames();
               return mine();
             },
             'a newer process is admitted',
           );
         else {
           for (let n = 0; n < 20; n++) {
-            speak();
+            sendFrames();
             await harness.pass();
           }
           holds(!mine(), 'an older process is rejected');

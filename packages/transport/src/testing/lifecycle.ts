@@ -17,7 +17,7 @@ function sent(transport: Transport, to: string, frame: Uint8Array, lane?: Lane):
 }
 
 /** Conformance tests for receivers, unknown peers and closing. */
-export const lifeCases: readonly CaseDraft[] = [
+export const lifecycleCases: readonly CaseDraft[] = [
   {
     name: 'a second receiver is rejected, and the first keeps receiving',
     async run(harness) {

@@ -5,7 +5,7 @@ import { connectionCases } from './connections.js';
 import { frameCases } from './frames.js';
 import type { HarnessAbility, TransportHarness } from './harness.js';
 import { identityCases } from './identity.js';
-import { lifeCases } from './lifecycle.js';
+import { lifecycleCases } from './lifecycle.js';
 
 /** Optional guarantees that a transport can declare. */
 export interface TransportCapabilities {
@@ -88,7 +88,7 @@ export function transportCases(subject: TransportUnderTest): TransportCase[] {
         `${capability} is declared, but testing it requires these harness methods: ${missing.join(', ')}`,
       );
   }
-  const drafts = [...frameCases, ...lifeCases, ...boundCases, ...connectionCases, ...identityCases];
+  const drafts = [...frameCases, ...lifecycleCases, ...boundCases, ...connectionCases, ...identityCases];
   return drafts.map(({ name, of, run }) => ({
     name,
     skipped: of === undefined || capabilities[of] ? null : `${of} is not declared`,

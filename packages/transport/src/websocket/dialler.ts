@@ -1,7 +1,7 @@
 import { Backoff } from '../backoff.js';
 import type { Hub } from '../piped/hub.js';
 import type { Machine } from '../piped/machine.js';
-import { Reach } from '../reach.js';
+import { Reachability } from '../reachability.js';
 import type { NodeId } from '../transport.js';
 import { largestFrameOf, openSocket, type WebSocketLike } from './socket.js';
 
@@ -22,7 +22,7 @@ export class Dialler {
   url: string;
   private readonly hub: Hub;
   private readonly settings: DialSettings;
-  private readonly reach: Reach;
+  private readonly reachability: Reachability;
   private readonly backoff = new Backoff();
   private isBusy = false;
   private isStopped = false;
@@ -35,35 +35,35 @@ export class Dialler {
     this.peer = peer;
     this.url = url;
     const { machine, handshakeTimeoutMs } = settings;
-    this.reach = new Reach({ machine, stats: hub.stats, peer, graceMs: handshakeTimeoutMs });
+    this.reachability = new Reachability({ machine, stats: hub.stats, peer, graceMs: handshakeTimeoutMs });
   }
 
   /** Dials unless the peer is connected or being dialled. */
   begin(): void {
     if (this.isBusy || this.isStopped || this.hub.isUp(this.peer)) return;
     this.isBusy = true;
-    this.reach.seek();
+    this.reachability.startGracePeriod();
     void this.dial();
   }
 
   stop(): void {
     this.isStopped = true;
     this.cancel?.();
-    this.reach.rest();
+    this.reachability.clear();
   }
 
   /** Handles a completed handshake. */
   onUp(): void {
     this.backoff.connected(this.settings.machine.now());
     this.isBusy = false;
-    this.reach.rest();
+    this.reachability.clear();
   }
 
   /** Handles a disconnect or a failed dial. */
   onDown({ reason, detail }: { readonly reason: string; readonly detail: string }): void {
     if (this.isStopped) return;
-    this.reach.seek();
-    if (reason !== 'duplicate') this.reach.failed({ address: this.url, reason, detail });
+    this.reachability.startGracePeriod();
+    if (reason !== 'duplicate') this.reachability.failed({ address: this.url, reason, detail });
     this.isBusy = true;
     const { machine } = this.settings;
     this.cancel?.();
@@ -81,17 +81,17 @@ export class Dialler {
   private async dial(): Promise<void> {
     const { machine, WebSocket, handshakeTimeoutMs } = this.settings;
     let socket: WebSocketLike | null = null;
-    let isUnderWay = true;
+    let isInProgress = true;
     const giveUp = (detail: string): void => {
-      if (isUnderWay) this.onDown({ reason: 'broken', detail });
+      if (isInProgress) this.onDown({ reason: 'broken', detail });
     };
     // The timeout also covers fetching the token, which can be as slow as connecting.
     const cancelTimer = machine.after(handshakeTimeoutMs, () =>
       giveUp(`the connection attempt timed out after ${handshakeTimeoutMs} ms`),
     );
     this.cancel = () => {
-      if (!isUnderWay) return;
-      isUnderWay = false;
+      if (!isInProgress) return;
+      isInProgress = false;
       cancelTimer();
       if (socket?.terminate !== undefined) socket.terminate();
       else socket?.close();
@@ -99,20 +99,20 @@ export class Dialler {
     await null; // Lets the caller of `openWebSocket` add its listeners first.
     try {
       const token = await this.settings.token(this.peer);
-      if (!isUnderWay) return;
+      if (!isInProgress) return;
       const dialled = new WebSocket(this.url);
       socket = dialled;
       // Browsers give no reason for a failed connection; `ws` does.
       dialled.addEventListener('error', ({ message }) => {
         // Unlike a peer that is still starting, a certificate problem lasts, so it is reported without a grace period.
-        if (isUnderWay && /certificate/i.test(message))
+        if (isInProgress && /certificate/i.test(message))
           this.hub.stats.rejected({ peer: this.peer, address: this.url, reason: 'broken', detail: message });
         giveUp(message || 'the connection failed');
       });
       dialled.addEventListener('close', () => giveUp('the connection was closed'));
       dialled.addEventListener('open', () => {
-        if (!isUnderWay) return;
-        isUnderWay = false;
+        if (!isInProgress) return;
+        isInProgress = false;
         cancelTimer();
         const options = {
           isDialled: true,
@@ -125,7 +125,7 @@ export class Dialler {
         this.hub.connect(options, (link) => openSocket(dialled, link, machine.after));
       });
     } catch (error) {
-      if (!isUnderWay) return;
+      if (!isInProgress) return;
       // Fetching the token failed, or the URL is invalid. Report it and retry, because either may change.
       const failure = { reason: 'broken', detail: String(error) };
       this.hub.stats.rejected({ peer: this.peer, address: this.url, ...failure });

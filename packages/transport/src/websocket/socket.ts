@@ -39,8 +39,8 @@ const LARGEST_INFLATED_BYTES = (4 << 20) - 64;
  */
 export function largestFrameOf({ extensions = '', terminate }: WebSocketLike): number {
   const { process } = globalThis as { process?: { versions?: { undici?: string } } };
-  const isNodes = terminate === undefined && process?.versions?.undici !== undefined;
-  return isNodes && extensions.includes('permessage-deflate') ? LARGEST_INFLATED_BYTES : Infinity;
+  const isNodeBuiltIn = terminate === undefined && process?.versions?.undici !== undefined;
+  return isNodeBuiltIn && extensions.includes('permessage-deflate') ? LARGEST_INFLATED_BYTES : Infinity;
 }
 
 /** How long a socket may take to close, in milliseconds. After that it is terminated. */

@@ -86,14 +86,14 @@ function* listProblems({ trusted, listByCa, lists }: Trust): Iterable<Problem> {
   for (const authority of trusted) {
     const list = listByCa.get(authority);
     const name = nameOf(authority);
-    const isNamesake = ({ subject, publicKey }: Certificate): boolean =>
+    const hasSameSubject = ({ subject, publicKey }: Certificate): boolean =>
       subject === authority.subject && !publicKey.equals(authority.publicKey);
     if (list === undefined)
       yield problem(
         'tls.crl',
         `has no list from ${name} in tls.ca, so all certificates of that CA are rejected. Add its revocation list, even if it is empty`,
       );
-    else if (!list.hasAuthorityKeyId && trusted.some(isNamesake))
+    else if (!list.hasAuthorityKeyId && trusted.some(hasSameSubject))
       yield problem(
         'tls.crl',
         `is ambiguous, because two CAs have the name ${name}. Give the lists an authorityKeyIdentifier, or the new CA another name`,

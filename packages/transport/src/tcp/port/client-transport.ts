@@ -10,7 +10,7 @@ import type { NodeId } from '../../transport.js';
 import type { WebSocketLike } from '../../websocket/socket.js';
 import { openWebSocket, type WebSocketOptions, type WebSocketTransport } from '../../websocket/transport.js';
 import { parseAddress } from '../address.js';
-import { shownOn, type TlsPolicy } from '../tls.js';
+import { peerCertificateOf, type TlsPolicy } from '../tls.js';
 import { ACCEPTED, prefaceOf, readExactly, readFrames, SOCKET_OPTIONS, writeFrame } from './framing.js';
 import type { PortOptions } from './port.js';
 
@@ -83,7 +83,8 @@ class MessageSocket implements WebSocketLike {
       const socket = connectTls({ socket: raw, ...tls.clientOptions() });
       this.socket = this.watched(socket);
       void readExactly(socket, 1).then(([reply]) => {
-        if (!shownOn(socket, tls).names.includes(id)) this.fail('its certificate has expired, or lacks the pinned key');
+        if (!peerCertificateOf(socket, tls).names.includes(id))
+          this.fail('its certificate has expired, or lacks the pinned key');
         else if (reply !== ACCEPTED) this.fail("it rejected this client's certificate as unlisted or expired");
         else this.open();
       });

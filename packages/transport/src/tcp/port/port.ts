@@ -16,7 +16,7 @@ import { keyOf } from '../listener.js';
 import { SecretTls } from '../secret-tls.js';
 import { settingsOf, type TcpOptions } from '../settings.js';
 import type { TcpTransport } from '../tcp-transport.js';
-import { type Credentials, shownOn, type TlsPolicy } from '../tls.js';
+import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.js';
 import {
   ACCEPTED,
   HANDSHAKE_TIMEOUT_MS,
@@ -124,7 +124,7 @@ export class Port {
     const timer = setTimeout(() => raw.destroy(), HANDSHAKE_TIMEOUT_MS);
     const admit = (): void => {
       clearTimeout(timer);
-      this.admission.letIn(admitted);
+      this.admission.markEstablished(admitted);
     };
     const release = (): void => {
       clearTimeout(timer);
@@ -161,8 +161,9 @@ export class Port {
       const isNode = (requestTls.secretOf(socket) ?? Number.POSITIVE_INFINITY) < security.secrets.length;
       this.serve(socket, { isClient: !isNode, names: null });
     } else if (this.requestTls?.identify !== undefined)
-      this.servePinned(socket, shownOn(socket, this.requestTls).names);
-    else if (socket.authorized) this.serve(socket, { isClient: false, names: shownOn(socket, requestTls!).names });
+      this.servePinned(socket, peerCertificateOf(socket, this.requestTls).names);
+    else if (socket.authorized)
+      this.serve(socket, { isClient: false, names: peerCertificateOf(socket, requestTls!).names });
     else socket.resume().end(REJECTED);
   }
 

@@ -5,7 +5,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '../../transport.js';
 import { parseAddress } from '../address.js';
-import { type Credentials, shownOn, type TlsPolicy } from '../tls.js';
+import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.js';
 import {
   ACCEPTED,
   HANDSHAKE_TIMEOUT_MS,
@@ -105,7 +105,7 @@ class Connection {
       void readExactly(this.socket, 1).then(([reply]) => {
         if (reply !== ACCEPTED)
           return this.end('unauthorized', `it rejected the credentials, or uses another kind${this.runtimeHint}`);
-        if (tls?.usesCertificates && !shownOn(this.socket as TLSSocket, tls).names.includes(id))
+        if (tls?.usesCertificates && !peerCertificateOf(this.socket as TLSSocket, tls).names.includes(id))
           return this.end('unreachable', `the certificate at ${address} does not name ${id}`);
         this.open();
       });

@@ -10,7 +10,7 @@ export interface Failure {
   readonly detail: string;
 }
 
-export interface ReachParts {
+export interface ReachabilityParts {
   readonly machine: Machine;
   readonly stats: TransportStats;
   readonly peer: NodeId;
@@ -19,42 +19,42 @@ export interface ReachParts {
 }
 
 /** Raises the `unreachable` warning when a peer has been disconnected for `graceMs`. */
-export class Reach {
-  private readonly parts: ReachParts;
+export class Reachability {
+  private readonly parts: ReachabilityParts;
   private state: 'found' | 'grace' | 'due' = 'found';
   private latest: Failure | null = null;
   private cancel: () => void = () => undefined;
 
-  constructor(parts: ReachParts) {
+  constructor(parts: ReachabilityParts) {
     this.parts = parts;
   }
 
   /** Starts the grace period, unless it has already started. */
-  seek(): void {
+  startGracePeriod(): void {
     if (this.state !== 'found') return;
     this.state = 'grace';
     this.latest = null;
     const { machine, graceMs } = this.parts;
     this.cancel = machine.after(graceMs, () => {
       this.state = 'due';
-      if (this.latest !== null) this.tell(this.latest);
+      if (this.latest !== null) this.warn(this.latest);
     });
   }
 
   /** Records a failed connection attempt. */
   failed(failure: Failure): void {
     this.latest = failure;
-    if (this.state === 'due') this.tell(failure);
+    if (this.state === 'due') this.warn(failure);
   }
 
   /** Clears the warning. Called when the peer is connected or removed. */
-  rest(): void {
+  clear(): void {
     this.cancel();
     this.state = 'found';
     this.parts.stats.clearWarning('unreachable', this.parts.peer);
   }
 
-  private tell({ address, reason, detail }: Failure): void {
+  private warn({ address, reason, detail }: Failure): void {
     const { stats, peer } = this.parts;
     const where = address === '' ? '' : ` at ${address}`;
     stats.warning({
