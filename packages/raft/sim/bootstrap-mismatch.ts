@@ -28,7 +28,7 @@ interface Reign {
 }
 
 /** Invariant: two nodes that follow the same leader never return `readable` with different states. */
-export const followersAreAlike: Monitor<RaftTypes, readonly Reign[]> = {
+export const followersMatch: Monitor<RaftTypes, readonly Reign[]> = {
   name: 'followers of the same leader have the same data',
   init: [],
   sometimes: Object.values(COVERAGE),
@@ -77,25 +77,25 @@ function checkEachConverged(world: World<RaftTypes, Op>): string | null {
   return null;
 }
 
-/** `told` has each node's initial member list. Logs are kept long enough to compare them. */
+/** `initialMembers` has each node's initial member list. Logs are kept long enough to compare them. */
 export function mismatchedBootstrap(
   name: string,
-  told: Readonly<Record<string, readonly string[]>>,
+  initialMembers: Readonly<Record<string, readonly string[]>>,
   options: Partial<RaftOptions> = {},
 ): System<RaftTypes, Op> {
-  const ids = Object.keys(told);
+  const ids = Object.keys(initialMembers);
   const system = raftSystem({
     name,
     nodes: ids.length,
     options: { snapshotAfterBytes: 3_000, keepBytes: 1_500, ...options },
-    monitors: [votesAreDurable, followersAreAlike],
+    monitors: [votesAreDurable, followersMatch],
   });
   return {
     ...system,
     options: (id, start) => ({
       ...system.options(id, start),
       bootstrap: {
-        voters: told[id]!.map((each) => ({ id: each, incarnation: 1, address: '' })),
+        voters: initialMembers[id]!.map((each) => ({ id: each, incarnation: 1, address: '' })),
         outgoing: null,
         learners: [],
       },

@@ -19,7 +19,7 @@ interface End {
 }
 
 interface Known extends End {
-  readonly inDoubt: boolean;
+  readonly isRecovering: boolean;
   readonly boot: number;
   readonly term: number;
   /** The highest index that it knew to be committed and had on its disk. */
@@ -37,7 +37,7 @@ type Nodes = Readonly<Record<string, Known>>;
 const UNKNOWN: Known = {
   lastIndex: 0,
   lastTerm: 0,
-  inDoubt: false,
+  isRecovering: false,
   boot: 0,
   term: 0,
   hadIndex: 0,
@@ -59,39 +59,39 @@ export const recoveryIsSafe: Monitor<RaftTypes, Nodes> = {
     const { node, input, outputs } = event;
     const s = stateOf(event.core);
     const before = nodes[node] ?? UNKNOWN;
-    const inDoubt = s.doubt !== null;
+    const isRecovering = s.doubt !== null;
     let { ends, leftIndex, namedIn } = before;
     if (input === null) {
       ends = Object.fromEntries(
         Object.entries(nodes).map(([id, { lastIndex, lastTerm }]) => [id, { lastIndex, lastTerm }]),
       );
-      if (before.inDoubt && !inDoubt) report.broken(`${node} lost its recovery state in a crash.`);
-      if (inDoubt) report.sometimes(before.inDoubt ? COVERAGE.crashed : COVERAGE.damaged);
-      if (inDoubt && s.term < before.term) report.sometimes(COVERAGE.voteLost);
-      if (inDoubt && !before.inDoubt) leftIndex = s.doubt!.keptIndex;
+      if (before.isRecovering && !isRecovering) report.broken(`${node} lost its recovery state in a crash.`);
+      if (isRecovering) report.sometimes(before.isRecovering ? COVERAGE.crashed : COVERAGE.damaged);
+      if (isRecovering && s.term < before.term) report.sometimes(COVERAGE.voteLost);
+      if (isRecovering && !before.isRecovering) leftIndex = s.doubt!.keptIndex;
     }
-    if (inDoubt && s.role !== 'follower') report.broken(`${node} is recovering, but is a ${s.role}.`);
+    if (isRecovering && s.role !== 'follower') report.broken(`${node} is recovering, but is a ${s.role}.`);
     for (const output of outputs) {
       if (output.type === 'event' && output.event.type === 'damage') {
         if (output.event.what === 'repairing') namedIn = s.term;
         seeRepair(node, s, output.event, { ...before, ends, leftIndex, namedIn }, report);
       }
-      if (!inDoubt) continue;
+      if (!isRecovering) continue;
       if (output.type === 'install' && input !== null) report.sometimes(COVERAGE.bySnapshot);
-      if (output.type === 'send') checkClaim(node, output.message, report);
+      if (output.type === 'send') checkRecoveringMessage(node, output.message, report);
     }
     if (input?.type === 'receive') checkTrust(nodes, node, s, input.from, report);
     const { term, boot } = s;
     const { lastIndex, lastTerm } = s.log;
     const hadIndex = Math.max(before.hadIndex, Math.min(s.commitIndex, s.durable.lastIndex));
-    const known: Known = { lastIndex, lastTerm, inDoubt, boot, term, hadIndex, leftIndex, ends, namedIn };
+    const known: Known = { lastIndex, lastTerm, isRecovering, boot, term, hadIndex, leftIndex, ends, namedIn };
     const isNew = (Object.keys(known) as (keyof Known)[]).some((key) => known[key] !== before[key]);
     return isNew ? { ...nodes, [node]: known } : nodes;
   },
   fingerprint: () => '',
 };
 
-function checkClaim(node: string, message: RaftMessage, report: Report): void {
+function checkRecoveringMessage(node: string, message: RaftMessage, report: Report): void {
   const claims =
     message.type === 'requestVote' ||
     message.type === 'preVote' ||
@@ -128,6 +128,6 @@ function seeRepair(
 /** Checks that a leader does not treat a recovering node as repaired. */
 function checkTrust(nodes: Nodes, node: string, { role, progress }: RaftState, from: string, report: Report): void {
   const other = nodes[from];
-  if (role === 'leader' && other?.inDoubt === true && progress.get(from)?.soundBoot === other.boot)
+  if (role === 'leader' && other?.isRecovering === true && progress.get(from)?.soundBoot === other.boot)
     report.broken(`${node} treats ${from} as repaired, but it is still recovering.`);
 }

@@ -138,13 +138,13 @@ export const quorumCoverage: Monitor<RaftTypes, null> = {
       if (output.type === 'event' && output.event.type === 'role' && output.event.reason === 'no quorum')
         report.sometimes(NO_MAJORITY);
       else if (input?.type === 'timeout' && output.type === 'send' && output.message.type === 'appendEntries')
-        checkHeard(stateOf(event.core), report);
+        checkReceived(stateOf(event.core), report);
     }
     return null;
   },
 };
 
-function checkHeard(
+function checkReceived(
   { id: self, configuration, progress, settings, heartbeatAt }: Readonly<RaftState>,
   report: Report,
 ): void {

@@ -72,16 +72,16 @@ export const leasesAreKept: Monitor<RaftTypes, readonly Follower[]> = {
     const isAlone = s.configuration.voters.length === 1 && s.configuration.outgoing === null;
     if (isNew && isSoon && !isAlone && votedFor !== before.heardFrom && votedFor !== leader && !isHandedOver(s, input))
       report.broken(`${node} votes for ${votedFor} at ${now}, but had contact with a leader at ${before.heardAt}.`);
-    const heard = hasHeard(s, input) ? { heardAt: now, heardFrom: leader } : before;
-    if (heard.heardAt === before.heardAt && votedFor === before.votedFor && term === before.term) return followers;
-    const { heardAt, heardFrom } = heard;
+    const contact = isLeaderContact(s, input) ? { heardAt: now, heardFrom: leader } : before;
+    if (contact.heardAt === before.heardAt && votedFor === before.votedFor && term === before.term) return followers;
+    const { heardAt, heardFrom } = contact;
     return withNode(followers, { node, heardAt, heardFrom, term, votedFor });
   },
   fingerprint: () => '',
 };
 
 /** Returns whether the input is AppendEntries or InstallSnapshot from the current leader. */
-const hasHeard = ({ leader }: Readonly<RaftState>, input: Input<RaftTypes> | null): boolean =>
+const isLeaderContact = ({ leader }: Readonly<RaftState>, input: Input<RaftTypes> | null): boolean =>
   input?.type === 'receive' &&
   input.from === leader &&
   (input.message.type === 'appendEntries' || input.message.type === 'installSnapshot');

@@ -30,7 +30,7 @@ interface Unrest {
   readonly transfers?: number;
   readonly pool?: readonly string[];
   /** The minimum number of voters in a target. The maximum is four. */
-  readonly leastVoters?: number;
+  readonly minVoters?: number;
   readonly of?: Workload<RaftTypes, Op>;
 }
 
@@ -39,7 +39,7 @@ export const membersWorkload = ({
   changes = 6,
   transfers = 2,
   pool = POOL,
-  leastVoters = 2,
+  minVoters = 2,
   of = workload,
 }: Unrest = {}): Workload<RaftTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
@@ -47,7 +47,7 @@ export const membersWorkload = ({
     if (op.f === 'add') return op; // The second of a pair must follow its first.
     const kind = isPeaceful ? 100 : below(random, 100);
     if (kind < transfers) return { f: 'transfer', to: pool[below(random, pool.length)]! };
-    return kind < transfers + changes ? drawTarget(random, pool, leastVoters) : op;
+    return kind < transfers + changes ? drawTarget(random, pool, minVoters) : op;
   },
   describe(op) {
     if (op.f === 'change') return { f: 'change', value: `${op.voters.join()};${op.learners.join()}` };
@@ -68,13 +68,13 @@ export const membersWorkload = ({
 });
 
 /** Returns a random target of up to four voters, sometimes with a learner. */
-function drawTarget(random: Random, pool: readonly string[], leastVoters: number): MembersOp {
+function drawTarget(random: Random, pool: readonly string[], minVoters: number): MembersOp {
   const drawn = pool.slice();
   for (let i = drawn.length - 1; i > 0; i--) {
     const j = below(random, i + 1);
     [drawn[i], drawn[j]] = [drawn[j]!, drawn[i]!];
   }
-  const count = leastVoters + below(random, 5 - leastVoters);
+  const count = minVoters + below(random, 5 - minVoters);
   return {
     f: 'change',
     voters: drawn.slice(0, count).sort(),

@@ -105,7 +105,7 @@ export const systems = systemTable(DEFAULTS, {
     // Two voters cannot tolerate a lost disk. Snapshots are frequent and fast, and can reach a node that already has
     // its next disk.
     system: membersSystem({
-      workload: membersWorkload({ changes: 12, leastVoters: 3 }),
+      workload: membersWorkload({ changes: 12, minVoters: 3 }),
       options: { snapshotAfterBytes: 300, chunkBytes: 4_000 },
       more: [newDisksAreNamed],
     }),
@@ -133,7 +133,7 @@ export const systems = systemTable(DEFAULTS, {
     // A change lists each member with its current incarnation.
     system: membersSystem({
       nodes: INITIAL_MEMBERS,
-      workload: membersWorkload({ changes: 30, transfers: 0, pool: INITIAL_MEMBERS, leastVoters: 3, of: readers }),
+      workload: membersWorkload({ changes: 30, transfers: 0, pool: INITIAL_MEMBERS, minVoters: 3, of: readers }),
       options: { electionTimeoutMs: { min: 100, max: 200 }, heartbeatMs: 30 },
       more: [newDisksAreNamed, questionsAreTheirOwn],
     }),

@@ -17,7 +17,7 @@ export const questionsAreTheirOwn: Monitor<RaftTypes, null> = {
     if (event.type !== 'stepped' || event.input?.type !== 'receive') return null;
     const { from, message } = event.input;
     const s = stateOf(event.core);
-    if (message.type === 'readIndex') checkHeard(s, from, message, event.outputs, report);
+    if (message.type === 'readIndex') checkReceived(s, from, message, event.outputs, report);
     if (message.type !== 'readIndexResult') return null;
     const isOwn = message.asker === s.identity.incarnation && message.boot === s.boot;
     if (!isOwn && event.outputs.some((output) => output.type === 'answer' && output.answer.outcome === 'readable'))
@@ -27,7 +27,7 @@ export const questionsAreTheirOwn: Monitor<RaftTypes, null> = {
 };
 
 /** Checks that a leader either responds to a request or keeps it for the next round. */
-function checkHeard(
+function checkReceived(
   { id, role, term, configuration, reads }: Readonly<RaftState>,
   from: string,
   message: ReadIndex,

@@ -5,7 +5,7 @@ import { mismatchedBootstrap } from './bootstrap-mismatch.js';
 import { RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { judge } from './workload.js';
 
-const TOLD = runOf([
+const MISMATCHED = runOf([
   {
     crash: { everyUs: ms(300, 3_000), forUs: ms(1, 300) },
     partition: { everyUs: ms(300, 2_000), forUs: ms(100, 900) },
@@ -174,7 +174,7 @@ export const systems = systemTable(DEFAULTS, {
       n2: ['n1', 'n2', 'n3'],
       n3: ['n1', 'n2', 'n3'],
     }),
-    options: TOLD,
+    options: MISMATCHED,
     judge: undefined,
   },
 
@@ -187,7 +187,7 @@ export const systems = systemTable(DEFAULTS, {
       n4: ['n3', 'n4', 'n5'],
       n5: ['n1', 'n4', 'n5'],
     }),
-    options: TOLD,
+    options: MISMATCHED,
     judge: undefined,
   },
 });

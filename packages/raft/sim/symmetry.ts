@@ -16,17 +16,17 @@ import { stateOf } from './variants.js';
 
 /** Returns a fingerprint that is the same under any renaming of the nodes. */
 export function symmetricFingerprint<Op>(world: World<RaftTypes, Op>): string {
-  const looks = new Map<NodeId, string>();
-  for (const node of world.nodes.values()) looks.set(node.id, signatureOf(world, node));
-  const ids = [...looks.keys()].sort((a, b) =>
-    looks.get(a)! < looks.get(b)! ? -1 : looks.get(a)! > looks.get(b)! ? 1 : 0,
+  const signatures = new Map<NodeId, string>();
+  for (const node of world.nodes.values()) signatures.set(node.id, signatureOf(world, node));
+  const ids = [...signatures.keys()].sort((a, b) =>
+    signatures.get(a)! < signatures.get(b)! ? -1 : signatures.get(a)! > signatures.get(b)! ? 1 : 0,
   );
-  let least: string | null = null;
-  for (const order of ordersOf(ids, (id) => looks.get(id)!)) {
+  let smallest: string | null = null;
+  for (const order of ordersOf(ids, (id) => signatures.get(id)!)) {
     const text = world.fingerprint(renaming(order));
-    if (least === null || text < least) least = text;
+    if (smallest === null || text < smallest) smallest = text;
   }
-  return least!;
+  return smallest!;
 }
 
 /** Returns a node's signature, which contains no names. */
@@ -44,11 +44,11 @@ function signatureOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, dis
 }
 
 /** Returns all orders that permute only nodes with equal signatures. */
-function ordersOf(ids: readonly NodeId[], looks: (id: NodeId) => string): NodeId[][] {
+function ordersOf(ids: readonly NodeId[], signatures: (id: NodeId) => string): NodeId[][] {
   let orders: NodeId[][] = [[]];
   for (let from = 0; from < ids.length; ) {
     let to = from + 1;
-    while (to < ids.length && looks(ids[to]!) === looks(ids[from]!)) to++;
+    while (to < ids.length && signatures(ids[to]!) === signatures(ids[from]!)) to++;
     const group = ids.slice(from, to);
     const ways = group.length === 1 ? [group] : permutations(group);
     orders = orders.flatMap((before) => ways.map((way) => [...before, ...way]));

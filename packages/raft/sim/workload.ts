@@ -68,8 +68,8 @@ function resultOf(op: Op, result: Uint8Array): ReturnType<Workload<RaftTypes, Op
     case 'cas':
       return { type: 'ok', value: result[0] === 1 ? [op.from, op.to] : false };
     case 'add': {
-      const said = decodeResult(result);
-      return said.outcome === 'applied' ? { type: 'ok', value: said.result.join() } : { type: 'fail' };
+      const decoded = decodeResult(result);
+      return decoded.outcome === 'applied' ? { type: 'ok', value: decoded.result.join() } : { type: 'fail' };
     }
     default:
       return { type: 'ok', value: op.f === 'write' ? op.value : null };

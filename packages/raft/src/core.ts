@@ -42,7 +42,7 @@ import { onLeaderDown } from './election/leader-down.js';
 import { stateWith } from './election/leader-state.js';
 import { followTransfer, transfer } from './election/leadership-transfer.js';
 import { fingerprintState } from './fingerprint.js';
-import { isOfOtherCluster } from './membership/cluster-uid.js';
+import { isFromOtherCluster } from './membership/cluster-uid.js';
 import { cancelChange, changeMembers, settleMembership } from './membership/membership-change.js';
 import { memberOf } from './membership/quorum.js';
 import type {
@@ -57,7 +57,7 @@ import type {
 import { onAppendEntries } from './replication/append-entries.js';
 import { answerUnknown, applyBacklogOf, applyCommitted, learnCommit } from './replication/commit.js';
 import { recordSizeLimit } from './replication/entry-size-limit.js';
-import { onInDoubt } from './replication/follower-repair.js';
+import { onRecoveringResult } from './replication/follower-repair.js';
 import { markRepaired, type Progress } from './replication/progress.js';
 import {
   answerReady,
@@ -85,7 +85,7 @@ import { onInstallSnapshot, onSnapshotWritten } from './snapshots/install-snapsh
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots/snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
 import { sendAfterPersist } from './storage/after-persist.js';
-import { maybeFinishRepair, onDoubtResult } from './storage/corruption-recovery.js';
+import { maybeFinishRepair, onRepairPoint } from './storage/corruption-recovery.js';
 import { onPersisted, onRefused, persistChanges, retryRefused } from './storage/durability.js';
 import type { RaftTypes } from './types.js';
 import { recordVersion, settleVersion } from './upgrades/upgrading.js';
@@ -117,7 +117,7 @@ export class RaftCore implements CoreOf<RaftTypes> {
   step(input: Input<RaftTypes>, now: number): Output<RaftTypes>[] {
     const { s } = this;
     const out: Outputs = [];
-    take(s, input, now, out);
+    handleInput(s, input, now, out);
     if (s.role === 'leader') {
       if (s.isSettling) settleMembership(s, now, out);
       if (s.reads.length > 0) serveReads(s, now, out);
@@ -171,7 +171,7 @@ export class RaftCore implements CoreOf<RaftTypes> {
   }
 }
 
-function take(s: RaftState, input: Input<RaftTypes>, now: number, out: Outputs): void {
+function handleInput(s: RaftState, input: Input<RaftTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return receive(s, input.from, input.message, now, out);
@@ -237,8 +237,8 @@ function onTimeout(s: RaftState, now: number, out: Outputs): void {
  * that would disrupt a live leader.
  */
 function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, out: Outputs): void {
-  if (isOfFormerDisk(s, from, message) || isOfOutsider(s, from, message)) return;
-  if (isLeaders(message) && isOfOtherCluster(s, from, message, now, out)) return;
+  if (isFromFormerDisk(s, from, message) || isFromNonMember(s, from, message)) return;
+  if (isLeaderMessage(message) && isFromOtherCluster(s, from, message, now, out)) return;
   const { term } = message;
   if (message.type === 'preVote') return onPreVote(s, from, message, now, out);
   if (message.type === 'preVoteResult' && message.granted) return onPreVoteResult(s, from, message, out);
@@ -250,7 +250,7 @@ function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, 
   if (term > s.term) {
     // If the sender is the leader of the later term, change term and leader together, so that waiting callers get a
     // leader hint.
-    const leader = isLeaders(message) && message.type !== 'timeoutNow' ? from : null;
+    const leader = isLeaderMessage(message) && message.type !== 'timeoutNow' ? from : null;
     becomeFollower(s, term, leader, leader === null ? 'higher term' : 'heard a leader', now, out);
   }
   switch (message.type) {
@@ -277,14 +277,14 @@ function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, 
     case 'timeoutNow':
       return onTimeoutNow(s, from, message, now, out);
     case 'doubtResult':
-      return onDoubtResult(s, from, message, out);
+      return onRepairPoint(s, from, message, out);
     default:
       unreachable(message);
   }
 }
 
 /** Returns whether only a leader sends this type of message. These messages carry a round number. */
-const isLeaders = (message: RaftMessage): message is AppendEntries | InstallSnapshot | TimeoutNow =>
+const isLeaderMessage = (message: RaftMessage): message is AppendEntries | InstallSnapshot | TimeoutNow =>
   message.type === 'appendEntries' || message.type === 'installSnapshot' || message.type === 'timeoutNow';
 
 /**
@@ -292,9 +292,9 @@ const isLeaders = (message: RaftMessage): message is AppendEntries | InstallSnap
  * configuration cannot rule out a leader that was elected after its last entry: a restored cluster starts again at
  * incarnation 1, and its new members first receive the old cluster's configurations.
  */
-function isOfFormerDisk(s: RaftState, from: NodeId, message: RaftMessage): boolean {
+function isFromFormerDisk(s: RaftState, from: NodeId, message: RaftMessage): boolean {
   const { term, incarnation } = message;
-  if (isLeaders(message) && term > s.log.lastTerm) return false;
+  if (isLeaderMessage(message) && term > s.log.lastTerm) return false;
   const member = memberOf(s.configuration, from);
   return member !== null && incarnation < member.incarnation;
 }
@@ -303,7 +303,7 @@ function isOfFormerDisk(s: RaftState, from: NodeId, message: RaftMessage): boole
  * Returns whether a non-member sent the leader a response or read request with a later term. Such a message must not
  * depose the leader, or a removed node could disrupt the cluster.
  */
-function isOfOutsider(s: RaftState, from: NodeId, { type, term }: RaftMessage): boolean {
+function isFromNonMember(s: RaftState, from: NodeId, { type, term }: RaftMessage): boolean {
   if (s.role !== 'leader' || term <= s.term || memberOf(s.configuration, from) !== null) return false;
   return type !== 'appendEntries' && type !== 'installSnapshot' && type !== 'requestVote' && type !== 'preVote';
 }
@@ -347,9 +347,9 @@ function onResult(
 ): void {
   const progress = s.progress.get(from);
   if (progress === undefined || progress.incarnation !== message.incarnation) return;
-  if (message.type === 'inDoubt') return onInDoubt(s, from, progress, message, now, out);
+  if (message.type === 'inDoubt') return onRecoveringResult(s, from, progress, message, now, out);
   if (message.type === 'appendEntriesResult' && recordSizeLimit(progress, message)) return;
-  if (message.type === 'appendEntriesResult' && isOfBeforeDamage(progress, message)) return;
+  if (message.type === 'appendEntriesResult' && predatesCorruption(progress, message)) return;
   if (message.type === 'appendEntriesResult') recordVersion(progress, message);
   onPeerResponse(s, progress, message.round, now);
   if (message.type === 'appendEntriesResult') onAppendResult(s, from, progress, message.result, now, out);
@@ -360,7 +360,7 @@ function onResult(
  * Returns whether a recovering member sent this response before its log was corrupted. A response from the boot that
  * found the corruption, or from a later boot, shows that the member is repaired.
  */
-function isOfBeforeDamage(progress: Progress, { boot }: AppendEntriesResult): boolean {
+function predatesCorruption(progress: Progress, { boot }: AppendEntriesResult): boolean {
   if (progress.doubt === null) return false;
   if (boot < progress.doubt.boot) return true;
   markRepaired(progress, boot);

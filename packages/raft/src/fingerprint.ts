@@ -32,11 +32,11 @@ import { decodeConfiguration } from './codec/configuration.js';
 import type { Leading } from './election/leader-state.js';
 import type { Configuration } from './membership/configuration.js';
 import type { RaftMessage } from './message.js';
-import { isPaceMoot } from './replication/catch-up-throttle.js';
+import { isTooShortToThrottle } from './replication/catch-up-throttle.js';
 import type { LogEntry } from './replication/entry.js';
 import type { Progress } from './replication/progress.js';
 import type { RaftState } from './state.js';
-import { type ReadsRecords, replay, THIS_RELEASE } from './storage/replay.js';
+import { type RecordDecoder, replay, THIS_RELEASE } from './storage/replay.js';
 
 /** Gives the rules for nested fields access to the whole state. */
 interface StateContext extends Context {
@@ -90,7 +90,7 @@ const LEADING: Rules<Leading> = {
   progress: unordered(entry(node, progress)),
   pace({ since, commitIndex, bytes }, at) {
     const s = stateIn(at);
-    return isPaceMoot(s) ? '' : `${past(since, at, s.settings.heartbeatMs)},${commitIndex},${bytes}`;
+    return isTooShortToThrottle(s) ? '' : `${past(since, at, s.settings.heartbeatMs)},${commitIndex},${bytes}`;
   },
   clock: omit,
   stuckSince: omit, // Only the health check reads it.
@@ -105,7 +105,7 @@ const leadingWithLease = structural<Leading>(
 );
 
 const isFollowing = ({ role }: RaftState): boolean => role !== 'leader';
-const isAsking = (s: RaftState): boolean => isFollowing(s) && s.asked.length > 0;
+const hasReadRequests = (s: RaftState): boolean => isFollowing(s) && s.asked.length > 0;
 const isRandom = ({ settings }: RaftState): boolean =>
   settings.electionTimeoutMs.min !== settings.electionTimeoutMs.max;
 
@@ -147,8 +147,8 @@ const state = structural<RaftState>(
     heardRound: onlyIf(isFollowing, value),
     answeredRound: onlyIf(isFollowing, value),
     readNumber: onlyIf(isFollowing, value),
-    askedNumber: onlyIf(isAsking, value),
-    askedAt: onlyIf(isAsking, time),
+    askedNumber: onlyIf(hasReadRequests, value),
+    askedAt: onlyIf(hasReadRequests, time),
   },
   value,
 );
@@ -166,7 +166,7 @@ export const fingerprintMessage = (sent: RaftMessage, rename?: Rename): string =
 export function fingerprintRecords(
   records: readonly StoredRecord[],
   rename?: Rename,
-  codec: ReadsRecords = THIS_RELEASE,
+  codec: RecordDecoder = THIS_RELEASE,
 ): string {
   // Replay in corruption-tolerant mode, because the disk may be corrupted. An intact disk gives the same result.
   return stored(replay(records, true, codec), context(rename));

@@ -24,7 +24,7 @@ export function acknowledge(s: RaftState, out: Outputs): void {
   const matchIndex = matchIndexHere(s);
   s.toldIndex = matchIndex;
   s.answeredRound = s.heardRound;
-  if (s.doubt !== null) return sendInDoubt(s, { matched: true, matchIndex }, out);
+  if (s.doubt !== null) return sendRecoveringResult(s, { matched: true, matchIndex }, out);
   send(out, s.leader!, {
     type: 'appendEntriesResult',
     term: s.term,
@@ -40,7 +40,7 @@ export function acknowledge(s: RaftState, out: Outputs): void {
  * Sends the response of a recovering node. It reports where the logs match or differ, but acknowledges neither entries
  * nor a round.
  */
-export function sendInDoubt(s: RaftState, result: InDoubt['result'], out: Outputs): void {
+export function sendRecoveringResult(s: RaftState, result: InDoubt['result'], out: Outputs): void {
   assert(s.doubt !== null && s.leader !== null, 'only a recovering node with a leader sends inDoubt');
   const { term, boot } = s;
   send(out, s.leader, { type: 'inDoubt', term, incarnation: s.identity.incarnation, boot, result });
@@ -50,7 +50,7 @@ export function sendInDoubt(s: RaftState, result: InDoubt['result'], out: Output
  * Returns whether a response belongs to a request from this boot. The incarnation must match too, because the boot
  * count restarts on a new disk.
  */
-export const isToThisBoot = (s: RaftState, { asker, boot }: ReadIndexResult | DoubtResult): boolean =>
+export const isForThisBoot = (s: RaftState, { asker, boot }: ReadIndexResult | DoubtResult): boolean =>
   asker === s.identity.incarnation && boot === s.boot;
 
 /** The last index that a follower may acknowledge. */

@@ -11,20 +11,20 @@ import type { RaftTypes } from '../types.js';
 export function watchAddresses(driver: Driver<RaftTypes>, log: Log | undefined): void {
   if (log === undefined) return;
   let known: string | null = null;
-  const look = ({ voters, learners }: Configuration): void => {
-    const trouble = checkAddresses([...voters, ...learners]);
-    const isNews = trouble !== null && trouble !== known;
-    known = trouble;
-    if (isNews)
+  const check = ({ voters, learners }: Configuration): void => {
+    const problem = checkAddresses([...voters, ...learners]);
+    const isNew = problem !== null && problem !== known;
+    known = problem;
+    if (isNew)
       log('warn', 'some members cannot be reached from other machines', {
         node: driver.id,
         protocol: 'raft',
-        trouble,
+        trouble: problem,
       });
   };
   driver.on('event', (event) => {
-    if (event.type === 'configuration' && event.what !== 'committed') look(event.configuration);
+    if (event.type === 'configuration' && event.what !== 'committed') check(event.configuration);
   });
   // Deferred, so that an exception from the logger cannot fail the node's start.
-  queueMicrotask(() => look((driver.core as RaftCore).state.configuration));
+  queueMicrotask(() => check((driver.core as RaftCore).state.configuration));
 }

@@ -85,8 +85,8 @@ const OVERHEAD_BYTES = 100;
 
 /** Returns the largest entry that this node's storage and transport accept, or null if they report no limit. */
 export function entryBytesOf({ storage, transport }: RestartOptions): number | null {
-  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
-  return Number.isSafeInteger(most) && most > 0 ? most : null;
+  const maxBytes = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
+  return Number.isSafeInteger(maxBytes) && maxBytes > 0 ? maxBytes : null;
 }
 
 const NODE_OPTION_NAMES: OptionNames<BootstrapOptions> = {

@@ -16,7 +16,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 import { CODEC } from '../codec/versioned-codec.js';
 import type { RaftCore } from '../core.js';
-import { hasRoom } from '../election/leader.js';
+import { hasCapacity } from '../election/leader.js';
 import { leaseFreeTermOf } from '../election/leader-down.js';
 import type { Target } from '../membership/membership-plan.js';
 import type { RaftOptions } from '../options.js';
@@ -210,7 +210,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
           fields: ({ id, clusterNumber, own }) => ({ id, clusterUid: clusterNumber, ownClusterUid: own }),
         },
       },
-      hasRoom: () => hasRoom(this.core.state),
+      hasRoom: () => hasCapacity(this.core.state),
     });
     watchAddresses(driver, log);
     this.snapshots = storage.snapshots;

@@ -125,7 +125,7 @@ export function onPreVote(s: RaftState, from: NodeId, message: PreVote, now: num
 export function onPreVoteResult(s: RaftState, from: NodeId, message: PreVoteResult, out: Outputs): void {
   // Ignore responses that belong to an earlier pre-vote or arrive after the election has started.
   if (!message.granted || s.role !== 'preCandidate' || message.term !== s.term + 1) return;
-  if (!isOfMember(s, from, message.incarnation) || s.votes.includes(from)) return;
+  if (!isFromMember(s, from, message.incarnation) || s.votes.includes(from)) return;
   s.votes.push(from);
   if (hasQuorum(s.configuration, (id) => s.votes.includes(id))) becomeCandidate(s, 'a quorum would vote', out);
 }
@@ -164,7 +164,7 @@ export function backOffIfLate(s: RaftState, { granted, term }: Vote): void {
 
 /** Counts a granted vote. */
 export function onVote(s: RaftState, from: NodeId, message: Vote, now: number, out: Outputs): void {
-  if (!message.granted || s.role !== 'candidate' || !isOfMember(s, from, message.incarnation)) return;
+  if (!message.granted || s.role !== 'candidate' || !isFromMember(s, from, message.incarnation)) return;
   countVote(s, from, now, out);
 }
 
@@ -174,5 +174,5 @@ function countVote(s: RaftState, from: NodeId, now: number, out: Outputs): void 
   if (hasQuorum(s.configuration, (id) => s.votes.includes(id))) becomeLeader(s, 'elected', now, out);
 }
 
-const isOfMember = (s: RaftState, from: NodeId, incarnation: number): boolean =>
+const isFromMember = (s: RaftState, from: NodeId, incarnation: number): boolean =>
   memberOf(s.configuration, from)?.incarnation === incarnation;

@@ -9,12 +9,12 @@ import type { EntryKind } from '../replication/entry.js';
 import { withinSizeLimits } from '../replication/entry-size-limit.js';
 import { ENTRY_OVERHEAD_BYTES } from '../replication/log.js';
 import {
-  beginRound,
   fitProgress,
   hasQuorumContact,
   nextHeartbeatAt,
   replicate,
   sendHeartbeats,
+  startRound,
 } from '../replication/replication.js';
 import { emitRole } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
@@ -47,7 +47,7 @@ export function becomeLeader(s: RaftState, reason: string, now: number, out: Out
   leading.round = roundBefore(s.version.clusterNumber);
   leading.quorumRound = leading.round;
   adoptReads(s);
-  beginRound(s, now);
+  startRound(s, now);
   replicate(s, now, out); // The first entry is the first heartbeat.
 }
 
@@ -72,13 +72,13 @@ export function assignUid(s: RaftState, now: number, out: Outputs): void {
   const { drawnNumber } = s.settings;
   if (s.version.clusterNumber !== 0 || drawnNumber === null) return;
   if (s.commitIndex < s.termStartIndex || s.transfer !== null || s.isFull) return;
-  const said = Array.from(s.progress.values(), ({ clusterNumber }) => clusterNumber);
-  const known = said.find((number) => number !== null && number !== 0);
+  const reportedUids = Array.from(s.progress.values(), ({ clusterNumber }) => clusterNumber);
+  const known = reportedUids.find((number) => number !== null && number !== 0);
   if (known != null) adoptUid(s, known);
-  else if (said.includes(null)) return;
+  else if (reportedUids.includes(null)) return;
   else appendUid(s, drawnNumber, now, out);
   s.leading!.round = roundBefore(s.version.clusterNumber);
-  beginRound(s, now);
+  startRound(s, now);
   replicate(s, now, out);
 }
 
@@ -124,12 +124,12 @@ function refusalOf(s: RaftState, bytes: Uint8Array, commandBytes: number): RaftA
   if (s.transfer !== null) return { outcome: 'transferring', to: s.transfer.to };
   if (s.isFull) return { outcome: 'busy' };
   const uncommitted = s.log.bytesBetween(s.commitIndex, s.log.lastIndex);
-  const isTooMuch = uncommitted > 0 && uncommitted + bytes.length + ENTRY_OVERHEAD_BYTES > uncommittedBytes;
-  return isTooMuch ? { outcome: 'busy' } : null;
+  const exceedsLimit = uncommitted > 0 && uncommitted + bytes.length + ENTRY_OVERHEAD_BYTES > uncommittedBytes;
+  return exceedsLimit ? { outcome: 'busy' } : null;
 }
 
 /** Returns whether at least half of `uncommittedBytes` is free. */
-export function hasRoom({ role, isFull, log, commitIndex, settings }: RaftState): boolean {
+export function hasCapacity({ role, isFull, log, commitIndex, settings }: RaftState): boolean {
   return (
     role !== 'leader' || (!isFull && log.bytesBetween(commitIndex, log.lastIndex) * 2 <= settings.uncommittedBytes)
   );

@@ -41,12 +41,12 @@ export function transfer(s: RaftState, ref: Ref, to: NodeId, now: number, out: O
  */
 export function transferAfterRemoval(s: RaftState, now: number, out: Outputs): void {
   let best: NodeId | null = null;
-  let most = -1;
+  let highestMatch = -1;
   for (const { id } of s.configuration.voters) {
     const progress = s.progress.get(id);
-    if (progress === undefined || progress.doubt !== null || progress.matchIndex <= most) continue;
+    if (progress === undefined || progress.doubt !== null || progress.matchIndex <= highestMatch) continue;
     best = id;
-    most = progress.matchIndex;
+    highestMatch = progress.matchIndex;
   }
   if (best !== null) begin(s, null, best, now, out);
 }

@@ -131,43 +131,43 @@ export class EtcdTrace {
   /** Returns the events of one step. */
   step({ id, input, outputs, before, after }: EtcdStep): EtcdEvent[] {
     const events: EtcdEvent[] = [];
-    const tell = (name: string, view: EtcdView, msg?: EtcdMessage): void => {
+    const emit = (name: string, view: EtcdView, msg?: EtcdMessage): void => {
       events.push(this.#event(name, id, view, msg));
     };
     if (input === null) {
       this.#ownMatch.delete(id);
-      tell('InitState', after);
+      emit('InitState', after);
       return events;
     }
     const received = input.type === 'receive' ? messageOf(input.message, input.from, id) : null;
-    if (received !== null) tell(`Receive${RPC[received.type]}`, before, received);
+    if (received !== null) emit(`Receive${RPC[received.type]}`, before, received);
 
-    const stoodBack = after.role === 'StateFollower' && before.role !== 'StateFollower';
+    const steppedDown = after.role === 'StateFollower' && before.role !== 'StateFollower';
     // In the model, the node first enters the new term without a vote, and grants the vote as part of receiving the
     // request.
-    if (after.role === 'StateFollower' && (after.term > before.term || stoodBack))
-      tell('BecomeFollower', {
+    if (after.role === 'StateFollower' && (after.term > before.term || steppedDown))
+      emit('BecomeFollower', {
         ...before,
         role: after.role,
         term: after.term,
         votedFor: after.term > before.term ? null : before.votedFor,
       });
-    const stood = after.role !== 'StateFollower' && (before.role === 'StateFollower' || after.term > before.term);
-    if (stood) tell('BecomeCandidate', { ...before, role: 'StateCandidate', term: after.term, votedFor: id });
+    const campaigned = after.role !== 'StateFollower' && (before.role === 'StateFollower' || after.term > before.term);
+    if (campaigned) emit('BecomeCandidate', { ...before, role: 'StateCandidate', term: after.term, votedFor: id });
 
-    const own = requestOf(outputs) ? this.#ownVote(id, outputs, after, tell) : false;
-    if (after.role === 'StateLeader') this.#lead(id, before, after, stood, own, tell);
+    const own = requestOf(outputs) ? this.#ownVote(id, outputs, after, emit) : false;
+    if (after.role === 'StateLeader') this.#lead(id, before, after, campaigned, own, emit);
     let sent = false;
     for (const output of outputs) {
       if (output.type !== 'send' || output.message.type === 'requestVote') continue;
       for (const to of typeof output.to === 'string' ? [output.to] : output.to) {
         const message = messageOf(output.message, id, to);
         if (message === null) continue;
-        tell(`Send${RPC[message.type]}`, after, message);
+        emit(`Send${RPC[message.type]}`, after, message);
         sent = true;
       }
     }
-    if (sent || (input.type === 'persisted' && after.isDurable)) tell('Ready', after);
+    if (sent || (input.type === 'persisted' && after.isDurable)) emit('Ready', after);
     return events;
   }
 
@@ -182,45 +182,45 @@ export class EtcdTrace {
   }
 
   /** A candidate requests votes once its own vote is durable. In the model, it also sends that vote to itself. */
-  #ownVote(id: NodeId, outputs: readonly Output<RaftTypes>[], after: EtcdView, tell: Tell): boolean {
+  #ownVote(id: NodeId, outputs: readonly Output<RaftTypes>[], after: EtcdView, emit: Emit): boolean {
     const view: EtcdView = { ...after, role: 'StateCandidate' };
     const vote = bare('MsgVoteResp', after.term, id, id);
-    tell('SendRequestVoteResponse', view, vote);
+    emit('SendRequestVoteResponse', view, vote);
     for (const output of outputs)
       if (output.type === 'send' && output.message.type === 'requestVote')
         for (const to of typeof output.to === 'string' ? [output.to] : output.to)
-          tell('SendRequestVoteRequest', view, messageOf(output.message, id, to)!);
-    tell('Ready', view);
-    tell('ReceiveRequestVoteResponse', view, vote);
+          emit('SendRequestVoteRequest', view, messageOf(output.message, id, to)!);
+    emit('Ready', view);
+    emit('ReceiveRequestVoteResponse', view, vote);
     return true;
   }
 
-  #lead(id: NodeId, before: EtcdView, after: EtcdView, stood: boolean, saidOwn: boolean, tell: Tell): void {
+  #lead(id: NodeId, before: EtcdView, after: EtcdView, campaigned: boolean, emittedOwnVote: boolean, emit: Emit): void {
     const isNew = before.role !== 'StateLeader' || after.term > before.term;
     if (isNew) {
       const view: EtcdView = { ...after, lastIndex: before.lastIndex, commitIndex: before.commitIndex };
       // A single voter sends no vote requests.
-      if (!saidOwn && (stood || after.configuration.voters.length === 1)) {
+      if (!emittedOwnVote && (campaigned || after.configuration.voters.length === 1)) {
         const candidate: EtcdView = { ...view, role: 'StateCandidate' };
         const vote = bare('MsgVoteResp', after.term, id, id);
-        tell('SendRequestVoteResponse', candidate, vote);
-        tell('Ready', candidate);
-        tell('ReceiveRequestVoteResponse', candidate, vote);
+        emit('SendRequestVoteResponse', candidate, vote);
+        emit('Ready', candidate);
+        emit('ReceiveRequestVoteResponse', candidate, vote);
       }
-      tell('BecomeLeader', view);
+      emit('BecomeLeader', view);
       this.#ownMatch.set(id, before.lastIndex);
     }
     for (let index = before.lastIndex; index < after.lastIndex; index++)
-      tell('Replicate', { ...after, lastIndex: index, commitIndex: before.commitIndex });
+      emit('Replicate', { ...after, lastIndex: index, commitIndex: before.commitIndex });
     if (after.isDurable && (this.#ownMatch.get(id) ?? 0) < after.lastIndex) {
       this.#ownMatch.set(id, after.lastIndex);
       const view: EtcdView = { ...after, commitIndex: before.commitIndex };
       const match: EtcdMessage = { ...bare('MsgAppResp', after.term, id, id), index: after.lastIndex };
-      tell('SendAppendEntriesResponse', view, match);
-      tell('Ready', view);
-      tell('ReceiveAppendEntriesResponse', view, match);
+      emit('SendAppendEntriesResponse', view, match);
+      emit('Ready', view);
+      emit('ReceiveAppendEntriesResponse', view, match);
     }
-    if (after.commitIndex > before.commitIndex) tell('Commit', after);
+    if (after.commitIndex > before.commitIndex) emit('Commit', after);
   }
 
   #event(name: string, nid: NodeId, view: EtcdView, msg?: EtcdMessage): EtcdEvent {
@@ -239,7 +239,7 @@ export class EtcdTrace {
   }
 }
 
-type Tell = (name: string, view: EtcdView, msg?: EtcdMessage) => void;
+type Emit = (name: string, view: EtcdView, msg?: EtcdMessage) => void;
 
 const RPC = {
   MsgApp: 'AppendEntriesRequest',

@@ -46,9 +46,9 @@ export function advertisedAddress(address: string): string {
 export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[]): string | null {
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
   const own = members.filter(({ address }) => isLocalAddress(address));
-  const far = members.find(({ address }) => address !== '' && !isLocalAddress(address));
-  if (own.length === 0 || far === undefined) return null;
+  const remote = members.find(({ address }) => address !== '' && !isLocalAddress(address));
+  if (own.length === 0 || remote === undefined) return null;
   const { id } = own[0]!;
   const names = own.map((member) => `${member.id} (${member.address})`).join(', ');
-  return `Only the local machine can reach ${names}, but ${far.id} (${far.address}) may be on another machine. Use an address that all machines can reach: dsys raft add ${id}=HOST:PORT`;
+  return `Only the local machine can reach ${names}, but ${remote.id} (${remote.address}) may be on another machine. Use an address that all machines can reach: dsys raft add ${id}=HOST:PORT`;
 }

@@ -18,7 +18,7 @@ import type { Outputs, RaftState } from '../state.js';
 /** The highest UID. UIDs start at 1, and 0 means none. */
 export const MAX_CLUSTER_UID: number = 2 ** 20 - 1;
 /** Rounds from this value on encode a UID. A leader without a UID would need centuries to reach it. */
-const NUMBERED = 2 ** 52;
+const FIRST_UID_ROUND = 2 ** 52;
 /** Number of rounds available to a leader in one term. */
 const ROUNDS = 2 ** 32;
 /** Maximum jump of the log time, in ms, when an existing log gets a UID. Client sessions age by this much. */
@@ -31,17 +31,19 @@ const MAX_TIME_JUMP_MS = 2 ** 16;
 export const uidFromTime = (timeMs: number): number => 1 + ((timeMs - 1) % MAX_CLUSTER_UID);
 
 /** Returns how far the leader advances the log time so that its next entry encodes a random UID. */
-export const timeJumpOf = (drawn: number, isNew: boolean): number => (isNew ? drawn : 1 + (drawn % MAX_TIME_JUMP_MS));
+export const timeJumpOf = (random: number, isNew: boolean): number =>
+  isNew ? random : 1 + (random % MAX_TIME_JUMP_MS);
 
 /** Returns the round number that precedes a leader's first round. */
 export const roundBefore = (clusterNumber: number): number =>
-  clusterNumber === 0 ? 0 : NUMBERED + clusterNumber * ROUNDS;
+  clusterNumber === 0 ? 0 : FIRST_UID_ROUND + clusterNumber * ROUNDS;
 
 /** Returns the UID that a round number encodes, or 0 if it has none. */
-export const uidInRound = (round: number): number => (round < NUMBERED ? 0 : Math.floor((round - NUMBERED) / ROUNDS));
+export const uidInRound = (round: number): number =>
+  round < FIRST_UID_ROUND ? 0 : Math.floor((round - FIRST_UID_ROUND) / ROUNDS);
 
 /** Returns whether a leader has almost run out of round numbers. A new term resets them. */
-export const isOutOfRounds = (round: number): boolean => round >= NUMBERED && round % ROUNDS > ROUNDS - 2 ** 24;
+export const isOutOfRounds = (round: number): boolean => round >= FIRST_UID_ROUND && round % ROUNDS > ROUNDS - 2 ** 24;
 
 /** Returns the suffix that stores the UID in a snapshot name. */
 export const uidSuffix = (clusterNumber: number): string => (clusterNumber === 0 ? '' : `-c${clusterNumber}`);
@@ -67,7 +69,7 @@ export function settleUid(s: RaftState): void {
  * Returns whether a leader's message comes from another cluster. If so, the node ignores all of it, including its term.
  * A node without a settled UID follows any leader, but within one term only the first leader that contacts it.
  */
-export function isOfOtherCluster(
+export function isFromOtherCluster(
   s: RaftState,
   from: NodeId,
   message: AppendEntries | InstallSnapshot | TimeoutNow,
@@ -79,7 +81,7 @@ export function isOfOtherCluster(
   const isSettled = s.settledNumber !== 0;
   const isOther =
     number === 0
-      ? isSettled && message.type === 'appendEntries' && deniesCommitted(s, message)
+      ? isSettled && message.type === 'appendEntries' && contradictsCommitted(s, message)
       : isSettled || (message.term === s.term && hasLeaderWithOtherUid(s, number));
   if (isOther) refuseLeader(s, from, number, now, out);
   return isOther;
@@ -87,15 +89,15 @@ export function isOfOtherCluster(
 
 /** Returns whether this term already has a leader with a different UID: this node, or the leader that it follows. */
 function hasLeaderWithOtherUid({ role, version, heardRound }: RaftState, number: number): boolean {
-  const heard = role === 'leader' ? version.clusterNumber : uidInRound(heardRound);
-  return heard !== 0 && heard !== number;
+  const leaderUid = role === 'leader' ? version.clusterNumber : uidInRound(heardRound);
+  return leaderUid !== 0 && leaderUid !== number;
 }
 
 /**
  * Detects a foreign leader that sends no UID, as in the first release. A leader whose log conflicts with an entry that
  * is committed here cannot belong to this cluster (Raft §5.4.3).
  */
-function deniesCommitted({ log, commitIndex, term }: RaftState, message: AppendEntries): boolean {
+function contradictsCommitted({ log, commitIndex, term }: RaftState, message: AppendEntries): boolean {
   const { prevLogIndex, prevLogTerm, entries } = message;
   if (message.term < term) return false; // The sender may have been deposed.
   const isOther = (index: number, of: number): boolean =>

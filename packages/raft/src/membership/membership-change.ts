@@ -153,13 +153,13 @@ function advance(s: RaftState, before: CatchUp, now: number, out: Outputs): Catc
   const hasMoved = progress.matchIndex > before.matchIndex || offset > before.offset;
   const moved = hasMoved ? { ...before, matchIndex: progress.matchIndex, offset, movedAt: now } : before;
   if (progress.matchIndex < moved.endIndex || progress.doubt !== null)
-    return now - moved.movedAt < STALLED_TIMEOUTS * max ? moved : told({ ...moved, stage: 'failed' }, out);
-  if (now - moved.since < min) return told({ ...moved, stage: 'done' }, out);
-  if (moved.round === MAX_ROUNDS) return told({ ...moved, stage: 'failed' }, out);
-  return told({ ...moved, round: moved.round + 1, endIndex: s.log.lastIndex, since: now }, out);
+    return now - moved.movedAt < STALLED_TIMEOUTS * max ? moved : emitCatchUp({ ...moved, stage: 'failed' }, out);
+  if (now - moved.since < min) return emitCatchUp({ ...moved, stage: 'done' }, out);
+  if (moved.round === MAX_ROUNDS) return emitCatchUp({ ...moved, stage: 'failed' }, out);
+  return emitCatchUp({ ...moved, round: moved.round + 1, endIndex: s.log.lastIndex, since: now }, out);
 }
 
-function told(catchUp: CatchUp, out: Outputs): CatchUp {
+function emitCatchUp(catchUp: CatchUp, out: Outputs): CatchUp {
   const { id, stage, round, endIndex } = catchUp;
   out.push({ type: 'event', event: { type: 'catchUp', id, stage, round, endIndex } });
   return catchUp;

@@ -92,7 +92,7 @@ export function possibleMembers(s: RaftState): Member[] {
   return [...members.values()].sort(byId);
 }
 
-const isYetToJoin = ({ identity, role, configurations }: RaftState): boolean =>
+const isWaitingToJoin = ({ identity, role, configurations }: RaftState): boolean =>
   role !== 'leader' &&
   !configurations.some(
     ({ configuration }) => memberOf(configuration, identity.id)?.incarnation === identity.incarnation,
@@ -108,7 +108,7 @@ const byId = (a: { readonly id: NodeId }, b: { readonly id: NodeId }): number =>
  * old members that may not include its leader. So does a node that has lost its whole log.
  */
 export function updatePeers(s: RaftState, out: Outputs): void {
-  if (s.configuration.voters.length === 0 || isYetToJoin(s)) return;
+  if (s.configuration.voters.length === 0 || isWaitingToJoin(s)) return;
   const peers = new Map<NodeId, string>();
   for (const [id, { leaving }] of s.progress) if (leaving !== null) peers.set(id, leaving.address);
   for (const { id, address } of possibleMembers(s)) if (id !== s.id) peers.set(id, address);

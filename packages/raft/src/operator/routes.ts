@@ -66,17 +66,17 @@ export function operatorHandler(node: RaftNode, options: AdminOptions = {}): (re
 
 /** Rejects an object that has none of the required methods. A test double may implement only some of them. */
 function routesOf(node: RaftNode): Routes {
-  const answering = [node?.status, node?.health, node?.backup, node?.changeMembers, node?.transferLeadership];
-  if (!answering.some((method) => typeof method === 'function')) throw wrongType('node', 'a RaftNode', node);
+  const methods = [node?.status, node?.health, node?.backup, node?.changeMembers, node?.transferLeadership];
+  if (!methods.some((method) => typeof method === 'function')) throw wrongType('node', 'a RaftNode', node);
   return logRoutes(node, {
     status: () => operatorStatus(node),
     targetOf: ({ voters, learners }) => ({ voters, learners }) as Target,
-    isSameMembers: (from, members) => shown(from) === shown(members),
+    isSameMembers: (from, members) => canonical(from) === canonical(members),
   });
 }
 
 /** Serializes a configuration canonically, regardless of field order and of whether `outgoing: null` is present. */
-const shown = (members: unknown): string =>
+const canonical = (members: unknown): string =>
   JSON.stringify({ outgoing: null, ...(members as object) }, [
     'voters',
     'outgoing',

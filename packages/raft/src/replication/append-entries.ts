@@ -10,7 +10,7 @@ import { onLeaderContact } from '../election/follower.js';
 import { foreignUidIndex, isFirstUnproven, isOtherFirst, relearnUid } from '../membership/cluster-uid.js';
 import { appendEntry } from '../membership/membership.js';
 import type { AppendEntries } from '../message.js';
-import { acknowledge, matchIndexHere, send, sendInDoubt } from '../send.js';
+import { acknowledge, matchIndexHere, send, sendRecoveringResult } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
 import { truncateLog } from '../storage/durability.js';
 import { isTooNew } from '../upgrades/version.js';
@@ -27,7 +27,7 @@ export function onAppendEntries(s: RaftState, from: NodeId, message: AppendEntri
   // Entries up to the log's base are committed, so every leader has them (Raft §5.4.3) and they need no check.
   const fits = prevLogIndex < log.baseIndex || log.matches(prevLogIndex, prevLogTerm);
   if (!fits || (prevLogIndex === 1 && isFirstUnproven(s))) return refuse(s, from, message, out);
-  const end = prevLogIndex + takeEntries(s, message, out);
+  const end = prevLogIndex + acceptEntries(s, message, out);
   if (end > s.agreedIndex) s.agreedIndex = end;
   if (s.commitIndex > s.agreedIndex) s.agreedIndex = s.commitIndex;
   learnCommit(s, message.commitIndex, now, out);
@@ -47,7 +47,7 @@ export function onAppendEntries(s: RaftState, from: NodeId, message: AppendEntri
  * The log is truncated only on a real conflict, because a delayed or duplicated message can carry entries that already
  * have newer entries after them. Appending stops at an entry that requires an unsupported format version.
  */
-function takeEntries(s: RaftState, { entries }: AppendEntries, out: Outputs): number {
+function acceptEntries(s: RaftState, { entries }: AppendEntries, out: Outputs): number {
   const { log } = s;
   let i = 0;
   for (; i < entries.length; i++) {
@@ -77,7 +77,7 @@ function refuse(s: RaftState, from: NodeId, { prevLogIndex, prevLogTerm }: Appen
   s.answeredRound = s.heardRound;
   const conflictTerm = s.log.termAt(conflictIndex);
   const result = { matched: false, rejectedIndex: prevLogIndex, conflictTerm, conflictIndex } as const;
-  if (s.doubt !== null) return sendInDoubt(s, result, out);
+  if (s.doubt !== null) return sendRecoveringResult(s, result, out);
   send(out, from, {
     type: 'appendEntriesResult',
     term: s.term,

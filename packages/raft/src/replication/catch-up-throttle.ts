@@ -17,13 +17,13 @@ import type { Progress } from './progress.js';
  */
 const BEYOND_COMMITTED = 1.25;
 /** Rate multiplier for a learner that is being promoted, because a membership change is waiting for it. */
-const AWAITED = 2;
+const PROMOTION_FACTOR = 2;
 /**
  * Minimum share of the window that is sent per heartbeat interval, which is 4.4 MB/s by default. With all nodes on two
  * busy cores, the cluster keeps 97 % of its throughput (median of 12 rounds). At twice this share it keeps 74 %, and
  * catch-up takes half the time.
  */
-const LEAST_SHARE = 0.0625;
+const MIN_SHARE = 0.0625;
 
 /**
  * The current throttle interval: its start time, the commit index at that time, and the bytes that a lagging follower
@@ -45,8 +45,8 @@ export const unpaced = (commitIndex: number, now: number): Pace => ({
 });
 
 /** Returns whether the log is too short for any follower to be throttled. */
-export const isPaceMoot = ({ log, settings }: RaftState): boolean =>
-  log.bytesBetween(log.baseIndex, log.lastIndex) <= LEAST_SHARE * settings.windowBytes;
+export const isTooShortToThrottle = ({ log, settings }: RaftState): boolean =>
+  log.bytesBetween(log.baseIndex, log.lastIndex) <= MIN_SHARE * settings.windowBytes;
 
 /** Starts a new throttle interval if the last one has ended. The leader calls this every round. */
 export function maybeSetPace(s: RaftState, now: number): void {
@@ -56,22 +56,22 @@ export function maybeSetPace(s: RaftState, now: number): void {
   const bytes =
     committed === 0
       ? Number.POSITIVE_INFINITY
-      : Math.max(BEYOND_COMMITTED * committed, LEAST_SHARE * settings.windowBytes);
+      : Math.max(BEYOND_COMMITTED * committed, MIN_SHARE * settings.windowBytes);
   s.leading!.pace = { since: now, commitIndex, bytes };
-  for (const progress of s.progress.values()) keepPace(s, progress);
+  for (const progress of s.progress.values()) updatePace(s, progress);
 }
 
 /**
  * Sets the last index that a follower may be sent in this interval. A follower whose backlog fits the budget is not
  * throttled.
  */
-export function keepPace(s: RaftState, progress: Progress): void {
+export function updatePace(s: RaftState, progress: Progress): void {
   const { log, pace, commitIndex } = s;
   const { nextIndex } = progress;
-  const bytes = isAwaited(s, progress) ? AWAITED * pace.bytes : pace.bytes;
-  const lacks = log.bytesBetween(nextIndex - 1, commitIndex);
+  const bytes = isAwaited(s, progress) ? PROMOTION_FACTOR * pace.bytes : pace.bytes;
+  const missingBytes = log.bytesBetween(nextIndex - 1, commitIndex);
   progress.paceEnd =
-    lacks <= bytes ? Number.POSITIVE_INFINITY : log.batchEnd(nextIndex, bytes, Number.MAX_SAFE_INTEGER);
+    missingBytes <= bytes ? Number.POSITIVE_INFINITY : log.batchEnd(nextIndex, bytes, Number.MAX_SAFE_INTEGER);
 }
 
 /**

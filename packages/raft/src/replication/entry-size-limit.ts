@@ -54,7 +54,7 @@ export function recordSizeLimit(progress: Progress, { result }: AppendEntriesRes
 
 /** Returns the smallest of `bytes` and the limits that the members have reported. */
 export function withinSizeLimits({ progress }: RaftState, bytes: number): number {
-  let most = bytes;
-  for (const { entryBytes } of progress.values()) if (entryBytes < most) most = entryBytes;
-  return most;
+  let maxBytes = bytes;
+  for (const { entryBytes } of progress.values()) if (entryBytes < maxBytes) maxBytes = entryBytes;
+  return maxBytes;
 }

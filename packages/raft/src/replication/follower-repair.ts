@@ -13,7 +13,7 @@ import { markRecovering, type Progress, recordResponse } from './progress.js';
 import { onAppendResult, replicate } from './replication.js';
 
 /** Handles the AppendEntries response of a recovering member, and sends it the repair point. */
-export function onInDoubt(
+export function onRecoveringResult(
   s: RaftState,
   from: NodeId,
   progress: Progress,

@@ -24,7 +24,7 @@ export interface LogBase {
 }
 
 /** The base of a log that has never been compacted. */
-export const NOTHING_BEFORE: LogBase = { index: 0, term: 0, timeMs: 0 };
+export const EMPTY_BASE: LogBase = { index: 0, term: 0, timeMs: 0 };
 
 /**
  * The in-memory log: the entries after the last compacted one. Reads take constant time, except for `slice` and the
@@ -40,7 +40,7 @@ export class RaftLog {
   private baseSum = 0;
 
   /** Creates an empty log that continues after `base`. */
-  constructor(base: LogBase = NOTHING_BEFORE) {
+  constructor(base: LogBase = EMPTY_BASE) {
     this.base = base;
   }
 
@@ -106,10 +106,10 @@ export class RaftLog {
     const { sums } = this;
     const begin = from - this.base.index - 1;
     const limit = this.sumAt(from - 1) + maxBytes;
-    const most = Math.min(sums.length, begin + maxEntries);
+    const maxEnd = Math.min(sums.length, begin + maxEntries);
     let end = begin + 1;
-    if (most > begin && sums[most - 1]! <= limit) end = most;
-    else while (end < most && sums[end]! <= limit) end++;
+    if (maxEnd > begin && sums[maxEnd - 1]! <= limit) end = maxEnd;
+    else while (end < maxEnd && sums[end]! <= limit) end++;
     return this.base.index + end;
   }
 

@@ -48,7 +48,7 @@ export interface Progress {
   entryBytes: number;
 }
 
-type Changing = { -readonly [Field in keyof Progress]: Progress[Field] };
+type MutableProgress = { -readonly [Field in keyof Progress]: Progress[Field] };
 
 /** Returns the progress of a peer that has not responded yet. Probing starts at `nextIndex`. */
 export const unknownProgress = (incarnation: number, nextIndex: number, now: number): Progress => ({
@@ -73,13 +73,13 @@ export const unknownProgress = (incarnation: number, nextIndex: number, now: num
  * Records that the peer has all entries up to `index` on disk. Responses can be late or reordered, so neither index
  * ever decreases here.
  */
-export function raiseMatch(progress: Changing, index: number): void {
+export function raiseMatch(progress: MutableProgress, index: number): void {
   if (index > progress.matchIndex) progress.matchIndex = index;
   if (progress.nextIndex <= progress.matchIndex) progress.nextIndex = progress.matchIndex + 1;
 }
 
 /** Switches to sending one message at a time, starting at `nextIndex`. */
-export function becomeProbe(progress: Changing, nextIndex: number): void {
+export function becomeProbe(progress: MutableProgress, nextIndex: number): void {
   progress.mode = 'probe';
   progress.probeEnd = 0;
   progress.nextIndex = nextIndex;
@@ -90,14 +90,14 @@ export function becomeProbe(progress: Changing, nextIndex: number): void {
  * Switches to pipelining after a successful probe. It assumes that the entries sent with the probe have arrived; if
  * not, the next heartbeat is rejected.
  */
-export function becomeReplicate(progress: Changing): void {
+export function becomeReplicate(progress: MutableProgress): void {
   progress.mode = 'replicate';
   progress.nextIndex = Math.max(progress.nextIndex, progress.probeEnd + 1);
   progress.probeEnd = 0;
 }
 
 /** Stops sending entries while the peer receives a snapshot. */
-export function becomeSnapshot(progress: Changing): void {
+export function becomeSnapshot(progress: MutableProgress): void {
   progress.mode = 'snapshot';
   progress.probeEnd = 0;
 }
@@ -106,19 +106,19 @@ export function becomeSnapshot(progress: Changing): void {
  * Records that the peer has installed a snapshot up to `index`. A recovering peer may have sent this before the
  * corruption, so its match index is not raised.
  */
-export function endSnapshot(progress: Changing, index: number): void {
+export function endSnapshot(progress: MutableProgress, index: number): void {
   if (progress.doubt === null) raiseMatch(progress, index);
   becomeProbe(progress, Math.max(progress.matchIndex, index) + 1);
 }
 
 /** Records that the entries up to `end` were sent. */
-export function recordSent(progress: Changing, end: number): void {
+export function recordSent(progress: MutableProgress, end: number): void {
   if (progress.mode === 'probe') progress.probeEnd = end;
   else progress.nextIndex = end + 1;
 }
 
 /** Records a response. Returns whether `round` is the highest that the peer has acknowledged. */
-export function recordResponse(progress: Changing, round: number, now: number): boolean {
+export function recordResponse(progress: MutableProgress, round: number, now: number): boolean {
   progress.heardAt = now;
   if (round <= progress.ackedRound) return false;
   progress.ackedRound = round;
@@ -129,20 +129,24 @@ export function recordResponse(progress: Changing, round: number, now: number): 
  * Discards all acknowledgements of a peer whose log was corrupted. This is the only way in which `matchIndex`
  * decreases.
  */
-export function markRecovering(progress: Changing, doubt: NonNullable<Progress['doubt']>, nextIndex: number): void {
-  progress.doubt = doubt;
+export function markRecovering(
+  progress: MutableProgress,
+  recovery: NonNullable<Progress['doubt']>,
+  nextIndex: number,
+): void {
+  progress.doubt = recovery;
   progress.matchIndex = 0;
   progress.ackedRound = 0;
   becomeProbe(progress, nextIndex);
 }
 
 /** Records that the peer was repaired in this boot. */
-export function markRepaired(progress: Changing, boot: number): void {
+export function markRepaired(progress: MutableProgress, boot: number): void {
   progress.soundBoot = boot;
   progress.doubt = null;
 }
 
 /** Marks the peer as removed, or as a member if `leaving` is null. */
-export function setLeaving(progress: Changing, leaving: Leaving | null): void {
+export function setLeaving(progress: MutableProgress, leaving: Leaving | null): void {
   progress.leaving = leaving;
 }

@@ -11,7 +11,7 @@ import { electionTimeoutOf, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { isVoterHere } from '../membership/membership.js';
 import type { ReadIndex, ReadIndexResult } from '../message.js';
-import { isToThisBoot, send } from '../send.js';
+import { isForThisBoot, send } from '../send.js';
 import { dropFirst, type Outputs, type PendingRead, type Question, type RaftState } from '../state.js';
 
 /** Handles a local read request. */
@@ -25,16 +25,16 @@ export function onRead(s: RaftState, ref: Ref, now: number, out: Outputs): void 
 /** Handles a follower's ReadIndex request. */
 export function onReadIndex(s: RaftState, from: NodeId, message: ReadIndex, now: number, out: Outputs): void {
   if (s.role !== 'leader') return refuseReadIndex(s, from, message, out);
-  const question = questionOf(from, message);
-  if (!isAskedAlready(s.reads, question)) awaitRound(s, readAfter(s, null, question, now), now, out);
+  const request = readRequestOf(from, message);
+  if (!isDuplicateRequest(s.reads, request)) awaitRound(s, readAfter(s, null, request, now), now, out);
 }
 
 /** Responds without an index, so that the sender retries. */
 export function refuseReadIndex(s: RaftState, from: NodeId, message: ReadIndex, out: Outputs): void {
-  sendReadIndex(s, questionOf(from, message), null, out);
+  sendReadIndex(s, readRequestOf(from, message), null, out);
 }
 
-const questionOf = (from: NodeId, { incarnation, boot, number }: ReadIndex): Question => ({
+const readRequestOf = (from: NodeId, { incarnation, boot, number }: ReadIndex): Question => ({
   from,
   incarnation,
   boot,
@@ -42,7 +42,7 @@ const questionOf = (from: NodeId, { incarnation, boot, number }: ReadIndex): Que
 });
 
 /** Returns whether the same request, from the same incarnation and boot, is already pending. */
-function isAskedAlready(reads: readonly PendingRead[], { from, incarnation, boot, number }: Question): boolean {
+function isDuplicateRequest(reads: readonly PendingRead[], { from, incarnation, boot, number }: Question): boolean {
   for (let i = 0; i < reads.length; i++) {
     const { asked } = reads[i]!;
     if (asked === null || asked.number !== number || asked.from !== from) continue;
@@ -150,7 +150,7 @@ export function requestReadIndex(s: RaftState, now: number, out: Outputs): void 
 export function onReadIndexResult(s: RaftState, message: ReadIndexResult, out: Outputs): void {
   const { number, index } = message;
   // A null index is treated like a lost response: the request is retried after a delay.
-  if (!isToThisBoot(s, message) || index === null || s.asked.length === 0) return;
+  if (!isForThisBoot(s, message) || index === null || s.asked.length === 0) return;
   if (number >= s.askedNumber) s.askedNumber = 0;
   let done = 0;
   while (done < s.asked.length && s.asked[done]!.number <= number) {
@@ -191,9 +191,9 @@ export function readDeadline(s: RaftState): number {
   return Math.min(since + max, s.askedAt + heartbeatMs);
 }
 
-function sendReadIndex(s: RaftState, question: Question, index: number | null, out: Outputs): void {
+function sendReadIndex(s: RaftState, request: Question, index: number | null, out: Outputs): void {
   const { term } = s;
   const { incarnation } = s.identity;
-  const { from, incarnation: asker, boot, number } = question;
+  const { from, incarnation: asker, boot, number } = request;
   send(out, from, { type: 'readIndexResult', term, incarnation, asker, boot, number, index });
 }

@@ -15,7 +15,7 @@ import type { AppendEntries, AppendEntriesResult } from '../message.js';
 import { retrySending, startSending } from '../snapshots/snapshots.js';
 import { dropFirst, type Outputs, type RaftState } from '../state.js';
 import { unsupportedVersionIndex } from '../upgrades/version.js';
-import { keepPace, maybeSetPace } from './catch-up-throttle.js';
+import { maybeSetPace, updatePace } from './catch-up-throttle.js';
 import { maybeCommit } from './commit.js';
 import type { LogEntry } from './entry.js';
 import { withinSizeLimits } from './entry-size-limit.js';
@@ -117,8 +117,8 @@ export function replicate(s: RaftState, now: number, out: Outputs): void {
 
 /** Sends entries to one follower, up to its window and the limit per step. */
 function replicateTo(s: RaftState, id: NodeId, progress: Progress, now: number, out: Outputs): void {
-  const most = progress.nextIndex + MAX_ENTRIES_PER_STEP;
-  while (progress.nextIndex < most && maySend(s, progress)) {
+  const maxIndex = progress.nextIndex + MAX_ENTRIES_PER_STEP;
+  while (progress.nextIndex < maxIndex && maySend(s, progress)) {
     if (progress.nextIndex <= s.log.baseIndex) return startSending(s, progress, now, out);
     const end = batchEnd(s, progress.nextIndex);
     out.push({ type: 'send', to: id, message: appendEntries(s, progress.nextIndex, end) });
@@ -163,7 +163,7 @@ function appendEntries(s: RaftState, from: number, end: number): AppendEntries {
  * Starts a heartbeat round. A response to this round proves that the follower still accepted the leader after the round
  * started.
  */
-export function beginRound(s: RaftState, now: number): void {
+export function startRound(s: RaftState, now: number): void {
   const leading = s.leading!;
   leading.heartbeatAt = now + s.settings.heartbeatMs;
   leading.announceAt = null;
@@ -194,7 +194,7 @@ function addTo(groups: Group[], nextIndex: number, id: NodeId): void {
 
 /** Sends all peers a heartbeat, with a new round. */
 export function sendHeartbeats(s: RaftState, now: number, out: Outputs): void {
-  beginRound(s, now);
+  startRound(s, now);
   maybeSetPace(s, now);
   const groups: Group[] = [];
   for (const [id, progress] of s.progress) {
@@ -221,8 +221,8 @@ export function hasQuorumContact(s: RaftState, now: number): boolean {
 /** Records a peer's response in the current term. */
 export function onPeerResponse(s: RaftState, progress: Progress, round: number, now: number): void {
   // A genuine follower cannot acknowledge a round that has not started.
-  const isNews = recordResponse(progress, round > s.round ? 0 : round, now);
-  if (isNews && round > s.quorumRound) advanceRounds(s);
+  const isNewRound = recordResponse(progress, round > s.round ? 0 : round, now);
+  if (isNewRound && round > s.quorumRound) advanceRounds(s);
 }
 
 function advanceRounds(s: RaftState): void {
@@ -258,7 +258,7 @@ function onMatch(s: RaftState, progress: Progress, matchIndex: number, now: numb
   if (matchIndex > s.log.lastIndex) return; // A genuine follower cannot be ahead of the leader.
   if (progress.mode === 'probe') {
     becomeReplicate(progress);
-    keepPace(s, progress);
+    updatePace(s, progress);
   }
   raiseMatch(progress, matchIndex);
   if (progress.mode === 'snapshot' && progress.matchIndex >= s.log.baseIndex)

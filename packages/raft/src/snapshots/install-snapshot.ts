@@ -14,7 +14,7 @@ import type { InstallSnapshot } from '../message.js';
 import { answerUnknown } from '../replication/commit.js';
 import { send } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
-import { forgetDurable } from '../storage/durability.js';
+import { lowerDurableIndex } from '../storage/durability.js';
 import { isTooNew, versionsCovered } from '../upgrades/version.js';
 import { newSnapshotName } from './compaction.js';
 import type { SnapshotPoint } from './snapshot-point.js';
@@ -62,7 +62,7 @@ function cover(s: RaftState, point: SnapshotPoint, out: Outputs): void {
   assert(s.role !== 'leader', 'a leader never receives a snapshot');
   const isSuffixKept = compactLog(s, s.log, point);
   // The stored entries match the leader's only up to the commit index. Later entries must no longer be acknowledged.
-  if (!isSuffixKept) forgetDurable(s, s.commitIndex);
+  if (!isSuffixKept) lowerDurableIndex(s, s.commitIndex);
   s.commitIndex = index;
   if (s.agreedIndex < index) s.agreedIndex = index;
   const keptAbove = isSuffixKept ? index : Number.MAX_SAFE_INTEGER;

@@ -24,7 +24,7 @@ export function sendAfterPersist(s: RaftState, before: Saved, now: number, out: 
       else if (s.role === 'candidate') requestVotes(s, now, out);
     }
     if (s.role === 'leader') maybeCommit(s, now, out);
-    else if (s.leader !== null && isNews(s)) acknowledge(s, out);
+    else if (s.leader !== null && hasUnreportedProgress(s)) acknowledge(s, out);
   } else if (isVoteNew && s.diskBackoffMs > 0) sendLateVote(s, out);
   applyCommitted(s, now, out);
 }
@@ -35,4 +35,5 @@ function sendLateVote({ id, identity, durable: { term, votedFor } }: RaftState, 
     send(out, votedFor, { type: 'vote', term, incarnation: identity.incarnation, granted: true });
 }
 
-const isNews = (s: RaftState): boolean => s.answeredRound < s.heardRound || matchIndexHere(s) > s.toldIndex;
+const hasUnreportedProgress = (s: RaftState): boolean =>
+  s.answeredRound < s.heardRound || matchIndexHere(s) > s.toldIndex;

@@ -12,7 +12,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { DoubtResult } from '../message.js';
-import { isToThisBoot } from '../send.js';
+import { isForThisBoot } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
 
 /** @internal The state of a node that is recovering from log corruption. */
@@ -30,8 +30,8 @@ export interface Doubt {
  * Records the repair point from the current leader. A response to another boot is ignored, because the log may have
  * been corrupted again since.
  */
-export function onDoubtResult(s: RaftState, from: NodeId, message: DoubtResult, out: Outputs): void {
-  if (s.doubt === null || !isToThisBoot(s, message) || from !== s.leader) return;
+export function onRepairPoint(s: RaftState, from: NodeId, message: DoubtResult, out: Outputs): void {
+  if (s.doubt === null || !isForThisBoot(s, message) || from !== s.leader) return;
   const { term, index } = message;
   const { point } = s.doubt;
   if (point !== null && point.term === term && point.index === index) return;

@@ -34,9 +34,10 @@ export function persistChanges(s: RaftState, now: number, out: Outputs): void {
   if (isBootstrapping(s, last)) last = persistInitialEntry(s, now, out);
   if (s.snapshot !== null && last.snapshotIndex !== s.snapshot.index) last = persistSnapshot(s, last, now, out);
   const isSaved = last.term === s.term && last.votedFor === s.votedFor && last.hasIdentity;
-  const isDoubtSaved = last.isInDoubt === (s.doubt !== null);
+  const isRecoverySaved = last.isInDoubt === (s.doubt !== null);
   const isComplete = last.lastIndex >= s.log.lastIndex || s.retryAt !== null;
-  if (!isSaved || !isDoubtSaved || !isComplete || mustPersistUid(s, last)) persistLog(s, last, !isComplete, now, out);
+  if (!isSaved || !isRecoverySaved || !isComplete || mustPersistUid(s, last))
+    persistLog(s, last, !isComplete, now, out);
 }
 
 /**
@@ -88,7 +89,7 @@ function persistLog(s: RaftState, last: Saved, withEntries: boolean, now: number
   if (!last.hasIdentity) writes.push({ type: 'identity', identity: s.identity });
   if (last.term !== s.term || last.votedFor !== s.votedFor || !last.hasIdentity)
     writes.push({ type: 'hardState', term: s.term, votedFor: s.votedFor });
-  if (last.isInDoubt !== (s.doubt !== null)) writes.push(doubtRecord(s));
+  if (last.isInDoubt !== (s.doubt !== null)) writes.push(recoveryRecord(s));
   if (!withEntries)
     return issue(s, { lastIndex, writtenIndex, snapshotIndex, hasNumber, isEssential: true }, writes, null, now, out);
   if (writtenIndex > lastIndex) writes.push({ type: 'truncate', fromIndex: lastIndex + 1 });
@@ -123,7 +124,7 @@ function persistSnapshot(s: RaftState, last: Saved, now: number, out: Outputs): 
     { type: 'identity', identity: s.identity },
     { type: 'hardState', term: s.term, votedFor: s.votedFor },
   ];
-  if (s.doubt !== null || last.isInDoubt) writes.push(doubtRecord(s));
+  if (s.doubt !== null || last.isInDoubt) writes.push(recoveryRecord(s));
   let { lastIndex, writtenIndex } = last;
   if (lastIndex < index) {
     // The snapshot replaced the log. Stored entries after the snapshot belong to another history and must be truncated.
@@ -152,7 +153,7 @@ function rewriteCorruptedLog(s: RaftState, now: number, out: Outputs): Saved {
   const writes: RaftRecord[] = [
     { type: 'identity', identity: s.identity },
     { type: 'hardState', term: s.term, votedFor: s.votedFor },
-    doubtRecord(s),
+    recoveryRecord(s),
   ];
   if (snapshot !== null) writes.push({ type: 'snapshot', snapshot });
   const snapshotIndex = snapshot?.index ?? 0;
@@ -165,7 +166,7 @@ function rewriteCorruptedLog(s: RaftState, now: number, out: Outputs): Saved {
   return lastSaved(s);
 }
 
-const doubtRecord = ({ doubt }: RaftState): RaftRecord => ({ type: 'doubt', keptIndex: doubt?.keptIndex ?? null });
+const recoveryRecord = ({ doubt }: RaftState): RaftRecord => ({ type: 'doubt', keptIndex: doubt?.keptIndex ?? null });
 
 /** Returns the position before which records hold only entries up to `index` and state that compaction repeats. */
 function freeable(s: RaftState, index: number): Position | null {
@@ -249,7 +250,7 @@ export function truncateLog(s: RaftState, index: number, out: Outputs): void {
   assert(index > s.commitIndex, 'committed entries are never truncated');
   assert(s.role !== 'leader', 'a leader never truncates its log');
   s.log.truncateFrom(index);
-  forgetDurable(s, index - 1);
+  lowerDurableIndex(s, index - 1);
   if (s.agreedIndex >= index) s.agreedIndex = index - 1;
   if (s.toldIndex >= index) s.toldIndex = index - 1;
   configurationsTruncated(s, index, out);
@@ -260,7 +261,7 @@ export function truncateLog(s: RaftState, index: number, out: Outputs): void {
  * Lowers the durable and in-flight indices to `lastIndex`, so that a late write completion does not count for entries
  * that replaced the written ones.
  */
-export function forgetDurable(s: RaftState, lastIndex: number): void {
+export function lowerDurableIndex(s: RaftState, lastIndex: number): void {
   if (s.durable.lastIndex > lastIndex) s.durable.lastIndex = lastIndex;
   for (const each of s.inFlight) if (each.lastIndex > lastIndex) each.lastIndex = lastIndex;
   const { marks } = s;

@@ -31,7 +31,7 @@ import type { Outputs, RaftState } from '../state.js';
 import type { RaftTypes } from '../types.js';
 import { applyWriteVersion, INITIAL_VERSION } from '../upgrades/version.js';
 import { lastSaved, PERSIST_BYTES, persistChanges } from './durability.js';
-import { ImpossibleLog, logOf, type ReadsRecords, type ReplayedState, replaying, THIS_RELEASE } from './replay.js';
+import { ImpossibleLog, logOf, type RecordDecoder, type ReplayedState, replaying, THIS_RELEASE } from './replay.js';
 
 /**
  * Thrown when the storage belongs to another node, cluster or incarnation.
@@ -96,7 +96,7 @@ export function* recovering(
   options: RaftOptions,
   recovery: Recovery,
   records: readonly StoredRecord[],
-  codec: ReadsRecords = THIS_RELEASE,
+  codec: RecordDecoder = THIS_RELEASE,
 ): Recovering<RaftTypes> {
   const settings = withDefaults(options);
   const { id } = recovery;
@@ -107,7 +107,7 @@ export function* recovering(
     if (records.length > 0 && !isDamaged)
       throw new ImpossibleLog(records[0]!.position, 'the log has no identity record');
   } else if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-  if (isDamaged) keepWhatCanBeWritten(past, recovery.snapshots);
+  if (isDamaged) dropUnwritableEntries(past, recovery.snapshots);
   const { log, metadataEntries } = yield* logOf(past);
   return (now) => {
     const s = stateFrom(past, log, identity, settings, recovery, codec.highest, now);
@@ -138,12 +138,12 @@ function stateFrom(
   const covered = snapshot?.index ?? 0;
   const { lastIndex } = log;
   const isKnown = past.identity !== null;
-  const isInDoubt = past.doubtIndex !== null;
+  const wasRecovering = past.doubtIndex !== null;
   const version =
     snapshot === null
       ? INITIAL_VERSION
       : { index: snapshot.index, ...snapshot.version, clusterNumber: uidInName(snapshot.name) };
-  const isRecovering = (damage !== null || isInDoubt) && !settings.acceptLoss;
+  const isRecovering = (damage !== null || wasRecovering) && !settings.acceptLoss;
   // After corruption, the state machine may have applied entries that the log has lost. They are not applied again, and
   // they do not prove that the entries that replace them are committed.
   if (appliedIndex > lastIndex && !isRecovering)
@@ -188,7 +188,7 @@ function stateFrom(
       snapshotIndex: covered,
       hasIdentity: isKnown,
       hasNumber: false,
-      isInDoubt,
+      isInDoubt: wasRecovering,
       isSound: damage === null,
     },
     inFlight: [],
@@ -247,7 +247,7 @@ function bootstrap(s: RaftState, configuration: Configuration | null, out: Outpu
  * Drops the entries that do not fit in one write, because the intact part of a corrupted log is rewritten in a single
  * write. The leader resends them along with the lost entries. If the snapshot is also gone, all entries are dropped.
  */
-function keepWhatCanBeWritten(past: ReplayedState, snapshots: readonly string[]): void {
+function dropUnwritableEntries(past: ReplayedState, snapshots: readonly string[]): void {
   if (past.snapshot !== null && !snapshots.includes(past.snapshot.name)) {
     past.snapshot = null;
     past.entries = [];
@@ -268,8 +268,8 @@ function emitDamage({ doubt, resumeAt, settings, log }: RaftState, out: Outputs)
 /** Adds the configurations in the entries to the one from the snapshot. The last one is current. */
 function readConfigurations(s: RaftState, metadataEntries: readonly LogEntry[], out: Outputs): void {
   s.configuration = s.configurations[0]!.configuration;
-  const told: Outputs = [];
-  for (const entry of metadataEntries) applyMetadata(s, entry, told);
+  const initialOutputs: Outputs = [];
+  for (const entry of metadataEntries) applyMetadata(s, entry, initialOutputs);
   updatePeers(s, out);
 }
 
@@ -293,8 +293,8 @@ function install(s: RaftState, { snapshots }: Recovery, out: Outputs): void {
  * A restarted node does not vote for a full election timeout, because a leader's lease may depend on its last
  * acknowledgement. A single voter campaigns immediately.
  */
-function beginWaiting(s: RaftState, isBack: boolean, now: number): void {
-  s.heardAt = isBack ? now : now - s.settings.electionTimeoutMs.min;
+function beginWaiting(s: RaftState, isRestart: boolean, now: number): void {
+  s.heardAt = isRestart ? now : now - s.settings.electionTimeoutMs.min;
   if (hasQuorum(s.configuration, (id) => id === s.id)) s.electionAt = now;
   else resetElectionTimer(s, now);
   assert(lastSaved(s) === s.durable, 'no write is in flight at startup');

@@ -13,7 +13,7 @@ import { VERSION } from '../codec/limits.js';
 import { decodeRecord } from '../codec/records.js';
 import { decodeVersion } from '../codec/version.js';
 import type { LogEntry } from '../replication/entry.js';
-import { NOTHING_BEFORE, RaftLog } from '../replication/log.js';
+import { EMPTY_BASE, RaftLog } from '../replication/log.js';
 import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
 import type { Identity, RaftRecord } from './record.js';
 
@@ -97,15 +97,15 @@ export class NewerDisk extends BrandedError {
 }
 
 /** The part of a codec that replay needs. */
-export type ReadsRecords = LogFormat<RaftRecord>;
+export type RecordDecoder = LogFormat<RaftRecord>;
 /** The record decoder of this release. */
-export const THIS_RELEASE: ReadsRecords = { highest: VERSION, decodeRecord };
+export const THIS_RELEASE: RecordDecoder = { highest: VERSION, decodeRecord };
 
 /** Number of entries to process between yields. */
-const PIECE = 16_384;
+const ENTRIES_PER_YIELD = 16_384;
 
 /** Runs `replaying` to completion. */
-export const replay = (records: readonly StoredRecord[], isDamaged?: boolean, codec?: ReadsRecords): ReplayedState =>
+export const replay = (records: readonly StoredRecord[], isDamaged?: boolean, codec?: RecordDecoder): ReplayedState =>
   runToCompletion(replaying(records, isDamaged, codec));
 
 /**
@@ -116,7 +116,7 @@ export const replay = (records: readonly StoredRecord[], isDamaged?: boolean, co
 export function* replaying(
   records: readonly StoredRecord[],
   isDamaged = false,
-  format: ReadsRecords = THIS_RELEASE,
+  format: RecordDecoder = THIS_RELEASE,
 ): Generator<undefined, ReplayedState> {
   const { highest } = format;
   const past: ReplayedState = {
@@ -181,7 +181,7 @@ function* versionNeeded({ snapshot, entries }: ReplayedState): Generator<undefin
   let needed = snapshot?.version.readable ?? 0;
   for (const { index, kind, bytes } of entries) {
     if (kind === 'version') needed = Math.max(needed, decodeVersion(bytes).readable);
-    if (index % PIECE === 0) yield;
+    if (index % ENTRIES_PER_YIELD === 0) yield;
   }
   return needed;
 }
@@ -225,12 +225,12 @@ export function* logOf({
   snapshot,
   entries,
 }: ReplayedState): Generator<undefined, { log: RaftLog; metadataEntries: LogEntry[] }> {
-  const log = new RaftLog(snapshot ?? NOTHING_BEFORE);
+  const log = new RaftLog(snapshot ?? EMPTY_BASE);
   const metadataEntries: LogEntry[] = [];
   for (const entry of entries) {
     log.append(entry);
     if (entry.kind === 'configuration' || entry.kind === 'version') metadataEntries.push(entry);
-    if (entry.index % PIECE === 0) yield;
+    if (entry.index % ENTRIES_PER_YIELD === 0) yield;
   }
   return { log, metadataEntries };
 }

@@ -18,7 +18,7 @@ export function settleVersion(s: RaftState, now: number, out: Outputs): void {
   let announced = s.speaks;
   for (const { speaks } of s.progress.values()) if (speaks < announced) announced = speaks;
   const next = nextVersion(s.version, announced);
-  if (next === null || s.transfer !== null || s.isFull || !haveAllTaken(s, now)) return;
+  if (next === null || s.transfer !== null || s.isFull || !isVersionReplicated(s, now)) return;
   if (next.spoken === next.readable && !agreesWithAll(s)) return;
   appendOwn(s, 'version', encodeVersion(next), now, out);
   replicate(s, now, out);
@@ -33,7 +33,7 @@ export function nextVersion({ spoken, readable }: Version, wanted: number): Vers
 }
 
 /** Returns whether the current version entry is committed and durable on every peer. */
-function haveAllTaken(s: RaftState, now: number): boolean {
+function isVersionReplicated(s: RaftState, now: number): boolean {
   const { index } = s.version;
   if (s.commitIndex < index || s.durable.lastIndex < index) return false;
   const { max } = s.settings.electionTimeoutMs;

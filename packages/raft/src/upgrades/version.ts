@@ -130,7 +130,7 @@ export function applyWriteVersion(s: RaftState, input: Input<RaftTypes> | null, 
     if (output.type === 'persist') {
       const writes = output.writes.map((record) => ({ ...record, version }));
       out[i] = { ...output, writes };
-    } else if (output.type === 'send') out.splice(i, 1, ...inVersion(s, input, output, version));
+    } else if (output.type === 'send') out.splice(i, 1, ...withVersion(s, input, output, version));
   }
 }
 
@@ -139,15 +139,15 @@ type Send = Extract<Outputs[number], { type: 'send' }>;
 /**
  * Sets the version on a message for the recipients that are known to read it, and leaves it unchanged for the others.
  */
-function inVersion(s: RaftState, input: Input<RaftTypes> | null, output: Send, version: number): Send[] {
+function withVersion(s: RaftState, input: Input<RaftTypes> | null, output: Send, version: number): Send[] {
   const message: RaftMessage = { ...output.message, version };
   const to = [output.to].flat();
-  const able = to.filter((id) => (s.role === 'leader' ? hasVersion(s, id) : !requestedInOlderVersion(s, input, id)));
-  if (able.length === to.length) return [{ ...output, message }];
-  if (able.length === 0) return [output];
-  const others = to.filter((id) => !able.includes(id));
+  const capable = to.filter((id) => (s.role === 'leader' ? hasVersion(s, id) : !requestedInOlderVersion(s, input, id)));
+  if (capable.length === to.length) return [{ ...output, message }];
+  if (capable.length === 0) return [output];
+  const others = to.filter((id) => !capable.includes(id));
   return [
-    { ...output, to: able, message },
+    { ...output, to: capable, message },
     { ...output, to: others },
   ];
 }

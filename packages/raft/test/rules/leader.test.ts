@@ -1,6 +1,6 @@
 /** How a leader replicates, limits proposals, serves reads and changes members, at the boundaries of each rule. */
 import { describe, expect, test } from 'vitest';
-import { hasRoom } from '../../src/election/leader.js';
+import { hasCapacity } from '../../src/election/leader.js';
 import type { RaftMessage } from '../../src/index.js';
 import { hasLease } from '../../src/replication/reads.js';
 import { Harness, NEXT, sentBy, THIS } from '../harness.js';
@@ -38,9 +38,9 @@ describe('proposals', () => {
     const harness = leading({ commandBytes: 100, uncommittedBytes: 66 }); // An entry has 32 bytes of overhead.
     expect(outcomeOf(harness, 'x'.repeat(101))).toBe('too-large');
     expect(outcomeOf(harness, 'a')).toBeUndefined();
-    expect(hasRoom(harness.state('n1'))).toBe(true);
+    expect(hasCapacity(harness.state('n1'))).toBe(true);
     expect([outcomeOf(harness, 'bb'), outcomeOf(harness, 'b')]).toEqual(['busy', undefined]);
-    expect([hasRoom(harness.state('n1')), hasRoom(harness.state('n2'))]).toEqual([false, true]);
+    expect([hasCapacity(harness.state('n1')), hasCapacity(harness.state('n2'))]).toEqual([false, true]);
     harness.settle();
     expect(outcomeOf(harness, 'x'.repeat(100))).toBeUndefined();
   });
@@ -50,7 +50,7 @@ describe('proposals', () => {
     harness.propose('n1', 'a');
     harness.refuse('n1');
     expect([outcomeOf(harness, 'b'), harness.outcome('n1', harness.change('n1', 'n1 n2'))]).toEqual(['busy', 'busy']);
-    expect(hasRoom(harness.state('n1'))).toBe(false);
+    expect(hasCapacity(harness.state('n1'))).toBe(false);
   });
 
   test('the leader tracks since when entries have waited for a commit', () => {
