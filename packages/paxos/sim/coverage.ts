@@ -8,13 +8,13 @@ import type { Row, RowTypes } from './row.js';
 
 const MET = 'two ballots conflict';
 const ADOPTED = 'a proposer adopts an accepted value';
-const TOLD = 'a lagging node learns the decision';
+const LAGGARD_LEARNS = 'a lagging node learns the decision';
 const BACK = 'an acceptor restarts with a promise';
 
 export const coverage: Monitor<RowTypes, null> = {
   name: 'sightings',
   init: null,
-  sometimes: [MET, ADOPTED, TOLD, BACK],
+  sometimes: [MET, ADOPTED, LAGGARD_LEARNS, BACK],
   observe(_none, event, report) {
     if (event.type !== 'stepped') return null;
     if (event.input === null) {
@@ -25,7 +25,7 @@ export const coverage: Monitor<RowTypes, null> = {
     if (event.input.type !== 'receive') return null;
     const { instance, it } = event.input.message;
     if (it.type === 'refused') report.sometimes(MET);
-    if (it.type === 'learn' && event.outputs.some(({ type }) => type === 'send')) report.sometimes(TOLD);
+    if (it.type === 'learn' && event.outputs.some(({ type }) => type === 'send')) report.sometimes(LAGGARD_LEARNS);
     if (it.type !== 'promise') return null;
     const { attempt, own } = stateIn(event, instance);
     if (attempt !== null && attempt.value !== null && textOf(attempt.value) !== textOf(own!)) report.sometimes(ADOPTED);

@@ -166,8 +166,8 @@ function comeBack(
   const known = [...memories.entries()].filter(([, of]) => of.has(node));
   let after = memories;
   for (const instance of new Set([...known.map(([instance]) => instance), ...cores.keys()])) {
-    const begun = cores.get(instance);
-    const { promised = null, chosen = null } = begun === undefined ? {} : stateOf(begun).saved;
+    const started = cores.get(instance);
+    const { promised = null, chosen = null } = started === undefined ? {} : stateOf(started).saved;
     if (chosen !== null || settled.has(instance)) {
       after = withMemory(after, instance, node, null);
       continue;

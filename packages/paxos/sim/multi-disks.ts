@@ -57,7 +57,7 @@ export const disksHold: Monitor<MultiPaxosTypes, ReadonlyMap<string, Disk>> = {
     for (const output of outputs) {
       if (output.type === 'persist')
         disk = { ...disk, writes: [...disk.writes, { id: output.id, records: output.writes }] };
-      else if (output.type === 'send') checkSaid(disk, node, output.message, report);
+      else if (output.type === 'send') checkSent(disk, node, output.message, report);
     }
     const after = disk === before && !isNew ? disks : new Map(disks).set(node, disk);
     if (s.role === 'leader' && s.chosenIndex > before.chosenIndex) checkQuorum(after, s, before.chosenIndex, report);
@@ -122,7 +122,7 @@ function comeBack(disk: Disk, s: Readonly<LogState>, report: Report): Disk {
   };
 }
 
-function checkSaid({ promised, base, votes }: Disk, node: string, message: LogMessage, report: Report): void {
+function checkSent({ promised, base, votes }: Disk, node: string, message: LogMessage, report: Report): void {
   if (message.type !== 'promise' && message.type !== 'accepted') return;
   const { ballot } = message;
   if (promised === null || compareBallots(promised, ballot) < 0)
@@ -137,10 +137,10 @@ function checkSaid({ promised, base, votes }: Disk, node: string, message: LogMe
     }
     return;
   }
-  const said = new Map(message.votes.map((vote) => [vote.index, vote.ballot]));
+  const sent = new Map(message.votes.map((vote) => [vote.index, vote.ballot]));
   for (const [index, vote] of votes) {
     if (index < message.first || (message.next !== null && index >= message.next)) continue;
-    const reported = said.get(index);
+    const reported = sent.get(index);
     if (reported === undefined || compareBallots(reported, vote.ballot) < 0)
       return report.broken(`${node} promises round ${ballot.round}, but omits its vote in slot ${index}.`);
   }
@@ -158,8 +158,8 @@ function checkQuorum(disks: ReadonlyMap<string, Disk>, s: Readonly<LogState>, fr
       return index <= Math.max(base, knownIndex) || isVote || (former !== null && isOn(former));
     };
     const has = (member: string): boolean => isOn(disks.get(member) ?? EMPTY);
-    const era = s.eras.findLast(({ from }) => from <= index)!;
-    if (!hasQuorum(era.members.phase2, has))
+    const epoch = s.eras.findLast(({ from }) => from <= index)!;
+    if (!hasQuorum(epoch.members.phase2, has))
       return report.broken(`${s.id} treats slot ${index} as chosen, but no quorum has it.`);
   }
 }

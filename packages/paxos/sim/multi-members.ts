@@ -16,25 +16,25 @@ export const POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 export const INITIAL_MEMBERS: readonly string[] = POOL.slice(0, 3);
 
 /**
- * Percentages of requests that change the membership (to between `leastVoters` and four voters) or transfer leadership.
+ * Percentages of requests that change the membership (to between `minVoters` and four voters) or transfer leadership.
  * There are none in the fault-free phase.
  */
 interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
-  readonly leastVoters?: number;
+  readonly minVoters?: number;
 }
 
 export const membersWorkload = ({
   changes = 8,
   transfers = 3,
-  leastVoters = 2,
+  minVoters = 2,
 }: Unrest = {}): Workload<MultiPaxosTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
     if (op.f === 'add' || isPeaceful) return op; // Keep the two requests of a pair together.
     const kind = below(random, 100);
-    if (kind < changes) return drawTarget(random, leastVoters);
+    if (kind < changes) return drawTarget(random, minVoters);
     return kind < changes + transfers ? { f: 'transfer', to: POOL[below(random, POOL.length)]! } : op;
   },
   describe(op) {
@@ -56,13 +56,13 @@ export const membersWorkload = ({
   },
 });
 
-function drawTarget(random: Random, leastVoters: number): MembersOp {
+function drawTarget(random: Random, minVoters: number): MembersOp {
   const drawn = POOL.slice();
   for (let i = drawn.length - 1; i > 0; i--) {
     const j = below(random, i + 1);
     [drawn[i], drawn[j]] = [drawn[j]!, drawn[i]!];
   }
-  const count = leastVoters + below(random, 5 - leastVoters);
+  const count = minVoters + below(random, 5 - minVoters);
   const learners = below(random, 3) === 0 ? drawn.slice(count, count + 1) : [];
   return { f: 'change', voters: drawn.slice(0, count).sort(), learners };
 }

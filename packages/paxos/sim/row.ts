@@ -91,7 +91,7 @@ export class Row implements CoreOf<RowTypes> {
   private pass(instance: number, input: Input<PaxosTypes>, now: number, out: Output<RowTypes>[]): void {
     this.touched = [...this.touched, instance];
     const core = this.find(instance, now, out);
-    this.say(instance, core.step(input, now), out);
+    this.emit(instance, core.step(input, now), out);
     if (!this.cores.has(instance) || !isSettled(core)) return;
     this.settled = new Map(this.settled).set(instance, core);
     this.cores.delete(instance);
@@ -103,12 +103,12 @@ export class Row implements CoreOf<RowTypes> {
     if (known) return known;
     const { core, outputs } = this.begin(instance, now);
     this.cores.set(instance, core);
-    this.say(instance, outputs, out);
+    this.emit(instance, outputs, out);
     return core;
   }
 
   /** Forwards an instance's outputs. Compaction is disabled, because it would free the records of other instances. */
-  private say(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowTypes>[]): void {
+  private emit(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowTypes>[]): void {
     for (const output of outputs) {
       if (output.type === 'send') out.push({ ...output, message: { instance, it: output.message } });
       else if (output.type === 'event') out.push({ type: 'event', event: { ...output.event, instance } });
@@ -122,12 +122,12 @@ export class Row implements CoreOf<RowTypes> {
   }
 
   deadline(): number | null {
-    let least: number | null = null;
+    let earliest: number | null = null;
     for (const core of this.cores.values()) {
       const at = core.deadline();
-      if (at !== null && (least === null || at < least)) least = at;
+      if (at !== null && (earliest === null || at < earliest)) earliest = at;
     }
-    return least;
+    return earliest;
   }
 
   clone(): this {

@@ -109,7 +109,7 @@ export function checkInstance(
     phase2,
     fast: fast ? { kind: 'counted', members: acceptors, needed } : null,
     coordinator: acceptors[0]!,
-    mark: markOf(JSON.stringify([acceptors, inOrder(phase1), inOrder(phase2), fast])),
+    mark: configurationHash(JSON.stringify([acceptors, inOrder(phase1), inOrder(phase2), fast])),
   };
 }
 
@@ -161,7 +161,7 @@ function inOrder(system: QuorumSystem): unknown {
 }
 
 /** FNV-1a over UTF-16 code units. It detects misconfiguration, not tampering. */
-function markOf(text: string): number {
+function configurationHash(text: string): number {
   let mark = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) mark = Math.imul(mark ^ text.charCodeAt(i), 0x01000193);
   return mark >>> 0;

@@ -85,13 +85,13 @@ function checkListed({ quorums }: ExplicitQuorums, option: string): void {
     throw outOfRange(`${option}.quorums`, `a list with at most ${MAX_QUORUM_MEMBERS} distinct members`, memberCount);
 }
 
-function checkList(list: readonly unknown[], option: string, most = MAX_QUORUM_MEMBERS): void {
+function checkList(list: readonly unknown[], option: string, max = MAX_QUORUM_MEMBERS): void {
   if (!Array.isArray(list)) throw wrongType(option, 'an array', list);
-  if (list.length === 0 || list.length > most) throw outOfRange(option, `an array of 1 to ${most} items`, list.length);
+  if (list.length === 0 || list.length > max) throw outOfRange(option, `an array of 1 to ${max} items`, list.length);
 }
 
-function checkInteger(value: number, option: string, least: number, most: number): void {
+function checkInteger(value: number, option: string, min: number, max: number): void {
   if (typeof value !== 'number') throw wrongType(option, 'a number', value);
-  if (!Number.isInteger(value) || value < least || value > most)
-    throw outOfRange(option, `an integer from ${least} to ${most}`, value);
+  if (!Number.isInteger(value) || value < min || value > max)
+    throw outOfRange(option, `an integer from ${min} to ${max}`, value);
 }

@@ -9,7 +9,7 @@ import { MEMBERS_KEY } from './message.js';
 import { answerRequest } from './requests.js';
 import { type CasState, type CasTry, hasChanged, type Pending, type Turn, type Work, withOne } from './state.js';
 import type { CasAnswer } from './types.js';
-import { type CasVote, comesFrom, isBelow, MAX_RUNS } from './vote.js';
+import { type CasVote, descendsFrom, isBelow, MAX_RUNS } from './vote.js';
 
 /** The latest accepted value, and the ballot in which the proposer builds on it. */
 export interface Base {
@@ -75,7 +75,7 @@ function includedTry(
   for (const each of request.tries) {
     if (!hasChanged(each)) continue;
     const { ballot } = each;
-    const found = base === null ? (isBelow(ballot, floor) ? 'forgotten' : 'no') : comesFrom(base, ballot);
+    const found = base === null ? (isBelow(ballot, floor) ? 'forgotten' : 'no') : descendsFrom(base, ballot);
     if (found === 'yes') return each;
     isForgotten ||= found === 'forgotten';
   }
@@ -105,8 +105,8 @@ export function onTombstoneChosen(s: CasState, t: Turn, key: string, tombstone: 
  * and changes nothing.
  */
 function nextMembers(value: Uint8Array | null, argument: Uint8Array): Uint8Array | null | false {
-  const era = value === null ? 1 : (decodeMembers(value)?.era ?? 0);
-  return decodeMembers(argument)?.era === era + 1 ? argument : false;
+  const epoch = value === null ? 1 : (decodeMembers(value)?.era ?? 0);
+  return decodeMembers(argument)?.era === epoch + 1 ? argument : false;
 }
 
 function changeOf(

@@ -21,11 +21,11 @@ import type { NodeId } from '@dsys/transport';
 import { onAccept, onPrepare } from './acceptor.js';
 import { newTurn, sendParts } from './batch.js';
 import { maybeCompact } from './compaction.js';
-import { onForget } from './delete.js';
+import { onRemoveKey } from './delete.js';
 import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
 import { keyAdmission } from './key-limits.js';
-import { broadcastAdopted, migrateKeys, onCarried } from './key-migration.js';
+import { broadcastAdopted, migrateKeys, onKeyMigrated } from './key-migration.js';
 import {
   adopt,
   changeMembers,
@@ -58,7 +58,7 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
 
   step(input: Input<CasTypes>, now: number): Output<CasTypes>[] {
     const t = newTurn(now);
-    take(this.s, t, input);
+    handleInput(this.s, t, input);
     migrateKeys(this.s, t);
     settle(this.s, t);
     maybeCompact(this.s, t);
@@ -68,10 +68,10 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
 
   deadline(): number | null {
     const { wakeAtMs, sweepAtMs, writeAgainAtMs, membersAtMs } = this.s;
-    let least = wakeAtMs;
+    let earliest = wakeAtMs;
     for (const at of [sweepAtMs, writeAgainAtMs, membersAtMs])
-      if (at !== null && (least === null || at < least)) least = at;
-    return least;
+      if (at !== null && (earliest === null || at < earliest)) earliest = at;
+    return earliest;
   }
 
   /**
@@ -112,7 +112,7 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
   }
 }
 
-function take(s: CasState, t: Turn, input: Input<CasTypes>): void {
+function handleInput(s: CasState, t: Turn, input: Input<CasTypes>): void {
   switch (input.type) {
     case 'receive':
       recordPeerVersion(s, input.from, input.message);
@@ -179,9 +179,9 @@ function handlePart(s: CasState, t: Turn, from: NodeId, part: CasPart): void {
     case 'refused':
       return onRefused(s, t, from, part);
     case 'forget':
-      return onForget(s, t, part.key, part.ballot);
+      return onRemoveKey(s, t, part.key, part.ballot);
     case 'carried':
-      return onCarried(s, t, part.key);
+      return onKeyMigrated(s, t, part.key);
     case 'greeting':
       return onGreeting(s, t, from);
     case 'members':

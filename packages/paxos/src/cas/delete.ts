@@ -22,7 +22,7 @@ import { broadcast, type CasState, type Clearing, type Slot, type Turn } from '.
 /** Tracks a chosen tombstone until all acceptors have voted for it. */
 export function clear(s: CasState, t: Turn, key: string, clearing: Clearing): void {
   s.clearing.set(key, clearing);
-  forgetIfAll(s, t, key, clearing);
+  maybeRemoveKey(s, t, key, clearing);
 }
 
 /** Counts a vote for a tombstone that arrives after the decision. */
@@ -43,14 +43,14 @@ export function onLateRefusal({ clearing, owned }: CasState, key: string, ballot
   if (owned.get(key) === vote) owned.delete(key); // The next ballot may be too low as well.
 }
 
-function forgetIfAll(s: CasState, t: Turn, key: string, { vote, voters }: Clearing): void {
+function maybeRemoveKey(s: CasState, t: Turn, key: string, { vote, voters }: Clearing): void {
   if (voters.length < s.nodes.length) return;
   s.clearing.delete(key);
   broadcast(t, { type: 'forget', key, ballot: vote.ballot });
 }
 
 /** Acceptor: removes the key, because all acceptors have accepted its tombstone in this ballot. */
-export function onForget(s: CasState, t: Turn, key: string, ballot: Ballot): void {
+export function onRemoveKey(s: CasState, t: Turn, key: string, ballot: Ballot): void {
   const slot = s.slots.get(key);
   const vote = slot?.saved.vote ?? null;
   if (slot === undefined || vote === null || compareBallots(vote.ballot, ballot) !== 0) return;

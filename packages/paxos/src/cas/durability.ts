@@ -8,7 +8,7 @@ import type { CasState, CasWrite, CasWritten, Cell, Turn } from './state.js';
 import { ballotBytes } from './vote.js';
 
 /** Delay before retrying an identity or compaction write that failed because the disk was full. */
-const WRITE_AGAIN_MS = 100;
+const WRITE_RETRY_MS = 100;
 
 /** Writes all of the step's changes, batched across keys up to `batchBytes`. */
 export function persistChanges(s: CasState, t: Turn): void {
@@ -17,7 +17,7 @@ export function persistChanges(s: CasState, t: Turn): void {
   if (t.changed.length === 0 && t.dropped.length === 0) return;
   let batch = new Batch([]);
   for (const record of t.dropped) {
-    if (!batch.hasRoom(ballotRecordBytes(record.key, record.ballot), batchBytes)) {
+    if (!batch.hasCapacity(ballotRecordBytes(record.key, record.ballot), batchBytes)) {
       write(s, t, batch);
       batch = new Batch([]);
     }
@@ -54,7 +54,7 @@ export class Batch {
   }
 
   /** Whether this many more bytes fit. The first record always fits. */
-  hasRoom(bytes: number, batchBytes: number): boolean {
+  hasCapacity(bytes: number, batchBytes: number): boolean {
     return this.bytes === 0 || this.bytes + bytes <= batchBytes;
   }
 
@@ -70,7 +70,7 @@ export class Batch {
     const isNewVote = vote !== null && vote !== before.vote;
     const isNewPromise = promised !== null && !isImpliedByVote(cell);
     const bytes = (isNewVote ? voteRecordBytes(key, vote) : 0) + (isNewPromise ? ballotRecordBytes(key, promised) : 0);
-    if (!this.hasRoom(bytes, batchBytes)) return false;
+    if (!this.hasCapacity(bytes, batchBytes)) return false;
     this.bytes += bytes;
     if (isNewVote) this.records.push({ type: 'vote', key, vote });
     if (isNewPromise) this.records.push({ type: 'promise', key, ballot: promised });
@@ -180,7 +180,7 @@ export function onWriteRefused(s: CasState, t: Turn, id: number): void {
   s.inFlight = s.inFlight.filter((each) => each.id < id);
   for (const { cells, hasIdentity, compactTo } of refused) {
     if (hasIdentity) s.hasIdentity = false;
-    if (hasIdentity || compactTo !== null) s.writeAgainAtMs = t.now + WRITE_AGAIN_MS;
+    if (hasIdentity || compactTo !== null) s.writeAgainAtMs = t.now + WRITE_RETRY_MS;
     for (const { key } of cells) rollBack(s, t, key);
   }
 }

@@ -65,7 +65,7 @@ export function broadcastAdopted(s: CasState, t: Turn): void {
 }
 
 /** Marks a key as migrated: it was decided by a joint quorum of the old and new members. */
-export function onCarried(s: CasState, t: Turn, key: string): void {
+export function onKeyMigrated(s: CasState, t: Turn, key: string): void {
   if (!s.toCarry?.delete(key)) return;
   if (key !== MEMBERS_KEY) dropOwn(s, t, key); // Otherwise two late voters would keep preempting each other.
   if (s.toCarry.size === 0) broadcastAdopted(s, t);
@@ -76,12 +76,12 @@ export function migrateKeys(s: CasState, t: Turn): void {
   const { toCarry, slots, works, nodes } = s;
   if (toCarry === null || toCarry.size === 0) return;
   const isLate = t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * s.settings.ballotTimeoutMs;
-  let room = MAX_MIGRATING_KEYS;
+  let remaining = MAX_MIGRATING_KEYS;
   for (const key of toCarry) {
-    if (room-- === 0) return;
+    if (remaining-- === 0) return;
     const slot = slots.get(key);
     if (slot === undefined) {
-      onCarried(s, t, key); // Its tombstone has been collected.
+      onKeyMigrated(s, t, key); // Its tombstone has been collected.
       continue;
     }
     const proposer = proposerOf(slot.saved);

@@ -95,7 +95,7 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   const before = s.members;
   if (members.era <= before.era) return;
   const { id, settings } = s;
-  const hasMemory = keepsState(before.era, members, id, settings.incarnation);
+  const isStateKept = keepsState(before.era, members, id, settings.incarnation);
   s.leaving = before.voters.filter((each) => each.id !== id && !nodesOf(members).includes(each.id));
   s.members = members;
   s.nodes = nodesOf(members);
@@ -104,7 +104,7 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   s.adopted.clear();
   if (members.floor !== null && (s.floor === null || compareBallots(members.floor, s.floor) > 0))
     s.floor = members.floor;
-  if (!hasMemory) forgetAll(s, t);
+  if (!isStateKept) discardAllVotes(s, t);
   if (isImpostor(before.era, voterIn(members, id, settings.incarnation))) {
     s.hasForgotten = true;
     t.out.push({ type: 'event', event: { type: 'abstains', reason: 'replaced' } });
@@ -143,7 +143,7 @@ const isImpostor = (before: number, self: CasMember | null): boolean =>
   self !== null && before < Math.max(1, self.since - 1);
 
 /** Discards all votes, because this node was removed or has just been added. */
-function forgetAll(s: CasState, t: Turn): void {
+function discardAllVotes(s: CasState, t: Turn): void {
   s.slots.clear();
   s.liveBytes = 0;
   s.deleted.clear();
@@ -185,14 +185,14 @@ export function onMembersDue(s: CasState, t: Turn): void {
   if (isOver && t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs) {
     s.leaving = [];
     if (leaving.length > 0) updateTransportPeers(s, t);
-    if (hasUnheardMembers(s)) {
+    if (hasUnlearnedConfiguration(s)) {
       s.membersAtMs = t.now + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs;
       return propose(s, t, members); // A ballot reveals whether the newer configuration was chosen.
     }
     // Notify members that missed the change, because all the nodes that they know may have been stopped.
-    const unheard = s.nodes.filter((id) => id !== s.id && !s.adopted.has(id));
-    if (unheard.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.tombstoneGcIntervalMs;
-    for (const id of unheard) sendTo(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
+    const uninformed = s.nodes.filter((id) => id !== s.id && !s.adopted.has(id));
+    if (uninformed.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.tombstoneGcIntervalMs;
+    for (const id of uninformed) sendTo(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
     return;
   }
   s.membersAtMs = t.now + settings.ballotTimeoutMs;
@@ -204,7 +204,7 @@ export function onMembersDue(s: CasState, t: Turn): void {
 /**
  * Whether this acceptor voted for a newer configuration but has not learned the result. Its proposer may have crashed.
  */
-function hasUnheardMembers({ slots, members }: CasState): boolean {
+function hasUnlearnedConfiguration({ slots, members }: CasState): boolean {
   const value = slots.get(MEMBERS_KEY)?.saved.vote?.value ?? null;
   return value !== null && (decodeMembers(value)?.era ?? 0) > members.era;
 }
@@ -229,8 +229,8 @@ function advance(s: CasState, t: Turn): void {
   const has = ({ id, incarnation }: CasMember): boolean => s.adopted.get(id)?.incarnation === incarnation;
   if (members.next !== null) {
     const isSilent = t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs;
-    const carriers = members.voters.filter((voter) => has(voter) && s.adopted.get(voter.id)!.hasCarried);
-    const ids = carriers.map(({ id }) => id);
+    const migrated = members.voters.filter((voter) => has(voter) && s.adopted.get(voter.id)!.hasCarried);
+    const ids = migrated.map(({ id }) => id);
     if ((change === null && !isSilent) || !isMajority(members.voters, ids)) return;
     let { floor } = members;
     for (const id of ids) {
@@ -241,7 +241,7 @@ function advance(s: CasState, t: Turn): void {
   }
   if (change === null) return;
   // This node's configuration may be stale. Only a majority can confirm that it is current.
-  if (change.isDecided || isInForce(members, change.target)) {
+  if (change.isDecided || isActive(members, change.target)) {
     const ids = members.voters.filter(has).map(({ id }) => id);
     if (isMajority(members.voters, ids)) return answerChange(s, t, { outcome: 'changed', configuration: members });
     if (change.isDecided) return;
@@ -262,7 +262,7 @@ function advance(s: CasState, t: Turn): void {
 }
 
 /** Whether the target equals the current voters, including addresses. */
-const isInForce = ({ voters }: CasMembers, target: readonly CasMember[]): boolean =>
+const isActive = ({ voters }: CasMembers, target: readonly CasMember[]): boolean =>
   areSame(voters, target) && voters.every(({ address }, i) => address === target[i]!.address);
 
 /** Proposes a configuration. `onMembersDue` retries on failure. */

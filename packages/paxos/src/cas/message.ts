@@ -72,9 +72,9 @@ export function bytesOf(part: CasPart): number {
   if (part.type === 'carried' || part.type === 'greeting') return bytes;
   if (part.type === 'adopted') return bytes + 12 + (part.floor === null ? 0 : ballotBytes(part.floor));
   if (part.type === 'accept') return bytes + voteBytes(part.vote);
-  const said = bytes + ballotBytes(part.ballot);
-  if (part.type === 'refused') return said + ballotBytes(part.promised);
-  if (part.type !== 'promise') return said;
+  const withBallot = bytes + ballotBytes(part.ballot);
+  if (part.type === 'refused') return withBallot + ballotBytes(part.promised);
+  if (part.type !== 'promise') return withBallot;
   const { vote, floor } = part;
-  return said + (vote === null ? 0 : voteBytes(vote)) + (floor === null ? 0 : ballotBytes(floor));
+  return withBallot + (vote === null ? 0 : voteBytes(vote)) + (floor === null ? 0 : ballotBytes(floor));
 }

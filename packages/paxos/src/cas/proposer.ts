@@ -46,8 +46,9 @@ export function begin(s: CasState, t: Turn, key: string, work: Work): void {
   s.owned.delete(key); // Never reuse a ballot.
   if (own !== undefined) {
     const ballot = nextBallot(own.ballot);
-    const isOvertaken = promised !== null && compareBallots(ballot, promised) < 0;
-    if (!isOvertaken && ballot.round < MAX_ROUND) return ask(s, t, key, work, { ballot, base: own, floor: null });
+    const isPreempted = promised !== null && compareBallots(ballot, promised) < 0;
+    if (!isPreempted && ballot.round < MAX_ROUND)
+      return startPhase2(s, t, key, work, { ballot, base: own, floor: null });
   }
   // A proposer that skips phase 1 advances one round per change, so repeated rejections call for a larger step.
   const step = s.phaseMs === 0 ? 1 : Math.max(1, work.refusedCount);
@@ -71,7 +72,7 @@ export function begin(s: CasState, t: Turn, key: string, work: Work): void {
 }
 
 /** Applies the pending changes to the latest value and starts phase 2. */
-function ask(
+function startPhase2(
   s: CasState,
   t: Turn,
   key: string,
@@ -118,7 +119,7 @@ export function onPromise(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   if (base === null && answerAbsent(s, t, work, attempt)) return finish(s, t, key, work);
   // Any collected tombstone had a ballot below the highest floor (see `delete.ts`).
   const dropped = highest(promises.map((each) => each.floor && { ballot: each.floor }))?.ballot ?? null;
-  ask(s, t, key, work, { ballot, base, floor: dropped });
+  startPhase2(s, t, key, work, { ballot, base, floor: dropped });
 }
 
 const ABSENT: CasAnswer = { outcome: 'decided', isApplied: true, value: null };
@@ -140,9 +141,9 @@ function answerAbsent(s: CasState, t: Turn, work: Work, { requestCount }: CasAtt
 }
 
 const highest = <T extends { readonly ballot: Ballot }>(all: readonly (T | null)[]): T | null =>
-  all.reduce((most, each) => {
-    if (most === null || each === null) return most ?? each;
-    return compareBallots(each.ballot, most.ballot) > 0 ? each : most;
+  all.reduce((best, each) => {
+    if (best === null || each === null) return best ?? each;
+    return compareBallots(each.ballot, best.ballot) > 0 ? each : best;
   }, null);
 
 export function onAccepted(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot): void {

@@ -57,7 +57,7 @@ export function* replaying(
     const keys: string[] = [];
     const written: CasWritten = { position, wordsBefore: past.wordCount, bytesBefore: past.byteCount, keys };
     for (const record of batch) {
-      const key = play(past, record, written);
+      const key = replayRecord(past, record, written);
       if (key !== null) keys.push(key);
     }
     past.written.push(written);
@@ -73,7 +73,7 @@ const resetsState = (before: CasMembers, { identity, members }: Extract<CasRecor
   members.era > before.era && !keepsState(before.era, members, identity.id, identity.incarnation);
 
 /** Applies a record. Returns its key if this write alone restores the key's state, otherwise `null`. */
-function play(past: CasReplayedState, record: CasRecord, written: CasWritten): string | null {
+function replayRecord(past: CasReplayedState, record: CasRecord, written: CasWritten): string | null {
   const { cells, places } = past;
   switch (record.type) {
     case 'identity':

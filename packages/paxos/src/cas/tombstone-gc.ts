@@ -8,20 +8,20 @@ import { enqueue } from './requests.js';
 import { broadcast, type CasState, cellOf, type Turn } from './state.js';
 
 /** Per-sweep limits on this node's retried tombstones and on tombstones taken over from other proposers. */
-const SWEPT_KEYS = 1_000;
-const TAKEN_KEYS = 100;
+const MAX_RETRIED_KEYS = 1_000;
+const MAX_TAKEOVER_KEYS = 100;
 /** Number of idle sweeps after which a tombstone's proposer is presumed to have failed. */
-const SWEEPS_UNTIL_TAKEN = 4;
+const SWEEPS_UNTIL_TAKEOVER = 4;
 
 /** Resends tombstones that some acceptor has not accepted, takes over abandoned ones, and drops unused promises. */
 export function sweep(s: CasState, t: Turn): void {
   let count = 0;
   for (const [key, { vote }] of s.clearing) {
-    if (++count > SWEPT_KEYS) break;
+    if (++count > MAX_RETRIED_KEYS) break;
     if (cellOf(s, key).vote?.ballot === vote.ballot) broadcast(t, { type: 'accept', key, vote });
     else s.clearing.delete(key); // The key has changed since.
   }
-  const before = t.now - SWEEPS_UNTIL_TAKEN * s.settings.tombstoneGcIntervalMs;
+  const before = t.now - SWEEPS_UNTIL_TAKEOVER * s.settings.tombstoneGcIntervalMs;
   count = 0;
   for (const [key, heardAt] of s.deleted) {
     if (heardAt > before || s.works.has(key) || s.clearing.has(key)) continue;
@@ -29,7 +29,8 @@ export function sweep(s: CasState, t: Turn): void {
     // A key with only a promise has no tombstone, so this acceptor can drop it without contacting its peers. During a
     // membership change, the promise is migrated instead (see `key-migration.ts`).
     if (slot.saved.vote === null && slot.saved === slot.durable && s.members.next === null) collect(s, t, slot);
-    else if (++count <= TAKEN_KEYS) begin(s, t, key, enqueue(s, t, { key, change: 'get', argument: NOTHING }, null));
+    else if (++count <= MAX_TAKEOVER_KEYS)
+      begin(s, t, key, enqueue(s, t, { key, change: 'get', argument: NOTHING }, null));
   }
 }
 

@@ -78,7 +78,7 @@ export function voteOn(
  * Whether the vote's value was derived from this ballot's value, and from no later run of the same proposer. Returns
  * `forgotten` if the history is too short.
  */
-export function comesFrom(vote: CasVote, ballot: Ballot): 'yes' | 'no' | 'forgotten' {
+export function descendsFrom(vote: CasVote, ballot: Ballot): 'yes' | 'no' | 'forgotten' {
   for (const run of [vote, ...vote.earlier]) {
     if (compareBallots(ballot, run.ballot) > 0) return 'no';
     if (isSameProposer(ballot, run.ballot) && ballot.round >= run.since) return 'yes';

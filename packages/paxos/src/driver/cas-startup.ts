@@ -41,17 +41,17 @@ export function startCasDriver(
   given: CasRegisterRestartOptions,
   how: 'bootstrap' | 'join' | 'restart',
 ): Promise<Driver<CasTypes>> {
-  const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
+  const maxBytes = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
   const protocol = withRecordLimit(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
   const checked = withDefaults(pickOptions(given, CAS_OPTION_NAMES));
   // The driver reports a missing transport or storage.
-  const room = Number.isNaN(most) ? Number.POSITIVE_INFINITY : Math.max(1, most - OVERHEAD_BYTES);
+  const maxPayloadBytes = Number.isNaN(maxBytes) ? Number.POSITIVE_INFINITY : Math.max(1, maxBytes - OVERHEAD_BYTES);
   const options = {
     ...checked,
-    valueBytes: Math.min(checked.valueBytes, room),
-    batchBytes: Math.min(checked.batchBytes, room),
+    valueBytes: Math.min(checked.valueBytes, maxPayloadBytes),
+    batchBytes: Math.min(checked.batchBytes, maxPayloadBytes),
   };
-  const commandBytes = Math.min(2 * options.valueBytes + OVERHEAD_BYTES, Number.isNaN(most) ? 1 : most);
+  const commandBytes = Math.min(2 * options.valueBytes + OVERHEAD_BYTES, Number.isNaN(maxBytes) ? 1 : maxBytes);
   return startDriver<CasTypes>(
     { ...given, limits: { commandBytes, ...given.limits } },
     { how, protocol, options, isInitialized, className: 'CasRegister' },

@@ -27,10 +27,10 @@ import type { MultiPaxosCore } from '../multi/core.js';
 import type { LogSnapshot } from '../multi/entry.js';
 import { isBehind } from '../multi/follower.js';
 import { type InitialMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
-import { hasRoom } from '../multi/leader.js';
+import { hasCapacity } from '../multi/leader.js';
 import { leaseFreeBallotOf } from '../multi/leader-down.js';
 import { type LogMembers, partsOf } from '../multi/members.js';
-import { newestEra } from '../multi/membership.js';
+import { newestEpoch } from '../multi/membership.js';
 import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
 import { multiPaxos } from '../multi/protocol.js';
 import { type LogState, mayLead } from '../multi/state.js';
@@ -273,7 +273,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       driver,
       stateMachine,
       events: ['role', 'snapshot', 'configuration', 'damage', 'transfer'],
-      hasRoom: () => hasRoom(this.core.state),
+      hasRoom: () => hasCapacity(this.core.state),
     });
     this.snapshots = storage.snapshots;
   }
@@ -345,8 +345,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       // On Node.js 20, a literal that starts with a spread takes about 2 µs for each property that it adds.
       cluster: s.identity.cluster,
       ...driver,
-      members: newestEra(s)?.members ?? null,
-      configurationIndex: newestEra(s)?.index ?? 0,
+      members: newestEpoch(s)?.members ?? null,
+      configurationIndex: newestEpoch(s)?.index ?? 0,
       incarnation: s.settings.incarnation,
       role: isRunning ? s.role : 'follower',
       leader: isRunning ? s.leader : null,

@@ -129,8 +129,11 @@ export class PaxosNode extends ProtocolNode<PaxosTypes, PaxosNodeEvents> {
     });
     const protocol = withRecordLimit(paxos(pickOptions(given, INSTANCE_NAMES)), given.storage?.maxRecordBytes);
     const options = withDefaults(pickOptions(given, PAXOS_OPTION_NAMES));
-    const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes) - OVERHEAD_BYTES;
-    const commandBytes = Math.max(1, Number.isNaN(most) ? options.valueBytes : Math.min(options.valueBytes, most));
+    const maxBytes = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes) - OVERHEAD_BYTES;
+    const commandBytes = Math.max(
+      1,
+      Number.isNaN(maxBytes) ? options.valueBytes : Math.min(options.valueBytes, maxBytes),
+    );
     const limits = {
       ...given.limits,
       commandBytes: Math.min(given.limits?.commandBytes ?? commandBytes, commandBytes),

@@ -52,11 +52,11 @@ export async function restoreLog(storage: Storage, target: RestoreTarget, backup
   const { bytes, checksum } = await writer.finish();
   if (bytes !== snapshot.bytes || checksum !== snapshot.checksum)
     throw new WrongLogBackup('the snapshot does not match its recorded size or checksum');
-  const eras = [{ from: 1, index: 0, members: founders! }];
+  const epochs = [{ from: 1, index: 0, members: founders! }];
   const identity = identityOf({ cluster }, member.id, member.incarnation ?? 1);
   // Write the identity last, so that a crash during the restore leaves the storage uninitialized.
   const records = encodeRecords([
-    { type: 'snapshot', snapshot: { ...snapshot, name, eras } },
+    { type: 'snapshot', snapshot: { ...snapshot, name, eras: epochs } },
     { type: 'identity', identity, since: 0, mark, founders: null },
   ]);
   await storage.append(records);

@@ -27,10 +27,10 @@ export function clampSizes(
     throw outOfRange('storage.maxRecordBytes', `at least ${RECORD_BYTES + OVERHEAD_BYTES}`, recordBytes);
   if (frameBytes < 2 * OVERHEAD_BYTES)
     throw outOfRange('transport.maxFrameBytes', `at least ${2 * OVERHEAD_BYTES}`, frameBytes);
-  const most = Math.min(frameBytes, recordBytes) - OVERHEAD_BYTES;
+  const maxBytes = Math.min(frameBytes, recordBytes) - OVERHEAD_BYTES;
   return {
     ...options,
-    commandBytes: Math.min(options.commandBytes, most),
+    commandBytes: Math.min(options.commandBytes, maxBytes),
     appendBytes: Math.min(options.appendBytes, Math.ceil(frameBytes / MAX_ENCODING_RATIO)),
     chunkBytes: Math.min(options.chunkBytes, frameBytes - OVERHEAD_BYTES),
   };
@@ -44,18 +44,18 @@ export function withRecordLimit(
   protocol: Protocol<MultiPaxosTypes>,
   maxRecordBytes: number = Number.POSITIVE_INFINITY,
 ): Protocol<MultiPaxosTypes> {
-  const most = maxRecordBytes - OVERHEAD_BYTES;
+  const maxBytes = maxRecordBytes - OVERHEAD_BYTES;
   return {
     ...protocol,
     decodeMessage(bytes) {
       const message = protocol.decodeMessage(bytes);
-      if (bytes.length <= most) return message;
+      if (bytes.length <= maxBytes) return message;
       const entries = message.type === 'accept' ? message.entries : message.type === 'promise' ? message.votes : [];
-      const large = entries.find((entry) => entry.bytes.length > most);
+      const large = entries.find((entry) => entry.bytes.length > maxBytes);
       if (large === undefined) return message;
       throw new ByteReader(bytes).invalid(
         'entries.bytes',
-        `at most ${most} bytes to fit storage.maxRecordBytes`,
+        `at most ${maxBytes} bytes to fit storage.maxRecordBytes`,
         large.bytes.length,
       );
     },

@@ -10,9 +10,9 @@ import { MAX_SLOTS } from './codec/limits.js';
 import { advanceStored } from './durability.js';
 import { type SlotEntry, sizeOf } from './entry.js';
 import { hasLeader, joinBallot, onLeaderContact, resetElectionTimer } from './follower.js';
-import { erasAfter, isVoterIn } from './members.js';
-import { learnInitialMembers, newestEra } from './membership.js';
-import type { Accept, LeadersMessage, LogMessage } from './message.js';
+import { epochsAfter, isVoterIn } from './members.js';
+import { learnInitialMembers, newestEpoch } from './membership.js';
+import type { Accept, LeaderMessage, LogMessage } from './message.js';
 import { send } from './send.js';
 import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs, type Written } from './state.js';
 
@@ -31,7 +31,7 @@ export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: numb
   if (ballot.id !== from || now < s.silentUntil || hasLeader(s, from, now)) return;
   // A candidate persists its own promise last, but already rejects lower ballots.
   if (isRefused(s, from, ballot, s.attempt?.ballot ?? s.promised, out)) return;
-  if (isOutOfReach(s, first)) {
+  if (areVotesUnavailable(s, first)) {
     send(s, from, { type: 'behind', ballot }, out);
     return;
   }
@@ -50,20 +50,20 @@ export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: numb
  * node can lead instead.
  */
 function isRemoved(s: LogState, { ballot, newest, disk }: Prepare): boolean {
-  const known = newestEra(s)?.index ?? 0;
+  const known = newestEpoch(s)?.index ?? 0;
   if (newest > known || (newest === known && !mayLead(s))) return false;
-  return !erasAfter(s.eras, s.chosenIndex).some(({ members }) => isVoterIn(members, ballot.id, disk));
+  return !epochsAfter(s.eras, s.chosenIndex).some(({ members }) => isVoterIn(members, ballot.id, disk));
 }
 
 /** Whether the slots from `first` on are compacted or too many to send. The candidate must catch up from a leader. */
-const isOutOfReach = ({ log, chosenIndex }: LogState, first: number): boolean =>
+const areVotesUnavailable = ({ log, chosenIndex }: LogState, first: number): boolean =>
   first <= log.baseIndex || first + MAX_SLOTS_BEHIND <= chosenIndex;
 
 /** Sends one page of votes that fits a message. The candidate requests the next page. */
 function sendPromise(s: LogState, out: Outputs): void {
   const { log, promised, pageFrom: first, chosenIndex } = s;
   const to = promised!.id;
-  if (isOutOfReach(s, first)) {
+  if (areVotesUnavailable(s, first)) {
     send(s, to, { type: 'behind', ballot: promised! }, out);
     return;
   }
@@ -87,7 +87,7 @@ function sendPromise(s: LogState, out: Outputs): void {
 export function isFromLeader(
   s: LogState,
   from: NodeId,
-  { mark, ballot, round }: LeadersMessage,
+  { mark, ballot, round }: LeaderMessage,
   now: number,
   out: Outputs,
 ): boolean {

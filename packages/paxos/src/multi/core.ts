@@ -12,7 +12,7 @@
  *     membership.ts            learns configurations from the log
  *     membership-change.ts     reconfiguration
  *     leadership-transfer.ts   leadership transfer
- *     applying.ts              passes chosen commands to the state machine
+ *     apply.ts              passes chosen commands to the state machine
  *     reads.ts                 linearizable reads
  *     snapshotting.ts          takes and installs snapshots
  *     durability.ts            tracks durable and in-flight writes
@@ -21,19 +21,19 @@ import { unreachable } from '@dsys/codec';
 import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { onAccept, onPrepare, sendDurable } from './acceptor.js';
-import { applyChosen } from './applying.js';
+import { applyChosen } from './apply.js';
 import { onPersisted, onRefused as onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
 import { resetElectionTimer } from './follower.js';
 import { answerUnknown, onLeaderTimeout, propose } from './leader.js';
 import { onLeaderDown } from './leader-down.js';
-import { followTransfer, onHandOver, transfer } from './leadership-transfer.js';
+import { followTransfer, onLeadershipTransfer, transfer } from './leadership-transfer.js';
 import { endLease } from './leases.js';
 import { partsOf } from './members.js';
-import { learnEras, updateTransportPeers } from './membership.js';
+import { learnEpochs, updateTransportPeers } from './membership.js';
 import { cancelChange, changeMembers, settleMembers } from './membership-change.js';
 import type { LogMessage } from './message.js';
-import { ask, maybeLead, onBehind, onElectionTimeout, onPromise, onRefused } from './phase1.js';
+import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepares } from './phase1.js';
 import { onRead, onReadable, onReadIndex, onReadTimeout, readDeadline, serveReads } from './reads.js';
 import { choose, nextHeartbeatAt, onAccepted, onSnapshotRead } from './replication.js';
 import {
@@ -63,7 +63,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
   step(input: Input<MultiPaxosTypes>, now: number): Output<MultiPaxosTypes>[] {
     const { s } = this;
     const out: Outputs = [];
-    take(s, input, now, out);
+    handleInput(s, input, now, out);
     settle(s, now, out);
     applyWriteVersion(s, out);
     return out;
@@ -102,7 +102,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
   }
 }
 
-function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outputs): void {
+function handleInput(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return receive(s, input.from, input.message, now, out);
@@ -155,7 +155,7 @@ function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outp
 
 /** Runs the actions that depend only on the state. Called at the end of every step. */
 export function settle(s: LogState, now: number, out: Outputs): void {
-  learnEras(s, out);
+  learnEpochs(s, out);
   if (s.leading !== null) settleMembers(s, now, out);
   if (s.transfer !== null) followTransfer(s, now, out);
   maybeInstall(s, out);
@@ -186,7 +186,7 @@ function receive(s: LogState, from: NodeId, message: LogMessage, now: number, ou
     case 'chunk':
       return onChunk(s, from, message, now, out);
     case 'handOver':
-      return onHandOver(s, from, message, now, out);
+      return onLeadershipTransfer(s, from, message, now, out);
     case 'readIndex':
       return onReadIndex(s, from, { ...message, incarnation: partsOf(message.disk).incarnation }, now);
     case 'readable':
@@ -199,7 +199,7 @@ function receive(s: LogState, from: NodeId, message: LogMessage, now: number, ou
 function onTimeout(s: LogState, now: number, out: Outputs): void {
   if (s.role === 'leader') onLeaderTimeout(s, now, out);
   else if (now >= s.electionAt) onElectionTimeout(s, now, out);
-  else if (s.attempt !== null && now >= s.speakAt) ask(s, now, out);
+  else if (s.attempt !== null && now >= s.speakAt) sendPrepares(s, now, out);
   if (s.retryAt !== null && now >= s.retryAt) {
     // The log itself may have filled the disk, so take a snapshot to free space.
     if (s.settings.snapshotAfterBytes !== null && now >= s.takeAgainAt) takeSnapshot(s, out);

@@ -6,7 +6,7 @@
 import { hungDiskMsOf, recordFlush } from '@dsys/core';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { Position } from '@dsys/wal';
-import { inForceAt, partsOf } from './members.js';
+import { activeEpochStart, partsOf } from './members.js';
 import type { LogRecord } from './record.js';
 import { type InFlight, isSameBallot, type LogState, type Outputs, snapshotIndexOf, type Written } from './state.js';
 
@@ -14,7 +14,7 @@ import { type InFlight, isSameBallot, type LogState, type Outputs, snapshotIndex
 const PERSIST_BYTES = 4 << 20;
 
 /** A joining node persists the configuration hash only once it also knows the members. */
-const markOf = ({ eras, mark }: LogState): number => (eras.length === 0 ? 0 : mark);
+const storedConfigurationHash = ({ eras, mark }: LogState): number => (eras.length === 0 ? 0 : mark);
 
 /** Returns the disk state after all in-flight writes complete. */
 const lastWritten = ({ inFlight, durable }: LogState): Written =>
@@ -25,7 +25,8 @@ export function persistChanges(s: LogState, now: number, out: Outputs): void {
   if (s.isEssentialRefused) return;
   const last = lastWritten(s);
   if (last.snapshotIndex !== snapshotIndexOf(s)) persistSnapshot(s, now, out);
-  else if (last.mark !== markOf(s) || last.promised !== s.promised) issue(s, headOf(s, last), 0, null, now, out);
+  else if (last.mark !== storedConfigurationHash(s) || last.promised !== s.promised)
+    issue(s, headOf(s, last), 0, null, now, out);
   if (s.eras.length > 1) persistChosen(s, now, out);
   if (s.retryAt !== null) return;
   while (s.log.unaskedFrom <= s.log.lastIndex) persistVotes(s, now, out);
@@ -53,7 +54,7 @@ function persistVotes(s: LogState, now: number, out: Outputs): void {
  */
 function persistChosen(s: LogState, now: number, out: Outputs): void {
   const index = Math.min(s.chosenIndex, s.storedIndex);
-  const inForce = inForceAt(s.eras, index);
+  const inForce = activeEpochStart(s.eras, index);
   if (inForce > lastWritten(s).inForce) issue(s, [{ type: 'chosen', index }], 0, null, now, out, inForce);
 }
 
@@ -64,7 +65,7 @@ function persistSnapshot(s: LogState, now: number, out: Outputs): void {
   const snapshot = s.snapshot!;
   const head = headOf(s, { mark: null, promised: null, snapshotIndex: 0, inForce: 0 });
   const mark = s.marks.findLast(({ highestSlot }) => highestSlot <= snapshot.index);
-  const inForce = Math.max(lastWritten(s).inForce, inForceAt(snapshot.eras, snapshot.index));
+  const inForce = Math.max(lastWritten(s).inForce, activeEpochStart(snapshot.eras, snapshot.index));
   const compactTo = mark === undefined ? null : mark.position + 1;
   issue(s, [...head, { type: 'snapshot', snapshot }], 0, compactTo, now, out, inForce);
 }
@@ -72,7 +73,7 @@ function persistSnapshot(s: LogState, now: number, out: Outputs): void {
 /** Returns the identity and promise records that the disk is missing. */
 function headOf(s: LogState, last: Written): LogRecord[] {
   const { identity, eras, promised } = s;
-  const mark = markOf(s);
+  const mark = storedConfigurationHash(s);
   const records: LogRecord[] = [];
   const [first] = eras;
   if (last.mark !== mark)
@@ -102,7 +103,16 @@ function issue(
   const isEssential = highestSlot === 0;
   const { promised } = s;
   const snapshotIndex = snapshotIndexOf(s);
-  s.inFlight.push({ id, since: now, mark: markOf(s), promised, snapshotIndex, inForce, highestSlot, isEssential });
+  s.inFlight.push({
+    id,
+    since: now,
+    mark: storedConfigurationHash(s),
+    promised,
+    snapshotIndex,
+    inForce,
+    highestSlot,
+    isEssential,
+  });
   if (compactTo !== null) out.push({ type: 'persist', id, writes, essential: true, compactTo });
   else if (isEssential) out.push({ type: 'persist', id, writes, essential: true });
   else out.push({ type: 'persist', id, writes });

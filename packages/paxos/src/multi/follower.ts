@@ -6,7 +6,7 @@ import { type Ballot, compareBallots } from '../ballot.js';
 import type { LogState, Outputs } from './state.js';
 
 /** Number of election timeouts after which a former leader resolves its pending commands with `unknown`. */
-const GIVE_UP_TIMEOUTS = 2;
+const ABANDON_TIMEOUTS = 2;
 
 /** Promises a higher ballot in memory. The promise is sent only once it is durable. */
 export function raisePromise(s: LogState, ballot: Ballot): void {
@@ -77,7 +77,7 @@ function stopLeading(s: LogState, now: number, out: Outputs): void {
     out.push({ type: 'answer', ref: change.ref, answer: { outcome: 'unknown' } });
   s.arePeersNew = true;
   s.leading = null;
-  s.giveUpAt = now + GIVE_UP_TIMEOUTS * electionTimeoutOf(s).max;
+  s.giveUpAt = now + ABANDON_TIMEOUTS * electionTimeoutOf(s).max;
   resetElectionTimer(s, now);
 }
 

@@ -11,7 +11,7 @@
  */
 import { campaignDelayMs } from '@dsys/core';
 import type { Ballot } from '../ballot.js';
-import { newestEra } from './membership.js';
+import { newestEpoch } from './membership.js';
 import { isSameBallot, type LogState, mayLead } from './state.js';
 
 /** Returns the current ballot if this node leads it without lease reads, and otherwise null. */
@@ -23,5 +23,5 @@ export function onLeaderDown(s: LogState, leaseFreeBallot: Ballot, now: number):
   if (s.leader === null || !isSameBallot(leaseFreeBallot, s.promised)) return;
   s.heardAt = now - s.settings.electionTimeoutMs.min;
   if (s.isFull || !mayLead(s)) return;
-  s.electionAt = Math.min(s.electionAt, now + campaignDelayMs(newestEra(s)!.members.voters, s.id, s.leader));
+  s.electionAt = Math.min(s.electionAt, now + campaignDelayMs(newestEpoch(s)!.members.voters, s.id, s.leader));
 }

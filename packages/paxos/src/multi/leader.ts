@@ -4,7 +4,7 @@ import type { NodeId } from '@dsys/transport';
 import { isDiskHung } from './durability.js';
 import { SLOT_OVERHEAD_BYTES, type SlotEntry } from './entry.js';
 import { becomeFollower, emitRole } from './follower.js';
-import { diskOf, erasAfter, type LogMember, votersHave } from './members.js';
+import { diskOf, epochsAfter, type LogMember, votersHave } from './members.js';
 import { possibleMembers } from './membership.js';
 import { nextHeartbeatAt, replicate, sendHeartbeats } from './replication.js';
 import type { Attempt, LogState, Outputs, Peer } from './state.js';
@@ -120,9 +120,9 @@ function refusalOf(s: LogState, bytes: Uint8Array): MultiPaxosAnswer | null {
   if (bytes.length > commandBytes) return { outcome: 'too-large', commandBytes };
   const waiting = log.bytesBetween(chosenIndex, log.lastIndex);
   // Always admit one command, even if it exceeds the limit.
-  const isTooMuch = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > maxUnchosenBytes;
-  const areTooMany = log.lastIndex - chosenIndex >= MAX_UNCHOSEN_SLOTS;
-  return s.isFull || isTooMuch || areTooMany || isStopped(s) ? { outcome: 'busy' } : null;
+  const exceedsBytes = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > maxUnchosenBytes;
+  const exceedsSlots = log.lastIndex - chosenIndex >= MAX_UNCHOSEN_SLOTS;
+  return s.isFull || exceedsBytes || exceedsSlots || isStopped(s) ? { outcome: 'busy' } : null;
 }
 
 /** Whether the next slot may belong to a configuration that this leader does not know yet. */
@@ -130,7 +130,7 @@ const isStopped = ({ leading, log }: LogState): boolean =>
   leading!.stopIndex !== null || (leading!.proposed !== null && log.lastIndex >= leading!.proposed.lastIndex);
 
 /** Whether at most half of the limits on unchosen bytes and slots is in use. */
-export function hasRoom(s: Readonly<LogState>): boolean {
+export function hasCapacity(s: Readonly<LogState>): boolean {
   const { role, log, chosenIndex, settings, isFull } = s;
   if (role !== 'leader') return true;
   const isHalfFree =
@@ -164,7 +164,7 @@ function hasRecentQuorum(s: LogState, now: number): boolean {
  * Whether the voters that satisfy `is` contain a phase 2 quorum for the next slot. `own` is the value for this node.
  */
 function canChooseNext(s: LogState, is: (peer: Peer) => boolean, own: boolean): boolean {
-  const { members } = erasAfter(s.eras, s.chosenIndex)[0]!;
+  const { members } = epochsAfter(s.eras, s.chosenIndex)[0]!;
   return votersHave(members, members.phase2, (voter) => {
     const disk = diskOf(voter);
     if (voter.id === s.id) return own && disk === s.disk;

@@ -12,7 +12,7 @@ import { learnChosen } from './acceptor.js';
 import { isDiskHung } from './durability.js';
 import { becomeFollower, resetElectionTimer } from './follower.js';
 import { diskOf, memberIn } from './members.js';
-import { newestEra, possibleMembers } from './membership.js';
+import { newestEpoch, possibleMembers } from './membership.js';
 import type { LogMessage } from './message.js';
 import { campaign } from './phase1.js';
 import { send } from './send.js';
@@ -28,7 +28,7 @@ export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Ou
   if (to === s.id) return refuse('leads-already', `${to} is already the leader.`);
   if (!possibleMembers(s).has(to))
     return refuse('unknown-member', `${String(to)} is not a member: choose one of the voters.`);
-  if (memberIn(newestEra(s)!.members.voters, to) === null)
+  if (memberIn(newestEpoch(s)!.members.voters, to) === null)
     return refuse('not-a-voter', `${to} is not a voter and cannot lead: choose one of the voters.`);
   s.transfer = { ref, to, until: now + electionTimeoutOf(s).max };
   out.push({ type: 'event', event: { type: 'transfer', what: 'begun', to } });
@@ -38,7 +38,7 @@ export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Ou
 export function followTransfer(s: LogState, now: number, out: Outputs): void {
   const { to, until } = s.transfer!;
   if (s.role === 'leader' && now < until) {
-    if (!hasEverything(s, to)) return;
+    if (!isCaughtUp(s, to)) return;
     const all = [...s.leading!.peers.keys()];
     send(s, all, { type: 'handOver', ballot: s.promised!, chosenIndex: s.chosenIndex, to }, out);
     out.push({ type: 'event', event: { type: 'transfer', what: 'asked', to } });
@@ -54,9 +54,9 @@ export function followTransfer(s: LogState, now: number, out: Outputs): void {
  * Whether all slots are chosen and durable on the target, and the target has acknowledged the latest heartbeat round
  * that a quorum has acknowledged.
  */
-function hasEverything(s: LogState, to: NodeId): boolean {
+function isCaughtUp(s: LogState, to: NodeId): boolean {
   const { log, chosenIndex, leading } = s;
-  const voter = memberIn(newestEra(s)!.members.voters, to);
+  const voter = memberIn(newestEpoch(s)!.members.voters, to);
   const peer = leading!.peers.get(to);
   if (chosenIndex < log.lastIndex || voter === null || peer === undefined) return false;
   return peer.disk === diskOf(voter) && peer.matchIndex === log.lastIndex && peer.ackedRound >= leading!.quorumRound;
@@ -69,7 +69,7 @@ function end(s: LogState, answer: MultiPaxosAnswer, out: Outputs): void {
 }
 
 /** Handles the leader's step-down. The target campaigns immediately, and the other nodes wait for it. */
-export function onHandOver(
+export function onLeadershipTransfer(
   s: LogState,
   from: NodeId,
   { ballot, chosenIndex, to }: Extract<LogMessage, { type: 'handOver' }>,

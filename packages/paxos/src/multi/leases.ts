@@ -17,7 +17,7 @@ const MAX_PENDING_ROUNDS = 32;
  * Starts a heartbeat round. An acknowledgement shows that the acceptor had promised no higher ballot when the round
  * started.
  */
-export function beginRound(leading: Leading, now: number): void {
+export function startRound(leading: Leading, now: number): void {
   leading.round++;
   leading.rounds = [...leading.rounds.slice(1 - MAX_PENDING_ROUNDS), { round: leading.round, since: now }];
 }

@@ -152,21 +152,22 @@ export const votersHave = ({ voters }: LogMembers, quorum: QuorumSystem, has: (v
   hasQuorum(quorum, (id) => has(memberIn(voters, id)!));
 
 /** Returns the known configurations that decide slots after `index`, in slot order. */
-export function erasAfter(eras: readonly ConfigurationEpoch[], index: number): readonly ConfigurationEpoch[] {
-  for (let i = eras.length - 1; i > 0; i--) if (eras[i]!.from <= index + 1) return i === 0 ? eras : eras.slice(i);
-  return eras;
+export function epochsAfter(epochs: readonly ConfigurationEpoch[], index: number): readonly ConfigurationEpoch[] {
+  for (let i = epochs.length - 1; i > 0; i--)
+    if (epochs[i]!.from <= index + 1) return i === 0 ? epochs : epochs.slice(i);
+  return epochs;
 }
 
 /** Adds a chosen configuration. It supersedes any earlier change that would take effect at the same slot or later. */
-export const withEra = (
-  eras: readonly ConfigurationEpoch[],
-  era: ConfigurationEpoch,
-): readonly ConfigurationEpoch[] => [...eras.filter(({ from }) => from < era.from), era];
+export const withEpoch = (
+  epochs: readonly ConfigurationEpoch[],
+  epoch: ConfigurationEpoch,
+): readonly ConfigurationEpoch[] => [...epochs.filter(({ from }) => from < epoch.from), epoch];
 
 /**
  * Returns the first slot of the configuration in effect once all slots up to `index` are chosen, or 0 if none is known.
  */
-export function inForceAt(eras: readonly ConfigurationEpoch[], index: number): number {
-  for (let i = eras.length - 1; i >= 0; i--) if (eras[i]!.from <= index + 1) return eras[i]!.from;
+export function activeEpochStart(epochs: readonly ConfigurationEpoch[], index: number): number {
+  for (let i = epochs.length - 1; i >= 0; i--) if (epochs[i]!.from <= index + 1) return epochs[i]!.from;
   return 0;
 }

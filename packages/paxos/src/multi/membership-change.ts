@@ -15,14 +15,14 @@ import {
   type ConfigurationEpoch,
   checkMembers,
   diskOf,
-  erasAfter,
+  epochsAfter,
   isVoterIn,
   type LogMember,
   type LogMembers,
   partsOf,
   votersHave,
 } from './members.js';
-import { newestEra, possibleMembers } from './membership.js';
+import { newestEpoch, possibleMembers } from './membership.js';
 import { campaign } from './phase1.js';
 import { replicate } from './replication.js';
 import type { Change, LogState, Outputs } from './state.js';
@@ -83,7 +83,7 @@ const refused = (reason: Refused['reason'], message: string): Refused => ({ outc
 
 /** Validates the target, and fills in known addresses that it omits. */
 function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
-  const from = newestEra(s)!.members;
+  const from = newestEpoch(s)!.members;
   const known = possibleMembers(s);
   let members: LogMembers;
   try {
@@ -154,21 +154,21 @@ export function settleMembers(s: LogState, now: number, out: Outputs): void {
   if (leading.proposed !== null && s.chosenIndex >= leading.proposed.index) leading.proposed = null;
   const isAlone = updateReplicationPeers(s, now);
   if (leading.proposed !== null) return;
-  const era = newestEra(s)!;
-  if (s.agreedIndex < era.from - 1) fillWithNoops(s, era.from - 1, now, out);
-  if (s.chosenIndex < Math.max(era.from - 1, leading.recoveredIndex) || !isKnown(s, era)) return;
-  const target = withDisks(s, leading.change?.target ?? era.members);
+  const epoch = newestEpoch(s)!;
+  if (s.agreedIndex < epoch.from - 1) fillWithNoops(s, epoch.from - 1, now, out);
+  if (s.chosenIndex < Math.max(epoch.from - 1, leading.recoveredIndex) || !isKnown(s, epoch)) return;
+  const target = withDisks(s, leading.change?.target ?? epoch.members);
   // A voter has lost records. Start a change that readmits it once it has caught up.
-  if (target !== (leading.change?.target ?? era.members))
+  if (target !== (leading.change?.target ?? epoch.members))
     leading.change = { ...(leading.change ?? newChange(s, null, target, now)), target };
   const { change } = leading;
   if (change === null) {
-    if (!isVoterIn(era.members, s.id, s.disk)) becomeFollower(s, null, 'left out', now, out);
+    if (!isVoterIn(epoch.members, s.id, s.disk)) becomeFollower(s, null, 'left out', now, out);
     else leading.isSettling = !isAlone;
-  } else if (JSON.stringify(change.target) === JSON.stringify(era.members)) {
-    const { index, members: configuration } = era;
+  } else if (JSON.stringify(change.target) === JSON.stringify(epoch.members)) {
+    const { index, members: configuration } = epoch;
     endChange(s, change, { outcome: 'changed', index, configuration }, out);
-  } else if (haveCaughtUp(s, change, era, now, out)) proposeChange(s, change, now, out);
+  } else if (haveCaughtUp(s, change, epoch, now, out)) proposeChange(s, change, now, out);
 }
 
 function proposeChange(s: LogState, change: Change, now: number, out: Outputs): void {
@@ -194,12 +194,12 @@ function fillWithNoops(s: LogState, upTo: number, now: number, out: Outputs): vo
  */
 function isKnown({ leading, durable, id, disk }: LogState, { from, members }: ConfigurationEpoch): boolean {
   if (from === 1) return true;
-  const knows = (voter: LogMember): boolean => {
+  const hasPersisted = (voter: LogMember): boolean => {
     if (voter.id === id) return diskOf(voter) === disk && durable.inForce >= from;
     const peer = leading!.peers.get(voter.id);
     return peer?.disk === diskOf(voter) && peer.inForce >= from;
   };
-  return !votersHave(members, members.phase1, (voter) => !knows(voter));
+  return !votersHave(members, members.phase1, (voter) => !hasPersisted(voter));
 }
 
 /** Whether the target's new voters have almost all chosen slots. Fails the change if they make no progress. */
@@ -259,7 +259,7 @@ function updateReplicationPeers(s: LogState, now: number): boolean {
   for (const member of [...(change?.target.voters ?? []), ...(change?.target.learners ?? [])])
     members.set(member.id, member);
   members.delete(s.id);
-  const { from } = erasAfter(s.eras, s.chosenIndex)[0]!;
+  const { from } = epochsAfter(s.eras, s.chosenIndex)[0]!;
   const silentSince = now - LEAVING_TIMEOUTS * s.settings.electionTimeoutMs.max;
   let isAlone = true;
   for (const [id, member] of members) {

@@ -3,26 +3,33 @@ import type { NodeId } from '@dsys/transport';
 import { decodeChange } from './codec/members.js';
 import type { LogSnapshot } from './entry.js';
 import { endLease } from './leases.js';
-import { type ConfigurationEpoch, erasAfter, inForceAt, type LogMember, memberIn, withEra } from './members.js';
+import {
+  activeEpochStart,
+  type ConfigurationEpoch,
+  epochsAfter,
+  type LogMember,
+  memberIn,
+  withEpoch,
+} from './members.js';
 import type { Accept } from './message.js';
 import type { LogState, Outputs } from './state.js';
 
 /** Scans newly chosen slots for reconfigurations and emits `configuration` events. */
-export function learnEras(s: LogState, out: Outputs): void {
+export function learnEpochs(s: LogState, out: Outputs): void {
   const { log, chosenIndex } = s;
   if (s.erasIndex === chosenIndex) return;
-  const before = inForceAt(s.eras, s.erasIndex);
+  const before = activeEpochStart(s.eras, s.erasIndex);
   for (let index = Math.max(s.erasIndex, log.baseIndex) + 1; index <= chosenIndex; index++) {
     const value = log.at(index)!;
     if (value.kind !== 'members') continue;
-    const era = decodeChange(value.bytes, index);
-    s.eras = withEra(s.eras, era);
+    const epoch = decodeChange(value.bytes, index);
+    s.eras = withEpoch(s.eras, epoch);
     s.arePeersNew = true;
-    emitConfiguration('chosen', era, out);
+    emitConfiguration('chosen', epoch, out);
   }
   s.erasIndex = chosenIndex;
   if (s.eras.length === 1) return;
-  const inForce = inForceAt(s.eras, chosenIndex);
+  const inForce = activeEpochStart(s.eras, chosenIndex);
   if (inForce === before) return;
   s.arePeersNew = true;
   // The new members did not take part in the heartbeat round that granted the lease.
@@ -44,8 +51,8 @@ export function learnInitialMembers(s: LogState, { founders }: Accept): void {
 }
 
 /** Adopts the configurations in a received snapshot, which may cover reconfiguration entries. */
-export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out: Outputs): void {
-  const before = inForceAt(s.eras, s.erasIndex);
+export function learnSnapshotEpochs(s: LogState, { index, eras }: LogSnapshot, out: Outputs): void {
+  const before = activeEpochStart(s.eras, s.erasIndex);
   s.eras = eras;
   s.erasIndex = index;
   s.arePeersNew = true;
@@ -53,13 +60,13 @@ export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out
 }
 
 /** Returns the latest chosen configuration, or `null` if none is known. */
-export const newestEra = ({ eras }: Readonly<LogState>): ConfigurationEpoch | null => eras[eras.length - 1] ?? null;
+export const newestEpoch = ({ eras }: Readonly<LogState>): ConfigurationEpoch | null => eras[eras.length - 1] ?? null;
 
 /** Returns the voters and learners of all current and future configurations. */
 export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {
   const members = new Map<NodeId, LogMember>();
-  for (const era of erasAfter(s.eras, s.chosenIndex))
-    for (const list of [era.members.learners, era.members.voters])
+  for (const epoch of epochsAfter(s.eras, s.chosenIndex))
+    for (const list of [epoch.members.learners, epoch.members.voters])
       for (const member of list) members.set(member.id, member);
   return members;
 }

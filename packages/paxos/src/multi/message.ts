@@ -118,4 +118,4 @@ export type LogMessageBody =
 export type Accept = Extract<LogMessage, { type: 'accept' }>;
 
 /** The messages that only the leader of a ballot sends. */
-export type LeadersMessage = Extract<LogMessage, { type: 'accept' | 'chunk' }>;
+export type LeaderMessage = Extract<LogMessage, { type: 'accept' | 'chunk' }>;

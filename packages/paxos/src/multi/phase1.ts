@@ -17,8 +17,8 @@ import { isDiskHung } from './durability.js';
 import type { SlotEntry } from './entry.js';
 import { becomeFollower, emitRole, raisePromise, resetElectionTimer } from './follower.js';
 import { startLeading } from './leader.js';
-import { diskOf, erasAfter, type LogMember, memberIn, votersHave } from './members.js';
-import { newestEra } from './membership.js';
+import { diskOf, epochsAfter, type LogMember, memberIn, votersHave } from './members.js';
+import { newestEpoch } from './membership.js';
 import type { LogMessage } from './message.js';
 import { send } from './send.js';
 import { type Attempt, isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
@@ -30,7 +30,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 const MAX_RECOVERED_SLOTS = 1 << 22;
 
 /** Marks a member in `asked` that cannot report all the required votes. */
-const OUT_OF_REACH = 0;
+const VOTES_UNAVAILABLE = 0;
 
 /** Number of election timeouts that a non-voter waits before it campaigns again. */
 const NON_VOTER_TIMEOUTS = 10;
@@ -51,8 +51,8 @@ export function onElectionTimeout(s: LogState, now: number, out: Outputs): void 
  * campaign.
  */
 function isNeeded({ eras, chosenIndex, id }: LogState): boolean {
-  const [inForce] = erasAfter(eras, chosenIndex);
-  return inForce !== undefined && inForce.index > 0 && memberIn(inForce.members.voters, id) === null;
+  const [active] = epochsAfter(eras, chosenIndex);
+  return active !== undefined && active.index > 0 && memberIn(active.members.voters, id) === null;
 }
 
 /** Starts phase 1 with a ballot above all known ones. */
@@ -61,7 +61,8 @@ export function campaign(s: LogState, now: number, out: Outputs, reason = 'elect
   const ballot: Ballot = { round: ++s.ballotRound, incarnation: settings.incarnation, boot, id };
   const first = s.chosenIndex + 1;
   const others = new Set<NodeId>();
-  for (const { members } of erasAfter(s.eras, s.chosenIndex)) for (const voter of members.voters) others.add(voter.id);
+  for (const { members } of epochsAfter(s.eras, s.chosenIndex))
+    for (const voter of members.voters) others.add(voter.id);
   others.delete(id);
   s.role = 'candidate';
   s.leader = null;
@@ -69,7 +70,7 @@ export function campaign(s: LogState, now: number, out: Outputs, reason = 'elect
   const asked = new Map(Array.from(others, (other) => [other, first]));
   s.attempt = { ballot, asked, disks: new Map(), chosen: new Map(), votes: new Map() };
   emitRole(s, reason, out);
-  ask(s, now, out);
+  sendPrepares(s, now, out);
   maybePromiseSelf(s);
 }
 
@@ -77,14 +78,15 @@ export function campaign(s: LogState, now: number, out: Outputs, reason = 'elect
  * Sends or resends `prepare` to the members that have not sent their last page. The other members receive the furthest
  * page number, which resets their election timers.
  */
-export function ask(s: LogState, now: number, out: Outputs): void {
+export function sendPrepares(s: LogState, now: number, out: Outputs): void {
   const { ballot, asked } = s.attempt!;
-  const newest = newestEra(s)?.index ?? 0;
+  const newest = newestEpoch(s)?.index ?? 0;
   s.speakAt = now + s.settings.heartbeatMs;
-  const furthest = Math.max(...Array.from(asked.values(), (first) => first ?? OUT_OF_REACH));
+  const furthest = Math.max(...Array.from(asked.values(), (first) => first ?? VOTES_UNAVAILABLE));
   for (const [to, page] of asked) {
-    const first = page ?? (furthest > s.chosenIndex + 1 ? furthest : OUT_OF_REACH);
-    if (first !== OUT_OF_REACH) send(s, to, { type: 'prepare', ballot, first, newest, reads: s.highestVersion }, out);
+    const first = page ?? (furthest > s.chosenIndex + 1 ? furthest : VOTES_UNAVAILABLE);
+    if (first !== VOTES_UNAVAILABLE)
+      send(s, to, { type: 'prepare', ballot, first, newest, reads: s.highestVersion }, out);
   }
 }
 
@@ -102,7 +104,7 @@ export function onPromise(s: LogState, from: NodeId, message: Promise, now: numb
     votes: highestOf(attempt.votes, votes, s.chosenIndex + MAX_RECOVERED_SLOTS),
   };
   if (next !== null) {
-    const newest = newestEra(s)?.index ?? 0;
+    const newest = newestEpoch(s)?.index ?? 0;
     send(s, from, { type: 'prepare', ballot: attempt.ballot, first: next, newest, reads: s.highestVersion }, out);
   }
   maybePromiseSelf(s);
@@ -113,11 +115,11 @@ export function onPromise(s: LogState, from: NodeId, message: Promise, now: numb
 function highestOf(
   known: ReadonlyMap<number, SlotEntry>,
   votes: readonly SlotEntry[],
-  most: number,
+  max: number,
 ): ReadonlyMap<number, SlotEntry> {
   if (votes.length === 0) return known;
   const highest = new Map(known);
-  for (const vote of votes) if (vote.index <= most) highest.set(vote.index, higherOf(highest.get(vote.index), vote));
+  for (const vote of votes) if (vote.index <= max) highest.set(vote.index, higherOf(highest.get(vote.index), vote));
   return highest;
 }
 
@@ -131,7 +133,7 @@ const higherOf = (a: SlotEntry | null | undefined, b: SlotEntry): SlotEntry =>
 function isPrepared({ eras, chosenIndex, id, disk }: LogState, { asked, disks }: Attempt): boolean {
   const hasPromised = (voter: LogMember): boolean =>
     voter.id === id ? diskOf(voter) === disk : asked.get(voter.id) === null && disks.get(voter.id) === diskOf(voter);
-  return erasAfter(eras, chosenIndex).every(({ members }) => votersHave(members, members.phase1, hasPromised));
+  return epochsAfter(eras, chosenIndex).every(({ members }) => votersHave(members, members.phase1, hasPromised));
 }
 
 function maybePromiseSelf(s: LogState): void {
@@ -182,8 +184,8 @@ export function onRefused(
   s.ballotRound = Math.max(s.ballotRound, promised.round);
   // The rejection may come from a competing candidate that has since become a follower. If not, it also rejects the
   // next heartbeats.
-  const hasJustBegun = s.leading !== null && now - s.leading.clock.at < s.settings.electionTimeoutMs.min;
-  if (hasJustBegun && promised.id === from) return;
+  const isNewLeader = s.leading !== null && now - s.leading.clock.at < s.settings.electionTimeoutMs.min;
+  if (isNewLeader && promised.id === from) return;
   becomeFollower(s, null, 'higher ballot', now, out);
   resetElectionTimer(s, now);
 }
@@ -195,11 +197,11 @@ export function onRefused(
 export function onBehind(s: LogState, from: NodeId, ballot: Ballot, now: number, out: Outputs): void {
   const { attempt, id } = s;
   if (attempt === null || !isSameBallot(ballot, attempt.ballot) || attempt.asked.get(from) === null) return;
-  const asked = new Map(attempt.asked).set(from, OUT_OF_REACH);
+  const asked = new Map(attempt.asked).set(from, VOTES_UNAVAILABLE);
   s.attempt = { ...attempt, asked };
-  const mayPromise = (voter: LogMember): boolean => voter.id === id || asked.get(voter.id) !== OUT_OF_REACH;
-  const eras = erasAfter(s.eras, s.chosenIndex);
-  if (eras.every(({ members }) => votersHave(members, members.phase1, mayPromise))) return;
+  const mayPromise = (voter: LogMember): boolean => voter.id === id || asked.get(voter.id) !== VOTES_UNAVAILABLE;
+  const epochs = epochsAfter(s.eras, s.chosenIndex);
+  if (epochs.every(({ members }) => votersHave(members, members.phase1, mayPromise))) return;
   becomeFollower(s, null, 'behind', now, out);
   resetElectionTimer(s, now);
 }

@@ -37,10 +37,10 @@ function requestReadIndex(s: LogState, now: number, out: Outputs): void {
   if (leader === null || s.askedNumber !== 0 || last.index !== null) return;
   s.askedNumber = last.number;
   s.askedAt = now;
-  const question = { incarnation: settings.incarnation, boot, number: last.number };
+  const request = { incarnation: settings.incarnation, boot, number: last.number };
   if (leader !== s.id) send(s, leader, { type: 'readIndex', boot, number: last.number }, out);
   else {
-    onReadIndex(s, s.id, question, now);
+    onReadIndex(s, s.id, request, now);
     answerReadIndexes(s, now, out);
   }
 }

@@ -17,8 +17,8 @@ import { MultiPaxosCore, settle } from './core.js';
 import { resetElectionTimer } from './follower.js';
 import { type Group, identityOf } from './group.js';
 import { silentUntil } from './leases.js';
-import { diskOf, inForceAt, isVoterIn } from './members.js';
-import { learnEras } from './membership.js';
+import { activeEpochStart, diskOf, isVoterIn } from './members.js';
+import { learnEpochs } from './membership.js';
 import { type MultiPaxosOptions, withDefaults } from './options.js';
 import { type ReplayedState, replaying } from './replay.js';
 import { SlotLog } from './slot-log.js';
@@ -68,8 +68,8 @@ export function* recovering(
 ): Recovering<MultiPaxosTypes> {
   const { id, appliedIndex, snapshots, damage } = recovery;
   const settings = withDefaults(options);
-  const whole = yield* replaying(records, codec);
-  const past = damage === null ? whole : salvage(whole, snapshots, recovery.boot);
+  const replayed = yield* replaying(records, codec);
+  const past = damage === null ? replayed : salvage(replayed, snapshots, recovery.boot);
   const identity = identityOf(group, id, settings.incarnation);
   if (past.identity !== null && !isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
   const { promised, snapshot, since } = past;
@@ -85,7 +85,7 @@ export function* recovering(
     if (vote.index % SLOTS_PER_YIELD === 0) yield;
   }
   const isNew = past.identity === null && damage === null;
-  const { mark, eras } = isNew ? begun(group, identity) : membersOf(past);
+  const { mark, eras } = isNew ? initialMembersOf(group, identity) : membersOf(past);
   // After corruption, the state machine may be ahead of the log. Those slots are not applied again, but must be
   // received again to learn the configuration.
   const chosenIndex = since > 0 ? past.chosenIndex : Math.max(past.chosenIndex, appliedIndex);
@@ -160,8 +160,8 @@ export function* recovering(
     s.storedIndex = s.agreedIndex;
     resetElectionTimer(s, now);
     const out: Outputs = [];
-    learnEras(s, out);
-    if (damage === null) s.durable = { ...s.durable, inForce: inForceAt(s.eras, past.chosenIndex) };
+    learnEpochs(s, out);
+    if (damage === null) s.durable = { ...s.durable, inForce: activeEpochStart(s.eras, past.chosenIndex) };
     else out.push({ type: 'event', event: { type: 'damage', index: past.chosenIndex } });
     settle(s, now, out);
     return { core: new MultiPaxosCore(s), outputs: out };
@@ -180,7 +180,7 @@ function salvage(past: ReplayedState, snapshots: readonly string[], boot: number
 }
 
 /** Returns the initial configuration for empty storage. A node that it does not list starts as a joining node. */
-function begun({ founders, mark }: Group, { id, incarnation }: Identity): Pick<LogState, 'mark' | 'eras'> {
+function initialMembersOf({ founders, mark }: Group, { id, incarnation }: Identity): Pick<LogState, 'mark' | 'eras'> {
   if (founders === null || !isVoterIn(founders, id, diskOf({ incarnation, since: 0 }))) return { mark: 0, eras: [] };
   return { mark, eras: [{ from: 1, index: 0, members: founders }] };
 }

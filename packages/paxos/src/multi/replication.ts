@@ -6,8 +6,8 @@ import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { MAX_SLOTS } from './codec/limits.js';
 import { TERM } from './codec/snapshot.js';
-import { beginRound, settleLease } from './leases.js';
-import { diskOf, erasAfter, type LogMember, type LogMembers, votersHave } from './members.js';
+import { settleLease, startRound } from './leases.js';
+import { diskOf, epochsAfter, type LogMember, type LogMembers, votersHave } from './members.js';
 import type { LogMessage } from './message.js';
 import { send } from './send.js';
 import { isSameBallot, type LogState, type Outputs, type Peer } from './state.js';
@@ -61,7 +61,7 @@ export const nextHeartbeatAt = ({ speakAt, leading }: LogState): number =>
 /** Starts a heartbeat round. Followers learn the chosen index and report their progress. */
 export function sendHeartbeats(s: LogState, now: number, out: Outputs): void {
   const leading = s.leading!;
-  beginRound(leading, now);
+  startRound(leading, now);
   s.speakAt = now + s.settings.heartbeatMs;
   leading.announceAt = null;
   const byNext = new Map<number, NodeId[]>();
@@ -112,7 +112,7 @@ export function onAccepted(
     peer.matchIndex = Math.min(peer.matchIndex, missing - 1);
     peer.nextIndex = missing;
     peer.fedFrom = missing;
-    beginRound(s.leading!, now);
+    startRound(s.leading!, now);
     peer.resentRound = s.leading!.round;
   }
   followSnapshot(s, peer, { index: snapshotIndex, term: TERM, offset }, now, out);
@@ -165,12 +165,12 @@ export function onSnapshotRead(
 export function choose(s: LogState): void {
   if (s.chosenIndex === s.agreedIndex) return;
   const { id, storedIndex } = s;
-  const eras = erasAfter(s.eras, s.chosenIndex);
-  for (let i = 0; i < eras.length; i++) {
-    const lastIndex = (eras[i + 1]?.from ?? Number.POSITIVE_INFINITY) - 1;
+  const epochs = epochsAfter(s.eras, s.chosenIndex);
+  for (let i = 0; i < epochs.length; i++) {
+    const lastIndex = (epochs[i + 1]?.from ?? Number.POSITIVE_INFINITY) - 1;
     const index = (voter: LogMember): number =>
       Math.min(lastIndex, voter.id === id ? ownOf(s, voter, storedIndex) : (peerOf(s, voter)?.matchIndex ?? 0));
-    s.chosenIndex = highestWithQuorum(eras[i]!.members, index, s.chosenIndex);
+    s.chosenIndex = highestWithQuorum(epochs[i]!.members, index, s.chosenIndex);
     if (s.chosenIndex < lastIndex) return;
   }
 }
@@ -196,15 +196,15 @@ function settleRound(s: LogState): void {
   const answered = (voter: LogMember): number =>
     voter.id === s.id ? ownOf(s, voter, leading.round) : (peerOf(s, voter)?.ackedRound ?? 0);
   let settled = Number.POSITIVE_INFINITY;
-  for (const { members } of erasAfter(s.eras, s.chosenIndex))
+  for (const { members } of epochsAfter(s.eras, s.chosenIndex))
     settled = Math.min(settled, highestWithQuorum(members, answered, leading.quorumRound));
   settleLease(leading, settled);
 }
 
-/** Returns the highest number that a phase 2 quorum has reached, but at least `least`. */
-function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => number, least: number): number {
+/** Returns the highest number that a phase 2 quorum has reached, but at least `min`. */
+function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => number, min: number): number {
   const { voters, phase2 } = members;
-  let highest = least;
+  let highest = min;
   for (let i = 0; i < voters.length; i++) {
     const number = reached(voters[i]!);
     if (number > highest && votersHave(members, phase2, (voter) => reached(voter) >= number)) highest = number;

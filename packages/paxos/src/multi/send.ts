@@ -6,10 +6,10 @@ import type { LogState, Outputs } from './state.js';
 export function send(
   { mark, disk }: LogState,
   to: NodeId | readonly NodeId[],
-  said: LogMessageBody,
+  body: LogMessageBody,
   out: Outputs,
   lane?: Lane,
 ): void {
-  const message = { mark, disk, ...said } as LogMessage;
+  const message = { mark, disk, ...body } as LogMessage;
   out.push(lane === undefined ? { type: 'send', to, message } : { type: 'send', to, message, lane });
 }

@@ -119,11 +119,11 @@ export class SlotLog {
    * Returns the last slot of a batch that starts at `from` and fits the limits. A single slot may exceed `maxBytes`.
    */
   batchEnd(from: number, maxBytes: number, maxSlots: number): number {
-    const most = Math.min(this.lastIndex, from + maxSlots - 1);
+    const maxIndex = Math.min(this.lastIndex, from + maxSlots - 1);
     const limit = this.sumAt(from - 1) + maxBytes;
-    if (this.sumAt(most) <= limit) return most;
+    if (this.sumAt(maxIndex) <= limit) return maxIndex;
     let end = from;
-    while (end < most && this.sumAt(end + 1) <= limit) end++;
+    while (end < maxIndex && this.sumAt(end + 1) <= limit) end++;
     return end;
   }
 

@@ -20,8 +20,8 @@ import { isFromLeader, sendAccepted } from './acceptor.js';
 import { TERM } from './codec/snapshot.js';
 import type { LogSnapshot } from './entry.js';
 import { answerUnknown } from './leader.js';
-import { erasAfter } from './members.js';
-import { learnSnapshotEras } from './membership.js';
+import { epochsAfter } from './members.js';
+import { learnSnapshotEpochs } from './membership.js';
 import type { LogMessage } from './message.js';
 import { isPromiseDurable, type LogState, type Outputs, snapshotIndexOf } from './state.js';
 
@@ -36,11 +36,11 @@ export function takeSnapshot(s: LogState, out: Outputs): void {
   // After corruption, the state machine may be ahead of the chosen index.
   if (s.taking !== null || index <= snapshotIndexOf(s) || index > s.chosenIndex || index < s.log.baseIndex) return;
   // Exclude reconfigurations from later slots.
-  const eras = erasAfter(
-    s.eras.filter((era) => era.index <= index),
+  const epochs = epochsAfter(
+    s.eras.filter((epoch) => epoch.index <= index),
     index,
   );
-  take(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs, eras }, out);
+  take(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs, eras: epochs }, out);
 }
 
 /** Handles the completion or failure of a snapshot. */
@@ -52,7 +52,7 @@ export function onSnapshotted(s: LogState, name: string, info: SnapshotInfo | nu
   else {
     const peers = responsivePeers(s.leading?.peers.values() ?? [], now, s.settings.electionTimeoutMs.max);
     s.log.trimTo(retentionIndex(s.log, s.snapshot!, peers, s.settings));
-    s.eras = erasAfter(s.eras, s.log.baseIndex);
+    s.eras = epochsAfter(s.eras, s.log.baseIndex);
   }
   out.push({ type: 'event', event: { type: 'snapshot', what, index } });
 }
@@ -100,7 +100,7 @@ function cover(s: LogState, snapshot: LogSnapshot, out: Outputs): void {
   compactLog(s, slots, snapshot);
   log.base = { index, timeMs: snapshot.timeMs };
   s.chosenIndex = index;
-  learnSnapshotEras(s, snapshot, out);
+  learnSnapshotEpochs(s, snapshot, out);
   s.agreedIndex = Math.max(s.agreedIndex, index);
   answerUnknown(s, (each) => each <= index, out);
 }

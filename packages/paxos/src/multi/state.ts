@@ -4,7 +4,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
-import { type ConfigurationEpoch, erasAfter, isVoterIn, type LogMembers } from './members.js';
+import { type ConfigurationEpoch, epochsAfter, isVoterIn, type LogMembers } from './members.js';
 import type { LogSettings } from './options.js';
 import type { SlotLog } from './slot-log.js';
 import type { LogRole, MultiPaxosTypes } from './types.js';
@@ -304,7 +304,7 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
  * so it is not a voter until a reconfiguration lists its new disk generation.
  */
 export const mayLead = ({ eras, chosenIndex, id, disk }: Readonly<LogState>): boolean =>
-  erasAfter(eras, chosenIndex).some(({ members }) => isVoterIn(members, id, disk));
+  epochsAfter(eras, chosenIndex).some(({ members }) => isVoterIn(members, id, disk));
 
 /** Whether the current promise is durable. The node must not respond in that ballot before then. */
 export const isPromiseDurable = ({ durable, promised }: LogState): boolean => durable.promised === promised;

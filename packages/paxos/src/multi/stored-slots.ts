@@ -9,7 +9,7 @@ export function storedSlots(records: readonly StoredRecord[]): { snapshot: LogSn
   let timeMs = snapshot?.timeMs ?? 0;
   for (let index = (snapshot?.index ?? 0) + 1; votes.has(index); index++) {
     const vote = votes.get(index)!;
-    // As in `applying.ts`, the time that a state machine sees never decreases.
+    // As in `apply.ts`, the time that a state machine sees never decreases.
     timeMs = Math.max(timeMs, vote.timeMs);
     entries.push({ ...vote, timeMs });
   }

@@ -89,6 +89,6 @@ function latestVotes(promises: ReadonlyMap<NodeId, Vote | null>): Voted[] {
 
 /** The first of the values with the most votes. */
 const mostVoted = (values: readonly Voted[]): Uint8Array =>
-  values.reduce((most, each) => (each.voters.size > most.voters.size ? each : most)).value;
+  values.reduce((best, each) => (each.voters.size > best.voters.size ? each : best)).value;
 
 const isEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, i) => byte === b[i]);

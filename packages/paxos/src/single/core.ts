@@ -17,9 +17,9 @@ import { answer, onAccept, onPrepare } from './acceptor.js';
 import { maybeRecover } from './coordinator.js';
 import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
-import { askForDecision, learn, learnDeadline, onAccepted, onLearn, waitForDecision } from './learner.js';
+import { learn, learnDeadline, onAccepted, onLearn, requestDecision, waitForDecision } from './learner.js';
 import type { PaxosMessage } from './message.js';
-import { beginBallot, onPromise, onRefused, propose, takeOver } from './proposer.js';
+import { onPromise, onRefused, propose, startBallot, takeOver } from './proposer.js';
 import type { Outputs, PaxosState } from './state.js';
 import type { PaxosTypes } from './types.js';
 import { applyWriteVersion, recordPeerVersion } from './version.js';
@@ -39,7 +39,7 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
   step(input: Input<PaxosTypes>, now: number): Output<PaxosTypes>[] {
     const { s } = this;
     const out: Outputs = [];
-    take(s, input, now, out);
+    handleInput(s, input, now, out);
     const outside = deliverToSelf(s, out);
     persistChanges(s, outside);
     applyWriteVersion(s, outside);
@@ -49,7 +49,7 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
   deadline(): number | null {
     const { attempt, retryAt, writeAgainAt } = this.s;
     const times = [attempt === null ? null : retryAt, writeAgainAt, learnDeadline(this.s)];
-    return times.reduce((least, at) => (least === null || (at !== null && at < least) ? at : least), null);
+    return times.reduce((earliest, at) => (earliest === null || (at !== null && at < earliest) ? at : earliest), null);
   }
 
   /**
@@ -70,7 +70,7 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
   }
 }
 
-function take(s: PaxosState, input: Input<PaxosTypes>, now: number, out: Outputs): void {
+function handleInput(s: PaxosState, input: Input<PaxosTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       recordPeerVersion(s, input.from, input.message);
@@ -115,25 +115,25 @@ function receive(s: PaxosState, from: NodeId, message: PaxosMessage, out: Output
 
 function onTimeout(s: PaxosState, now: number, out: Outputs): void {
   if (s.writeAgainAt !== null && now >= s.writeAgainAt) s.writeAgainAt = null;
-  if (s.attempt !== null && now >= s.retryAt) beginBallot(s, now, out);
+  if (s.attempt !== null && now >= s.retryAt) startBallot(s, now, out);
   const at = learnDeadline(s);
   if (at === null || now < at) return;
   takeOver(s, now, out);
-  askForDecision(s, now, out);
+  requestDecision(s, now, out);
 }
 
 /** Delivers messages addressed to this node within the same step, and returns the remaining outputs. */
-function deliverToSelf(s: PaxosState, said: Outputs): Outputs {
+function deliverToSelf(s: PaxosState, outputs: Outputs): Outputs {
   const outside: Outputs = [];
-  // Handling a message can append to `said` during the iteration.
-  for (const output of said) {
+  // Handling a message can append to `outputs` during the iteration.
+  for (const output of outputs) {
     if (output.type !== 'send') {
       outside.push(output);
       continue;
     }
     const to = (output.to as readonly NodeId[]).filter((id) => id !== s.id);
     if (to.length > 0) outside.push({ ...output, to });
-    if (to.length < output.to.length) receive(s, s.id, output.message, said);
+    if (to.length < output.to.length) receive(s, s.id, output.message, outputs);
   }
   return outside;
 }

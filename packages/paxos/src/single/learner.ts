@@ -54,7 +54,7 @@ export function waitForDecision(s: PaxosState, ref: Ref, now: number, out: Outpu
 }
 
 /** Queries all nodes, including this one. They respond with the decision or with their latest vote. */
-export function askForDecision(s: PaxosState, now: number, out: Outputs): void {
+export function requestDecision(s: PaxosState, now: number, out: Outputs): void {
   s.learnAt = now + s.settings.learnIntervalMs;
   const { acceptors, audience } = s.instance;
   out.push({ type: 'send', to: [...new Set([...acceptors, ...audience])], message: { type: 'learn' } });

@@ -30,7 +30,7 @@ export function propose(s: PaxosState, commands: readonly Command[], now: number
       s.own ??= bytes;
     }
   }
-  if (s.own !== null && s.attempt === null) beginBallot(s, now, out);
+  if (s.own !== null && s.attempt === null) startBallot(s, now, out);
 }
 
 /**
@@ -42,13 +42,13 @@ export function takeOver(s: PaxosState, now: number, out: Outputs): void {
   const [vote] = s.votes.values();
   if (vote === undefined || s.attempt !== null || !isProposer(s)) return;
   s.own = vote.value;
-  beginBallot(s, now, out);
+  startBallot(s, now, out);
 }
 
 /**
  * Starts the fast round if it is enabled and no ballot has been seen. Otherwise starts a ballot above all known ones.
  */
-export function beginBallot(s: PaxosState, now: number, out: Outputs): void {
+export function startBallot(s: PaxosState, now: number, out: Outputs): void {
   const { acceptors, fast } = s.instance;
   const highest = Math.max(s.round, s.saved.promised?.round ?? 0);
   if (highest >= MAX_ROUND) {

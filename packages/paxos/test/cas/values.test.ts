@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { changed, pairOf, withBuiltIn } from '../../src/cas/change.js';
 import { areSame, type CasMember, checkVoters, hasQuorum, keepsState } from '../../src/cas/members.js';
 import { bytesOf as sizeOf } from '../../src/cas/message.js';
-import { type CasVote, comesFrom, isNextBallot, isSameValue, MAX_RUNS, voteOn } from '../../src/cas/vote.js';
+import { type CasVote, descendsFrom, isNextBallot, isSameValue, MAX_RUNS, voteOn } from '../../src/cas/vote.js';
 import { type Ballot, type CasPart, casPaxos } from '../../src/index.js';
 import { ballotOf, voteOf } from './scripted.js';
 
@@ -25,19 +25,19 @@ test('a history includes exactly the ballots that its value was derived from', (
   const vote = historyOf(ballots);
   expect(vote.earlier).toHaveLength(1);
   const all = [2, 3, 4, 5, 6, 7, 8, 9].flatMap((round) => [ballotOf(round, 'n1'), ballotOf(round, 'n2')]);
-  expect(all.filter((ballot) => comesFrom(vote, ballot) !== 'no')).toEqual(ballots);
-  expect(comesFrom(vote, { ...ballotOf(7, 'n2'), boot: 2 })).toBe('no');
+  expect(all.filter((ballot) => descendsFrom(vote, ballot) !== 'no')).toEqual(ballots);
+  expect(descendsFrom(vote, { ...ballotOf(7, 'n2'), boot: 2 })).toBe('no');
 });
 
 test('a history is unknown strictly below the floor', () => {
   const vote = historyOf([ballotOf(9)], ballotOf(5, 'n1'));
-  expect([4, 5].map((round) => comesFrom(vote, ballotOf(round, 'n1')))).toEqual(['forgotten', 'no']);
+  expect([4, 5].map((round) => descendsFrom(vote, ballotOf(round, 'n1')))).toEqual(['forgotten', 'no']);
 });
 
 test('a history keeps MAX_RUNS earlier runs, and reports older ballots as forgotten', () => {
   const ballots = Array.from({ length: MAX_RUNS + 2 }, (_, i) => ballotOf(10 * (i + 1), `p${i}`));
-  expect(comesFrom(historyOf(ballots.slice(0, -1)), ballots[0]!)).toBe('yes');
-  expect(ballots.slice(0, 2).map((ballot) => comesFrom(historyOf(ballots), ballot))).toEqual(['forgotten', 'yes']);
+  expect(descendsFrom(historyOf(ballots.slice(0, -1)), ballots[0]!)).toBe('yes');
+  expect(ballots.slice(0, 2).map((ballot) => descendsFrom(historyOf(ballots), ballot))).toEqual(['forgotten', 'yes']);
 });
 
 test('two values are the same only if both are absent or all their bytes match', () => {

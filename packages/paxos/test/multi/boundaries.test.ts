@@ -5,7 +5,7 @@ import { onPrepare } from '../../src/multi/acceptor.js';
 import { MAX_SLOTS } from '../../src/multi/codec/limits.js';
 import { onRefused } from '../../src/multi/durability.js';
 import { becomeFollower, isBehind } from '../../src/multi/follower.js';
-import { hasRoom, onLeaderTimeout } from '../../src/multi/leader.js';
+import { hasCapacity, onLeaderTimeout } from '../../src/multi/leader.js';
 import { followTransfer } from '../../src/multi/leadership-transfer.js';
 import { type ConfigurationEpoch, checkMembers, type LogMembers } from '../../src/multi/members.js';
 import { updateTransportPeers } from '../../src/multi/membership.js';
@@ -207,7 +207,7 @@ describe('the leader', () => {
     const harness = led();
     const withUnchosen = (count: number) => {
       const log = Object.assign(new SlotLog({ index: 1 + count, timeMs: 0 }), { bytesBetween: () => 0 });
-      return hasRoom(copyOf(harness, 'n1', { log }));
+      return hasCapacity(copyOf(harness, 'n1', { log }));
     };
     expect([2 ** 20, 2 ** 20 + 1].map(withUnchosen)).toEqual([true, false]);
   });

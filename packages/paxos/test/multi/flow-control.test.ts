@@ -1,6 +1,6 @@
 /** The leader's admission limits, batching, flow control and retransmission. */
 import { expect, test } from 'vitest';
-import { hasRoom } from '../../src/multi/leader.js';
+import { hasCapacity } from '../../src/multi/leader.js';
 import type { LogMessage } from '../../src/multi/message.js';
 import { accepted, led, receive, sent } from './scripted.js';
 
@@ -33,17 +33,17 @@ test('commands are admitted up to exactly maxUnchosenBytes, but a single one may
 test('a leader has room for more commands while at most half of maxUnchosenBytes is in use', () => {
   const harness = led({ maxUnchosenBytes: 66 });
   harness.propose('n1', 'b');
-  expect(hasRoom(harness.state('n1'))).toBe(true);
+  expect(hasCapacity(harness.state('n1'))).toBe(true);
   harness.propose('n1', '');
   harness.deliver({ to: 'n2' });
-  expect([hasRoom(harness.state('n1')), hasRoom(harness.state('n2'))]).toEqual([false, true]);
+  expect([hasCapacity(harness.state('n1')), hasCapacity(harness.state('n2'))]).toEqual([false, true]);
 });
 
 test('a leader with a full disk has no room, and rejects commands and membership changes', () => {
   const harness = led();
   harness.propose('n1', 'b');
   harness.refuse('n1');
-  expect(hasRoom(harness.state('n1'))).toBe(false);
+  expect(hasCapacity(harness.state('n1'))).toBe(false);
   expect(harness.outcome(harness.propose('n1', 'c'))).toBe('busy');
   expect(harness.outcome(harness.changeMembers('n1', ['n1']))).toBe('busy');
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { SlotEntry } from '../../src/index.js';
 import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
-import { hasRoom } from '../../src/multi/leader.js';
+import { hasCapacity } from '../../src/multi/leader.js';
 import { Harness } from './harness.js';
 
 test('a record of recovered votes stays within the size limit, even with long node IDs', () => {
@@ -22,5 +22,5 @@ test('a leader has no more unchosen slots than a candidate accepts', () => {
   const vote = { ballot, origin: ballot, kind: 'command', timeMs: 0, bytes: new Uint8Array(0) } as const;
   harness.state('n1').log.put({ ...vote, index: 1 << 21 });
   expect(harness.outcome(harness.propose('n1', 'a'))).toBe('busy');
-  expect(hasRoom(harness.state('n1'))).toBe(false);
+  expect(hasCapacity(harness.state('n1'))).toBe(false);
 });

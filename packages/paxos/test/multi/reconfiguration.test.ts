@@ -1,8 +1,8 @@
 /** The leader's rules for validating, starting and completing a membership change or a leadership transfer. */
 import { expect, test } from 'vitest';
 import { type MultiPaxosOptions, readLogDisk } from '../../src/index.js';
-import { hasRoom } from '../../src/multi/leader.js';
-import { type MemberInput, withEra } from '../../src/multi/members.js';
+import { hasCapacity } from '../../src/multi/leader.js';
+import { type MemberInput, withEpoch } from '../../src/multi/members.js';
 import { Harness } from './harness.js';
 import {
   accept,
@@ -294,9 +294,9 @@ function proposed(): Harness {
 
 test('a leader has no room once it has used all slots before an unchosen change takes effect', () => {
   const harness = proposed();
-  expect(hasRoom(harness.state('n1'))).toBe(true);
+  expect(hasCapacity(harness.state('n1'))).toBe(true);
   harness.propose('n1', 'b');
-  expect(hasRoom(harness.state('n1'))).toBe(false);
+  expect(hasCapacity(harness.state('n1'))).toBe(false);
   expect(harness.answerTo(harness.cancelChange('n1'))).toMatchObject({ reason: 'change-under-way' });
 });
 
@@ -381,7 +381,7 @@ test('a snapshot omits a configuration that is chosen but not yet applied, and i
 test('a later change supersedes one that would take effect at the same slot or later', () => {
   const { members } = led().state('n1').eras[0]!;
   const eras = [1, 5, 6].map((from) => ({ from, index: 0, members }));
-  expect(withEra(eras, { from: 5, index: 3, members })).toMatchObject([{ from: 1 }, { from: 5, index: 3 }]);
+  expect(withEpoch(eras, { from: 5, index: 3, members })).toMatchObject([{ from: 1 }, { from: 5, index: 3 }]);
 });
 
 test('a replacement disk does not inherit the corruption of its predecessor', () => {

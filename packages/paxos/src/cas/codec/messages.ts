@@ -75,13 +75,13 @@ export function decodeMessage(of: ClusterIdentity, bytes: Uint8Array): CasMessag
   const mark = readU32(reader, 'mark');
   if (mark !== of.mark && mark !== 0 && of.mark !== 0)
     throw reader.invalid('mark', `${of.mark}, the hash of the initial members`, mark);
-  const era = readVarint(reader, 'era');
+  const epoch = readVarint(reader, 'era');
   const parts = readList(reader, 'parts', { maxCount: MAX_PARTS, minItemBytes: 2 }, (each) => PARTS.read(each));
   reader.end();
   return {
     ...(reads !== VERSION && { reads }),
     ...(mark !== of.mark && { mark }),
-    ...(era !== 1 && { era }),
+    ...(epoch !== 1 && { era: epoch }),
     parts,
   };
 }

@@ -30,7 +30,7 @@ import {
 /** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;
 /** Only one membership change is pending at a time, but others may have been abandoned. */
-const MAX_ERAS = 1_000;
+const MAX_EPOCHS = 1_000;
 
 const LIST = f.list(
   f.struct<LogMember>({
@@ -90,7 +90,7 @@ function canonicalQuorums(system: QuorumSystem): QuorumSystem {
 
 export const MEMBERS: f.Plain<LogMembers> = f.nested(writeMembers, readMembers);
 
-const ERA = f.struct<ConfigurationEpoch>({
+const EPOCH = f.struct<ConfigurationEpoch>({
   from: f.varint,
   index: f.checked(
     f.varint,
@@ -100,9 +100,9 @@ const ERA = f.struct<ConfigurationEpoch>({
   members: MEMBERS,
 });
 
-export const ERAS: f.Plain<readonly ConfigurationEpoch[]> = f.checked(
-  f.list(ERA, { maxCount: MAX_ERAS, minItemBytes: 5 }),
-  (eras) => eras.every(({ from }, i) => from > (eras[i - 1]?.from ?? 0)),
+export const EPOCHS: f.Plain<readonly ConfigurationEpoch[]> = f.checked(
+  f.list(EPOCH, { maxCount: MAX_EPOCHS, minItemBytes: 5 }),
+  (epochs) => epochs.every(({ from }, i) => from > (epochs[i - 1]?.from ?? 0)),
   'configurations in ascending slot order',
 );
 

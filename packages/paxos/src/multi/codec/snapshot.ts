@@ -3,7 +3,7 @@ import * as f from '@dsys/codec/schema';
 import { snapshotNameField } from '@dsys/core/format';
 import type { LogSnapshot } from '../entry.js';
 import { MAX_NAME_BYTES } from './limits.js';
-import { ERAS } from './members.js';
+import { EPOCHS } from './members.js';
 
 /** Multi-Paxos slots have no term, so all snapshots use this constant. */
 export const TERM = 1;
@@ -16,9 +16,9 @@ export const SNAPSHOT: f.Plain<LogSnapshot> = f.struct<Omit<LogSnapshot, 'digest
   bytes: f.varint,
   checksum: f.string(MAX_NAME_BYTES),
   eras: f.checked(
-    ERAS,
-    (eras, { index }: LogSnapshot) =>
-      eras.length > 0 && eras[0]!.from <= index + 1 && eras.every((era) => era.index <= index),
+    EPOCHS,
+    (epochs, { index }: LogSnapshot) =>
+      epochs.length > 0 && epochs[0]!.from <= index + 1 && epochs.every((epoch) => epoch.index <= index),
     ({ index }) => `the configuration of slot ${index + 1}, and later ones chosen in slots up to ${index}`,
   ),
 });

@@ -17,7 +17,7 @@ export function applyChosen(s: LogState, now: number, out: Outputs): void {
   const entries = log.slice(handedIndex + 1, upTo);
   let count = 0;
   const refs: (Ref | null)[] = [];
-  if (!s.isTimeKnown) recallTime(s);
+  if (!s.isTimeKnown) restoreTime(s);
   let { handedTimeMs } = s;
   let answered = 0;
   for (let i = 0; i < entries.length; i++) {
@@ -41,7 +41,7 @@ export function applyChosen(s: LogState, now: number, out: Outputs): void {
  * After log corruption, the state machine may be ahead of the log. Recomputes the latest timestamp once those slots
  * have been restored.
  */
-function recallTime(s: LogState): void {
+function restoreTime(s: LogState): void {
   const { log, handedIndex } = s;
   let timeMs = Math.max(s.handedTimeMs, log.base.timeMs);
   for (let index = log.baseIndex + 1; index <= handedIndex; index++) timeMs = Math.max(timeMs, log.at(index)!.timeMs);
