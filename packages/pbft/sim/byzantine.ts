@@ -13,22 +13,22 @@ import type { OutgoingFrame, Tamper } from '@dsys/sim';
 import { EMPTY_DIGEST } from '../src/authentication/digest.js';
 import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.js';
 
-type Attack = (message: PbftMessage, said: OutgoingFrame, random: Random) => readonly PbftMessage[];
+type Attack = (message: PbftMessage, sent: OutgoingFrame, random: Random) => readonly PbftMessage[];
 
 /** Picks one of all the attacks at random for each frame. */
 export const anyAttack = (of: PbftCluster, liars: readonly string[]): Tamper => {
   const { encodeMessage, decodeMessage } = pbft(of);
-  const lies: readonly Attack[] = [equivocate(of, liars), equivocate(of, liars), mutateField, forget, forge(of)];
-  return (from, said, random, earlier) => {
-    if (!liars.includes(from)) return [said];
+  const attacks: readonly Attack[] = [equivocate(of, liars), equivocate(of, liars), mutateField, forget, forge(of)];
+  return (from, sent, random, earlier) => {
+    if (!liars.includes(from)) return [sent];
     const kind = below(random, 10);
-    if (kind < 4) return [said];
+    if (kind < 4) return [sent];
     if (kind === 4) return [];
-    if (kind === 5) return [said, ...Array.from({ length: 2 }, () => late(said, earlier, random))];
-    const message = decodeMessage(said.bytes);
-    return pick(random, lies)(message, said, random).flatMap((each) => {
+    if (kind === 5) return [sent, ...Array.from({ length: 2 }, () => late(sent, earlier, random))];
+    const message = decodeMessage(sent.bytes);
+    return pick(random, attacks)(message, sent, random).flatMap((each) => {
       try {
-        return [{ ...said, bytes: encodeMessage(each) }];
+        return [{ ...sent, bytes: encodeMessage(each) }];
       } catch (error) {
         if (error instanceof RangeError) return []; // The message cannot be encoded.
         throw error;
@@ -40,16 +40,16 @@ export const anyAttack = (of: PbftCluster, liars: readonly string[]): Tamper => 
 /** Equivocation only. This is the most effective attack when more than `f` replicas are Byzantine. */
 export const onlyEquivocation = (of: PbftCluster, liars: readonly string[]): Tamper => {
   const { encodeMessage, decodeMessage } = pbft(of);
-  const lie = equivocate(of, liars);
-  return (from, said, random) => {
-    if (!liars.includes(from)) return [said];
-    return lie(decodeMessage(said.bytes), said, random).map((each) => ({ ...said, bytes: encodeMessage(each) }));
+  const attack = equivocate(of, liars);
+  return (from, sent, random) => {
+    if (!liars.includes(from)) return [sent];
+    return attack(decodeMessage(sent.bytes), sent, random).map((each) => ({ ...sent, bytes: encodeMessage(each) }));
   };
 };
 
 /** Replays an old message to the current message's receiver. */
-const late = (said: OutgoingFrame, earlier: readonly OutgoingFrame[], random: Random): OutgoingFrame =>
-  earlier.length === 0 ? said : { ...pick(random, earlier), to: said.to };
+const late = (sent: OutgoingFrame, earlier: readonly OutgoingFrame[], random: Random): OutgoingFrame =>
+  earlier.length === 0 ? sent : { ...pick(random, earlier), to: sent.to };
 
 /**
  * Half of the honest replicas receive a slot's real batch, and the others the empty batch. The halves alternate between
@@ -65,8 +65,8 @@ function equivocate(of: PbftCluster, liars: readonly string[]): Attack {
     if (liars.includes(to)) return [message];
     const vote = isFooled(to, message.vote) ? { ...message.vote, digest: EMPTY_DIGEST } : message.vote;
     if (message.type !== 'prePrepare') return [{ type: message.type, vote }];
-    const votes = liars.flatMap((liar): PbftMessage[] => {
-      const own = { ...vote, replica: ids.indexOf(liar), signature: UNSIGNED };
+    const votes = liars.flatMap((id): PbftMessage[] => {
+      const own = { ...vote, replica: ids.indexOf(id), signature: UNSIGNED };
       return own.replica === vote.replica
         ? [{ type: 'commit', vote: own }]
         : [
@@ -79,7 +79,7 @@ function equivocate(of: PbftCluster, liars: readonly string[]): Attack {
 }
 
 /** Changes one field at any depth. */
-const mutateField: Attack = (message, _said, random) => [change(message, random) as PbftMessage];
+const mutateField: Attack = (message, _sent, random) => [change(message, random) as PbftMessage];
 
 function change(value: unknown, random: Random): unknown {
   if (value instanceof Uint8Array) return value.length === 64 ? UNSIGNED : value.map((byte) => byte ^ below(random, 2));
@@ -100,7 +100,7 @@ function change(value: unknown, random: Random): unknown {
 }
 
 /** Omits the prepared slots from a VIEW-CHANGE, and the proposals from a NEW-VIEW. */
-const forget: Attack = (message, _said, random) => {
+const forget: Attack = (message, _sent, random) => {
   if (message.type === 'viewChange') {
     const { viewChange } = message;
     const prepared = viewChange.prepared.filter(() => below(random, 2) === 0);
@@ -117,7 +117,7 @@ const forget: Attack = (message, _said, random) => {
 /** Forges other replicas' votes, and whole certificates. */
 const forge =
   (of: PbftCluster): Attack =>
-  (message, _said, random) => {
+  (message, _sent, random) => {
     const replica = below(random, of.replicas.length);
     if (message.type === 'prepare' || message.type === 'commit')
       return [{ type: message.type, vote: { ...message.vote, replica, signature: UNSIGNED } }];

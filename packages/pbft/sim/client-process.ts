@@ -11,7 +11,7 @@ import { PROBE_TIMESTAMP } from '../src/clients/probe.js';
 import { Timestamps } from '../src/clients/timestamps.js';
 import { decodeRequest, type PbftCore, type PbftTypes } from '../src/index.js';
 import { decodeOutcome } from '../src/reply-cache/results.js';
-import { REMEMBERED } from '../src/reply-cache/table.js';
+import { MAX_CACHED_REQUESTS } from '../src/reply-cache/table.js';
 import type { Layer, Outputs } from './layer.js';
 import { FILLER } from './store.js';
 import { askedAs } from './symbolic.js';
@@ -76,7 +76,7 @@ export class ClientProcess implements Layer {
   /** Acts as another process with a fast clock, whose requests evict all earlier ones from the reply cache. */
   private fillReplyCache(core: PbftCore, clockMs: number, now: number, out: Outputs): void {
     const first = new Timestamps(clockMs).tryNext()!;
-    const commands = Array.from({ length: REMEMBERED }, (_, i) => ({
+    const commands = Array.from({ length: MAX_CACHED_REQUESTS }, (_, i) => ({
       ref: IGNORED,
       bytes: askedAs(core.state.cluster, { client: SHARED, timestamp: first + i, operation: FILLER }),
     }));

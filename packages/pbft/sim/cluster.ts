@@ -90,9 +90,9 @@ export const checkRecovery = (world: World<PbftTypes, Op>, honest: readonly stri
 /** Checks that all honest replicas catch up once faults have stopped. */
 function keptUp(world: World<PbftTypes, Op>, honest: readonly string[]): string | null {
   const handed = honest.map((id) => stateOf(world.nodes.get(id)!.executor!.core).handed);
-  const least = Math.min(...handed);
-  const most = Math.max(...handed);
-  return most - least > 16 ? `One replica has executed ${least} slots, and another ${most}.` : null;
+  const min = Math.min(...handed);
+  const max = Math.max(...handed);
+  return max - min > 16 ? `One replica has executed ${min} slots, and another ${max}.` : null;
 }
 
 /** Checks that no request has been pending at an honest replica for the whole recovery phase and two timeouts. */

@@ -4,7 +4,7 @@ import type { PbftState, PbftTypes, Request, Waiting } from '../src/index.js';
 import { representativeOf } from '../src/ordering/forwarding.js';
 import { bodyOf } from '../src/ordering/normal-case.js';
 import { decodeOutcome } from '../src/reply-cache/results.js';
-import { isPrimary, lowWatermark, takesPart } from '../src/state.js';
+import { isPrimary, lowWatermark, mayVote } from '../src/state.js';
 import { viewChangeTimeout } from '../src/view-change/timeouts.js';
 import { stateOf } from './monitors.js';
 import { EXECUTED_TWICE } from './store.js';
@@ -78,7 +78,7 @@ export const boundedWaiting = (honest: readonly string[]): Monitor<PbftTypes, re
 
 function age(before: Ages | null, s: State): Ages {
   const isWatching =
-    takesPart(s) && !isPrimary(s) && s.handed >= lowWatermark(s) && s.change === null && before?.view === s.view;
+    mayVote(s) && !isPrimary(s) && s.handed >= lowWatermark(s) && s.change === null && before?.view === s.view;
   const intervals = new Map(
     Array.from(s.waiting.values(), (waiting) => {
       const { digest, arrivedAt, vouches } = waiting;

@@ -36,10 +36,10 @@ export const workloadOf = (cluster: Cluster, honest: readonly string[]): Workloa
   },
   outcome(op, answer) {
     if (answer.outcome !== 'applied') return { type: answer.outcome === 'unknown' ? 'info' : 'fail' };
-    const said = decodeOutcome(answer.result);
-    if (said.outcome === 'reused') return { type: 'fail' };
-    if (said.outcome !== 'executed' || op.isAgain) return { type: 'info' };
-    const first = said.result[0] ?? 0;
+    const decoded = decodeOutcome(answer.result);
+    if (decoded.outcome === 'reused') return { type: 'fail' };
+    if (decoded.outcome !== 'executed' || op.isAgain) return { type: 'info' };
+    const first = decoded.result[0] ?? 0;
     if (op.f === 'read') return { type: 'ok', value: first === 0 ? null : first };
     return { type: 'ok', value: op.f === 'write' ? op.value : first === 1 ? [op.from, op.to] : false };
   },

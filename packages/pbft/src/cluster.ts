@@ -186,14 +186,14 @@ export function checkCluster(of: PbftCluster): Cluster {
   checkName(name);
   checkReplicas(replicas);
   const n = replicas.length;
-  const most = Math.floor((n - 1) / 3);
-  const { f = most, checkpointSlots = 128, requestBytes = 64 << 10, batchRequests = 256 } = of;
+  const maxFaults = Math.floor((n - 1) / 3);
+  const { f = maxFaults, checkpointSlots = 128, requestBytes = 64 << 10, batchRequests = 256 } = of;
   const { windowSlots = 2 * checkpointSlots, batchBytes = Math.max(256 << 10, requestBytes) } = of;
   if (typeof f !== 'number') throw wrongType('f', 'a number', f);
-  if (!(Number.isInteger(f) && f >= 1 && f <= most))
+  if (!(Number.isInteger(f) && f >= 1 && f <= maxFaults))
     throw outOfRange(
       'f',
-      n < 4 ? `1 or more, which requires at least 4 replicas (there are ${n})` : `1..${most} of ${n} replicas`,
+      n < 4 ? `1 or more, which requires at least 4 replicas (there are ${n})` : `1..${maxFaults} of ${n} replicas`,
       f,
     );
   checkInteger('checkpointSlots', checkpointSlots, 1, MAX_WINDOW_SLOTS / 2);

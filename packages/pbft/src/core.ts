@@ -4,13 +4,13 @@
  *     ordering/requests.ts           pending requests and batching
  *     ordering/forwarding.ts         retransmission of requests, and vouching
  *     ordering/normal-case.ts        PRE-PREPARE, PREPARE, COMMIT
- *     ordering/executing.ts          execution of decided slots
+ *     ordering/execution.ts          execution of decided slots
  *     ordering/recent-results.ts     answers to requests that arrive after their execution
  *     view-change/timeouts.ts        the view change timer
  *     view-change/view-change.ts     replacing the primary
  *     checkpoints/checkpoints.ts     stable checkpoints and log garbage collection
  *     checkpoints/state-transfer.ts  snapshots for lagging replicas
- *     checkpoints/catching-up.ts     retransmission of votes and decisions
+ *     checkpoints/catch-up.ts     retransmission of votes and decisions
  *     checkpoints/padding.ts         checkpoints on demand
  *     reconfiguration/               epoch changes
  *     bundles/                       requests that share a signature
@@ -22,7 +22,7 @@ import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { hasSupportLapsed, onBundleQuery, onBundleReply } from './bundles/support.js';
-import { broadcastStatus, onBatch, onFetchBatch, onStatus } from './checkpoints/catching-up.js';
+import { broadcastStatus, onBatch, onFetchBatch, onStatus } from './checkpoints/catch-up.js';
 import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints/checkpoints.js';
 import { onRequestCheckpoint, padSlots, requestCheckpoint } from './checkpoints/padding.js';
 import {
@@ -35,7 +35,7 @@ import {
 } from './checkpoints/state-transfer.js';
 import { fingerprintState } from './fingerprint.js';
 import type { PbftMessage } from './message.js';
-import { execute, onApplied } from './ordering/executing.js';
+import { execute, onApplied } from './ordering/execution.js';
 import { needsVouches, onVouches, resendRequests, sendVouchedProposal } from './ordering/forwarding.js';
 import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sendProposal } from './ordering/normal-case.js';
 import { fillSlots, forgetBundled, onRequests, propose } from './ordering/requests.js';

@@ -332,7 +332,7 @@ export const isInWindow = (s: PbftState, sequence: number): boolean =>
 export const isPrimary = ({ cluster, view, replica }: PbftState): boolean => primaryOf(cluster, view) === replica;
 
 /** Whether the replica may vote: no view change is in progress, and voting is not disabled. */
-export const takesPart = ({ isActive, abstains }: PbftState): boolean => isActive && abstains === null;
+export const mayVote = ({ isActive, abstains }: PbftState): boolean => isActive && abstains === null;
 
 export const othersOf = ({ others }: PbftState): readonly NodeId[] => others;
 

@@ -7,7 +7,7 @@ import { encodeReply, type Reply } from '../src/clients/wire-format.js';
 import { decodeRequest } from '../src/codec/messages.js';
 import type { Request } from '../src/message.js';
 import { encodeOutcome } from '../src/reply-cache/results.js';
-import { ClientTable, classifyAll, REMEMBERED } from '../src/reply-cache/table.js';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../src/reply-cache/table.js';
 import { bytes, clusterOf, keyOf, textOf } from './node-parts.js';
 
 const cluster = clusterOf(4);
@@ -38,7 +38,8 @@ class Replicas {
 
   /** Fills the cache with requests of another process that has the same key. */
   fillCache(first: number): void {
-    for (let i = 0; i < REMEMBERED; i++) this.order({ client: 'alice', timestamp: first + i, operation: bytes('old') });
+    for (let i = 0; i < MAX_CACHED_REQUESTS; i++)
+      this.order({ client: 'alice', timestamp: first + i, operation: bytes('old') });
   }
 
   count = (operation: string): number => this.executed.filter((each) => each === operation).length;
@@ -73,8 +74,8 @@ test('a client whose clock was set back starts above the last timestamp, with on
   const client = replicas.client();
   const results = await Promise.all(['a', 'b', 'c'].map((each) => client.propose(bytes(each))));
   expect(results.map(({ outcome }) => outcome)).toEqual(['applied', 'applied', 'applied']);
-  expect(replicas.executed.slice(REMEMBERED)).toEqual(['a', 'b', 'c']);
-  const low = replicas.received.filter(({ timestamp }) => timestamp < 2 ** 40 + REMEMBERED);
+  expect(replicas.executed.slice(MAX_CACHED_REQUESTS)).toEqual(['a', 'b', 'c']);
+  const low = replicas.received.filter(({ timestamp }) => timestamp < 2 ** 40 + MAX_CACHED_REQUESTS);
   expect(new Set(low.map(({ timestamp }) => timestamp))).toEqual(new Set([0]));
   expect(new Set(low.map(({ operation }) => operation.join())).size).toBe(1);
 });

@@ -6,7 +6,7 @@ import { SPAN, Timestamps } from '../src/clients/timestamps.js';
 import { decodeReply, encodeReply, type Reply } from '../src/clients/wire-format.js';
 import { clientMachine } from '../src/reply-cache/client-machine.js';
 import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
-import { ClientTable, classifyAll, REMEMBERED } from '../src/reply-cache/table.js';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../src/reply-cache/table.js';
 import { withClients } from '../src/reply-cache/with-clients.js';
 import type { PbftEntry } from '../src/types.js';
 import { bytes, Ledger, textOf } from './node-parts.js';
@@ -46,9 +46,9 @@ describe('a request', () => {
     const table = new ClientTable();
     execute(
       table,
-      Array.from({ length: REMEMBERED }, (_, i) => entry(10 + i)),
+      Array.from({ length: MAX_CACHED_REQUESTS }, (_, i) => entry(10 + i)),
     );
-    const last = 10 + REMEMBERED - 1;
+    const last = 10 + MAX_CACHED_REQUESTS - 1;
     expect(execute(table, [entry(3)])).toEqual(['3']); // It is the oldest entry, so it is evicted immediately.
     expect(execute(table, [entry(2), entry(3)])).toEqual([
       { outcome: 'passed-over', last },

@@ -69,7 +69,7 @@ export const serviceMutants: readonly Mutant[] = [
     id: 'S6b',
     sentence: 'A client does not check which member it has reached.',
     file: '../transport/src/tcp/port/client-transport.ts',
-    find: '!shownOn(socket, tls).names.includes(id)',
+    find: '!peerCertificateOf(socket, tls).names.includes(id)',
     replace: 'false',
     killedBy: PINS,
     regression: 'a client rejects one member that answers at the others',

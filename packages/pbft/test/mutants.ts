@@ -118,7 +118,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B9',
     sentence: 'A slot is executed while an earlier one is missing.',
-    file: 'src/ordering/executing.ts',
+    file: 'src/ordering/execution.ts',
     find: 'const slot = s.slots.get(s.handed + 1);',
     replace:
       'const slot = [...s.slots.values()].find((each) => each.sequence > s.handed && each.decided !== null);\n    if (slot !== undefined) s.handed = slot.sequence - 1;',
@@ -180,7 +180,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10e',
     sentence: 'The view change timeout is never reset.',
-    file: 'src/ordering/executing.ts',
+    file: 'src/ordering/execution.ts',
     find: 's.attempts = 0;',
     replace: '',
     killedBy: VIEWS,
@@ -190,7 +190,7 @@ export const rows: readonly Row[] = [
   {
     id: 'B10f',
     sentence: 'Executing any request restarts the view change timer.',
-    file: 'src/ordering/executing.ts',
+    file: 'src/ordering/execution.ts',
     find: 's.movedAt = now;',
     replace: 's.movedAt = now;\n    s.enteredAt = now;',
     killedBy: VIEWS,
@@ -281,7 +281,7 @@ export const rows: readonly Row[] = [
     id: 'B16',
     sentence: 'Two operations of a client with the same timestamp are treated as one request.',
     file: 'src/reply-cache/table.ts',
-    find: "return known.print === print ? { type: 'repeat', of: known } : say({ outcome: 'reused', last });",
+    find: "return known.print === print ? { type: 'repeat', of: known } : respond({ outcome: 'reused', last });",
     replace: "return { type: 'repeat', of: known };",
     killedBy: ['test/clients.test.ts'],
     regression: 'B16: is not executed if it reuses the timestamp of another operation',
@@ -331,8 +331,8 @@ export const rows: readonly Row[] = [
     id: 'B17e',
     sentence: 'A restarted primary loses the proposals of its NEW-VIEW.',
     file: 'src/storage/recover.ts',
-    find: 'takeProposals(s, { ...past.newView, proposals: missing });',
-    replace: 'takeProposals(s, { ...past.newView, proposals: missing.slice(0, 0) });',
+    find: 'adoptProposals(s, { ...past.newView, proposals: missing });',
+    replace: 'adoptProposals(s, { ...past.newView, proposals: missing.slice(0, 0) });',
     killedBy: VIEWS,
     regression: 'B17: a restarted primary does not reuse a slot that its NEW-VIEW has proposed',
     systems: LIARS,

@@ -14,10 +14,10 @@ import { sha256Text } from './sha256.js';
 import { reconfigurationText, requestText } from './statement.js';
 
 /** Digests are cached by object identity, because requests and batches are immutable. */
-const OF_REQUESTS = /* @__PURE__ */ new WeakMap<Request, string>();
-const OF_BATCHES = /* @__PURE__ */ new WeakMap<readonly Request[], string>();
-const OF_SMALL_REQUESTS = /* @__PURE__ */ new ObjectCache<Request, string>();
-const OF_SMALL_BATCHES = /* @__PURE__ */ new ObjectCache<readonly Request[], string>();
+const REQUEST_DIGESTS = /* @__PURE__ */ new WeakMap<Request, string>();
+const BATCH_DIGESTS = /* @__PURE__ */ new WeakMap<readonly Request[], string>();
+const SMALL_REQUEST_DIGESTS = /* @__PURE__ */ new ObjectCache<Request, string>();
+const SMALL_BATCH_DIGESTS = /* @__PURE__ */ new ObjectCache<readonly Request[], string>();
 
 /**
  * Returns the digest of a request. It covers the operation, so two requests with the same client and timestamp can
@@ -26,29 +26,29 @@ const OF_SMALL_BATCHES = /* @__PURE__ */ new ObjectCache<readonly Request[], str
 export function requestDigest(cluster: Cluster, request: Request): string {
   const { operation, signature } = request;
   // The requests of a bundle have one signature, so they would compete for one place.
-  const isBrief = request.bundle === undefined && isSmall(operation);
+  const isSmallItem = request.bundle === undefined && isSmall(operation);
   const place = signature[0]!;
-  let digest = isBrief ? OF_SMALL_REQUESTS.get(place, request) : OF_REQUESTS.get(request);
+  let digest = isSmallItem ? SMALL_REQUEST_DIGESTS.get(place, request) : REQUEST_DIGESTS.get(request);
   if (digest === undefined) {
     digest = sha256Text((isReconfiguration(request) ? reconfigurationText : requestText)(cluster, request));
-    if (isBrief) OF_SMALL_REQUESTS.set(place, request, digest);
-    else OF_REQUESTS.set(request, digest);
+    if (isSmallItem) SMALL_REQUEST_DIGESTS.set(place, request, digest);
+    else REQUEST_DIGESTS.set(request, digest);
   }
   return digest;
 }
 
 /** Returns the digest of a batch, which covers its requests and their order. */
 export function batchDigest(cluster: Cluster, batch: readonly Request[]): string {
-  const isBrief = batch.length === 1 && isSmall(batch[0]!.operation);
-  const place = isBrief ? batch[0]!.signature[0]! : 0;
-  let digest = isBrief ? OF_SMALL_BATCHES.get(place, batch) : OF_BATCHES.get(batch);
+  const isSmallItem = batch.length === 1 && isSmall(batch[0]!.operation);
+  const place = isSmallItem ? batch[0]!.signature[0]! : 0;
+  let digest = isSmallItem ? SMALL_BATCH_DIGESTS.get(place, batch) : BATCH_DIGESTS.get(batch);
   if (digest === undefined) {
     const digests = new Uint8Array(DIGEST_BYTES * batch.length);
     for (const [i, request] of batch.entries())
       digests.set(hexToBytes(requestDigest(cluster, request)), DIGEST_BYTES * i);
     digest = sha256Text(digests);
-    if (isBrief) OF_SMALL_BATCHES.set(place, batch, digest);
-    else OF_BATCHES.set(batch, digest);
+    if (isSmallItem) SMALL_BATCH_DIGESTS.set(place, batch, digest);
+    else BATCH_DIGESTS.set(batch, digest);
   }
   return digest;
 }

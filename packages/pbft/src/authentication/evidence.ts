@@ -125,9 +125,11 @@ export function findEquivocations(
   mustBeCluster(cluster);
   if (!Array.isArray(statements)) throw wrongType('statements', 'an array of statements', statements);
   if (typeof verify !== 'function') throw wrongType('verify', 'a function', verify);
-  const said = (statements as readonly Statement[]).flatMap((each) => asSent(cluster, each) ?? []);
+  const signed = (statements as readonly Statement[]).flatMap((each) => asSent(cluster, each) ?? []);
   return cluster.ids.flatMap((id, replica) => {
-    const found = contradiction(said.filter((each) => each.replica === replica && verify(claimOf(cluster, each))));
+    const found = contradiction(
+      signed.filter((each) => each.replica === replica && verify(signedPayloadOf(cluster, each))),
+    );
     return found === null ? [] : [{ replica: id, statements: found }];
   });
 }
@@ -136,18 +138,18 @@ export function findEquivocations(
  * Finds two conflicting statements about the same slot, or a VIEW-CHANGE that omits a slot for which its replica sent a
  * COMMIT.
  */
-function contradiction(said: readonly Statement[]): readonly [Statement, Statement] | null {
+function contradiction(signed: readonly Statement[]): readonly [Statement, Statement] | null {
   const first = new Map<string, Statement>();
-  for (const each of said) {
+  for (const each of signed) {
     if (each.type === 'viewChange') continue;
     const subject = each.type === 'checkpoint' ? `${each.sequence}` : `${each.view} ${each.sequence}`;
     const before = first.get(subject);
     if (before === undefined) first.set(subject, each);
     else if (contradict(before, each)) return [before, each];
   }
-  for (const viewChange of said)
+  for (const viewChange of signed)
     if (viewChange.type === 'viewChange')
-      for (const commit of said)
+      for (const commit of signed)
         if (commit.type === 'commit' && contradict(commit, viewChange)) return [commit, viewChange];
   return null;
 }
@@ -208,7 +210,7 @@ export function verifyEquivocation(
   const [first, second] = accusation.statements.map((statement) => asSent(cluster, statement));
   const replica = cluster.ids.indexOf(accusation.replica);
   if (!first || !second || replica === -1 || first.replica !== replica || !contradict(first, second)) return false;
-  return [first, second].every((statement) => verify(claimOf(cluster, statement)));
+  return [first, second].every((statement) => verify(signedPayloadOf(cluster, statement)));
 }
 
 /**
@@ -236,7 +238,7 @@ function messageOf(statement: Statement): PbftMessage {
   return { type: 'commit', vote: statement };
 }
 
-function claimOf(cluster: Cluster, statement: Statement): SignedPayload {
+function signedPayloadOf(cluster: Cluster, statement: Statement): SignedPayload {
   const { id, publicKey } = cluster.replicas[statement.replica]!;
   return {
     signer: { type: 'replica', id, publicKey },

@@ -73,25 +73,25 @@ export type Sign = (text: Uint8Array, replica: NodeId) => Uint8Array | null;
  */
 export function signaturesIn(cluster: Cluster, frame: Uint8Array): readonly SignedPayload[] {
   mustBeCluster(cluster);
-  const claims: SignedPayload[] = [];
+  const payloads: SignedPayload[] = [];
   const message = decodeMessage(cluster, frame);
   const { epoch = 0 } = message;
   if (epoch > cluster.epoch) throw invalid('epoch', `at most ${cluster.epoch}`, `${epoch}`);
-  withSignatures(cluster, message, collectInto(claims));
-  return claims;
+  withSignatures(cluster, message, collectInto(payloads));
+  return payloads;
 }
 
 /** Returns the clients' signatures, or the approvals of a reconfiguration. Throws `DecodeError` if these are too few. */
 export function signaturesOfRequests(cluster: Cluster, requests: readonly Request[]): readonly SignedPayload[] {
-  const claims: SignedPayload[] = [];
-  new Visitor(cluster, collectInto(claims)).message({ type: 'requests', requests });
-  return claims;
+  const payloads: SignedPayload[] = [];
+  new Visitor(cluster, collectInto(payloads)).message({ type: 'requests', requests });
+  return payloads;
 }
 
 const collectInto =
-  (claims: SignedPayload[]): Visit =>
+  (payloads: SignedPayload[]): Visit =>
   (signer, text, signature) => {
-    claims.push({ signer, text: text(), signature });
+    payloads.push({ signer, text: text(), signature });
     return signature;
   };
 

@@ -62,7 +62,7 @@ export type StatementKind = (typeof KINDS)[number];
 
 const writerFor = /* @__PURE__ */ writerPool();
 
-function begin(cluster: Cluster, kind: StatementKind, signer: string): ByteWriter {
+function startStatement(cluster: Cluster, kind: StatementKind, signer: string): ByteWriter {
   const writer = writerFor();
   writeString(writer, DOMAIN);
   writeU8(writer, VERSION);
@@ -76,15 +76,17 @@ function begin(cluster: Cluster, kind: StatementKind, signer: string): ByteWrite
 /** Caches payload prefixes by kind and replica. The prefix is constant and makes up half of a vote's payload. */
 const PREFIXES = /* @__PURE__ */ new WeakMap<Cluster, Map<StatementKind, Uint8Array[]>>();
 
-function beginAs(cluster: Cluster, kind: StatementKind, replica: number, byteCount = 0): ByteWriter {
+function startReplicaStatement(cluster: Cluster, kind: StatementKind, replica: number, byteCount = 0): ByteWriter {
   let kinds = PREFIXES.get(cluster);
   if (kinds === undefined) {
-    kinds = new Map(KINDS.map((each) => [each, cluster.ids.map((id) => begin(cluster, each, id).finish())] as const));
+    kinds = new Map(
+      KINDS.map((each) => [each, cluster.ids.map((id) => startStatement(cluster, each, id).finish())] as const),
+    );
     PREFIXES.set(cluster, kinds);
   }
-  const beginning = kinds.get(kind)![replica]!;
+  const prefix = kinds.get(kind)![replica]!;
   const writer = writerFor(byteCount + 256);
-  writeFixedBytes(writer, beginning, beginning.length);
+  writeFixedBytes(writer, prefix, prefix.length);
   return writer;
 }
 
@@ -92,20 +94,20 @@ function beginAs(cluster: Cluster, kind: StatementKind, replica: number, byteCou
  * Caches the payload prefixes of recent clients. Encoding a hexadecimal public key takes longer than encoding a small
  * operation.
  */
-const OF_CLIENTS = /* @__PURE__ */ new WeakMap<Cluster, Map<string, Uint8Array>>();
+const CLIENT_PREFIXES = /* @__PURE__ */ new WeakMap<Cluster, Map<string, Uint8Array>>();
 const MAX_CACHED_CLIENTS = 1_000;
 
-function beginAsClient(cluster: Cluster, client: string, byteCount: number): ByteWriter {
-  let clients = OF_CLIENTS.get(cluster);
-  if (clients === undefined) OF_CLIENTS.set(cluster, (clients = new Map()));
-  let beginning = clients.get(client);
-  if (beginning === undefined) {
-    beginning = begin(cluster, 'request', client).finish().slice();
+function startClientStatement(cluster: Cluster, client: string, byteCount: number): ByteWriter {
+  let clients = CLIENT_PREFIXES.get(cluster);
+  if (clients === undefined) CLIENT_PREFIXES.set(cluster, (clients = new Map()));
+  let prefix = clients.get(client);
+  if (prefix === undefined) {
+    prefix = startStatement(cluster, 'request', client).finish().slice();
     if (clients.size >= MAX_CACHED_CLIENTS) clients.clear();
-    clients.set(client, beginning);
+    clients.set(client, prefix);
   }
   const writer = writerFor(byteCount + 256);
-  writeFixedBytes(writer, beginning, beginning.length);
+  writeFixedBytes(writer, prefix, prefix.length);
   return writer;
 }
 
@@ -114,7 +116,7 @@ export function requestText(cluster: Cluster, request: Omit<Request, 'signature'
   mustBeCluster(cluster);
   if (!isUint8Array(request?.operation)) throw wrongType('request', 'a Request', request);
   const { client, timestamp, operation } = request;
-  const writer = beginAsClient(cluster, client, operation.length);
+  const writer = startClientStatement(cluster, client, operation.length);
   writeVarint(writer, timestamp);
   writeBytes(writer, operation);
   return writer.finish();
@@ -128,7 +130,7 @@ export function requestText(cluster: Cluster, request: Omit<Request, 'signature'
 export function bundleText(cluster: Cluster, client: string, digests: readonly string[]): Uint8Array {
   mustBeCluster(cluster);
   if (!Array.isArray(digests)) throw wrongType('digests', 'an array of digests', digests);
-  const writer = begin(cluster, 'bundle', client);
+  const writer = startStatement(cluster, 'bundle', client);
   writeVarint(writer, digests.length);
   for (const digest of digests) writeDigest(writer, digest);
   return writer.finish();
@@ -141,7 +143,7 @@ export function voteText(
   { view, sequence, digest }: Pick<Vote, 'view' | 'sequence' | 'digest'>,
   replica: number,
 ): Uint8Array {
-  const writer = beginAs(cluster, kind, replica);
+  const writer = startReplicaStatement(cluster, kind, replica);
   writeVarint(writer, view);
   writeVarint(writer, sequence);
   writeDigest(writer, digest);
@@ -153,7 +155,7 @@ export function checkpointText(
   { sequence, bytes, digest }: Pick<Checkpoint, 'sequence' | 'bytes' | 'digest'>,
   replica: number,
 ): Uint8Array {
-  const writer = beginAs(cluster, 'checkpoint', replica);
+  const writer = startReplicaStatement(cluster, 'checkpoint', replica);
   writeVarint(writer, sequence);
   writeVarint(writer, bytes);
   writeDigest(writer, digest);
@@ -165,7 +167,7 @@ export function checkpointText(
  * identifies them.
  */
 export function viewChangeText(cluster: Cluster, { view, replica, stable, prepared }: ViewChange): Uint8Array {
-  const writer = beginAs(cluster, 'viewChange', replica, prepared.length * 48);
+  const writer = startReplicaStatement(cluster, 'viewChange', replica, prepared.length * 48);
   writeVarint(writer, view);
   writeVarint(writer, stable?.sequence ?? 0);
   if (stable !== null) writeDigest(writer, stable.digest);
@@ -190,26 +192,26 @@ export function newViewText(cluster: Cluster, newView: NewView, replica: number)
     digests.set(sha256Bytes(voteText(cluster, 'prePrepare', { view, sequence, digest }, replica)), at);
     at += DIGEST_BYTES;
   }
-  const writer = beginAs(cluster, 'newView', replica);
+  const writer = startReplicaStatement(cluster, 'newView', replica);
   writeVarint(writer, view);
   writeFixedBytes(writer, sha256Bytes(digests), DIGEST_BYTES);
   return writer.finish();
 }
 
 export function suspicionText(cluster: Cluster, { view, replica }: Suspicion): Uint8Array {
-  const writer = beginAs(cluster, 'suspicion', replica);
+  const writer = startReplicaStatement(cluster, 'suspicion', replica);
   writeVarint(writer, view);
   return writer.finish();
 }
 
 export function vouchText(cluster: Cluster, { digest, replica }: Vouch): Uint8Array {
-  const writer = beginAs(cluster, 'vouch', replica);
+  const writer = startReplicaStatement(cluster, 'vouch', replica);
   writeDigest(writer, digest);
   return writer.finish();
 }
 
 export function approvalText(cluster: Cluster, change: CheckedChange, replica: number): Uint8Array {
-  const writer = beginAs(cluster, 'approval', replica);
+  const writer = startReplicaStatement(cluster, 'approval', replica);
   CHANGE.write(writer, change);
   return writer.finish();
 }
@@ -220,7 +222,7 @@ export function finalCheckpointText(
   change: CheckedChange,
   replica: number,
 ): Uint8Array {
-  const writer = beginAs(cluster, 'finalCheckpoint', replica);
+  const writer = startReplicaStatement(cluster, 'finalCheckpoint', replica);
   CHECKPOINT_ID.write(writer, checkpoint);
   CHANGE.write(writer, change);
   return writer.finish();
@@ -231,7 +233,7 @@ export function finalCheckpointText(
  * stops at this slot instead of executing it as an ordinary request.
  */
 export function reconfigurationText(cluster: Cluster, { timestamp, operation }: Request): Uint8Array {
-  const writer = begin(cluster, 'reconfiguration', '');
+  const writer = startStatement(cluster, 'reconfiguration', '');
   writeVarint(writer, timestamp);
   writeBytes(writer, operation);
   return writer.finish();

@@ -63,14 +63,14 @@ export function retryCheckpoint(s: PbftState, out: Outputs): void {
   if (!taken.some(({ sequence }) => sequence === handed)) takeCheckpoint(s, handed, out);
 }
 
-const NOTHING_READ: Digest = /* @__PURE__ */ sha256();
+const INITIAL_DIGEST: Digest = /* @__PURE__ */ sha256();
 
 /** Starts hashing the next snapshot. Only one is hashed at a time. */
 function digestNext(s: PbftState, out: Outputs): void {
   if (s.digesting !== null) return;
   const taken = s.taken.find(({ digest, checksum }) => digest === null && checksum !== '');
   if (taken === undefined) return;
-  s.digesting = { taken, offset: 0, digest: NOTHING_READ };
+  s.digesting = { taken, offset: 0, digest: INITIAL_DIGEST };
   out.push({ type: 'readSnapshot', name: taken.name, offset: 0, maxBytes: CHUNK_BYTES });
 }
 

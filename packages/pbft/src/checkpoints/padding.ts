@@ -6,7 +6,7 @@ import { EMPTY_DIGEST } from '../authentication/digest.js';
 import { UNSIGNED } from '../message.js';
 import { accept } from '../ordering/normal-case.js';
 import { canFillSlot, primaryIdOf } from '../ordering/requests.js';
-import { isPrimary, type PbftState, slotAt, takesPart } from '../state.js';
+import { isPrimary, mayVote, type PbftState, slotAt } from '../state.js';
 import type { Outputs } from '../types.js';
 
 /** Minimum number of `resendMs` intervals between two paddings, so that a Byzantine replica cannot cause many. */
@@ -28,7 +28,7 @@ export function onRequestCheckpoint(s: PbftState, sequence: number, now: number)
 
 /** On the primary, proposes empty batches up to the requested checkpoint. */
 export function padSlots(s: PbftState): void {
-  if (s.padding === null || !isPrimary(s) || !takesPart(s)) return;
+  if (s.padding === null || !isPrimary(s) || !mayVote(s)) return;
   while (s.nextSequence <= s.padding.end && canFillSlot(s)) {
     const { view, replica } = s;
     const sequence = s.nextSequence++;

@@ -148,7 +148,7 @@ function removeOutdated(s: PbftState, out: Outputs): void {
 }
 
 /** Called periodically. Releases snapshots whose receivers have stopped requesting chunks. */
-export function watchLent(s: PbftState, now: number, out: Outputs): void {
+export function releaseIdleSnapshots(s: PbftState, now: number, out: Outputs): void {
   if (s.lent.length === 0) return;
   s.lent = s.lent.filter(({ askedAt }) => now - askedAt < RETENTION_INTERVALS * s.settings.resendMs);
   removeOutdated(s, out);
@@ -187,12 +187,12 @@ export function sendChunk(
   out: Outputs,
 ): void {
   const { name, offset, bytes } = read;
-  const asked = s.reads.find((each) => each.name === name && each.offset === offset);
-  if (asked === undefined) return;
-  s.reads = s.reads.filter((each) => each !== asked);
+  const pendingRead = s.reads.find((each) => each.name === name && each.offset === offset);
+  if (pendingRead === undefined) return;
+  s.reads = s.reads.filter((each) => each !== pendingRead);
   const base = [s.base, ...s.lent.map((each) => each.base)].find((each) => each?.name === name);
   if (bytes === null || !base) return;
   const { checksum, stable } = base;
   const message = { type: 'state', sequence: stable.sequence, checksum, offset, bytes } as const;
-  out.push({ type: 'send', to: asked.to.map((replica) => s.cluster.ids[replica]!), message, lane: 'bulk' });
+  out.push({ type: 'send', to: pendingRead.to.map((replica) => s.cluster.ids[replica]!), message, lane: 'bulk' });
 }

@@ -197,7 +197,7 @@ export class PbftClient {
     this.calls = requestReply(this.transport, { boot, watch: this.transport, maxOutstanding: 2 ** 16 });
     this.transport.on('up', ({ peer }) => {
       this.watch.poll(this.calls, peer);
-      for (const askAgain of [...(this.onUp.get(peer) ?? [])]) askAgain();
+      for (const resend of [...(this.onUp.get(peer) ?? [])]) resend();
     });
   }
 
@@ -282,7 +282,7 @@ export class PbftClient {
         if (checked[0]!.epoch === this.cluster.epoch) {
           const request = requestFor(this.cluster, checked);
           if ('outcome' in request) return request;
-          for (const id of this.cluster.ids) void this.ask(id, encodeRequest(request), over);
+          for (const id of this.cluster.ids) void this.sendTo(id, encodeRequest(request), over);
         }
         await this.nextConfiguration(over);
       }
@@ -361,7 +361,7 @@ export class PbftClient {
         let reply = this.ends.size > 1 ? await this.bundler.submit({ timestamp, operation }, over) : null;
         if (reply === null && !over.aborted) {
           const request = this.signed(operation, timestamp);
-          reply = await this.agree((id) => this.ask(id, request, over), over);
+          reply = await this.agree((id) => this.sendTo(id, request, over), over);
         }
         if (reply === null) return this.noAgreement();
         // The request may still be executed: a replica could keep it and submit it after the others have authorized the
@@ -407,8 +407,8 @@ export class PbftClient {
     // The nonce keeps a lagging replica from replying with the result of an earlier probe.
     const nonce = Uint8Array.from({ length: Math.min(8, requestBytes) }, () => Math.random() * 256);
     const request = this.signed(nonce, PROBE_TIMESTAMP);
-    const ask = (id: NodeId) => this.ask(id, request, over);
-    const reply = this.agree(ask, over, (all) => medianReply(all, f)).then((agreed) => {
+    const sendTo = (id: NodeId) => this.sendTo(id, request, over);
+    const reply = this.agree(sendTo, over, (all) => medianReply(all, f)).then((agreed) => {
       const last = agreed === null ? null : lastTimestampIn(agreed);
       if (last !== null) {
         this.timestamps.skipPast(last, Math.random());
@@ -427,8 +427,8 @@ export class PbftClient {
   /** Sends a bundle. It gives up if one replica refuses it, or more than f have no result. */
   private sendBundle(requests: readonly Bundled[], over: Cancellation): Promise<Reply | null> {
     const bundle = encodeBundle(this.cluster, this.name, requests, (text) => this.key.sign(text));
-    const ask = async (id: NodeId) => (await this.askOnce(id, bundle, over)) ?? NO_REPLY;
-    return this.agree(ask, over, (replies) => {
+    const sendTo = async (id: NodeId) => (await this.attemptRequest(id, bundle, over)) ?? NO_REPLY;
+    return this.agree(sendTo, over, (replies) => {
       const failures = replies.filter(({ type }) => type !== 'result');
       return failures.length > this.cluster.f || failures.some(({ type }) => type === 'refused') ? NO_REPLY : null;
     });
@@ -450,20 +450,20 @@ export class PbftClient {
       let firstResultMs: number | null = null;
       const finish = (reply: Reply | null) => {
         cancel();
-        over.removeEventListener('abort', giveUp);
+        over.removeEventListener('abort', abort);
         this.broadcastDelay.observe(firstResultMs);
         resolve(reply);
       };
-      const giveUp = () => finish(null);
-      const ask = async (id: NodeId) => {
+      const abort = () => finish(null);
+      const sendTo = async (id: NodeId) => {
         const publicKey = this.publicKeyOf(id);
         const reply = await replyOf(id);
         const currentKey = this.publicKeyOf(id);
         if (reply === null || over.aborted || currentKey === undefined) return;
         // A replacement may keep the ID. The reply of its predecessor must not count, because another replica may be
         // Byzantine in the new epoch.
-        if (currentKey !== publicKey) return void ask(id);
-        if (reply.type === 'result' && inTurn.indexOf(id) <= f) firstResultMs ??= this.clock.now() - sentAt;
+        if (currentKey !== publicKey) return void sendTo(id);
+        if (reply.type === 'result' && rotatedIds.indexOf(id) <= f) firstResultMs ??= this.clock.now() - sentAt;
         if (this.cluster.ids !== ids) tally.retain(this.cluster.replicas.map((each) => each.publicKey));
         const agreed = tally.add(currentKey, reply) ?? choose?.(tally.all) ?? null;
         if (agreed !== null) return finish(agreed);
@@ -471,16 +471,16 @@ export class PbftClient {
         if (tally.count > f) sendToOthers();
       };
       const first = primaryOf(this.cluster, this.view());
-      const inTurn = [...ids.slice(first), ...ids.slice(0, first)];
-      const others = inTurn.slice(f + 1);
+      const rotatedIds = [...ids.slice(first), ...ids.slice(0, first)];
+      const others = rotatedIds.slice(f + 1);
       const sendToOthers = () => {
-        for (const id of others.splice(0)) void ask(id);
+        for (const id of others.splice(0)) void sendTo(id);
       };
       const cancel = this.clock.wakeAfter(this.broadcastDelay.ms, sendToOthers);
-      over.addEventListener('abort', giveUp);
-      if (over.aborted) return giveUp();
-      const preferred = inTurn.slice(0, f + 1);
-      for (const id of preferred) void ask(id);
+      over.addEventListener('abort', abort);
+      if (over.aborted) return abort();
+      const preferred = rotatedIds.slice(0, f + 1);
+      for (const id of preferred) void sendTo(id);
       if (preferred.some((id) => this.problems.has(id))) sendToOthers();
     });
   }
@@ -492,9 +492,9 @@ export class PbftClient {
   /**
    * Sends the request to one replica, with retries, until it gives a final reply. Resolves with null on cancellation.
    */
-  private async ask(id: NodeId, request: Uint8Array, over: Cancellation): Promise<Reply | null> {
+  private async sendTo(id: NodeId, request: Uint8Array, over: Cancellation): Promise<Reply | null> {
     for (let tries = 0; !over.aborted; tries++) {
-      const reply = await this.askOnce(id, request, over);
+      const reply = await this.attemptRequest(id, request, over);
       if (reply !== null && reply.type !== 'later') return reply;
       await this.untilReconnect(id, over, (end) => this.clock.wakeAfter(50 * 2 ** Math.min(tries, 4), () => end(null)));
     }
@@ -505,7 +505,7 @@ export class PbftClient {
    * Sends the request to one replica, and a copy after each `SILENT_MS`. Resolves with null if the connection is lost or
    * the reply is invalid, and on cancellation.
    */
-  private async askOnce(id: NodeId, request: Uint8Array, over: Cancellation): Promise<Reply | null> {
+  private async attemptRequest(id: NodeId, request: Uint8Array, over: Cancellation): Promise<Reply | null> {
     const reply = await this.untilReconnect(id, over, (end) => {
       let cancel: () => void;
       const send = (isCopy: boolean) => {
@@ -542,14 +542,14 @@ export class PbftClient {
       this.onUp.set(id, waiting);
       const end = (reply: Reply | null) => {
         stop();
-        waiting.delete(askAgain);
-        over.removeEventListener('abort', askAgain);
+        waiting.delete(resend);
+        over.removeEventListener('abort', resend);
         resolve(reply);
       };
-      const askAgain = () => end(null);
+      const resend = () => end(null);
       const stop = task(end);
-      waiting.add(askAgain);
-      over.addEventListener('abort', askAgain);
+      waiting.add(resend);
+      over.addEventListener('abort', resend);
       if (over.aborted) end(null);
     });
   }

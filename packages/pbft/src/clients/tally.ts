@@ -29,9 +29,9 @@ export class Tally {
   /** Records a reply. Returns it if enough replicas agree on it, and null otherwise. */
   add(replica: string, reply: Reply): Reply | null {
     this.replies.set(replica, reply);
-    let alike = 0;
-    for (const other of this.replies.values()) if (areEqual(other, reply)) alike++;
-    return alike >= this.needed ? reply : null;
+    let matching = 0;
+    for (const other of this.replies.values()) if (areEqual(other, reply)) matching++;
+    return matching >= this.needed ? reply : null;
   }
 }
 

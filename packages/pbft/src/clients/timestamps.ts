@@ -85,9 +85,9 @@ export class Timestamps {
 
   private wake(): void {
     const [oldest = this.last] = this.open;
-    let room = SPAN - (this.last + 1 - oldest);
+    let remaining = SPAN - (this.last + 1 - oldest);
     for (const wake of this.waiting) {
-      if (room-- <= 0) return;
+      if (remaining-- <= 0) return;
       wake();
     }
   }

@@ -118,8 +118,8 @@ export function encodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, message
  * be modified afterwards.
  */
 export function decodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, bytes: Uint8Array): PbftMessage {
-  const isBrief = isSmall(bytes);
-  const read = isBrief ? SMALL_READ.get(placeOf(bytes), bytes) : READ.get(bytes);
+  const isSmallItem = isSmall(bytes);
+  const read = isSmallItem ? SMALL_READ.get(placeOf(bytes), bytes) : READ.get(bytes);
   if (read?.mark === shortMark) return read.message;
   const reader = new ByteReader(bytes);
   f.readFormatVersion(reader, MESSAGE_VERSION);
@@ -128,7 +128,7 @@ export function decodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, bytes: 
     throw reader.invalid('mark', `${shortMark} (the hash of this cluster's replicas, keys and limits)`, mark);
   const message = readWithEpoch(reader, MESSAGES, versionOfKind);
   reader.end();
-  if (isBrief) SMALL_READ.set(placeOf(bytes), bytes, { mark, message });
+  if (isSmallItem) SMALL_READ.set(placeOf(bytes), bytes, { mark, message });
   else READ.set(bytes, { mark, message });
   return message;
 }
@@ -153,14 +153,14 @@ const SMALL_READ_REQUESTS = /* @__PURE__ */ new ObjectCache<Uint8Array, Request>
  * @throws `DecodeError` if the bytes are malformed.
  */
 export function decodeRequest(bytes: Uint8Array): Request {
-  const isBrief = isSmall(bytes);
-  const read = isBrief ? SMALL_READ_REQUESTS.get(placeOf(bytes), bytes) : READ_REQUESTS.get(bytes);
+  const isSmallItem = isSmall(bytes);
+  const read = isSmallItem ? SMALL_READ_REQUESTS.get(placeOf(bytes), bytes) : READ_REQUESTS.get(bytes);
   if (read !== undefined) return read;
   const reader = new ByteReader(bytes);
   f.readFormatVersion(reader, VERSION);
   const request = REQUEST.read(reader, '');
   reader.end();
-  if (isBrief) SMALL_READ_REQUESTS.set(placeOf(bytes), bytes, request);
+  if (isSmallItem) SMALL_READ_REQUESTS.set(placeOf(bytes), bytes, request);
   else READ_REQUESTS.set(bytes, request);
   return request;
 }

@@ -20,7 +20,7 @@ interface Parts {
   readonly cluster: Cluster;
   readonly id: NodeId;
   readonly key: SigningKey;
-  readonly claims: SignatureCache;
+  readonly signatureCache: SignatureCache;
   /** Without it, all votes are verified. */
   readonly lateVotes?: LateVotes;
 }
@@ -30,7 +30,7 @@ export class PbftAuthenticator implements FrameAuthenticator {
   private readonly cluster: Cluster;
   private readonly id: NodeId;
   private readonly key: SigningKey;
-  private readonly claims: SignatureCache;
+  private readonly signatureCache: SignatureCache;
   private readonly lateVotes: LateVotes | undefined;
   /** Replaces a late vote, because the driver would report a dropped frame as a fault. No replica has a slot 0. */
   private readonly noOp: Uint8Array;
@@ -39,11 +39,11 @@ export class PbftAuthenticator implements FrameAuthenticator {
   /** Caches signatures, because a statement is sent again in retransmissions and certificates. */
   private readonly signed = new Recent<Uint8Array>();
 
-  constructor({ cluster, id, key, claims, lateVotes }: Parts) {
+  constructor({ cluster, id, key, signatureCache, lateVotes }: Parts) {
     this.cluster = cluster;
     this.id = id;
     this.key = key;
-    this.claims = claims;
+    this.signatureCache = signatureCache;
     this.lateVotes = lateVotes;
     this.noOp = encodeMessage(cluster, { type: 'fetchBatch', sequence: 0, digest: EMPTY_DIGEST }).slice();
   }
@@ -61,7 +61,7 @@ export class PbftAuthenticator implements FrameAuthenticator {
   }
 
   private verify(frame: Uint8Array): Uint8Array | null | Promise<Uint8Array | null> {
-    const verdict = this.claims.areValid(signaturesIn(this.cluster, frame));
+    const verdict = this.signatureCache.areValid(signaturesIn(this.cluster, frame));
     if (typeof verdict === 'boolean') return verdict ? frame : null;
     return verdict.then((isValid) => (isValid ? frame : null));
   }

@@ -11,7 +11,7 @@ import { PublicKey } from '../keys/index.js';
 export type Clients = readonly string[] | ((client: string) => string | null | Promise<string | null>);
 
 /** Number of validated keys to cache. Validating a key takes about a millisecond. */
-const REMEMBERED = 10_000;
+const MAX_CACHED_KEYS = 10_000;
 
 /** Maps client names to validated public keys. */
 export class ClientKeys {
@@ -46,7 +46,7 @@ export class ClientKeys {
     } catch {
       key = null;
     }
-    if (this.checked.size >= REMEMBERED) this.checked.clear();
+    if (this.checked.size >= MAX_CACHED_KEYS) this.checked.clear();
     this.checked.set(text, key);
     return key;
   }

@@ -24,7 +24,7 @@ interface Epoch {
   readonly cluster: Cluster;
   /** This replica's member key. If it is not a member, another of its keys, which the core never asks for. */
   readonly key: SigningKey;
-  readonly claims: SignatureCache;
+  readonly signatureCache: SignatureCache;
   readonly authenticator: PbftAuthenticator;
 }
 
@@ -44,10 +44,10 @@ export class EpochAuthenticator implements FrameAuthenticator {
     if (this.epoch?.cluster === cluster) return this.epoch;
     const publicKey = cluster.replicas.find((each) => each.id === id)?.publicKey;
     const key = keys.find((each) => `${each.publicKey}` === publicKey) ?? keys[0]!;
-    const claims = new SignatureCache(cluster, clients, verifiers);
+    const signatureCache = new SignatureCache(cluster, clients, verifiers);
     const lateVotes = new LateVotes({ state, nextTurn: () => verifiers.nextTurn() });
-    const authenticator = new PbftAuthenticator({ cluster, id, key, claims, lateVotes });
-    this.epoch = { cluster, key, claims, authenticator };
+    const authenticator = new PbftAuthenticator({ cluster, id, key, signatureCache, lateVotes });
+    this.epoch = { cluster, key, signatureCache, authenticator };
     return this.epoch;
   }
 

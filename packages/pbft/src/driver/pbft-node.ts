@@ -307,7 +307,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
       if (isDecodeError(error)) return { outcome: 'malformed' };
       throw error;
     }
-    const { cluster, claims } = this.parts.guard.current();
+    const { cluster, signatureCache } = this.parts.guard.current();
     const operationBytes = bytesOf(requests);
     if (operationBytes > cluster.requestBytes) return { outcome: 'too-large', operationBytes };
     let signatures: readonly SignedPayload[];
@@ -317,7 +317,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
       if (isDecodeError(error)) return { outcome: 'not-signed' };
       throw error;
     }
-    if (!(await claims.areValid(signatures))) return { outcome: 'not-signed' };
+    if (!(await signatureCache.areValid(signatures))) return { outcome: 'not-signed' };
     if (isReconfiguration(requests[0]!) && (await checkUpgraded(this.parts, options)) !== null)
       return { outcome: 'unknown' };
     // If the epoch has changed meanwhile, the key may have been revoked.

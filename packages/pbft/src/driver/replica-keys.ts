@@ -13,9 +13,9 @@ export class WrongKey extends BrandedError {
 
   constructor(id: NodeId, { replicas }: Cluster, publicKey: string) {
     const owner = replicas.find((replica) => replica.publicKey === publicKey)?.id;
-    const whose = owner === undefined ? 'no replica in the cluster' : `replica ${owner}`;
+    const ownerText = owner === undefined ? 'no replica in the cluster' : `replica ${owner}`;
     super(
-      `The key passed to replica ${id} belongs to ${whose} (public key ${publicKey}). Pass the private key of ${id}.`,
+      `The key passed to replica ${id} belongs to ${ownerText} (public key ${publicKey}). Pass the private key of ${id}.`,
     );
   }
 }

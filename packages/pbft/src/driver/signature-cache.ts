@@ -15,7 +15,7 @@ import type { Signed, Verifiers } from './verifiers.js';
 interface Open {
   /** The signature as a cache key. */
   readonly name: string;
-  readonly claim: SignedPayload;
+  readonly payload: SignedPayload;
 }
 
 /** Verifies signatures and caches the valid ones. */
@@ -37,13 +37,13 @@ export class SignatureCache {
   }
 
   /** Whether all signatures are valid. The result is synchronous if all are cached. */
-  areValid(claims: readonly SignedPayload[]): boolean | Promise<boolean> {
+  areValid(payloads: readonly SignedPayload[]): boolean | Promise<boolean> {
     const open: Open[] = [];
-    for (const claim of claims) {
-      if (!isSigned(claim.signature)) return false;
-      const name = keyOf(claim.signature);
+    for (const payload of payloads) {
+      if (!isSigned(payload.signature)) return false;
+      const name = keyOf(payload.signature);
       // The payload includes its signer, so a cached signature cannot be attributed to another signer.
-      if (!this.known.get(name, claim.text)) open.push({ name, claim });
+      if (!this.known.get(name, payload.text)) open.push({ name, payload });
     }
     return open.length === 0 || this.check(open);
   }
@@ -62,14 +62,14 @@ export class SignatureCache {
     if (others.size === 0) return true;
     await Promise.all(others);
     // The other frame may have been rejected because of a signature that is not in this one.
-    const left = open.filter(({ name, claim }) => !this.known.get(name, claim.text));
+    const left = open.filter(({ name, payload }) => !this.known.get(name, payload.text));
     return left.length === 0 || this.check(left);
   }
 
   private async verify(open: readonly Open[]): Promise<boolean> {
     const signed: Signed[] = [];
-    for (const { claim } of open) {
-      const { signer, text: message, signature } = claim;
+    for (const { payload } of open) {
+      const { signer, text: message, signature } = payload;
       const found =
         signer.type === 'replica' ? this.replicas.get(signer.id) : this.clients.keyOf(signer.client, this.cluster);
       const key = found instanceof Promise ? await found : found;
@@ -77,7 +77,7 @@ export class SignatureCache {
       signed.push({ key, message, signature });
     }
     if (!(await this.verifiers.verify(signed))) return false;
-    for (const { name, claim } of open) this.known.set(name, claim.text, true);
+    for (const { name, payload } of open) this.known.set(name, payload.text, true);
     return true;
   }
 }

@@ -8,9 +8,9 @@ import { type Cluster, largestMessageBytes } from '../cluster.js';
  * would never be sent, so a view change could never finish.
  */
 export function checkSizes(cluster: Cluster, transport: Transport, storage: Storage): void {
-  const least = largestMessageBytes(cluster);
+  const minBytes = largestMessageBytes(cluster);
   const of = { 'transport.maxFrameBytes': transport?.maxFrameBytes, 'storage.maxRecordBytes': storage?.maxRecordBytes };
   for (const [option, value] of Object.entries(of))
-    if (value < least)
-      throw outOfRange(option, `at least ${least} for this cluster's windowSlots and batchBytes`, value);
+    if (value < minBytes)
+      throw outOfRange(option, `at least ${minBytes} for this cluster's windowSlots and batchBytes`, value);
 }

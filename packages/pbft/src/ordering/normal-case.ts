@@ -19,11 +19,11 @@ import {
   isPrimary,
   lowWatermark,
   type Mark,
+  mayVote,
   othersOf,
   type PbftState,
   type Slot,
   slotAt,
-  takesPart,
 } from '../state.js';
 import type { Outputs } from '../types.js';
 
@@ -121,7 +121,7 @@ export function decide(s: PbftState, slot: Slot, certificate: Certificate): void
 /** Sends the votes that a slot's state allows and that are still unsent. Called after every change to the slot. */
 export function advance(s: PbftState, slot: Slot, out: Outputs): void {
   const { proposal } = slot;
-  if (proposal === null || proposal.view !== s.view || !takesPart(s) || slot.sequence <= lowWatermark(s)) return;
+  if (proposal === null || proposal.view !== s.view || !mayVote(s) || slot.sequence <= lowWatermark(s)) return;
   if (slot.isProposalDurable) prepare(s, slot, proposal, out);
   if (slot.prepared?.view !== s.view) {
     // The primary may since have voted as a backup in a later view. Its PRE-PREPARE still counts.
@@ -144,7 +144,7 @@ export function sendProposal(
   out: Outputs,
 ): Extract<PbftMessage, { type: 'prePrepare' }> | null {
   const { proposal, sequence } = slot;
-  if (proposal === null || view !== s.view || proposal.view !== view || !isPrimary(s) || !takesPart(s)) return null;
+  if (proposal === null || view !== s.view || proposal.view !== view || !isPrimary(s) || !mayVote(s)) return null;
   if (sequence <= (s.newView?.proposals.at(-1)?.sequence ?? 0)) return null;
   const message = { type: 'prePrepare', vote: proposal, batch: bodyOf(slot, proposal.digest)! } as const;
   out.push({ type: 'send', to, message });

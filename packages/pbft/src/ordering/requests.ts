@@ -15,10 +15,10 @@ import {
   type Caller,
   isInWindow,
   isPrimary,
+  mayVote,
   type PbftState,
   type Share,
   slotAt,
-  takesPart,
   type Waiting,
 } from '../state.js';
 import type { Outputs, WaitingLimit } from '../types.js';
@@ -168,16 +168,16 @@ function wait(s: PbftState, request: Request, { ref, source, isVerified }: Arriv
   const { openRequests, openBytes, waitingRequests, waitingBytes, resendMs } = s.settings;
   const part = source === s.replica ? 1 : 1 / s.cluster.ids.length;
   const { length } = request.operation;
-  const [nameOfAll, nameOfClient] = sharesOf(source, request);
-  const all = s.open.get(nameOfAll) ?? NOTHING;
-  const ofClient = s.open.get(nameOfClient) ?? NOTHING;
+  const [totalShare, clientShare] = sharesOf(source, request);
+  const all = s.open.get(totalShare) ?? NOTHING;
+  const ofClient = s.open.get(clientShare) ?? NOTHING;
   if (all.requests >= Math.ceil(waitingRequests * part)) return 'waitingRequests';
   if (ofClient.requests >= openRequests) return 'openRequests';
   // A single request is always accepted, regardless of its size.
   if (all.requests > 0 && all.bytes + length > waitingBytes * part) return 'waitingBytes';
   if (ofClient.requests > 0 && ofClient.bytes + length > openBytes) return 'openBytes';
-  s.open.set(nameOfAll, { requests: all.requests + 1, bytes: all.bytes + length });
-  s.open.set(nameOfClient, { requests: ofClient.requests + 1, bytes: ofClient.bytes + length });
+  s.open.set(totalShare, { requests: all.requests + 1, bytes: all.bytes + length });
+  s.open.set(clientShare, { requests: ofClient.requests + 1, bytes: ofClient.bytes + length });
   s.waiting.set(digest, {
     digest,
     request,
@@ -204,7 +204,7 @@ const sharesOf = (source: number, { client }: Request): readonly [string, string
 ];
 
 /** Removes a pending request, and returns the callers that wait for its result. */
-export function forget(s: PbftState, digest: string): readonly Caller[] {
+export function removePending(s: PbftState, digest: string): readonly Caller[] {
   const known = s.waiting.get(digest);
   if (known === undefined) return [];
   for (const share of sharesOf(known.source, known.request)) {
@@ -232,7 +232,7 @@ export function forgetAll(s: PbftState, out: Outputs): void {
 
 /** Fails these pending requests with `unknown`. */
 export function drop(s: PbftState, dropped: readonly Waiting[], out: Outputs): void {
-  for (const { digest } of dropped) abandon(s, forget(s, digest), out);
+  for (const { digest } of dropped) abandon(s, removePending(s, digest), out);
   if (dropped.length > 0) s.queue = s.queue.filter((digest) => s.waiting.has(digest));
 }
 
@@ -261,7 +261,7 @@ export function queueAgain(s: PbftState): void {
  */
 export function fillSlots(s: PbftState, now: number): void {
   if (s.partialBatchAt !== null && (now >= s.partialBatchAt || slotsInFlight(s) <= 0)) s.partialBatchAt = null;
-  if (s.queue.length === 0 || !isPrimary(s) || !takesPart(s)) return;
+  if (s.queue.length === 0 || !isPrimary(s) || !mayVote(s)) return;
   while (s.queue.length > 0 && canFillSlot(s)) {
     if (s.partialBatchAt !== null && !hasFullBatch(s)) return;
     const batch = nextBatch(s);

@@ -13,7 +13,7 @@
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { mayAnswer } from '../checkpoints/catching-up.js';
+import { mayRespond } from '../checkpoints/catch-up.js';
 import { keepOwn } from '../checkpoints/checkpoints.js';
 import type { Cluster } from '../cluster.js';
 import { type Checkpoint, type PbftMessage, type StableCheckpoint, UNSIGNED } from '../message.js';
@@ -92,7 +92,7 @@ export function onOtherEpoch(s: PbftState, from: NodeId, { type, epoch = 0 }: Pb
   if (type !== 'status' || transition === undefined) return;
   // A retired replica also needs the transition, to learn that it was replaced. All non-members share one quota.
   const { ids } = s.cluster;
-  if (mayAnswer(s, ids.includes(from) ? ids.indexOf(from) : ids.length, 1))
+  if (mayRespond(s, ids.includes(from) ? ids.indexOf(from) : ids.length, 1))
     out.push({ type: 'send', to: from, message: messageOf(transition) });
 }
 

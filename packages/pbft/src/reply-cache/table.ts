@@ -27,16 +27,16 @@ import {
 } from '@dsys/codec';
 import { MAX_CLIENT_BYTES } from '../codec/limits.js';
 import type { PbftEntry } from '../types.js';
+import { EncodingCache, type Executed, writeExecuted } from './encoding-cache.js';
 import { encodeOutcome } from './results.js';
-import { type Executed, Writing, writeExecuted } from './writing.js';
 
 /** Number of requests cached per client. A `PbftClient` has at most half as many in flight. */
-export const REMEMBERED = 128;
+export const MAX_CACHED_REQUESTS = 128;
 /**
  * Maximum size of the cached results per client. The oldest results are evicted first, but their requests stay marked
  * as executed.
  */
-const REMEMBERED_BYTES = 1 << 20;
+const MAX_CACHED_RESULT_BYTES = 1 << 20;
 
 interface Client {
   floor: number;
@@ -45,7 +45,7 @@ interface Client {
   /** An upper bound on the size of the results. It is recomputed only when it exceeds the limit. */
   resultBytes: number;
   /** The encoded form of the row's oldest requests, cached from the last snapshot. */
-  readonly writing: Writing;
+  readonly encodingCache: EncodingCache;
 }
 
 /** How to handle one entry. */
@@ -53,7 +53,7 @@ export type Verdict =
   /** The state machine must execute it. `keep` receives the result. */
   | { readonly type: 'execute'; readonly client: string; readonly keep: Executed }
   | { readonly type: 'repeat'; readonly of: Executed }
-  | { readonly type: 'say'; readonly result: Uint8Array };
+  | { readonly type: 'respond'; readonly result: Uint8Array };
 
 /** The reply cache of all clients. */
 export class ClientTable {
@@ -64,29 +64,34 @@ export class ClientTable {
   private encodedBytes = 0;
 
   /** Classifies an entry, and records it if it is new. */
-  judge({ client, timestamp, bytes }: PbftEntry): Verdict {
-    const of = this.clients.get(client) ?? { floor: 0, executed: [], resultBytes: 0, writing: new Writing() };
+  classify({ client, timestamp, bytes }: PbftEntry): Verdict {
+    const of = this.clients.get(client) ?? {
+      floor: 0,
+      executed: [],
+      resultBytes: 0,
+      encodingCache: new EncodingCache(),
+    };
     const { floor, executed } = of;
     const last = executed.at(-1)?.timestamp ?? floor;
-    if (timestamp <= floor) return say({ outcome: 'passed-over', last });
+    if (timestamp <= floor) return respond({ outcome: 'passed-over', last });
     const print = printOf(bytes);
     // Most requests are the latest of their client.
     const at = timestamp > last ? executed.length : executed.findIndex((each) => each.timestamp >= timestamp);
     const known = executed[at];
     if (known?.timestamp === timestamp)
-      return known.print === print ? { type: 'repeat', of: known } : say({ outcome: 'reused', last });
+      return known.print === print ? { type: 'repeat', of: known } : respond({ outcome: 'reused', last });
     const keep: Executed = { timestamp, print, result: null };
     if (executed.length === 0) this.clients.set(client, of);
     if (at === executed.length) executed.push(keep);
     else {
       executed.splice(at, 0, keep);
-      of.writing.forget();
+      of.encodingCache.invalidate();
     }
-    if (executed.length > REMEMBERED) {
+    if (executed.length > MAX_CACHED_REQUESTS) {
       const first = executed.shift()!;
       of.floor = first.timestamp;
       of.resultBytes -= first.result?.length ?? 0;
-      of.writing.withoutFirst(first);
+      of.encodingCache.withoutFirst(first);
     }
     this.open++;
     return { type: 'execute', client, keep };
@@ -98,7 +103,7 @@ export class ClientTable {
     keep.result = new Uint8Array(result); // Copied, because the caller may modify it. A Buffer's `slice` does not copy.
     const of = this.clients.get(client)!;
     of.resultBytes += result.length;
-    if (of.resultBytes > REMEMBERED_BYTES) forgetResults(of, keep);
+    if (of.resultBytes > MAX_CACHED_RESULT_BYTES) forgetResults(of, keep);
     return encodeOutcome({ outcome: 'executed', result });
   }
 
@@ -109,7 +114,7 @@ export class ClientTable {
       copy.clients.set(name, {
         ...client,
         executed: client.executed.map((each) => ({ ...each })),
-        writing: new Writing(),
+        encodingCache: new EncodingCache(),
       });
     return copy;
   }
@@ -130,11 +135,11 @@ export class ClientTable {
   write(writer: ByteWriter): void {
     const begin = writer.length;
     writeVarint(writer, this.clients.size);
-    for (const [name, { floor, executed, writing }] of this.clients) {
+    for (const [name, { floor, executed, encodingCache }] of this.clients) {
       writeString(writer, name, MAX_CLIENT_BYTES);
       writeVarint(writer, floor);
       writeVarint(writer, executed.length);
-      if (this.open === 0) writing.write(writer, executed);
+      if (this.open === 0) encodingCache.write(writer, executed);
       else writeExecuted(writer, executed, 0);
     }
     this.encodedBytes = writer.length - begin;
@@ -162,16 +167,16 @@ function forgetResults(client: Client, keep: Executed): void {
   for (let i = client.executed.length - 1; i >= 0; i--) {
     const each = client.executed[i]!;
     bytes += each.result?.length ?? 0;
-    if (bytes > REMEMBERED_BYTES && each !== keep) each.result = null;
+    if (bytes > MAX_CACHED_RESULT_BYTES && each !== keep) each.result = null;
     kept += each.result?.length ?? 0;
   }
   client.resultBytes = kept;
-  client.writing.forget();
+  client.encodingCache.invalidate();
 }
 
 function readClient(reader: ByteReader): Client {
   const floor = readVarint(reader, 'clients.floor');
-  const count = readCount(reader, 'clients.executed', { maxCount: REMEMBERED, minItemBytes: 6 });
+  const count = readCount(reader, 'clients.executed', { maxCount: MAX_CACHED_REQUESTS, minItemBytes: 6 });
   let before = floor;
   const executed: Executed[] = [];
   for (let i = 0; i < count; i++) {
@@ -185,7 +190,7 @@ function readClient(reader: ByteReader): Client {
     executed.push({ timestamp, print, result });
   }
   const resultBytes = executed.reduce((sum, { result }) => sum + (result?.length ?? 0), 0);
-  return { floor, executed, resultBytes, writing: new Writing() };
+  return { floor, executed, resultBytes, encodingCache: new EncodingCache() };
 }
 
 /**
@@ -195,14 +200,14 @@ export function classifyAll(
   table: ClientTable,
   entries: readonly PbftEntry[],
 ): { readonly toExecute: readonly PbftEntry[]; resultsOf(executed: readonly Uint8Array[]): Uint8Array[] } {
-  const verdicts = entries.map((entry) => table.judge(entry));
+  const verdicts = entries.map((entry) => table.classify(entry));
   return {
     toExecute: entries.filter((_, i) => verdicts[i]!.type === 'execute'),
     resultsOf(executed) {
       let at = 0;
       const results = verdicts.map((verdict) => {
         if (verdict.type === 'execute') return table.executed(verdict, executed[at++]!);
-        if (verdict.type === 'say') return verdict.result;
+        if (verdict.type === 'respond') return verdict.result;
         const { result } = verdict.of;
         return encodeOutcome(result === null ? { outcome: 'forgotten' } : { outcome: 'executed', result });
       });
@@ -222,7 +227,7 @@ function printOf(bytes: Uint8Array): number {
   return hash >>> 0;
 }
 
-const say = (outcome: Parameters<typeof encodeOutcome>[0]): Verdict => ({
-  type: 'say',
+const respond = (outcome: Parameters<typeof encodeOutcome>[0]): Verdict => ({
+  type: 'respond',
   result: encodeOutcome(outcome),
 });

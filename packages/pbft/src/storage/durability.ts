@@ -33,7 +33,8 @@ export function write(s: PbftState, now: number, out: Outputs): void {
   for (let from = 0; from < marks.length; ) {
     let end = from + 1;
     const isAlone = isCompaction(s, marks[from]!);
-    while (end < marks.length && !isAlone && !isCompaction(s, marks[end]!) && isLike(marks[from]!, marks[end]!)) end++;
+    while (end < marks.length && !isAlone && !isCompaction(s, marks[end]!) && isSameKind(marks[from]!, marks[end]!))
+      end++;
     writeTogether(s, end - from === marks.length ? marks : marks.slice(from, end), now, out);
     from = end;
   }
@@ -60,7 +61,7 @@ const isAttemptedWhenFull = ({ isEssentialRefused }: PbftState, mark: Mark): boo
 const isCompaction = ({ resumeAt }: PbftState, { type }: Mark): boolean =>
   type === 'base' || (type === 'head' && resumeAt !== null);
 
-const isLike = (a: Mark, b: Mark): boolean => isEssential(a) === isEssential(b);
+const isSameKind = (a: Mark, b: Mark): boolean => isEssential(a) === isEssential(b);
 
 function writeTogether(s: PbftState, noted: readonly Mark[], now: number, out: Outputs): void {
   const first = noted[0]!;

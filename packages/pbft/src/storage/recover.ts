@@ -2,11 +2,11 @@
 import { BrandedError, outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { broadcastStatus } from '../checkpoints/catching-up.js';
+import { broadcastStatus } from '../checkpoints/catch-up.js';
 import type { Cluster } from '../cluster.js';
 import { PbftCore } from '../core.js';
 import { type PbftOptions, withDefaults } from '../options.js';
-import { execute } from '../ordering/executing.js';
+import { execute } from '../ordering/execution.js';
 import { advance } from '../ordering/normal-case.js';
 import { endOf, slotUpTo } from '../ordering/slots.js';
 import { nextCluster } from '../reconfiguration/change.js';
@@ -14,9 +14,9 @@ import { asBase, isMember, withEpoch } from '../reconfiguration/epoch-change.js'
 import type { Transition } from '../reconfiguration/types.js';
 import { lowWatermark, type PbftState, slotAt } from '../state.js';
 import type { Outputs, PbftTypes } from '../types.js';
-import { sendViewChange, takeProposals } from '../view-change/view-change.js';
+import { adoptProposals, sendViewChange } from '../view-change/view-change.js';
 import { write } from './durability.js';
-import { type Past, type PastSlot, replay } from './replay.js';
+import { type ReplayedSlot, type ReplayedState, replay } from './replay.js';
 
 /** The storage was initialized for a cluster with the same name but different replicas, keys or limits. */
 export class OtherCluster extends BrandedError {
@@ -76,7 +76,7 @@ export function recover(
   const isDamaged = damage !== null || past.hasForgotten;
   const isReplaced = settings.incarnation > 1 || !isMember(cluster, id, publicKeys);
   const abstains = isDamaged ? 'damaged' : isReplaced ? 'replaced' : null;
-  const s = begin({ cluster, settings, identity, replica, abstains, publicKeys, history }, recovery, past, now);
+  const s = initialState({ cluster, settings, identity, replica, abstains, publicKeys, history }, recovery, past, now);
   if (damage === null)
     for (const transition of history.slice(logged.history.length)) s.toWrite.push({ type: 'transition', transition });
   const out: Outputs = [];
@@ -93,7 +93,7 @@ export function recover(
 }
 
 /** Keeps the parts of the log that are valid in the configuration with which the replica starts. */
-function inEpochOf({ epoch, start }: Cluster, past: Past, { snapshots }: Recovery): Past {
+function inEpochOf({ epoch, start }: Cluster, past: ReplayedState, { snapshots }: Recovery): ReplayedState {
   const votes = past.epoch === epoch ? past : { ...past, view: 0, newView: null, slots: new Map() };
   // A corrupted log can lose transitions. A checkpoint of a later epoch would let the replica skip their changes.
   if (past.epoch > epoch) return { ...votes, base: null, stable: start, finalSnapshot: null };
@@ -108,12 +108,12 @@ function inEpochOf({ epoch, start }: Cluster, past: Past, { snapshots }: Recover
 }
 
 /** Resends the votes in the log, because it is unknown which of them were sent before the crash. */
-function resume(s: PbftState, past: Past, now: number, out: Outputs): void {
+function resume(s: PbftState, past: ReplayedState, now: number, out: Outputs): void {
   if (s.isActive && past.newView !== null) {
     const missing = past.newView.proposals.filter(
       ({ sequence }) => (s.slots.get(sequence)?.proposal?.view ?? -1) < s.view,
     );
-    takeProposals(s, { ...past.newView, proposals: missing });
+    adoptProposals(s, { ...past.newView, proposals: missing });
   }
   s.nextSequence = Math.max(lowWatermark(s), s.handed, ...s.slots.keys()) + 1;
   for (const slot of s.slots.values()) advance(s, slot, out);
@@ -126,7 +126,7 @@ function resume(s: PbftState, past: Past, now: number, out: Outputs): void {
 
 type Given = Pick<PbftState, 'cluster' | 'settings' | 'identity' | 'replica' | 'abstains' | 'publicKeys' | 'history'>;
 
-function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftState {
+function initialState(given: Given, recovery: Recovery, past: ReplayedState, now: number): PbftState {
   const { id, boot, appliedIndex, nextPosition, damage, snapshots } = recovery;
   const { cluster, settings, identity, replica, abstains, publicKeys, history } = given;
   const base = past.base !== null && snapshots.includes(past.base.name) ? past.base : null;
@@ -216,7 +216,7 @@ function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftS
   return s;
 }
 
-function restoreSlot(s: PbftState, { sequence, proposal, prepared, decided, batches, since }: PastSlot): void {
+function restoreSlot(s: PbftState, { sequence, proposal, prepared, decided, batches, since }: ReplayedSlot): void {
   const slot = slotAt(s, sequence);
   slot.bodies = Array.from(batches, ([digest, batch]) => ({ digest, batch, isDurable: true }));
   slot.since = since;

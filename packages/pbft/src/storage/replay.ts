@@ -26,7 +26,7 @@ export class NewerDisk extends BrandedError {
  * A slot as recovered from the log. `batches` maps the digests of all its accepted or decided batches to their
  * requests.
  */
-export interface PastSlot {
+export interface ReplayedSlot {
   readonly sequence: number;
   readonly proposal: Vote | null;
   readonly prepared: Certificate | null;
@@ -36,7 +36,7 @@ export interface PastSlot {
 }
 
 /** A replica's state as recovered from its log. */
-export interface Past {
+export interface ReplayedState {
   /** Null if the storage is not initialized. */
   readonly identity: Identity | null;
   readonly mark: Uint8Array | null;
@@ -53,7 +53,7 @@ export interface Past {
   /** The highest stable checkpoint. */
   readonly stable: StableCheckpoint | null;
   /** The slots after `base`, by sequence number. */
-  readonly slots: ReadonlyMap<number, PastSlot>;
+  readonly slots: ReadonlyMap<number, ReplayedSlot>;
 }
 
 const FORMAT = {
@@ -65,8 +65,8 @@ const FORMAT = {
 };
 
 /** Replays the records in order; higher views win. Throws `WrongProtocolLog` for a malformed record, and `NewerDisk`. */
-export function replay(records: readonly StoredRecord[]): Past {
-  let past: Past = {
+export function replay(records: readonly StoredRecord[]): ReplayedState {
+  let past: ReplayedState = {
     identity: null,
     mark: null,
     hasForgotten: false,
@@ -79,7 +79,7 @@ export function replay(records: readonly StoredRecord[]): Past {
     stable: null,
     slots: new Map(),
   };
-  const slots = new Map<number, PastSlot>();
+  const slots = new Map<number, ReplayedSlot>();
   const history: Transition[] = [];
   const change = (sequence: number, position: Position, batch: readonly [string, readonly Request[]] | null) => {
     const nothing = { sequence, proposal: null, prepared: null, decided: null, batches: new Map(), since: position };
@@ -155,7 +155,10 @@ export function replay(records: readonly StoredRecord[]): Past {
   };
 }
 
-const withSortedBatches = (slot: PastSlot): PastSlot => ({ ...slot, batches: new Map([...slot.batches].sort(byText)) });
+const withSortedBatches = (slot: ReplayedSlot): ReplayedSlot => ({
+  ...slot,
+  batches: new Map([...slot.batches].sort(byText)),
+});
 
 const later = (known: StableCheckpoint | null, stable: StableCheckpoint): StableCheckpoint =>
   known === null || stable.sequence > known.sequence ? stable : known;

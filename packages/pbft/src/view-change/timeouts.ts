@@ -9,7 +9,7 @@
  * and a slow local disk.
  */
 import type { Settings } from '../options.js';
-import { isPrimary, lowWatermark, type PbftState, takesPart } from '../state.js';
+import { isPrimary, lowWatermark, mayVote, type PbftState } from '../state.js';
 
 /** Caps the backoff. Otherwise, after an outage of hours, a faulty primary would also get hours. */
 const DOUBLINGS = 6;
@@ -59,7 +59,7 @@ export const isSlowVerification = ({ settings, verifyMs }: Readonly<PbftState>, 
 
 /** Sets the timer to the earliest deadline. During a view change, the timer runs for the new primary instead. */
 export function armTimer(s: PbftState, now: number): void {
-  if (!takesPart(s)) return;
+  if (!mayVote(s)) return;
   s.viewChangeAt = null;
   // A replica that is behind the stable checkpoint cannot tell which requests the others have executed. While an
   // epoch ends, no primary can order anything.

@@ -117,14 +117,14 @@ function advanceViewChange(s: PbftState, now: number, out: Outputs): void {
   if (s.isActive || !hasQuorumJoined(s)) return;
   s.viewChangeAt ??= now + viewChangeTimeout(s);
   if (!isPrimary(s) || viewChanges[replica]?.view !== view) return;
-  const forIt = viewChanges.filter((each): each is ViewChange => each?.view === view);
-  if (forIt.length >= cluster.quorum) beginView(s, forIt, now, out);
+  const forView = viewChanges.filter((each): each is ViewChange => each?.view === view);
+  if (forView.length >= cluster.quorum) startView(s, forView, now, out);
 }
 
 const hasQuorumJoined = ({ view, cluster, viewChanges }: PbftState): boolean =>
   viewChanges.filter((each) => each !== null && each.view >= view).length >= cluster.quorum;
 
-function beginView(s: PbftState, viewChanges: readonly ViewChange[], now: number, out: Outputs): void {
+function startView(s: PbftState, viewChanges: readonly ViewChange[], now: number, out: Outputs): void {
   const proposals = proposalsFrom(viewChanges).map((each) => ({ ...each, signature: UNSIGNED }));
   enterView(s, { view: s.view, viewChanges, proposals, signature: UNSIGNED }, now, out);
 }
@@ -158,7 +158,7 @@ function enterView(s: PbftState, newView: NewView, now: number, out: Outputs): v
   s.toWrite.push({ type: 'newView', view });
   const stable = highestStable(viewChanges);
   if (stable !== null) adoptStable(s, stable);
-  takeProposals(s, newView);
+  adoptProposals(s, newView);
   for (const { sequence } of proposals) advance(s, slotAt(s, sequence), out);
   const primary = primaryOf(s.cluster, view);
   out.push({ type: 'event', event: { type: 'view', view, primary: s.cluster.ids[primary]! } });
@@ -170,7 +170,7 @@ function enterView(s: PbftState, newView: NewView, now: number, out: Outputs): v
 }
 
 /** Accepts the proposals of a NEW-VIEW as the first slots of the view. */
-export function takeProposals(s: PbftState, { view, proposals }: NewView): void {
+export function adoptProposals(s: PbftState, { view, proposals }: NewView): void {
   const replica = primaryOf(s.cluster, view);
   for (const { sequence, digest, signature } of proposals) {
     if (sequence <= lowWatermark(s)) continue;

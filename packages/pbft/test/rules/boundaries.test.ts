@@ -73,10 +73,10 @@ describe('requests', () => {
 
   test('encoding the reply cache while a request executes does not hide its result from later snapshots', () => {
     const table = new ClientTable();
-    const verdict = table.judge({ client: 'c1', timestamp: 1, bytes: bytesOf('a') } as PbftEntry);
+    const verdict = table.classify({ client: 'c1', timestamp: 1, bytes: bytesOf('a') } as PbftEntry);
     table.encode();
     table.executed(verdict as Parameters<ClientTable['executed']>[0], bytesOf('result'));
-    table.judge({ client: 'c1', timestamp: 2, bytes: bytesOf('b') } as PbftEntry);
+    table.classify({ client: 'c1', timestamp: 2, bytes: bytesOf('b') } as PbftEntry);
     expect(table.encode()).toEqual(table.clone().encode());
   });
 });

@@ -1,6 +1,6 @@
 /** Requests that reach a replica after it has executed them. */
 import { expect, test } from 'vitest';
-import { onApplied } from '../../src/ordering/executing.js';
+import { onApplied } from '../../src/ordering/execution.js';
 import { answerIfExecuted, MAX_RECENT, noteExecution } from '../../src/ordering/recent-results.js';
 import { forgetAll } from '../../src/ordering/requests.js';
 import type { Outputs } from '../../src/types.js';

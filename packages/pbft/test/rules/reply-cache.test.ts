@@ -1,7 +1,7 @@
 /** The limits and the encoding of the reply cache. */
 import { expect, test } from 'vitest';
 import { decodeOutcome } from '../../src/reply-cache/results.js';
-import { ClientTable, classifyAll, REMEMBERED } from '../../src/reply-cache/table.js';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.js';
 
 const MIB = 1 << 20;
 
@@ -25,7 +25,7 @@ test('a request is executed once, in any order, and its timestamp serves no othe
 
 test('exactly REMEMBERED requests are kept, and timestamps up to the last evicted one are passed over', () => {
   const table = new ClientTable();
-  for (let i = 1; i <= REMEMBERED; i++) order(table, 2 * i);
+  for (let i = 1; i <= MAX_CACHED_REQUESTS; i++) order(table, 2 * i);
   expect(order(table, 2)).toBe('repeated');
   order(table, 1_000);
   expect([2, 4, 3].map((timestamp) => order(table, timestamp))).toEqual(['passed-over 1000', 'repeated', 'executed']);
@@ -46,9 +46,9 @@ test('a table has the same encoding whether or not it was encoded before', () =>
   const table = new ClientTable();
   const same = () => expect(table.encode().join()).toBe(table.clone().encode().join());
   // Timestamps and result sizes cross the boundary between varints of one and two bytes.
-  for (let timestamp = 127; timestamp < 131 + REMEMBERED; timestamp++) {
+  for (let timestamp = 127; timestamp < 131 + MAX_CACHED_REQUESTS; timestamp++) {
     order(table, timestamp, timestamp < 130 ? timestamp : 0);
-    if (timestamp < 130 || timestamp > 125 + REMEMBERED) same();
+    if (timestamp < 130 || timestamp > 125 + MAX_CACHED_REQUESTS) same();
   }
   order(table, 1_000);
   same();

@@ -42,7 +42,7 @@ export async function surveyHistory(
   let [answered, rejected] = [0, 0];
   const problems = new Map<string, string>();
   const requester = new PortRequester({ policy: directory.certificate.policy(() => ANY_SERVER) }, null);
-  const ask = async (address: string): Promise<void> => {
+  const query = async (address: string): Promise<void> => {
     try {
       const request = (own: AbortSignal) =>
         requester.request({ id: ANY_SERVER, address }, Uint8Array.of(HISTORY_REQUEST), own);
@@ -57,7 +57,7 @@ export async function surveyHistory(
       problems.set(address, messageOf(error));
     }
   };
-  await Promise.all(addresses.map((address) => ask(address)));
+  await Promise.all(addresses.map((address) => query(address)));
   requester.close();
   return { longest, answered, rejected, problems: describeProblems(problems) };
 }

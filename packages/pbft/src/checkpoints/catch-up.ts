@@ -16,13 +16,13 @@ import { isPrimary, lowWatermark, othersOf, type PbftState, type Slot, servedChe
 import type { Outputs } from '../types.js';
 import { resendTimeout, verificationSlowdown } from '../view-change/timeouts.js';
 import { retryCheckpoint } from './checkpoints.js';
-import { watchLent, watchTransfer } from './state-transfer.js';
+import { releaseIdleSnapshots, watchTransfer } from './state-transfer.js';
 
 /** Maximum number of slots, and bytes of operations, in the response to one STATUS. */
-const ANSWERED_SLOTS = 16;
-const ANSWERED_BYTES = 1 << 20;
+const RESPONSE_SLOTS = 16;
+const RESPONSE_BYTES = 1 << 20;
 /** Maximum number of slots sent to one replica per `resendMs`. */
-const MAX_ANSWERED = 4 * ANSWERED_SLOTS;
+const MAX_RESENT_SLOTS = 4 * RESPONSE_SLOTS;
 /** An idle replica broadcasts STATUS once per this many `resendMs`. */
 const IDLE_INTERVALS = 10;
 
@@ -31,7 +31,7 @@ export function broadcastStatus(s: PbftState, now: number, out: Outputs): void {
   const { resendMs } = s.settings;
   s.resendAt = now + resendMs;
   s.answered.fill(0);
-  watchLent(s, now, out);
+  releaseIdleSnapshots(s, now, out);
   const to = othersOf(s);
   const { view, isActive } = s;
   const waitsFor = isUnfinished(s) ? resendTimeout(s) : IDLE_INTERVALS * resendMs;
@@ -73,7 +73,7 @@ function reached(s: PbftState): number {
 /** Requests the missing batches of the next slots. */
 export function fetchBodies(s: PbftState, out: Outputs): void {
   const from = reached(s);
-  for (let sequence = from + 1; sequence <= from + ANSWERED_SLOTS; sequence++) {
+  for (let sequence = from + 1; sequence <= from + RESPONSE_SLOTS; sequence++) {
     const slot = s.slots.get(sequence);
     const digest = slot === undefined ? null : wantedDigest(s, slot);
     if (digest === null || bodyOf(slot!, digest) !== null) continue;
@@ -89,8 +89,8 @@ const wantedDigest = (s: PbftState, { decided, proposal }: Slot): string | null 
  * Rate-limits responses per replica. Requests are small and responses are large, so a flood of requests could overload
  * this replica. If an honest replica exceeds the limit, it repeats its request later.
  */
-export function mayAnswer(s: PbftState, replica: number, slots: number): boolean {
-  if (s.answered[replica]! + slots > MAX_ANSWERED) return false;
+export function mayRespond(s: PbftState, replica: number, slots: number): boolean {
+  if (s.answered[replica]! + slots > MAX_RESENT_SLOTS) return false;
   s.answered[replica]! += slots;
   return true;
 }
@@ -98,7 +98,7 @@ export function mayAnswer(s: PbftState, replica: number, slots: number): boolean
 export function onFetchBatch(s: PbftState, from: number, sequence: number, digest: string, out: Outputs): void {
   const slot = s.slots.get(sequence);
   const batch = slot === undefined ? null : bodyOf(slot, digest);
-  if (batch === null || !mayAnswer(s, from, 1)) return;
+  if (batch === null || !mayRespond(s, from, 1)) return;
   const message = { type: 'batch', sequence, batch: readableBy(s, from, batch) } as const;
   out.push({ type: 'send', to: s.cluster.ids[from]!, message });
 }
@@ -120,7 +120,7 @@ export function onStatus(
   { view, isActive, executed }: Extract<PbftMessage, { type: 'status' }>,
   out: Outputs,
 ): void {
-  if (!mayAnswer(s, from, ANSWERED_SLOTS)) return;
+  if (!mayRespond(s, from, RESPONSE_SLOTS)) return;
   const to = s.cluster.ids[from]!;
   const send = (message: PbftMessage) => out.push({ type: 'send', to, message });
   const isBehind = view < s.view || (view === s.view && !isActive);
@@ -131,7 +131,7 @@ export function onStatus(
   // In a busy cluster, a peer that is not far behind probably has the messages in its own queue. It gets only the slot
   // that blocks it, and no votes before it has verified the NEW-VIEW.
   const isBusy = verificationSlowdown(s) > 1 && s.handed - executed <= s.settings.pipeline;
-  const last = executed + (isBusy ? 1 : ANSWERED_SLOTS);
+  const last = executed + (isBusy ? 1 : RESPONSE_SLOTS);
   if (executed < s.handed) return resendDecisions(s, from, executed, last, send);
   if (isBusy && isBehind) return;
   if (s.isActive && s.abstains === null) resendVotes(s, to, executed, last, out);
@@ -167,7 +167,7 @@ function resendDecisions(
       return;
     }
     bytes += bytesOf(batch);
-    if (bytes > ANSWERED_BYTES && sequence > executed + 1) return;
+    if (bytes > RESPONSE_BYTES && sequence > executed + 1) return;
     send({ type: 'decided', certificate, batch: readableBy(s, peer, batch) });
   }
 }

@@ -9,7 +9,7 @@ import type { Outputs, PbftEntry } from '../types.js';
 import { answer } from './callers.js';
 import { bodyOf } from './normal-case.js';
 import { noteExecution, noteResult, trimResults } from './recent-results.js';
-import { forget } from './requests.js';
+import { removePending } from './requests.js';
 import { endOf, slotUpTo } from './slots.js';
 
 /** Executes all decided slots up to the first gap, or to the end of the epoch. */
@@ -49,7 +49,7 @@ function applyBatch(s: PbftState, sequence: number, batch: readonly Request[], n
     const { client, timestamp, operation } = request;
     const index = first + i;
     const digest = requestDigest(s.cluster, request);
-    const refs = forget(s, digest);
+    const refs = removePending(s, digest);
     if (isReconfiguration(request)) {
       s.change ??= approvedChangeIn(s.cluster, request)?.change ?? null;
       // No entry has this index, so the callers wait until the epoch ends.

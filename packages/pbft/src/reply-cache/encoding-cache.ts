@@ -20,7 +20,7 @@ const MAX_CACHED_BYTES = 4_096;
 const NOTHING: Uint8Array = new Uint8Array(0);
 
 /** The cached encoding of a client's first `count` requests. */
-export class Writing {
+export class EncodingCache {
   private bytes = NOTHING;
   private from = 0;
   private end = 0;
@@ -36,14 +36,14 @@ export class Writing {
     if (this.count === executed.length) return;
     const begin = writer.length;
     writeExecuted(writer, executed, this.count);
-    if (known + writer.length - begin > MAX_CACHED_BYTES) this.forget();
+    if (known + writer.length - begin > MAX_CACHED_BYTES) this.invalidate();
     else this.keep(writer.view().subarray(begin), executed.length);
   }
 
   /** Drops the oldest request from the cached encoding. */
   withoutFirst({ timestamp, result }: Executed): void {
     if (this.count <= 1) {
-      this.forget();
+      this.invalidate();
       return;
     }
     const resultBytes = result === null ? 0 : varintBytes(result.length) + result.length;
@@ -52,7 +52,7 @@ export class Writing {
   }
 
   /** Invalidates the cached encoding. */
-  forget(): void {
+  invalidate(): void {
     this.bytes = NOTHING;
     this.from = 0;
     this.end = 0;
