@@ -52,12 +52,12 @@ export interface Change {
   readonly standIns: boolean;
 }
 
-export type ChangeWords = Omit<QuorumTypes, 'input'> & { input: QuorumInput | Change | Move };
+export type ChangeTypes = Omit<QuorumTypes, 'input'> & { input: QuorumInput | Change | Move };
 
 /** Returns the names listed in a value, its own first. */
 export const namesIn = (value: Uint8Array): string[] => new TextDecoder().decode(value).split(' ');
 
-class Changing implements CoreOf<ChangeWords> {
+class Changing implements CoreOf<ChangeTypes> {
   readonly inner: QuorumCore;
   /** The operations that are in their read phase. */
   private readonly reading: Map<Ref, Change>;
@@ -74,7 +74,7 @@ class Changing implements CoreOf<ChangeWords> {
     this.deleting = new Map(deleting);
   }
 
-  step(input: Input<ChangeWords>, now: number): Output<ChangeWords>[] {
+  step(input: Input<ChangeTypes>, now: number): Output<ChangeTypes>[] {
     if (input.type === 'move') {
       const { ref, stays, instead } = input;
       const { now: ring, next: pending, step } = this.inner.state.ringsWanted;
@@ -91,10 +91,10 @@ class Changing implements CoreOf<ChangeWords> {
     return this.goOn(this.inner.step({ type: 'get', ref, key, r }, now), now);
   }
 
-  private goOn(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeWords>[] {
-    const all: Output<ChangeWords>[] = [];
+  private goOn(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeTypes>[] {
+    const all: Output<ChangeTypes>[] = [];
     // Outputs caused by a response come after the other outputs of its step.
-    const later: Output<ChangeWords>[] = [];
+    const later: Output<ChangeTypes>[] = [];
     for (const output of outputs) {
       const deleted = output.type === 'answer' ? this.deleting.get(output.ref) : undefined;
       if (output.type === 'answer' && deleted !== undefined && output.answer.outcome === 'stored') {
@@ -133,7 +133,7 @@ class Changing implements CoreOf<ChangeWords> {
 }
 
 /** Wraps the protocol so that nodes also accept read-modify-write and membership operations. */
-export const withChanges = (protocol: Protocol<QuorumTypes>): Protocol<ChangeWords> => ({
+export const withChanges = (protocol: Protocol<QuorumTypes>): Protocol<ChangeTypes> => ({
   ...protocol,
   recover(options, recovery, records, now) {
     const { core, outputs } = protocol.recover(options, recovery, records, now);

@@ -1,11 +1,11 @@
 /** A simulated cluster of five nodes with a replication factor of three. */
 import { below, type Ref, type Vocabulary } from '@dsys/core';
 import type { HistoryEvent, Monitor, SimulateOptions, System, TraceFormatters, Workload, World } from '@dsys/sim';
-import { homeOf } from '../src/configuration/cluster.js';
+import { preferenceListOf } from '../src/configuration/cluster.js';
 import { type KeyRecord, type QuorumCluster, type QuorumOptions, quorum } from '../src/index.js';
-import { isAtRest } from '../src/rebalancing/ring-transition.js';
+import { isStable } from '../src/rebalancing/ring-transition.js';
 import { isSameRecord, valuesOf } from '../src/records/record.js';
-import { type ChangeWords, innerOf, type Move, namesIn, RINGS, withChanges } from './changes.js';
+import { type ChangeTypes, innerOf, type Move, namesIn, RINGS, withChanges } from './changes.js';
 
 /** A client's request. */
 export interface Op {
@@ -30,7 +30,7 @@ export const SMALL: QuorumOptions = {
 };
 
 /** Prefix of the keys written in the fault-free phase. They may still be in flight when the run ends. */
-const IN_PEACE = 'peace/';
+const FAULT_FREE_PREFIX = 'peace/';
 
 export function storeSystem({
   name = 'quorum',
@@ -38,7 +38,7 @@ export function storeSystem({
   deletes = false,
   moves = false,
 }: Pick<QuorumCluster, 'ranges'> & { name?: string; deletes?: boolean; moves?: boolean } = {}): System<
-  ChangeWords,
+  ChangeTypes,
   Op
 > {
   const ids = moves ? [...new Set(RINGS.flat())] : NODES.map(({ id }) => id);
@@ -59,9 +59,9 @@ export function storeSystem({
   };
 }
 
-const workload: Workload<ChangeWords, Op> = {
+const workload: Workload<ChangeTypes, Op> = {
   next(random, client, count, isPeaceful) {
-    const key = `${isPeaceful ? IN_PEACE : ''}${below(random, 40)}`;
+    const key = `${isPeaceful ? FAULT_FREE_PREFIX : ''}${below(random, 40)}`;
     const standIns = below(random, 2) === 0;
     // Every second client has a clock that is ten seconds fast.
     const timeMs = count * 20 + (client % 2) * 10_000;
@@ -88,7 +88,7 @@ const workload: Workload<ChangeWords, Op> = {
 type Written = readonly [name: string, copies: number];
 
 /** A few keys that are deleted often, so that they are sometimes idle and their tombstones can be collected. */
-const withDeletions: Workload<ChangeWords, Op> = {
+const withDeletions: Workload<ChangeTypes, Op> = {
   ...workload,
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
@@ -126,7 +126,7 @@ export function somebodyWaits<V extends Vocabulary, Asked>(world: World<V, Asked
   for (const [id, { rings, shelves, settings, memory }] of all) {
     // A node that is not a member keeps the last epoch that it received.
     const isIdle = rings.topology !== undefined && rings.standing !== 'member';
-    if (!isAtRest(rings) && !isIdle)
+    if (!isStable(rings) && !isIdle)
       return `${id} still waits at step ${rings.step} to ring ${rings.next?.version} (${rings.next?.ids}). Nodes: ${all.map(([each, { rings }]) => `${each} ${rings.standing} ${rings.topology?.epoch}`).join(', ')}.`;
     // A node that lost its disk may learn only later that it has left.
     const hasAll = settings.incarnation === 1 && !memory.hasForgotten;
@@ -149,10 +149,10 @@ export function copiesIn<V extends Vocabulary, Asked>(world: World<V, Asked>): C
   const copies = new Map<string, (KeyRecord | null)[]>();
   for (const state of states.values())
     for (const key of (state?.rings.standing === 'left' ? null : state)?.shelves.get(state!.id)?.keys() ?? [])
-      if (!isInPeace(key) && !copies.has(key))
+      if (!isFaultFreeKey(key) && !copies.has(key))
         copies.set(
           key,
-          homeOf(state!.placement, key).map((id) => states.get(id)?.shelves.get(id)?.get(key) ?? null),
+          preferenceListOf(state!.placement, key).map((id) => states.get(id)?.shelves.get(id)?.get(key) ?? null),
         );
   return copies;
 }
@@ -164,23 +164,23 @@ export function replicasDiffer<V extends Vocabulary, Asked>(world: World<V, Aske
 }
 
 /** Checks that every acknowledged write is present, or was replaced by a client that had read it. */
-function somethingIsLost(world: World<ChangeWords, Op>): string | null {
+function somethingIsLost(world: World<ChangeTypes, Op>): string | null {
   const copies = copiesIn(world);
   const deletions = deletionsIn(world);
-  const leastCopies = hasLostDisk(world) ? 2 : 1;
+  const minCopies = hasLostDisk(world) ? 2 : 1;
   for (const { type, f, key = '', value } of world.history()) {
-    if (type !== 'ok' || f !== 'change' || isInPeace(key) || deletions.open.has(key)) continue;
+    if (type !== 'ok' || f !== 'change' || isFaultFreeKey(key) || deletions.open.has(key)) continue;
     const [name, confirmed] = value as Written;
-    const isThere = valuesOf(copies.get(`${key}`)?.[0] ?? null).some((each) => namesIn(each).includes(name));
+    const isPresent = valuesOf(copies.get(`${key}`)?.[0] ?? null).some((each) => namesIn(each).includes(name));
     const isDeleted = deletions.values.get(key)?.some((names) => names.includes(name));
-    if (confirmed >= leastCopies && !isThere && !isDeleted)
+    if (confirmed >= minCopies && !isPresent && !isDeleted)
       return `Write ${name} of key ${key} was acknowledged, and is lost.`;
   }
   return null;
 }
 
 /** Checks that no deleted value has reappeared. */
-function somethingIsBack(world: World<ChangeWords, Op>): string | null {
+function somethingIsBack(world: World<ChangeTypes, Op>): string | null {
   const { values } = deletionsIn(world);
   for (const [key, [first]] of copiesIn(world))
     for (const value of valuesOf(first!)) {
@@ -194,7 +194,7 @@ function somethingIsBack(world: World<ChangeWords, Op>): string | null {
 type Key = HistoryEvent['key'];
 
 /** Returns the deleted values by key, and the keys with a delete whose outcome is unknown. */
-function deletionsIn(world: World<ChangeWords, Op>): { values: Map<Key, string[][]>; open: Set<Key> } {
+function deletionsIn(world: World<ChangeTypes, Op>): { values: Map<Key, string[][]>; open: Set<Key> } {
   const values = new Map<Key, string[][]>();
   const open = new Set<Key>();
   for (const { type, f, key, value } of world.history()) {
@@ -205,25 +205,25 @@ function deletionsIn(world: World<ChangeWords, Op>): { values: Map<Key, string[]
   return { values, open };
 }
 
-const isInPeace = (key: Key): boolean => `${key}`.includes(IN_PEACE);
+const isFaultFreeKey = (key: Key): boolean => `${key}`.includes(FAULT_FREE_PREFIX);
 
 /**
  * Whether a node has lost data. A write with W = 1 may then be lost, but one with W = 2 must survive, because only one
  * node has disk faults. The node's own state cannot answer this: it clears its record of the loss once it is refilled.
  */
-const hasLostDisk = (world: World<ChangeWords, Op>): boolean =>
+const hasLostDisk = (world: World<ChangeTypes, Op>): boolean =>
   [...world.nodes.values()].some((node) => node.hasLostData);
 
 const TWO = 'a read returns siblings';
 const HINT = 'a fallback node stores a hint';
 const HANDED = 'a hint is delivered';
 const REPAIRED = 'anti-entropy finds a difference';
-const ANEW = 'a log is compacted';
+const COMPACTED = 'a log is compacted';
 
-const sightings: Monitor<ChangeWords, null> = {
+const sightings: Monitor<ChangeTypes, null> = {
   name: 'sightings',
   init: null,
-  sometimes: [TWO, HINT, HANDED, REPAIRED, ANEW],
+  sometimes: [TWO, HINT, HANDED, REPAIRED, COMPACTED],
   observe(_none, event, report) {
     if (event.type !== 'stepped') return null;
     for (const output of event.outputs) {
@@ -231,7 +231,7 @@ const sightings: Monitor<ChangeWords, null> = {
         report.sometimes(TWO);
       if (output.type === 'send' && output.message.type === 'want') report.sometimes(REPAIRED);
       if (output.type !== 'persist') continue;
-      if (output.compactTo !== undefined) report.sometimes(ANEW);
+      if (output.compactTo !== undefined) report.sometimes(COMPACTED);
       for (const write of output.writes) {
         if (write.type === 'keep' && write.home !== null) report.sometimes(HINT);
         if (write.type === 'drop') report.sometimes(HANDED);
@@ -246,7 +246,7 @@ const JOINED = 'keys are transferred to another node';
 const CHANGED = 'a membership change completes';
 const AFRESH = 'three membership changes complete';
 
-export const moving: Monitor<ChangeWords, null> = {
+export const moving: Monitor<ChangeTypes, null> = {
   name: 'moving',
   init: null,
   sometimes: [JOINED, CHANGED, AFRESH],
@@ -265,7 +265,7 @@ export const moving: Monitor<ChangeWords, null> = {
 
 const FORGOTTEN = 'a tombstone is garbage-collected';
 
-const forgetting: Monitor<ChangeWords, null> = {
+const forgetting: Monitor<ChangeTypes, null> = {
   name: 'forgetting',
   init: null,
   sometimes: [FORGOTTEN],
@@ -297,7 +297,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats a node for traces. */
-export const SHOW: TraceFormatters<ChangeWords> = {
+export const SHOW: TraceFormatters<ChangeTypes> = {
   core(core) {
     const { id, shelves, requests } = innerOf(core).state;
     return `${shelves.get(id)?.size} keys, ${shelves.size - 1} others, ${requests.size} requests`;

@@ -1,11 +1,11 @@
 /** Keys are deleted repeatedly. No value may reappear, and no write may be lost. `npm run sim -- quorum-deleted` */
 import type { SimulateOptions, System } from '@dsys/sim';
-import type { ChangeWords } from './changes.js';
+import type { ChangeTypes } from './changes.js';
 import { type Op, RUN, SPACING, storeSystem } from './cluster.js';
 
 export { SHOW as show } from './cluster.js';
 
-export const system: System<ChangeWords, Op> = storeSystem({ name: 'quorum-deleted', deletes: true });
+export const system: System<ChangeTypes, Op> = storeSystem({ name: 'quorum-deleted', deletes: true });
 
 /**
  * Disks are never lost, because they hold the fences. Frames are never duplicated, because a duplicate write would

@@ -74,14 +74,14 @@ export function misplaced<V extends Vocabulary>(world: World<V, Part>): string |
     if (type === 'invoke' && f === 'remove' && added.has(element)) metByRemoval.add(element);
     if (type === 'ok' && f === 'remove' && metByRemoval.has(element)) removed.add(element);
   }
-  const there = new Set<string>();
+  const present = new Set<string>();
   for (const [key, [first]] of copies)
     if (key.startsWith('set/'))
-      for (const entry of entriesOf(first!)) there.add(`${key} ${new TextDecoder().decode(entry)}`);
+      for (const entry of entriesOf(first!)) present.add(`${key} ${new TextDecoder().decode(entry)}`);
   for (const { type, f, key, element } of history) {
     if (type !== 'ok' || f !== 'add' || key.includes('peace/')) continue;
-    if (!there.has(element) && !asked.has(element)) return `Element ${element} was added, and is lost.`;
-    if (there.has(element) && removed.has(element)) return `Element ${element} was removed, and is back.`;
+    if (!present.has(element) && !asked.has(element)) return `Element ${element} was added, and is lost.`;
+    if (present.has(element) && removed.has(element)) return `Element ${element} was removed, and is back.`;
   }
   return null;
 }

@@ -1,7 +1,7 @@
 /** Linearizable keys, written and deleted while nodes join and leave. `npm run sim -- quorum-moving-linearizable` */
 import type { SimulateOptions, System, Workload } from '@dsys/sim';
 import { quorum } from '../src/index.js';
-import { type ChangeWords, RINGS, withChanges } from './changes.js';
+import { type ChangeTypes, RINGS, withChanges } from './changes.js';
 import { moveFor, moving, RUN, SMALL, SPACING, somebodyWaits, withMoves } from './cluster.js';
 import { type RegisterOp, withDeletions } from './linearizable.js';
 
@@ -9,9 +9,9 @@ export { judge } from './linearizable.js';
 
 const ids = [...new Set(RINGS.flat())];
 
-const registers = withDeletions as Workload<ChangeWords, RegisterOp>;
+const registers = withDeletions as Workload<ChangeTypes, RegisterOp>;
 
-export const system: System<ChangeWords, RegisterOp> = {
+export const system: System<ChangeTypes, RegisterOp> = {
   name: 'quorum-moving-linearizable',
   protocol: withChanges(
     quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), prefixes: { '': 'linearizable' } }),

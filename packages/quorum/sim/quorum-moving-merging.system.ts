@@ -1,16 +1,16 @@
 /** Counters and sets that change while nodes join and leave. `npm run sim -- quorum-moving-merging` */
 import type { System, Workload } from '@dsys/sim';
 import { quorum } from '../src/index.js';
-import { type ChangeWords, RINGS, withChanges } from './changes.js';
+import { type ChangeTypes, RINGS, withChanges } from './changes.js';
 import { moveFor, moving, replicasDiffer, SMALL, somebodyWaits, withMoves } from './cluster.js';
 import { miscounted, misplaced, type Part, prefixes, workload } from './quorum-merging.system.js';
 
 export { options } from './quorum-merging.system.js';
 
 const ids = [...new Set(RINGS.flat())];
-const parts = workload as Workload<ChangeWords, Part>;
+const parts = workload as Workload<ChangeTypes, Part>;
 
-export const system: System<ChangeWords, Part> = {
+export const system: System<ChangeTypes, Part> = {
   name: 'quorum-moving-merging',
   protocol: withChanges(quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), prefixes: prefixes! })),
   nodes: ids,

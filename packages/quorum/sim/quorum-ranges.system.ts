@@ -1,12 +1,12 @@
 /** Prefixes with two, three and five replicas, under deletes and membership changes. `npm run sim -- quorum-ranges` */
 import type { System } from '@dsys/sim';
-import type { ChangeWords } from './changes.js';
+import type { ChangeTypes } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
 
 export { SHOW as show } from './cluster.js';
 export { options } from './quorum-deleted.system.js';
 
-export const system: System<ChangeWords, Op> = storeSystem({
+export const system: System<ChangeTypes, Op> = storeSystem({
   name: 'quorum-ranges',
   prefixes: { 1: { n: 2 }, 2: { n: 5 } },
   deletes: true,

@@ -2,7 +2,7 @@
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { type ChangeWords, innerOf, RINGS, withChanges } from './changes.js';
+import { type ChangeTypes, innerOf, RINGS, withChanges } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
@@ -11,18 +11,19 @@ const releases = mockUpgrade({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ i
 const older = withChanges(releases.older);
 const newer = withChanges(releases.newer);
 
-const SPOKEN = 'a message of version 2 is delivered';
+const VERSION_2_DELIVERED = 'a message of version 2 is delivered';
 const KEPT = 'a record of version 2 is written';
 const BACK = 'a node is downgraded to the older release';
 
 /** Tracks the nodes that last ran the newer release. */
-const versions: Monitor<ChangeWords, readonly string[]> = {
+const versions: Monitor<ChangeTypes, readonly string[]> = {
   name: 'versions',
   init: [],
-  sometimes: [SPOKEN, KEPT, BACK],
+  sometimes: [VERSION_2_DELIVERED, KEPT, BACK],
   observe(newest, event, report) {
     if (event.type !== 'stepped') return newest;
-    if (event.input?.type === 'receive' && event.input.message.at.diskId !== undefined) report.sometimes(SPOKEN);
+    if (event.input?.type === 'receive' && event.input.message.at.diskId !== undefined)
+      report.sometimes(VERSION_2_DELIVERED);
     for (const output of event.outputs)
       if (output.type === 'persist' && output.writes.some(({ version }) => version === 2)) report.sometimes(KEPT);
     const isNew = innerOf(event.core).state.highestVersion === 2;
@@ -35,7 +36,7 @@ const versions: Monitor<ChangeWords, readonly string[]> = {
 
 const plain = storeSystem({ name: 'quorum-upgrades', moves: true });
 
-export const system: System<ChangeWords, Op> = {
+export const system: System<ChangeTypes, Op> = {
   ...plain,
   protocol: newer,
   monitors: [...plain.monitors!, versions],

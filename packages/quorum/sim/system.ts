@@ -1,13 +1,13 @@
 /** A store with siblings. No acknowledged write may be lost, and all replicas must converge. `npm run sim -- quorum` */
 import type { System } from '@dsys/sim';
-import type { ChangeWords } from './changes.js';
+import type { ChangeTypes } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 
-export const system: System<ChangeWords, Op> = storeSystem();
+export const system: System<ChangeTypes, Op> = storeSystem();
 
-export const variants: Record<string, System<ChangeWords, Op>> = {
+export const variants: Record<string, System<ChangeTypes, Op>> = {
   /** Under last-write-wins with clock skew, acknowledged writes are lost. */
   newest: storeSystem({ name: 'quorum-newest', prefixes: { '': 'newest' } }),
 };

@@ -19,7 +19,7 @@
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { isComparable, maybeStartAntiEntropy, onKeys, onSums, onWant } from './anti-entropy/anti-entropy.js';
+import { isComparable, maybeStartAntiEntropy, onKeys, onTreeHashes, onWant } from './anti-entropy/anti-entropy.js';
 import { isBehindFence, maybeCollect, onCollect, onCollected } from './anti-entropy/tombstone-gc.js';
 import { VERSION } from './codec/limits.js';
 import { fingerprintState } from './fingerprint.js';
@@ -29,12 +29,12 @@ import {
   continueScan,
   continueTransfers,
   onDeletionsRefused,
-  onLacks,
+  onMissingKeys,
   onMove,
   onOffer,
   transferDeadline,
 } from './rebalancing/rebalance.js';
-import { isHeard, isHomeAt, isServing, placeOf, type RingPosition } from './rebalancing/ring-transition.js';
+import { acceptsMessage, isReplicaAt, isServing, placeOf, type RingPosition } from './rebalancing/ring-transition.js';
 import type { KeyRecord } from './records/record.js';
 import {
   endsHintBatch,
@@ -46,7 +46,7 @@ import {
   put,
   renewRequestMap,
 } from './replication/coordinator.js';
-import { isProbing, maybeProbe, onHeardFrom } from './replication/failure-detector.js';
+import { isProbing, maybeProbe, onPeerAlive } from './replication/failure-detector.js';
 import { maybeHandOff, sendHints } from './replication/hinted-handoff.js';
 import { list, onList, onListed, onListingTimeouts } from './replication/listing.js';
 import { hintCountOf, isOfRule, isReserved, isUpdated, onRead, onStore, onUpdate } from './replication/replica.js';
@@ -56,7 +56,7 @@ import { continueReindex } from './storage/store.js';
 import { maybeLeaveAlone, maybeRenewDisk, onMembershipPersisted } from './topology/adoption.js';
 import { isPolling, maybePoll, peersOf, sendProgress } from './topology/barrier.js';
 import { hold, release } from './topology/first-epoch.js';
-import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, tell } from './topology/legacy.js';
+import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, sendRings } from './topology/legacy.js';
 import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './topology/legacy-refill.js';
 import { maybeForgetPeers } from './topology/peers.js';
 import { maybePropose } from './topology/proposer.js';
@@ -218,13 +218,14 @@ function onTimeout(s: QuorumState, now: number, out: Outputs): void {
  */
 function onMessage(s: QuorumState, from: NodeId, message: QuorumMessage, now: number, out: Outputs): void {
   const { at } = message;
-  onHeardFrom(s, from);
+  onPeerAlive(s, from);
   recordPeerVersion(s, from, message);
   if (isTopologyMessage(message)) return onTopologyMessage(s, from, message, at, now, out);
-  if (message.type !== 'ring' && isServing(s) && isHeard(s, from, at)) return receive(s, from, message, at, now, out);
+  if (message.type !== 'ring' && isServing(s) && acceptsMessage(s, from, at))
+    return receive(s, from, message, at, now, out);
   if (s.storedWanted.topology === null) {
     if (message.type === 'ring') onRing(s, from, message, out);
-    else if (!at.epoch) tell(s, [from], out);
+    else if (!at.epoch) sendRings(s, [from], out);
   }
   if (s.highestVersion > VERSION && readsVersion2(message)) onMismatch(s, from, at, out);
 }
@@ -268,7 +269,7 @@ function receive(
     case 'sums':
       if (!isComparable(s)) return;
       onPeerHashes(s, from, message, stage, now);
-      return onSums(s, from, message, out);
+      return onTreeHashes(s, from, message, out);
     case 'keys':
       return isComparable(s) ? onKeys(s, from, message, out) : undefined;
     case 'want':
@@ -280,11 +281,13 @@ function receive(
     case 'offer':
       return isOfThisEpoch(s, at) ? onOffer(s, from, message, out) : undefined;
     case 'move':
-      return isOfThisEpoch(s, at) && isHomeAt(s, stage, s.id, message.key) && isOfRule(s, message.key, message.record)
+      return isOfThisEpoch(s, at) &&
+        isReplicaAt(s, stage, s.id, message.key) &&
+        isOfRule(s, message.key, message.record)
         ? onMove(s, from, message, out)
         : undefined;
     case 'lacks':
-      return onLacks(s, from, message, now, out);
+      return onMissingKeys(s, from, message, now, out);
     case 'ring':
       return;
     default:
@@ -293,7 +296,7 @@ function receive(
 }
 
 const mayWrite = (s: QuorumState, stage: number, home: NodeId, key: string, record: KeyRecord | null): boolean =>
-  isHomeAt(s, stage, home, key) && isOfRule(s, key, record) && !isReserved(s, key);
+  isReplicaAt(s, stage, home, key) && isOfRule(s, key, record) && !isReserved(s, key);
 
 /** Transfers bypass the fences of tombstone collection, which pauses for their epoch. A delayed one must be rejected. */
 const isOfThisEpoch = ({ rings }: QuorumState, { epoch = 0 }: RingPosition): boolean =>

@@ -26,7 +26,7 @@ import type { QuorumMessage } from './message.js';
 import type { RingPosition } from './rebalancing/ring-transition.js';
 import { renamed } from './records/version-vector.js';
 import type { QuorumState } from './state.js';
-import { type Past, replay } from './storage/replay.js';
+import { type ReplayedState, replay } from './storage/replay.js';
 
 const members = unordered(labeled({ id: node }));
 
@@ -69,7 +69,7 @@ const state = structural<QuorumState>(
   {
     id: node,
     settings: omit,
-    founding: omit,
+    initialPlacement: omit,
     placement: omit,
     tree: omit,
     pending: omit,
@@ -95,7 +95,7 @@ const state = structural<QuorumState>(
   value,
 );
 
-const stored = structural<Past>(
+const stored = structural<ReplayedState>(
   {
     kept: (kept, at) =>
       unordered(entry(node, unordered(value)))(

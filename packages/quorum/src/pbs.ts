@@ -254,13 +254,13 @@ function checkPart(option: string, part: LatencyPart): void {
 
 const checkPositive = (option: string, value: number): void => checkNumber(option, value, Number.MIN_VALUE);
 
-function checkNumber(option: string, value: number, least: number, most: number = Number.MAX_VALUE): void {
+function checkNumber(option: string, value: number, min: number, max: number = Number.MAX_VALUE): void {
   if (typeof value !== 'number') throw wrongType(option, 'a number', value);
-  if (value >= least && value <= most) return;
-  throw outOfRange(option, most === Number.MAX_VALUE ? `a number from ${least}` : `${least}..${most}`, value);
+  if (value >= min && value <= max) return;
+  throw outOfRange(option, max === Number.MAX_VALUE ? `a number from ${min}` : `${min}..${max}`, value);
 }
 
-function checkInteger(option: string, value: number, least: number, most: number): void {
-  checkNumber(option, value, least, most);
+function checkInteger(option: string, value: number, min: number, max: number): void {
+  checkNumber(option, value, min, max);
   if (!Number.isSafeInteger(value)) throw outOfRange(option, 'an integer', value);
 }

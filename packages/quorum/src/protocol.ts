@@ -30,19 +30,19 @@ export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumTypes> => qu
 export function quorumOf(of: QuorumCluster, codec: VersionedCodec, refills = false): Protocol<QuorumTypes> {
   const placement = checkCluster(of);
   // Only the log shows which of the configured prefixes are initial ones, whose hash every frame carries.
-  let founding = placement;
+  let initialPlacement = placement;
   return {
     name: 'quorum',
     recover: incrementalRecovery(function* (options, recovery, records) {
       const start = yield* recovering(placement, options, recovery, records, codec, refills);
       return (now) => {
         const recovered = start(now);
-        founding = (recovered.core as QuorumCore).state.founding;
+        initialPlacement = (recovered.core as QuorumCore).state.initialPlacement;
         return recovered;
       };
     }),
-    encodeMessage: (message) => codec.encodeMessage(founding, message),
-    decodeMessage: (bytes) => codec.decodeMessage(founding, bytes),
+    encodeMessage: (message) => codec.encodeMessage(initialPlacement, message),
+    decodeMessage: (bytes) => codec.decodeMessage(initialPlacement, bytes),
     encodeRecords: (records) => codec.encodeRecords(records),
     fingerprintMessage,
     fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),

@@ -52,7 +52,7 @@ export interface Reply {
 }
 
 /** The nodes that have responded, each with its record. For about three entries, a list is faster than a map. */
-export type Heard = readonly (readonly [NodeId, KeyRecord | null])[];
+export type Responses = readonly (readonly [NodeId, KeyRecord | null])[];
 
 /** A client request or a hinted handoff in progress. Immutable. */
 export interface Request {
@@ -67,7 +67,7 @@ export interface Request {
   readonly needed: number;
   readonly standIns: boolean;
   /** The responses in this phase. */
-  readonly heard: Heard;
+  readonly heard: Responses;
   /** Lower bound for the version of a `linearizable` write, which must also supersede garbage-collected tombstones. */
   readonly above: number;
   readonly value: Uint8Array | null;
@@ -121,7 +121,7 @@ export interface QuorumState {
   /** The configured incarnation, until an epoch assigns one to this disk. */
   incarnation: number;
   /** The ring and the prefixes from the configuration. */
-  readonly founding: Placement;
+  readonly initialPlacement: Placement;
   /** The topology state that is durable, that is to be written next, and that is in the latest issued write. */
   stored: StoredTopology;
   storedWanted: StoredTopology;
@@ -228,7 +228,7 @@ export const cloneState = (s: QuorumState): QuorumState => ({
   ...s,
   random: { ...s.random },
   control: cloneControl(s.control),
-  shelves: new Map(Array.from(s.shelves, ([home, shelf]) => [home, shelf.clone()])),
+  shelves: new Map(Array.from(s.shelves, ([home, table]) => [home, table.clone()])),
   tree: cloneTree(s.tree),
   deleted: new Set(s.deleted),
   pending: cloneEach(s.pending),

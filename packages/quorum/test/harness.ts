@@ -1,7 +1,7 @@
 /** The scenario harness for the quorum store. */
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import { FIRST_CODEC } from '../src/codec/versioned-codec.js';
-import { homeOf } from '../src/configuration/cluster.js';
+import { preferenceListOf } from '../src/configuration/cluster.js';
 import { quorum } from '../src/index.js';
 import { quorumOf } from '../src/protocol.js';
 import { NEW, placeOf, REST } from '../src/rebalancing/ring-transition.js';
@@ -123,7 +123,7 @@ export class Harness extends Scenario {
 
   /** Returns the durable record of a key on each node. */
   copies = (key) => [...this.nodes.keys()].map((id) => this.state(id).shelves.get(id).get(key) ?? null);
-  home = (key) => homeOf(this.state([...this.nodes.keys()][0]).placement, key);
+  home = (key) => preferenceListOf(this.state([...this.nodes.keys()][0]).placement, key);
 }
 
 /** The protocol of a release that reads only format version 1. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { homeOf } from '../src/configuration/cluster.js';
+import { preferenceListOf } from '../src/configuration/cluster.js';
 import { isEnough } from '../src/replication/quorums.js';
 import { shardOf } from '../src/storage/shards.js';
 import { replacingAt } from './topology/faults.js';
@@ -91,6 +91,8 @@ test.each([
 ])('at the step %s, whether a fallback node counts in place of its replica is %s', (step, counts) => {
   const { store, keys } = replacingAt(step, { n: 1 });
   const state = store.state('n1');
-  const key = keys.find((each) => [state.rings.now, state.rings.next].every((ring) => homeOf(ring, each)[0] === 'n1'));
+  const key = keys.find((each) =>
+    [state.rings.now, state.rings.next].every((ring) => preferenceListOf(ring, each)[0] === 'n1'),
+  );
   expect(isEnough(state, { key, needed: 1, to: ['n1', 'n2'], covered: ['n1'] }, [['n2', null]])).toBe(counts);
 });

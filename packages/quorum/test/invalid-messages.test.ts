@@ -1,6 +1,6 @@
 /** For every message of the quorum store, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, testInvalidMessages } from '@dsys/scenario-kit';
-import { homeOf } from '../src/configuration/cluster.js';
+import { preferenceListOf } from '../src/configuration/cluster.js';
 import { KNOWN, MOVING, stageOf } from '../src/rebalancing/ring-transition.js';
 import { Harness, LegacyHarness } from './harness.js';
 
@@ -13,7 +13,7 @@ const { placement } = new Harness(CLUSTER).state('n1');
 
 /** Returns a key with this prefix that satisfies a condition on its replicas. */
 const keyWhere = (prefix, isSo) =>
-  Array.from({ length: 200 }, (_, i) => `${prefix}${i}`).find((key) => isSo(homeOf(placement, key)));
+  Array.from({ length: 200 }, (_, i) => `${prefix}${i}`).find((key) => isSo(preferenceListOf(placement, key)));
 
 /** These keys are on n1, n2 and n3, and n1 is their first replica. */
 const onFirstThree = (ids) => ids[0] === 'n1' && !ids.includes('n4');

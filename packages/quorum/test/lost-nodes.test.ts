@@ -1,6 +1,6 @@
 /** An operator declares new replicas lost. Keys that other nodes still hold must survive. */
 import { describe, expect, test } from 'vitest';
-import { homeOf, ringAfter } from '../src/configuration/cluster.js';
+import { preferenceListOf, ringAfter } from '../src/configuration/cluster.js';
 import { Harness, LegacyHarness, RELEASES } from './harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
@@ -25,7 +25,7 @@ function withHint(Cluster) {
   const harness = new Cluster({ prefixes: { '': { rule: 'newest', n: 1 } } }, { handoffIntervalMs: 60_000 });
   const { now } = harness.state('n1').rings;
   const next = ringAfter(now, [...now.members, { id: 'n4' }]);
-  const key = KEYS.find((each) => homeOf(now, each)[0] === 'n3' && homeOf(next, each)[0] === 'n4');
+  const key = KEYS.find((each) => preferenceListOf(now, each)[0] === 'n3' && preferenceListOf(next, each)[0] === 'n4');
   harness.partition('n3');
   const written = harness.put('n1', key, 'one', { standIns: true });
   harness.pass(2_000);

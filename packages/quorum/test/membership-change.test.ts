@@ -1,6 +1,6 @@
 /** Membership changes under client writes. */
 import { describe, expect, test } from 'vitest';
-import { homeOf } from '../src/configuration/cluster.js';
+import { preferenceListOf } from '../src/configuration/cluster.js';
 import { Harness, LegacyHarness, RELEASES } from './harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
@@ -13,7 +13,7 @@ function expectAtHome(harness, [...ids]) {
   expect(placement.ids).toEqual(ids);
   for (const key of KEYS) {
     const holders = [...harness.nodes.keys()].filter((id) => harness.state(id).shelves.get(id).has(key));
-    expect(holders.sort(), key).toEqual([...homeOf(placement, key)].sort());
+    expect(holders.sort(), key).toEqual([...preferenceListOf(placement, key)].sort());
   }
 }
 

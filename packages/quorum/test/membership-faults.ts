@@ -1,7 +1,7 @@
 /** Minimal scenarios for faults during membership changes, which both format versions must pass. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { fallbackNodesOf, homeOf, ringAfter } from '../src/configuration/cluster.js';
+import { fallbackNodesOf, preferenceListOf, ringAfter } from '../src/configuration/cluster.js';
 import { Harness } from './harness.js';
 
 export const membersOf = (...ids) => ids.map((id) => ({ id }));
@@ -101,7 +101,7 @@ export function testMembershipFaults(Cluster) {
         ringAfter(harness.state('n1').placement, membersOf(...FIVE)),
       ];
       const third = ringAfter(second, membersOf(...FIVE, 'n6'));
-      const isHome = (ring, id, key) => homeOf(ring, key).includes(id);
+      const isHome = (ring, id, key) => preferenceListOf(ring, key).includes(id);
       const key = KEYS.find(
         (each) =>
           isHome(first, 'n1', each) &&
@@ -142,8 +142,10 @@ export function testMembershipFaults(Cluster) {
       weigh(harness, lighter);
       harness.untilStep(1, ['n1']);
       const { now, next } = harness.state('n1').rings;
-      const key = KEYS.find((each) => homeOf(now, each)[0] === 'n2' && !homeOf(next, each).includes('n2'));
-      const coordinator = FOUR.find((id) => !homeOf(now, key).includes(id));
+      const key = KEYS.find(
+        (each) => preferenceListOf(now, each)[0] === 'n2' && !preferenceListOf(next, each).includes('n2'),
+      );
+      const coordinator = FOUR.find((id) => !preferenceListOf(now, key).includes(id));
       harness.untilStep(4, [coordinator]);
       const written = harness.put(coordinator, key, 'two');
       const [late] = harness.take({ from: coordinator, to: 'n2', type: 'update' });
@@ -169,7 +171,9 @@ export function testMembershipFaults(Cluster) {
       harness.pass(60_000);
       const { placement, rings, shelves } = harness.state('n2');
       expect(rings.step).toBe(0);
-      expect([...shelves.get('n2').keys()].filter((key) => !homeOf(placement, key).includes('n2'))).toEqual([]);
+      expect([...shelves.get('n2').keys()].filter((key) => !preferenceListOf(placement, key).includes('n2'))).toEqual(
+        [],
+      );
     });
 
     test('an old replica drops its keys even if another write precedes the retry', () => {
@@ -181,11 +185,13 @@ export function testMembershipFaults(Cluster) {
       harness.until(() => harness.state('n2').areDropsRefused);
       harness.node('n2').disk.setFull(false);
       const { placement } = harness.state('n2');
-      const key = KEYS.find((each) => homeOf(placement, each).includes('n2'));
+      const key = KEYS.find((each) => preferenceListOf(placement, each).includes('n2'));
       expect(harness.write('n2', key, 'two', { w: 3 })).toBe('stored');
       harness.pass(60_000);
       expect(
-        [...harness.state('n2').shelves.get('n2').keys()].filter((each) => !homeOf(placement, each).includes('n2')),
+        [...harness.state('n2').shelves.get('n2').keys()].filter(
+          (each) => !preferenceListOf(placement, each).includes('n2'),
+        ),
       ).toEqual([]);
     });
 

@@ -2,14 +2,14 @@
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { digestOf } from '../src/anti-entropy/digest.js';
-import { branchSums, cloneTree, digestsIn, emptyTree, leafOf, leafSum } from '../src/anti-entropy/merkle-tree.js';
+import { branchHashes, cloneTree, digestsIn, emptyTree, leafHash, leafOf } from '../src/anti-entropy/merkle-tree.js';
 import { MAX_COUNT, MAX_NAMES } from '../src/codec/limits.js';
 import { encodeRecords } from '../src/codec/records.js';
-import { checkCluster, homeOf } from '../src/configuration/cluster.js';
+import { checkCluster, preferenceListOf } from '../src/configuration/cluster.js';
 import { isDeleted } from '../src/records/record.js';
 import { RecordTable } from '../src/storage/record-table.js';
 import { shardOf } from '../src/storage/shards.js';
-import { bytesOf, shelve } from '../src/storage/store.js';
+import { applyDurable, bytesOf } from '../src/storage/store.js';
 import { durable, inject, membersOf, register, store, three, versions } from './rules/fixtures.js';
 import { keysOf } from './topology/store.js';
 
@@ -46,15 +46,15 @@ function expectTree(tree, { index }, model) {
   const sumOf = (digests) => digests.reduce((sum, { digest }) => (sum + digest) % 2 ** 48, 0);
   for (const peer of PEERS) {
     const shared = [...model.keys()]
-      .filter((key) => ['n1', peer].every((id) => homeOf(placement, key).includes(id)))
+      .filter((key) => ['n1', peer].every((id) => preferenceListOf(placement, key).includes(id)))
       .sort()
       .map((key) => ({ key, digest: digestOf(key, model.get(key)) }));
     const leaves = [...new Set(KEYS.map(leafOf))];
     const byLeaf = leaves.map((leaf) => shared.filter(({ key }) => leafOf(key) === leaf));
     expect(leaves.map((leaf) => digestsIn(tree, index, peer, leaf))).toEqual(byLeaf);
-    expect(leaves.map((leaf) => leafSum(tree, peer, leaf))).toEqual(byLeaf.map(sumOf));
+    expect(leaves.map((leaf) => leafHash(tree, peer, leaf))).toEqual(byLeaf.map(sumOf));
     const branches = [...new Set(shared.map(({ key }) => leafOf(key) >> 8))].sort((a, b) => a - b);
-    expect(branchSums(tree, peer)).toEqual(
+    expect(branchHashes(tree, peer)).toEqual(
       branches.map((place) => ({ place, sum: sumOf(shared.filter(({ key }) => leafOf(key) >> 8 === place)) })),
     );
   }
@@ -71,7 +71,7 @@ test.each([1, 2, 3])('a table, its tree, its reads, snapshots and clones agree w
   const change = (key, record) => {
     const [read, expected] = [table.get(key), model.get(key)];
     checksAtEnd.push(() => isSame(read, expected) || expect(read).toEqual(expected));
-    shelve(s, { home: 'n1', key, record });
+    applyDurable(s, { home: 'n1', key, record });
     if (record === null) model.delete(key);
     else model.set(key, record);
   };

@@ -10,7 +10,7 @@
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { homeOf } from '../configuration/cluster.js';
+import { preferenceListOf } from '../configuration/cluster.js';
 import type { MessageBody } from '../message.js';
 import { isServing } from '../rebalancing/ring-transition.js';
 import { lastTicketOf } from '../replication/coordinator.js';
@@ -18,7 +18,7 @@ import type { Outputs, QuorumState } from '../state.js';
 import { durableOf, peekDurable } from '../storage/store.js';
 import { diskOf } from '../topology/topology.js';
 import { digestOf } from './digest.js';
-import { branchSums, differing, digestsIn, FAN_OUT, leafSums } from './merkle-tree.js';
+import { branchHashes, differing, digestsIn, FAN_OUT, leafHashes } from './merkle-tree.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
@@ -33,7 +33,7 @@ export function maybeStartAntiEntropy(s: QuorumState, now: number, out: Outputs)
   if (others.length === 0 || !isServing(s) || !isComparable(s)) return;
   s.comparedWith = (s.comparedWith + 1) % others.length;
   const peer = others[s.comparedWith]!;
-  send(peer, { type: 'sums', branch: null, sums: branchSums(s.tree, peer) }, out);
+  send(peer, { type: 'sums', branch: null, sums: branchHashes(s.tree, peer) }, out);
 }
 
 /** Whether this node's tree is complete. During a refill, anti-entropy would only send the same records again. */
@@ -41,8 +41,8 @@ export const isComparable = ({ id, reindex, rings: { topology } }: QuorumState):
   reindex === null && (topology === undefined || diskOf(topology, id)?.state === 'filled');
 
 /** Compares a peer's tree hashes with the local ones, and responds with the next level of each that differs. */
-export function onSums(s: QuorumState, from: NodeId, { branch, sums }: Of<'sums'>, out: Outputs): void {
-  const own = branch === null ? branchSums(s.tree, from) : leafSums(s.tree, from, branch);
+export function onTreeHashes(s: QuorumState, from: NodeId, { branch, sums }: Of<'sums'>, out: Outputs): void {
+  const own = branch === null ? branchHashes(s.tree, from) : leafHashes(s.tree, from, branch);
   const places = differing(own, sums);
   if (branch !== null) {
     for (const i of places) {
@@ -54,7 +54,7 @@ export function onSums(s: QuorumState, from: NodeId, { branch, sums }: Of<'sums'
   // Start at a random offset, so that a branch that cannot be repaired does not starve the others.
   const first = places.length > BRANCHES ? below(s.random, places.length) : 0;
   for (const i of [...places.slice(first), ...places.slice(0, first)].slice(0, BRANCHES))
-    send(from, { type: 'sums', branch: i, sums: leafSums(s.tree, from, i) }, out);
+    send(from, { type: 'sums', branch: i, sums: leafHashes(s.tree, from, i) }, out);
 }
 
 /** Compares the key digests of one leaf, sends the local records that differ, and requests the peer's. */
@@ -62,20 +62,20 @@ export function onKeys(s: QuorumState, from: NodeId, { leaf, keys }: Of<'keys'>,
   const theirs = new Map(keys.map(({ key, digest }) => [key, digest]));
   const own = digestsIn(s.tree, s.shelves.get(s.id)!.index, from, leaf);
   const offered = own.filter(({ key, digest }) => theirs.get(key) !== digest).map(({ key }) => key);
-  give(s, from, offered, out);
+  sendRecords(s, from, offered, out);
   const wanted = keys.filter(({ key, digest }) => digestIn(s, key) !== digest).map(({ key }) => key);
   if (wanted.length > 0) send(from, { type: 'want', keys: wanted }, out);
 }
 
 /** Sends the records that a peer requested. */
 export const onWant = (s: QuorumState, from: NodeId, { keys }: Of<'want'>, out: Outputs): void =>
-  give(s, from, keys, out);
+  sendRecords(s, from, keys, out);
 
 /** Sends the durable record of each key for which the peer is a replica. */
-function give(s: QuorumState, to: NodeId, keys: readonly string[], out: Outputs): void {
+function sendRecords(s: QuorumState, to: NodeId, keys: readonly string[], out: Outputs): void {
   for (const key of keys) {
     const record = durableOf(s, s.id, key);
-    if (record !== null && homeOf(s.placement, key).includes(to))
+    if (record !== null && preferenceListOf(s.placement, key).includes(to))
       send(to, { type: 'store', ticket: null, sentAt: lastTicketOf(s), home: null, key, record }, out);
   }
 }

@@ -156,17 +156,17 @@ function slotsIn(tree: Tree, peer: NodeId, leaf: number): number[] {
 }
 
 /** Returns the nonzero hashes of all branches. */
-export function branchSums(tree: Tree, peer: NodeId): TreeNodeHash[] {
+export function branchHashes(tree: Tree, peer: NodeId): TreeNodeHash[] {
   const sums = tree.hashes.get(peer)?.branches;
   return placed((place) => sums?.[place] ?? 0);
 }
 
 /** Returns the nonzero hashes of the leaves of one branch. */
-export const leafSums = (tree: Tree, peer: NodeId, branch: number): TreeNodeHash[] =>
-  placed((place) => leafSum(tree, peer, branch * FAN_OUT + place));
+export const leafHashes = (tree: Tree, peer: NodeId, branch: number): TreeNodeHash[] =>
+  placed((place) => leafHash(tree, peer, branch * FAN_OUT + place));
 
 /** The sum of one leaf, over the keys that the peer shares. */
-export const leafSum = (tree: Tree, peer: NodeId, leaf: number): number =>
+export const leafHash = (tree: Tree, peer: NodeId, leaf: number): number =>
   tree.hashes.get(peer)?.leaves[Math.floor(leaf / FAN_OUT)]?.[leaf % FAN_OUT] ?? 0;
 
 /** Returns the indexes at which two hash lists differ. Both lists must be sorted by index. */
@@ -181,10 +181,10 @@ export function differing(a: readonly TreeNodeHash[], b: readonly TreeNodeHash[]
   return places;
 }
 
-function placed(sumAt: (place: number) => number): TreeNodeHash[] {
+function placed(hashAt: (place: number) => number): TreeNodeHash[] {
   const sums: TreeNodeHash[] = [];
   for (let place = 0; place < FAN_OUT; place++) {
-    const sum = sumAt(place);
+    const sum = hashAt(place);
     if (sum !== 0) sums.push({ place, sum });
   }
   return sums;

@@ -14,16 +14,16 @@
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { homeOf } from '../configuration/cluster.js';
+import { preferenceListOf } from '../configuration/cluster.js';
 import { ruleOf } from '../configuration/prefix-config.js';
 import type { GcPhase, KeyDigest, MessageBody } from '../message.js';
-import { isAtRest, isServing } from '../rebalancing/ring-transition.js';
+import { isServing, isStable } from '../rebalancing/ring-transition.js';
 import { compareTickets, isDeleted, type RequestId } from '../records/record.js';
 import { countOf } from '../records/version-vector.js';
 import { ticketOf } from '../replication/coordinator.js';
 import { nameOf, type Outputs, type QuorumState } from '../state.js';
 import { sendWhenKept } from '../storage/durability.js';
-import { keep, peekDurable, peekLatest, pendingOf } from '../storage/store.js';
+import { peekDurable, peekLatest, pendingOf, queueWrite } from '../storage/store.js';
 import { digestOf } from './digest.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
@@ -31,7 +31,7 @@ type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>
 /** Limits per collection: number of keys, their total size, and the number of tombstones examined. */
 const KEYS = 256;
 const KEY_BYTES = 32 << 10;
-const LOOKS = 4_096;
+const MAX_SCANNED_KEYS = 4_096;
 const STEPS: readonly GcPhase[] = ['have', 'stop', 'fence', 'drop'];
 
 /** If a collection is due, starts one for the tombstones whose primary replica is this node. */
@@ -40,20 +40,20 @@ export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.collectAt) return;
   s.collectAt = now + s.settings.tombstoneGcIntervalMs;
   if (s.collection !== null || !isServing(s)) return;
-  const keys = keysToForget(s);
+  const keys = keysToCollect(s);
   if (keys.length > 0) ask(s, 'have', keys, [], now, out);
 }
 
-function keysToForget(s: QuorumState): KeyDigest[] {
+function keysToCollect(s: QuorumState): KeyDigest[] {
   const all = [...s.deleted];
   // Start at a random offset, because some keys may be in use.
   const first = all.length > KEYS ? below(s.random, all.length) : 0;
   const keys: KeyDigest[] = [];
-  let room = KEY_BYTES;
-  for (const key of [...all.slice(first), ...all.slice(0, first)].slice(0, LOOKS)) {
-    if (homeOf(s.placement, key)[0] !== s.id) continue;
-    room -= 3 * key.length + 8;
-    if (room < 0 || keys.length === KEYS) break;
+  let remainingBytes = KEY_BYTES;
+  for (const key of [...all.slice(first), ...all.slice(0, first)].slice(0, MAX_SCANNED_KEYS)) {
+    if (preferenceListOf(s.placement, key)[0] !== s.id) continue;
+    remainingBytes -= 3 * key.length + 8;
+    if (remainingBytes < 0 || keys.length === KEYS) break;
     keys.push({ key, digest: digestOf(key, peekDurable(s, s.id, key)!) });
   }
   return keys;
@@ -79,7 +79,7 @@ function ask(
 
 /** Runs one phase of a collection on this node, and responds with the keys that meet the conditions of that phase. */
 export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, out: Outputs): void {
-  if (!isAtRest(s.rings)) return;
+  if (!isStable(s.rings)) return;
   const { ticket, step, fences } = message;
   const asked = message.keys.filter(({ key, digest }) => hasOnly(s, key, digest));
   raise(s, fences);
@@ -87,13 +87,13 @@ export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, 
     // A node that replicates none of these keys still logs the fences, so it must compact its log even if no key
     // changes.
     s.isTidying = true;
-    return forget(
+    return purge(
       s,
       asked.map(({ key }) => key),
     );
   }
   const inUse = new Set(Array.from(s.requests.values(), ({ key }) => key));
-  const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !isKeptForOthers(s, key));
+  const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !hasHints(s, key));
   const upTo = ticketOf(s, s.lastNumber);
   s.lastNumber++; // Later messages get a higher number, and so pass the fence.
   sendWhenKept(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
@@ -133,12 +133,12 @@ function hasOnly(s: QuorumState, key: string, digest: number): boolean {
   const record = peekDurable(s, s.id, key);
   const pending = pendingOf(s, s.id, key);
   if (pending !== undefined && (pending.record !== null || record !== null)) return false;
-  if (record === null) return !homeOf(s.placement, key).includes(s.id);
+  if (record === null) return !preferenceListOf(s.placement, key).includes(s.id);
   return isDeleted(record) && digestOf(key, record) === digest;
 }
 
-const isKeptForOthers = (s: QuorumState, key: string): boolean =>
-  [...s.shelves.keys(), ...homeOf(s.placement, key)].some(
+const hasHints = (s: QuorumState, key: string): boolean =>
+  [...s.shelves.keys(), ...preferenceListOf(s.placement, key)].some(
     (home) => home !== s.id && (peekDurable(s, home, key) !== null || peekLatest(s, home, key) !== null),
   );
 
@@ -160,14 +160,14 @@ function raise(s: QuorumState, fences: Of<'collect'>['fences']): void {
  * Removes keys, and raises `floor` and `stampFloor`, the lower bounds for new version counters, to the counters of
  * those keys. If a removed key's counter restarted at 1, a client's old context would wrongly supersede new writes.
  */
-export function forget(s: QuorumState, keys: Iterable<string>): void {
+export function purge(s: QuorumState, keys: Iterable<string>): void {
   let { floor, stampFloor } = s.collected;
   for (const key of keys) {
     const record = peekDurable(s, s.id, key);
     if (record === null) continue;
     if (record.type === 'versions') floor = Math.max(floor, countOf(record.seen, nameOf(s)));
     else if (ruleOf(s.placement, key) === 'linearizable') stampFloor = Math.max(stampFloor, record.stamp.count);
-    keep(s, { home: s.id, key, record: null });
+    queueWrite(s, { home: s.id, key, record: null });
   }
   if (floor !== s.collected.floor || stampFloor !== s.collected.stampFloor)
     s.collected = { ...s.collected, floor, stampFloor };

@@ -233,7 +233,7 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
 };
 
 /** Like `openStore`, with the wire format of a given release. The option names must already be resolved. */
-export function openStoreWith(words: ClientCodec, options: StoreClientOptions): QuorumClient {
+export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): QuorumClient {
   const { nodes, tls, headers, fetch, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs }))
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
@@ -255,7 +255,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
   const deadlines = new Deadlines(clock, timeoutMs, attemptTimeoutMs);
   /** The highest format version that each node last reported it can read. */
   const versions = new Map<string, number>();
-  let favourite = 0;
+  let preferred = 0;
   let learnAt = transport.isAuthenticated ? 0 : Number.POSITIVE_INFINITY;
   const monitor = startMonitor(options, transport, () =>
     Promise.all(places.map((place) => askOne(place, MEMBERS_REQUEST, closing.signal))),
@@ -268,9 +268,9 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
   async function maybeLearn(): Promise<void> {
     if (clock.now() < learnAt) return;
     learnAt = clock.now() + LEARN_MS;
-    const reply = await askOne(places[favourite]!, MEMBERS_REQUEST, closing.signal);
+    const reply = await askOne(places[preferred]!, MEMBERS_REQUEST, closing.signal);
     if (reply.type !== 'answered') return;
-    const [last] = places[favourite]!;
+    const [last] = places[preferred]!;
     const learned = decodeNodes(reply.bytes).flatMap(({ id, url }): [string, string][] => {
       const isUsable = url !== null && (custom !== undefined || scheme.test(url));
       const known = isUsable ? url : nodes[id];
@@ -278,7 +278,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     });
     if (learned.length === 0) return;
     places = learned;
-    favourite = Math.max(
+    preferred = Math.max(
       0,
       places.findIndex(([id]) => id === last),
     );
@@ -286,10 +286,10 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
 
   /** Makes one attempt on a node, bounded by `attemptTimeoutMs`. */
   async function askOne([id, url]: [string, string], bytes: Uint8Array, over: CancelSignal): Promise<Attempt> {
-    const question = encodeRequest({ type: 'propose', bytes });
+    const encoded = encodeRequest({ type: 'propose', bytes });
     try {
-      const heard = await deadlines.attempt(transport, id, url, question, over);
-      const attempt = heard.type === 'reply' ? decodeReply(heard.bytes) : heard;
+      const result = await deadlines.attempt(transport, id, url, encoded, over);
+      const attempt = result.type === 'reply' ? decodeReply(result.bytes) : result;
       if (attempt.type === 'answered') monitor.reached();
       return attempt;
     } catch (error) {
@@ -308,16 +308,16 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     const oldest = asked.type === 'list' ? REASONS_VERSION : VERSION;
     // The first write to a node assumes version 2, because its result would otherwise lack the reason.
     const assumed = versions.get(id) ?? (asked.type === 'write' ? REASONS_VERSION : VERSION);
-    const version = Math.max(oldest, Math.min(words.highest, assumed));
+    const version = Math.max(oldest, Math.min(codec.highest, assumed));
     // The spread comes last, because V8 creates a new hidden class for every copy that gains a property.
-    let reply = await askOne(place, words.encodeRequest({ version, ...asked }), over);
+    let reply = await askOne(place, codec.encodeRequest({ version, ...asked }), over);
     // The node may run, or have been rolled back to, a release that cannot decode this version.
     if (isVersionRefused(reply) && version > oldest)
-      reply = await askOne(place, words.encodeRequest({ version: oldest, ...asked }), over);
+      reply = await askOne(place, codec.encodeRequest({ version: oldest, ...asked }), over);
     if (isVersionRefused(reply) && oldest > VERSION)
       return { type: 'answered', answer: { outcome: 'unavailable', reason: 'upgrade-required' } };
     if (reply.type !== 'answered') return reply;
-    const { answer, reads } = words.decodeAnswer(reply.bytes);
+    const { answer, reads } = codec.decodeAnswer(reply.bytes);
     versions.set(id, reads);
     return { type: 'answered', answer };
   }
@@ -336,7 +336,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     const failures = new Map<string, string>();
     return await deadlines.request(signal, async (over) => {
       for (let tries = 0; !over.aborted; tries++) {
-        const from = favourite;
+        const from = preferred;
         const [id] = places[from]!;
         const reply = await exchange(places[from]!, asked, over);
         if (reply.type === 'answered') {
@@ -351,7 +351,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
           reason = answer.reason ?? reason;
         }
         if (reply.type === 'refused') throw new RequestRefused(reply.reason);
-        if (favourite === from) favourite = (from + 1) % places.length;
+        if (preferred === from) preferred = (from + 1) % places.length;
         const failure = describeFailure(reply);
         if (asked.type === 'write' && (reply.type === 'unknown' || reply.type === 'lost')) {
           const cause = `${id}: ${failure}`;

@@ -34,7 +34,7 @@ export function clientAdapter(node: QuorumNode): NodeForClients {
 }
 
 /** Like `clientAdapter`, with the wire format of a given release. */
-export function clientAdapterWith(words: ClientCodec, node: QuorumNode): NodeForClients {
+export function clientAdapterWith(codec: ClientCodec, node: QuorumNode): NodeForClients {
   if (typeof node?.getCounter !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
     lacksDeduplication: true,
@@ -49,13 +49,13 @@ export function clientAdapterWith(words: ClientCodec, node: QuorumNode): NodeFor
         const nodes = Array.from(members.values(), ({ id, url = null }) => ({ id, url }));
         return { outcome: 'applied', answer: encodeNodes(nodes) };
       }
-      const request = words.decodeRequest(command);
+      const request = codec.decodeRequest(command);
       const answer = await answerOf(node, request, signal);
       const version = request.version ?? 1;
       // The generic client handler has its own replies for these two outcomes, but they cannot carry a reason.
       if (answer.outcome === 'busy') return answer;
       if (answer.outcome === 'unknown' && (answer.reason === undefined || version < REASONS_VERSION)) return answer;
-      return { outcome: 'applied', answer: words.encodeAnswer(answer, { version, reads: words.highest }) };
+      return { outcome: 'applied', answer: codec.encodeAnswer(answer, { version, reads: codec.highest }) };
     },
     read: () =>
       Promise.resolve({ outcome: 'a quorum store does not serve queries; use the client from @dsys/quorum/clients' }),

@@ -17,7 +17,7 @@ export function encodeContext(key: string, seen: readonly Dot[]): Uint8Array {
   const writer = new ByteWriter();
   writeU8(writer, VERSION);
   DOTS.write(writer, seen);
-  writeU32(writer, sumOf(key, seen));
+  writeU32(writer, checksumOf(key, seen));
   return writer.finish();
 }
 
@@ -27,10 +27,10 @@ export function decodeContext(key: string, bytes: Uint8Array): readonly Dot[] {
   f.readFormatVersion(reader, VERSION);
   const seen = DOTS.read(reader, 'seen');
   const sum = readU32(reader, 'checksum');
-  if (sum !== sumOf(key, seen)) throw reader.invalid('checksum', 'the checksum of a context for this key', sum);
+  if (sum !== checksumOf(key, seen)) throw reader.invalid('checksum', 'the checksum of a context for this key', sum);
   reader.end();
   return seen;
 }
 
-const sumOf = (key: string, seen: readonly Dot[]): number =>
+const checksumOf = (key: string, seen: readonly Dot[]): number =>
   xxh32(`${key}\n${seen.map(({ by, count }) => `${count}:${by}`).join('\n')}`);

@@ -15,7 +15,7 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { MAX_WEIGHT, markOf, type QuorumMember, type RingPlan } from '../configuration/cluster.js';
+import { MAX_WEIGHT, type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.js';
 import type { Fence } from '../message.js';
 import type { KeyRecord, RequestId } from '../records/record.js';
 import { compareDots, type Dot, isSeen, type Sibling } from '../records/version-vector.js';
@@ -192,11 +192,11 @@ const PLAN = f.struct<RingPlan>(
 export const RING: f.Plain<RingPlan> = f.nested(
   (writer, ring) => {
     PLAN.write(writer, ring);
-    writeU64(writer, markOf(ring));
+    writeU64(writer, ringHashOf(ring));
   },
   (reader) => {
     const ring = PLAN.read(reader, '');
-    f.readExpected(reader, 'mark', f.u64, markOf(ring), ', the hash of the ring');
+    f.readExpected(reader, 'mark', f.u64, ringHashOf(ring), ', the hash of the ring');
     return ring;
   },
 );

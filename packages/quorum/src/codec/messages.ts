@@ -27,7 +27,7 @@ import { COUNT, DOTS, FENCES, HOME, IDS, KEY, RECORD, RING, TICKET, VALUE } from
 import { MAX_CLUSTER_BYTES, MAX_KEYS, MAX_PAGE_KEYS, TOPOLOGY_VERSION, VERSION } from './limits.js';
 import { BALLOT, COUNTER, DISK, EPOCH, PREFIX, TOPOLOGY, VOTE } from './topology.js';
 
-type Whose = Pick<Placement, 'cluster' | 'rules'>;
+type ClusterIdentity = Pick<Placement, 'cluster' | 'rules'>;
 
 const U48: f.Plain<number> = {
   write(writer, value) {
@@ -149,7 +149,7 @@ const MESSAGES = f.kinds<QuorumMessage, Pick<QuorumMessage, 'at' | 'reads'>>('me
 const writerFor = /* @__PURE__ */ writerPool();
 
 /** Encodes one frame for a node of this cluster. Throws `EncodeError` if a field exceeds its limit. */
-export function encodeMessage(of: Whose, message: QuorumMessage): Uint8Array {
+export function encodeMessage(of: ClusterIdentity, message: QuorumMessage): Uint8Array {
   const writer = writerFor(0);
   const version = versionOf(message.at);
   const { reads = version } = message;
@@ -164,9 +164,10 @@ export function encodeMessage(of: Whose, message: QuorumMessage): Uint8Array {
 const versionOf = ({ diskId }: RingPosition): number => (diskId === undefined ? VERSION : TOPOLOGY_VERSION);
 
 /** Caches the encoded header per `RingPosition`, because encoding it costs more than the rest of a short message. */
-const HEADS: WeakMap<RingPosition, { readonly of: Whose; readonly head: Uint8Array }> = /* @__PURE__ */ new WeakMap();
+const HEADS: WeakMap<RingPosition, { readonly of: ClusterIdentity; readonly head: Uint8Array }> =
+  /* @__PURE__ */ new WeakMap();
 
-function headOf(of: Whose, at: RingPosition): Uint8Array {
+function headOf(of: ClusterIdentity, at: RingPosition): Uint8Array {
   const known = HEADS.get(at);
   if (known?.of === of) return known.head;
   const writer = new ByteWriter();
@@ -183,7 +184,7 @@ function headOf(of: Whose, at: RingPosition): Uint8Array {
  * Decodes one frame. Throws `DecodeError` if it is invalid or from another cluster. The bytes must not be modified
  * afterwards.
  */
-export function decodeMessage(of: Whose, bytes: Uint8Array): QuorumMessage {
+export function decodeMessage(of: ClusterIdentity, bytes: Uint8Array): QuorumMessage {
   const reader = new ByteReader(bytes);
   const header = recentHeader(of, reader) ?? readHeader(of, reader);
   const message = MESSAGES.read(reader, header.fields);
@@ -193,7 +194,7 @@ export function decodeMessage(of: Whose, bytes: Uint8Array): QuorumMessage {
 
 /** A decoded header. */
 interface Header {
-  readonly of: Whose;
+  readonly of: ClusterIdentity;
   readonly bytes: Uint8Array;
   readonly version: number;
   readonly reads: number;
@@ -205,7 +206,7 @@ const RECENT_HEADERS: Header[] = [];
 const MAX_RECENT_HEADERS = 8;
 
 /** Skips a header whose bytes equal those of a recent one, and returns that. */
-function recentHeader(of: Whose, reader: ByteReader): Header | null {
+function recentHeader(of: ClusterIdentity, reader: ByteReader): Header | null {
   for (const header of RECENT_HEADERS) {
     if (header.of !== of) continue;
     // The headers of two peers differ at the end, in the disk ID.
@@ -219,7 +220,7 @@ function recentHeader(of: Whose, reader: ByteReader): Header | null {
   return null;
 }
 
-function readHeader(of: Whose, reader: ByteReader): Header {
+function readHeader(of: ClusterIdentity, reader: ByteReader): Header {
   const version = f.readFormatVersion(reader, TOPOLOGY_VERSION);
   const reads = readU8(reader, 'reads');
   if (reads < version) throw reader.invalid('reads', `${version} or more`, reads);

@@ -122,8 +122,8 @@ export interface Placement extends RingPlan {
   /** Default replication factor, before it is capped by the number of members. */
   readonly copies: number;
   /** Lowest and highest replication factor of any key, before that cap. */
-  readonly leastCopies: number;
-  readonly mostCopies: number;
+  readonly minCopies: number;
+  readonly maxCopies: number;
   readonly hasZones: boolean;
   /** Prefix configurations, longest prefix first. */
   readonly ranges: readonly ResolvedPrefixConfig[];
@@ -188,14 +188,14 @@ export const placementOf = (
   ids: members.map(({ id }) => id),
   ...spanOfCopies(copies, ranges),
   hasZones: members[0]?.zone !== undefined,
-  mark: markOf({ version, follows, members }),
+  mark: ringHashOf({ version, follows, members }),
 });
 
 /**
  * Hashes a ring. The first ring excludes addresses, so they may differ at each start. In later rings, changing an
  * address is a membership change.
  */
-export function markOf({ version, follows, members }: RingPlan): bigint {
+export function ringHashOf({ version, follows, members }: RingPlan): bigint {
   const shown = members.map(({ id, zone = null, weight = 1, address, url }) => [
     id,
     zone,
@@ -229,22 +229,24 @@ function checkMembers(nodes: readonly QuorumMember[]): readonly QuorumMember[] {
 }
 
 /** Cache of recent preference lists, with one entry per shard. One request looks up its key several times. */
-const HOMES: ({ readonly placement: Placement; readonly key: string; readonly home: readonly NodeId[] } | undefined)[] =
-  /* @__PURE__ */ new Array(SHARDS);
+const PREFERENCE_LIST_CACHE: (
+  | { readonly placement: Placement; readonly key: string; readonly replicas: readonly NodeId[] }
+  | undefined
+)[] = /* @__PURE__ */ new Array(SHARDS);
 
 /** Returns the key's preference list: its N replicas, primary first. */
-export function homeOf(placement: Placement, key: string): readonly NodeId[] {
+export function preferenceListOf(placement: Placement, key: string): readonly NodeId[] {
   const shard = shardOf(key);
-  const known = HOMES[shard];
-  if (known?.key === key && known.placement === placement) return known.home;
-  const home = listOf(placement, key, copiesOf(placement, key));
-  HOMES[shard] = { placement, key, home };
-  return home;
+  const known = PREFERENCE_LIST_CACHE[shard];
+  if (known?.key === key && known.placement === placement) return known.replicas;
+  const replicas = listOf(placement, key, copiesOf(placement, key));
+  PREFERENCE_LIST_CACHE[shard] = { placement, key, replicas };
+  return replicas;
 }
 
 /** Returns the key's replicas in any order. If every node has every key, this needs no lookup in the ring. */
 export const replicasOf = (placement: Placement, key: string): readonly NodeId[] =>
-  placement.leastCopies >= placement.ids.length ? placement.ids : homeOf(placement, key);
+  placement.minCopies >= placement.ids.length ? placement.ids : preferenceListOf(placement, key);
 
 /** Returns the fallback nodes, which can hold hints for an unreachable replica. */
 export const fallbackNodesOf = (placement: Placement, key: string): readonly NodeId[] =>

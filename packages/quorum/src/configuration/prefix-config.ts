@@ -69,11 +69,11 @@ export const isCrdt = (rule: Rule): rule is CrdtType => MERGING.includes(rule);
 export function spanOfCopies(
   copies: number,
   ranges: readonly ResolvedPrefixConfig[],
-): Pick<Placement, 'leastCopies' | 'mostCopies'> {
+): Pick<Placement, 'minCopies' | 'maxCopies'> {
   const all = new Set(ranges.map(([, , own = copies]) => own));
   // The empty prefix sorts last. It matches every key, so the cluster's `n` then applies to none.
   if (ranges.at(-1)?.[0] !== '') all.add(copies);
-  return { leastCopies: Math.min(...all), mostCopies: Math.max(...all) };
+  return { minCopies: Math.min(...all), maxCopies: Math.max(...all) };
 }
 
 /** Throws if an explicit replication factor exceeds the number of initial members. */
@@ -120,8 +120,8 @@ function checkRule(option: string, rule: ConflictPolicy): Rule {
   return rule === 'last-write-wins' ? 'newest' : rule;
 }
 
-/** Throws unless `copies` is an integer from 1 to `most`. */
-export function checkCopies(option: string, copies: number, most: number): void {
+/** Throws unless `copies` is an integer from 1 to `max`. */
+export function checkCopies(option: string, copies: number, max: number): void {
   if (typeof copies !== 'number') throw wrongType(option, 'a number', copies);
-  if (!Number.isInteger(copies) || copies < 1 || copies > most) throw outOfRange(option, `1..${most}`, copies);
+  if (!Number.isInteger(copies) || copies < 1 || copies > max) throw outOfRange(option, `1..${max}`, copies);
 }

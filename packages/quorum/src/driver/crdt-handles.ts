@@ -64,13 +64,13 @@ export interface Parts {
 }
 
 /** Bounds one increment, so that the sum over all replicas remains a safe integer. */
-const MOST_ADDED = 2 ** 40;
+const MAX_INCREMENT = 2 ** 40;
 
 /** Creates a counter handle. */
 export const counterOf = (parts: Parts): QuorumCounter => ({
   async add(amount = 1, options) {
     if (typeof amount !== 'number') throw wrongType('amount', 'a number', amount);
-    if (!Number.isInteger(amount) || Math.abs(amount) > MOST_ADDED)
+    if (!Number.isInteger(amount) || Math.abs(amount) > MAX_INCREMENT)
       throw outOfRange('amount', 'an integer between -2^40 and 2^40', amount);
     return parts.change(putting(amountEntry(amount)), only(options));
   },

@@ -55,10 +55,10 @@ function warningsOf(s: QuorumState): HealthWarning[] {
       detail: `the disks of ${blocked.join(', ')} are empty, and too few members are left to admit them. Acknowledged writes may be lost. Attach the original disks, or remove these nodes as lost and add them again`,
     });
   const target = rings.topology === undefined ? (rings.next ?? rings.now).ids : idsOf(rings.topology.target);
-  if (target.length < Math.min(placement.mostCopies, rings.now.ids.length))
+  if (target.length < Math.min(placement.maxCopies, rings.now.ids.length))
     warnings.push({
       code: 'under-replicated',
-      detail: `the membership change leaves ${target.length} of the ${placement.mostCopies} nodes that the replication factor needs. Add nodes to restore it`,
+      detail: `the membership change leaves ${target.length} of the ${placement.maxCopies} nodes that the replication factor needs. Add nodes to restore it`,
     });
   if (heapBytes >= WARN_FACTOR * settings.quotaBytes) {
     const effect =

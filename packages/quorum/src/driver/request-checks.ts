@@ -135,8 +135,8 @@ export function checkPrefix(
   if (existing !== undefined) throw outOfRange('prefix', 'a prefix that has no rule yet', `${prefix} (${existing[1]})`);
   const copies = range[2] ?? placement.copies;
   // The limits of frames and records were checked against the highest replication factor at startup.
-  if (copies > placement.mostCopies)
-    throw outOfRange('n', `at most ${placement.mostCopies}, the highest one in use`, copies);
+  if (copies > placement.maxCopies)
+    throw outOfRange('n', `at most ${placement.maxCopies}, the highest one in use`, copies);
   if (rings.topology?.prefixes.length === MAX_ADDED_PREFIXES)
     throw outOfRange('prefix', `one of at most ${MAX_ADDED_PREFIXES} added prefixes`, prefix);
   return range;

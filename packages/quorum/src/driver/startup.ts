@@ -8,7 +8,7 @@ import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configur
 import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
 import { quorumWithRefill } from '../protocol.js';
-import { mostRecordBytes } from '../records/record.js';
+import { maxEncodedRecordBytes } from '../records/record.js';
 import type { QuorumTypes } from '../types.js';
 import { defaultQuotaBytes, randomDiskId } from './runtime.js';
 
@@ -54,21 +54,21 @@ const HEAD_BYTES = 2_048;
  */
 function valueBytesFor(given: QuorumNodeOptions): number {
   const { maxValueBytes, transport, storage } = given;
-  const n = checkCluster(given).mostCopies;
+  const n = checkCluster(given).maxCopies;
   const largest = Math.min(transport?.maxFrameBytes, storage?.maxRecordBytes, Math.floor(storage?.maxAppendBytes / 4));
-  const most = Math.floor((largest - HEAD_BYTES - mostRecordBytes(1, 0)) / (2 * n));
-  if (Number.isNaN(most)) return maxValueBytes ?? 0; // the driver reports the missing transport or storage
-  if (most < 1)
+  const maxBytes = Math.floor((largest - HEAD_BYTES - maxEncodedRecordBytes(1, 0)) / (2 * n));
+  if (Number.isNaN(maxBytes)) return maxValueBytes ?? 0; // the driver reports the missing transport or storage
+  if (maxBytes < 1)
     throw outOfRange(
       'transport and storage',
       'configured for frames and records of at least 128 KiB',
       `${largest} bytes`,
     );
-  if (maxValueBytes === undefined) return Math.max(0, Math.min(most, settingsOf({}).maxValueBytes));
-  if (maxValueBytes > most)
+  if (maxValueBytes === undefined) return Math.max(0, Math.min(maxBytes, settingsOf({}).maxValueBytes));
+  if (maxValueBytes > maxBytes)
     throw outOfRange(
       'maxValueBytes',
-      `at most ${most}, because 2n values must fit in one frame and one log record`,
+      `at most ${maxBytes}, because 2n values must fit in one frame and one log record`,
       maxValueBytes,
     );
   return maxValueBytes;

@@ -87,7 +87,7 @@ export function statusOf(driver: DriverStatus, state: QuorumState): QuorumStatus
     cluster: state.placement.cluster,
     keys: state.shelves.get(state.id)?.size ?? 0,
     hints: hintCountOf(state),
-    replicationFactor: state.placement.mostCopies,
+    replicationFactor: state.placement.maxCopies,
     down: downPeersOf(state),
     heapBytes: state.heapBytes,
     quotaBytes: state.settings.quotaBytes,

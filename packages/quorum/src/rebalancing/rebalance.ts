@@ -12,7 +12,7 @@
 import type { NodeId } from '@dsys/transport';
 import { digestIn } from '../anti-entropy/anti-entropy.js';
 import { digestOf } from '../anti-entropy/digest.js';
-import { forget } from '../anti-entropy/tombstone-gc.js';
+import { purge } from '../anti-entropy/tombstone-gc.js';
 import { isGovernedBy } from '../configuration/prefix-config.js';
 import type { MessageBody } from '../message.js';
 import { compareTickets, valueBytesOf } from '../records/record.js';
@@ -21,7 +21,7 @@ import { mergeIn } from '../replication/replica.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { replyWhenDurable } from '../storage/durability.js';
 import { SHARDS } from '../storage/shards.js';
-import { durableOf, keep, peekDurable, pendingOf, scan } from '../storage/store.js';
+import { durableOf, peekDurable, pendingOf, queueWrite, scan } from '../storage/store.js';
 import { MOVING } from './ring-transition.js';
 import { mayRelease, targetsOf } from './transfer-plan.js';
 
@@ -115,9 +115,9 @@ function release(s: QuorumState, moving: Moving): void {
     moving.hasReleased = true;
     if (pendingOf(s, home, key)?.record === null) return;
     if (home === s.id) keys.push(key);
-    else keep(s, { home, key, record: null });
+    else queueWrite(s, { home, key, record: null });
   });
-  forget(s, keys);
+  purge(s, keys);
 }
 
 /** Repeats the release scan, because a full disk has discarded writes that may include its deletions. */
@@ -179,15 +179,15 @@ export function resendTo(s: QuorumState, peer: NodeId, now: number, out: Outputs
 
 function messageOf(s: QuorumState, number: number, { records, isLacking }: Task): MessageBody | null {
   const ticket = ticketOf(s, number);
-  const there = records.flatMap(([home, key]) => {
+  const stored = records.flatMap(([home, key]) => {
     // An offer has no values, so it needs no copy of them.
     const record = (isLacking ? durableOf : peekDurable)(s, home, key);
     return record === null ? [] : [{ key, record }];
   });
-  const [first] = there;
+  const [first] = stored;
   if (first === undefined) return null;
   if (isLacking) return { type: 'move', ticket, ...first };
-  return { type: 'offer', ticket, keys: there.map(({ key, record }) => ({ key, digest: digestOf(key, record) })) };
+  return { type: 'offer', ticket, keys: stored.map(({ key, record }) => ({ key, digest: digestOf(key, record) })) };
 }
 
 /** Returns the nodes that have not acknowledged a transfer yet. */
@@ -196,8 +196,8 @@ export const receiversOf = ({ moving }: QuorumState): NodeId[] =>
 
 /** Responds to an offer with the keys whose digests differ. */
 export function onOffer(s: QuorumState, from: NodeId, { ticket, keys }: Of<'offer'>, out: Outputs): void {
-  const lacking = keys.filter(({ key, digest }) => digestIn(s, key) !== digest).map(({ key }) => key);
-  out.push({ type: 'send', to: [from], message: { type: 'lacks', ticket, keys: lacking }, lane: 'bulk' });
+  const missing = keys.filter(({ key, digest }) => digestIn(s, key) !== digest).map(({ key }) => key);
+  out.push({ type: 'send', to: [from], message: { type: 'lacks', ticket, keys: missing }, lane: 'bulk' });
 }
 
 /** Stores a transferred record. If it does not fit, no response is sent, and the sender retries. */
@@ -207,16 +207,22 @@ export function onMove(s: QuorumState, from: NodeId, { ticket, key, record }: Of
 }
 
 /** Completes a task, and queues a transfer for each key that the new replica is missing. */
-export function onLacks(s: QuorumState, from: NodeId, { ticket, keys }: Of<'lacks'>, now: number, out: Outputs): void {
+export function onMissingKeys(
+  s: QuorumState,
+  from: NodeId,
+  { ticket, keys }: Of<'lacks'>,
+  now: number,
+  out: Outputs,
+): void {
   const { moving } = s;
   const task = moving?.sent.get(ticket.number);
   if (task?.to !== from || compareTickets(ticket, ticketOf(s, ticket.number)) !== 0) return;
   moving!.sent.delete(ticket.number);
   moving!.load -= task.weight;
-  const lacking = new Set(keys);
+  const missing = new Set(keys);
   if (!task.isLacking)
     for (const kept of task.records)
-      if (lacking.has(kept[1]))
+      if (missing.has(kept[1]))
         moving!.tasks.push({ to: from, records: [kept], isLacking: true, weight: weightOf(s, kept) });
   continueTransfers(s, now, out);
 }

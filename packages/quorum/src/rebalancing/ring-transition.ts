@@ -17,7 +17,7 @@
  * started, no write can reach only the old replicas, and once old copies are dropped, no request reads them.
  */
 import type { NodeId } from '@dsys/transport';
-import { homeOf, type Placement, type RingPlan, replicasOf } from '../configuration/cluster.js';
+import { type Placement, preferenceListOf, type RingPlan, replicasOf } from '../configuration/cluster.js';
 import type { QuorumState } from '../state.js';
 import type { Topology } from '../topology/topology.js';
 
@@ -129,13 +129,17 @@ export function nodesOf({ now, next, topology }: PlacedRings): readonly NodeId[]
 }
 
 /** Whether no membership change or refill is in progress. */
-export const isAtRest = ({ step, isSettled = true }: PlacedRings): boolean => step === REST && isSettled;
+export const isStable = ({ step, isSettled = true }: PlacedRings): boolean => step === REST && isSettled;
 
 /** Whether this node serves requests. A `new` node does not, because its ring may be obsolete. */
 export const isServing = ({ rings }: QuorumState): boolean => rings.standing === 'member';
 
 /** Whether this node may act on a message from this sender and `RingPosition`. */
-export function isHeard({ id, rings, ringsWanted, stored }: QuorumState, from: NodeId, at: RingPosition): boolean {
+export function acceptsMessage(
+  { id, rings, ringsWanted, stored }: QuorumState,
+  from: NodeId,
+  at: RingPosition,
+): boolean {
   const { stage, mark, epoch = 0 } = at;
   // While this node persists its next step, reject messages that are two steps behind that step. Their records would
   // be logged after the step's record. During cleaning, reject even those from the previous step, for the old ring.
@@ -153,13 +157,13 @@ export function isHeard({ id, rings, ringsWanted, stored }: QuorumState, from: N
 }
 
 /** Returns the key's preference lists in use: one, or two during a membership change. */
-export const homesOf = ({ rings }: QuorumState, key: string): readonly (readonly NodeId[])[] =>
-  ringsAt(rings, stageOf(rings)).map((ring) => homeOf(ring, key));
+export const preferenceListsOf = ({ rings }: QuorumState, key: string): readonly (readonly NodeId[])[] =>
+  ringsAt(rings, stageOf(rings)).map((ring) => preferenceListOf(ring, key));
 
 /** Returns the union of the preference lists. */
-export const joined = (homes: readonly (readonly NodeId[])[]): readonly NodeId[] =>
-  homes.length === 1 ? homes[0]! : [...new Set(homes.flat())];
+export const joined = (lists: readonly (readonly NodeId[])[]): readonly NodeId[] =>
+  lists.length === 1 ? lists[0]! : [...new Set(lists.flat())];
 
 /** Whether the node is a replica of the key for a request at this stage. */
-export const isHomeAt = ({ rings }: QuorumState, stage: number, id: NodeId, key: string): boolean =>
+export const isReplicaAt = ({ rings }: QuorumState, stage: number, id: NodeId, key: string): boolean =>
   ringsAt(rings, stage).some((ring) => replicasOf(ring, key).includes(id));

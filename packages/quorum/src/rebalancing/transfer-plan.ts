@@ -1,9 +1,9 @@
 /** Decides which records a node must send to whom, and which it may then delete, in the current epoch. */
 import type { NodeId } from '@dsys/transport';
-import { homeOf } from '../configuration/cluster.js';
+import { preferenceListOf } from '../configuration/cluster.js';
 import type { QuorumState } from '../state.js';
 import { diskOf, hasRefill, type Topology } from '../topology/topology.js';
-import { homesOf, joined, MOVING, REST } from './ring-transition.js';
+import { joined, MOVING, preferenceListsOf, REST } from './ring-transition.js';
 
 /** Whether the nodes must scan their keys in this epoch. */
 export const hasWork = ({ step, isCleaning, reserved, disks }: Topology): boolean =>
@@ -13,16 +13,16 @@ export const hasWork = ({ step, isCleaning, reserved, disks }: Topology): boolea
 export function targetsOf(s: QuorumState, home: NodeId, key: string): readonly NodeId[] {
   const { topology, now, next, step, lost } = s.rings;
   let targets: readonly NodeId[] = [];
-  if (isSurplus(s, home, key)) targets = homeOf(s.placement, key);
+  if (isSurplus(s, home, key)) targets = preferenceListOf(s.placement, key);
   else if (step === MOVING) {
     // Every old replica offers its record, because a write with W = 1 may exist on only one of them.
-    const [before, after] = [homeOf(now, key), homeOf(next!, key)];
+    const [before, after] = [preferenceListOf(now, key), preferenceListOf(next!, key)];
     const isSame = before.length === after.length && before.every((id) => after.includes(id));
     if (home !== s.id || !isSame || !before.includes(s.id)) targets = after;
   }
   if (topology !== undefined && hasRefill(topology)) {
     const isRefilling = (id: NodeId) => diskOf(topology, id)?.state === 'refilling';
-    targets = joined([targets, joined(homesOf(s, key)).filter(isRefilling)]);
+    targets = joined([targets, joined(preferenceListsOf(s, key)).filter(isRefilling)]);
   }
   return targets.filter((id) => !lost.includes(id) && (id !== s.id || home !== s.id));
 }
@@ -35,7 +35,10 @@ function isSurplus(s: QuorumState, home: NodeId, key: string): boolean {
   const { topology, step } = s.rings;
   if (topology === undefined) return false;
   if (home !== s.id) return topology.isCleaning;
-  return (topology.isCleaning || (step === REST && hasRefill(topology))) && !homeOf(s.placement, key).includes(s.id);
+  return (
+    (topology.isCleaning || (step === REST && hasRefill(topology))) &&
+    !preferenceListOf(s.placement, key).includes(s.id)
+  );
 }
 
 /**
@@ -45,6 +48,6 @@ function isSurplus(s: QuorumState, home: NodeId, key: string): boolean {
 export function mayRelease(s: QuorumState, home: NodeId, key: string): boolean {
   const { topology, next, lost } = s.rings;
   // Format version 1 drops only hints here, and only needs one replica.
-  if (topology === undefined) return home !== s.id && homeOf(next!, key).some((id) => !lost.includes(id));
-  return isSurplus(s, home, key) && !homeOf(s.placement, key).some((id) => lost.includes(id));
+  if (topology === undefined) return home !== s.id && preferenceListOf(next!, key).some((id) => !lost.includes(id));
+  return isSurplus(s, home, key) && !preferenceListOf(s.placement, key).some((id) => lost.includes(id));
 }

@@ -51,7 +51,7 @@ export const removing = (part: Uint8Array): Uint8Array => joinBytes([Uint8Array.
 export const isRemoval = (change: Uint8Array | null): boolean => change === null || change[0] === REMOVE;
 
 /** Maximum magnitude of one replica's count, so that the sum over all replicas remains a safe integer. */
-const MOST_COUNTED = 2 ** 44;
+const MAX_REPLICA_COUNT = 2 ** 44;
 
 /**
  * Applies an update and returns the new record. A null update removes all entries. Returns null if the update is
@@ -70,7 +70,7 @@ export function withChange(
   if (rule === 'counter') {
     const own = siblings.find((sibling) => sibling.by === by)?.value ?? amountEntry(0);
     const count = countIn([own, entry]);
-    if (isRemoval(change) || Math.abs(count) > MOST_COUNTED) return null;
+    if (isRemoval(change) || Math.abs(count) > MAX_REPLICA_COUNT) return null;
     const others = siblings.filter((sibling) => sibling.by !== by);
     return { ...after, siblings: [...others, { ...dot, value: amountEntry(count) }].sort(compareDots) };
   }

@@ -98,7 +98,8 @@ export function valueBytesOf(record: KeyRecord): number {
  * Returns the maximum size of a record. Each of the `n` replicas can accept `maxValueBytes` concurrently, and as much
  * again after a disk loss.
  */
-export const mostRecordBytes = (n: number, maxValueBytes: number): number => 2 * n * maxValueBytes + MAX_METADATA_BYTES;
+export const maxEncodedRecordBytes = (n: number, maxValueBytes: number): number =>
+  2 * n * maxValueBytes + MAX_METADATA_BYTES;
 
 /** Returns an upper bound on the size of a record's version metadata. */
 export function metadataBytesOf(record: KeyRecord): number {

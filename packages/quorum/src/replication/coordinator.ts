@@ -14,7 +14,14 @@ import type { NodeId } from '@dsys/transport';
 import { fallbackNodesOf } from '../configuration/cluster.js';
 import { isCrdt, ruleOf } from '../configuration/prefix-config.js';
 import type { MessageBody } from '../message.js';
-import { BOTH, homesOf, isServing, joined, placeOf, type RingPosition } from '../rebalancing/ring-transition.js';
+import {
+  BOTH,
+  isServing,
+  joined,
+  placeOf,
+  preferenceListsOf,
+  type RingPosition,
+} from '../rebalancing/ring-transition.js';
 import {
   entriesOf,
   isSameRecord,
@@ -24,10 +31,10 @@ import {
   type Timestamp,
   valuesOf,
 } from '../records/record.js';
-import type { Heard, Outputs, QuorumState, Request } from '../state.js';
-import { keep, peekLatest } from '../storage/store.js';
+import type { Outputs, QuorumState, Request, Responses } from '../state.js';
+import { peekLatest, queueWrite } from '../storage/store.js';
 import type { LimitReason, QuorumAnswer, QuorumInput } from '../types.js';
-import { hasHeard, isEnough } from './quorums.js';
+import { hasResponseFrom, isEnough } from './quorums.js';
 import { isOfRule, isReserved, isUpdated } from './replica.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
@@ -77,7 +84,7 @@ export function renewRequestMap(s: QuorumState): void {
 export function get(s: QuorumState, { ref, key, r }: Input<'get'>, now: number, out: Outputs): void {
   if (!isServing(s)) return answer({ ref }, { outcome: 'unavailable' }, out);
   const needed = isLinearizable(s, key) ? 0 : r;
-  begin(s, { ...BLANK, ref, kind: 'get', key, needed, to: homeOf(s, key) }, now, out);
+  begin(s, { ...BLANK, ref, kind: 'get', key, needed, to: preferenceListOf(s, key) }, now, out);
 }
 
 /** Starts a write or delete, according to the key's rule. */
@@ -89,7 +96,7 @@ export function put(s: QuorumState, input: Input<'put'>, now: number, out: Outpu
   switch (ruleOf(s.placement, key)) {
     case 'linearizable':
       // Fallback nodes must never count here: a quorum that includes them need not overlap a majority of the replicas.
-      begin(s, { ...draft, to: homeOf(s, key), needed: 0, standIns: false }, now, out);
+      begin(s, { ...draft, to: preferenceListOf(s, key), needed: 0, standIns: false }, now, out);
       return;
     case 'newest': {
       const own = peekLatest(s, s.id, key);
@@ -102,7 +109,7 @@ export function put(s: QuorumState, input: Input<'put'>, now: number, out: Outpu
     default:
       // A CRDT update first reads W replicas, because the replica that applies it may be stale. It could still hold the
       // count of a deleted counter, which an increment would resurrect.
-      begin(s, { ...draft, to: homeOf(s, key) }, now, out);
+      begin(s, { ...draft, to: preferenceListOf(s, key) }, now, out);
   }
 }
 
@@ -138,7 +145,7 @@ export function onFound(
     return store(s, draft, now, out);
   }
   if (request.phase !== 'reading') return;
-  const heard = withHeard(request.heard, from, record);
+  const heard = withResponse(request.heard, from, record);
   const next = draftOf(request);
   next.heard = heard;
   next.above = Math.max(request.above, above);
@@ -146,7 +153,7 @@ export function onFound(
   if (next.ref !== null && isEnough(s, next, heard)) return onEnoughRead(s, ticket.number, next, now, out);
   // A sloppy CRDT update does not wait for replicas that are known to be down.
   const isComplete =
-    next.standIns && s.rings.step < BOTH && next.to.every((id) => hasHeard(heard, id) || s.down.has(id));
+    next.standIns && s.rings.step < BOTH && next.to.every((id) => hasResponseFrom(heard, id) || s.down.has(id));
   if (isComplete) return onEnoughRead(s, ticket.number, next, now, out);
   if (next.ref === null) maybeRepair(s, ticket.number, next, out);
 }
@@ -191,7 +198,7 @@ export function onStored(
   if (kind === 'handOff') {
     s.requests.delete(ticket.number);
     // Delete the hint only if it has not changed since it was sent. Otherwise it is sent again.
-    if (isSameRecord(peekLatest(s, from, key), record)) keep(s, { home: from, key, record: null });
+    if (isSameRecord(peekLatest(s, from, key), record)) queueWrite(s, { home: from, key, record: null });
     return;
   }
   if (newer !== null && ref !== null && kind === 'put' && ruleOf(s.placement, key) === 'newest') {
@@ -199,7 +206,7 @@ export function onStored(
     s.requests.delete(ticket.number);
     return storeStamped(s, { ...request, mayBeStored: true }, newer + 1, now, out);
   }
-  continueStoring(s, ticket.number, request, withHeard(request.heard, from, null), out);
+  continueStoring(s, ticket.number, request, withResponse(request.heard, from, null), out);
 }
 
 /** Handles a replica's rejection. An `update` that failed for lack of space moves on to the next replica. */
@@ -219,7 +226,7 @@ export function onRefused(
   if (request.phase !== 'updating') return;
   s.requests.delete(ticket.number);
   if (!isNodeFull) return answer(request, { outcome: 'too-many-siblings', reason: LIMITS[reason] }, out);
-  update(s, { ...refused, heard: withHeard(request.heard, from, null) }, now, out);
+  update(s, { ...refused, heard: withResponse(request.heard, from, null) }, now, out);
 }
 
 const LIMITS = {
@@ -256,7 +263,7 @@ export function onRequestTimeouts(s: QuorumState, now: number, out: Outputs): vo
 
 function askAgain(s: QuorumState, number: number, request: Request, now: number, out: Outputs): void {
   const { key, phase, to, heard, standIns } = request;
-  const silent = to.filter((id) => !hasHeard(heard, id));
+  const silent = to.filter((id) => !hasResponseFrom(heard, id));
   for (const id of silent) s.versions.delete(id);
   // Fallback nodes have nothing to read. A sloppy CRDT update proceeds with the replicas that responded, and fallback
   // nodes store the result.
@@ -269,7 +276,7 @@ function askAgain(s: QuorumState, number: number, request: Request, now: number,
   else out.push({ type: 'send', to: silent, message: messageOf(s, number, request) });
   if (phase !== 'storing') return;
   // A fallback node that has not responded is replaced too, so its replica needs another one.
-  const replicas = homeOf(s, key);
+  const replicas = preferenceListOf(s, key);
   const isCovered = (id: NodeId) => request.covered.includes(id) && silent.every((each) => replicas.includes(each));
   useFallbacks(
     s,
@@ -295,7 +302,7 @@ function useFallbacks(s: QuorumState, number: number, replicas: readonly NodeId[
 
 function giveUp(s: QuorumState, request: Request, out: Outputs): void {
   const { kind, phase, to, heard } = request;
-  for (const id of to) if (!hasHeard(heard, id)) s.silent.add(id);
+  for (const id of to) if (!hasResponseFrom(heard, id)) s.silent.add(id);
   if (phase === 'reading' && kind === 'get') repair(s, request, out);
   endRequest(request, out);
 }
@@ -332,7 +339,7 @@ export function restartRequests(s: QuorumState, now: number, out: Outputs): void
     // A new prefix may have changed the key's rule.
     if (!isOfRule(s, request.key, request.record)) endRequest(request, out);
     else if (request.phase === 'storing') store(s, draft, now, out);
-    else begin(s, { ...draft, to: homeOf(s, request.key) }, now, out);
+    else begin(s, { ...draft, to: preferenceListOf(s, request.key) }, now, out);
   }
 }
 
@@ -340,9 +347,9 @@ export function restartRequests(s: QuorumState, now: number, out: Outputs): void
 function update(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
   // Use the old preference list. A node that regains a key may be missing its own earlier writes, and a new dot would
   // mark them as seen and overwritten.
-  const filled = homesOf(s, draft.key)[0];
-  const home = filled!.filter((id) => !hasHeard(draft.heard, id));
-  const writer = home.find((id) => id === s.id) ?? home.find((id) => !s.silent.has(id)) ?? home[0];
+  const filled = preferenceListsOf(s, draft.key)[0];
+  const replicas = filled!.filter((id) => !hasResponseFrom(draft.heard, id));
+  const writer = replicas.find((id) => id === s.id) ?? replicas.find((id) => !s.silent.has(id)) ?? replicas[0];
   if (writer === undefined)
     return answer(draft, { outcome: 'unavailable', ...(draft.reason !== null && { reason: draft.reason }) }, out);
   draft.phase = 'updating';
@@ -361,7 +368,7 @@ function storeStamped(s: QuorumState, draft: Draft, count: number, now: number, 
 
 /** Replicates the record to the key's preference list, skipping the nodes in `heard`, which already have it. */
 function store(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
-  const to = homeOf(s, draft.key);
+  const to = preferenceListOf(s, draft.key);
   draft.phase = 'storing';
   draft.to = to;
   draft.covered = NONE;
@@ -378,11 +385,11 @@ function store(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
   if (draft.heard.length > 0) continueStoring(s, number, s.requests.get(number)!, draft.heard, out);
 }
 
-function continueStoring(s: QuorumState, number: number, request: Request, heard: Heard, out: Outputs): void {
+function continueStoring(s: QuorumState, number: number, request: Request, heard: Responses, out: Outputs): void {
   const { kind, ref, key, to, record } = request;
   const isDone = ref !== null && isEnough(s, request, heard);
   if (isDone) answer(request, kind === 'get' ? found(s, key, record) : { outcome: 'stored' }, out);
-  if (to.every((id) => hasHeard(heard, id))) return void s.requests.delete(number);
+  if (to.every((id) => hasResponseFrom(heard, id))) return void s.requests.delete(number);
   const next = draftOf(request);
   next.heard = heard;
   next.ref = isDone ? null : ref;
@@ -414,7 +421,7 @@ function begin(s: QuorumState, draft: Draft, now: number, out: Outputs): number 
   request.at = now + halfTimeout(s);
   request.isLate = false;
   s.requests.set(number, request);
-  const to = draft.heard.length === 0 ? draft.to : draft.to.filter((id) => !hasHeard(draft.heard, id));
+  const to = draft.heard.length === 0 ? draft.to : draft.to.filter((id) => !hasResponseFrom(draft.heard, id));
   if (to.length > 0) out.push({ type: 'send', to, message: messageOf(s, number, request) });
   return number;
 }
@@ -490,19 +497,19 @@ export const ticketOf = ({ incarnation, boot }: QuorumState, number: number): Re
 /** Returns the last request ID that this node issued. */
 export const lastTicketOf = (s: QuorumState): RequestId => ticketOf(s, s.lastNumber);
 
-const newestOf = (heard: Heard): KeyRecord | null => {
+const newestOf = (heard: Responses): KeyRecord | null => {
   let newest: KeyRecord | null = null;
   for (const [, record] of heard) newest = mergeRecords(newest, record);
   return newest;
 };
 
 /** Records a response. A node can respond twice after a resend, and the later response counts. */
-const withHeard = (heard: Heard, id: NodeId, record: KeyRecord | null): Heard =>
-  hasHeard(heard, id) ? heard.map((each) => (each[0] === id ? [id, record] : each)) : [...heard, [id, record]];
+const withResponse = (heard: Responses, id: NodeId, record: KeyRecord | null): Responses =>
+  hasResponseFrom(heard, id) ? heard.map((each) => (each[0] === id ? [id, record] : each)) : [...heard, [id, record]];
 
 const countAfter = (record: KeyRecord | null): number => (record?.type === 'register' ? record.stamp.count + 1 : 1);
 
-const homeOf = (s: QuorumState, key: string): readonly NodeId[] => joined(homesOf(s, key));
+const preferenceListOf = (s: QuorumState, key: string): readonly NodeId[] => joined(preferenceListsOf(s, key));
 
 const isLinearizable = (s: QuorumState, key: string): boolean => ruleOf(s.placement, key) === 'linearizable';
 

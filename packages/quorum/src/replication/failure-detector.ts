@@ -6,7 +6,7 @@ import type { NodeId } from '@dsys/transport';
 import { TOPOLOGY_VERSION } from '../codec/limits.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { peersOf, sendProgress } from '../topology/barrier.js';
-import { tell } from '../topology/legacy.js';
+import { sendRings } from '../topology/legacy.js';
 
 /** Whether this node sends heartbeats. */
 export const isProbing = (s: QuorumState): boolean =>
@@ -32,12 +32,12 @@ export function maybeProbe(s: QuorumState, now: number, out: Outputs): void {
       if (s.control.reports.get(id)?.candidate) s.control.reports.delete(id);
     }
   }
-  if (s.rings.topology === undefined) tell(s, peers, out, true);
+  if (s.rings.topology === undefined) sendRings(s, peers, out, true);
   else sendProgress(s, peers, out, true);
 }
 
 /** Notes that a peer is up. */
-export function onHeardFrom({ silent, unanswered, down }: QuorumState, id: NodeId): void {
+export function onPeerAlive({ silent, unanswered, down }: QuorumState, id: NodeId): void {
   silent.delete(id);
   if (unanswered.delete(id)) down.delete(id);
 }

@@ -22,17 +22,17 @@ export function sendHints(s: QuorumState, home: NodeId, now: number, out: Output
   // An old replica that has already transferred its keys would not forward a hint. During a membership change,
   // `rebalance.ts` sends hints to the new replicas instead.
   if (s.rings.step >= BOTH || !isServing(s)) return;
-  const shelf = s.shelves.get(home)!;
+  const table = s.shelves.get(home)!;
   // Probe an unresponsive node with one hint, and send a full batch once it responds.
-  const most = s.silent.has(home) ? 1 : BATCH;
-  const shards = [...shelf.index.shards];
+  const batchSize = s.silent.has(home) ? 1 : BATCH;
+  const shards = [...table.index.shards];
   // Start at a random offset, because the replica may keep rejecting some records.
-  const first = shelf.size > most ? below(s.random, shards.length) : 0;
+  const first = table.size > batchSize ? below(s.random, shards.length) : 0;
   const batch: [string, KeyRecord][] = [];
-  for (let i = 0; i < shards.length && batch.length < most; i++)
-    for (const slot of shelf.index.slotsIn(shards[(first + i) % shards.length]!)) {
-      const key = shelf.index.keyAt(slot);
-      if (batch.length < most && pendingOf(s, home, key)?.record !== null) batch.push([key, shelf.recordAt(slot)]);
+  for (let i = 0; i < shards.length && batch.length < batchSize; i++)
+    for (const slot of table.index.slotsIn(shards[(first + i) % shards.length]!)) {
+      const key = table.index.keyAt(slot);
+      if (batch.length < batchSize && pendingOf(s, home, key)?.record !== null) batch.push([key, table.recordAt(slot)]);
     }
   for (const [i, hint] of batch.entries()) handOff(s, home, hint, i === batch.length - 1, now, out);
 }

@@ -61,16 +61,16 @@ const isOlder = ({ rings, versions }: QuorumState, id: NodeId): boolean =>
 /** Responds with the next keys on this node, without their values. */
 export function onList(s: QuorumState, from: NodeId, { ticket, prefix, after, limit }: Of<'list'>, out: Outputs): void {
   if (!isFilled(s)) return;
-  const shelf = s.shelves.get(s.id)!;
+  const table = s.shelves.get(s.id)!;
   const first = after === null ? 0 : shardOf(after);
   const keys: ListedKey[] = [];
   let [bytes, examined] = [0, 0];
   let last: string | null = null;
   for (let index = first; index < SHARDS && last === null; index++) {
-    const all = shelf.index.slotsIn(index).map((slot) => shelf.index.keyAt(slot));
+    const all = table.index.slotsIn(index).map((slot) => table.index.keyAt(slot));
     const names = all.filter((key) => index > first || after === null || key > after);
     for (const key of names.filter((name) => name.startsWith(prefix)).sort()) {
-      const record = shelf.peekAt(shelf.index.slotOf(key));
+      const record = table.peekAt(table.index.slotOf(key));
       keys.push({ key, record: withoutValues(record) });
       bytes += 3 * key.length + metadataBytesOf(record);
       if (keys.length < limit && bytes < PAGE_BYTES) continue;
@@ -104,7 +104,7 @@ export function onListed(s: QuorumState, from: NodeId, { ticket, keys, last }: O
 
 const coversMajorities = ({ rings }: QuorumState, pages: Listing['pages']): boolean =>
   ringsAt(rings, stageOf(rings)).every(
-    ({ ids, leastCopies }) => 2 * ids.filter((id) => !pages.has(id)).length < Math.min(leastCopies, ids.length),
+    ({ ids, minCopies }) => 2 * ids.filter((id) => !pages.has(id)).length < Math.min(minCopies, ids.length),
   );
 
 /** Merges the pages up to the point that all of them have reached. */

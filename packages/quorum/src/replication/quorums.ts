@@ -2,32 +2,32 @@
 import type { NodeId } from '@dsys/transport';
 import { replicasOf } from '../configuration/cluster.js';
 import { ringsAt, stageOf } from '../rebalancing/ring-transition.js';
-import type { Heard, QuorumState, Request } from '../state.js';
+import type { QuorumState, Request, Responses } from '../state.js';
 
 /** Whether the responses form a quorum. Fallback nodes count too, unless two preference lists are in use. */
 export function isEnough(
   s: QuorumState,
   { key, needed, to, covered }: Pick<Request, 'key' | 'needed' | 'to' | 'covered'>,
-  heard: Heard,
+  received: Responses,
 ): boolean {
   const rings = ringsAt(s.rings, stageOf(s.rings));
   // A fallback node counts in place of its replica, not in addition to it: after the handoff, both are the same copy.
   const isCovering = covered.length > 0 && rings.length === 1;
-  const responses: Heard = isCovering
-    ? heard.map(([id]) => [covered[to.indexOf(id) - (to.length - covered.length)] ?? id, null])
-    : heard;
+  const responses: Responses = isCovering
+    ? received.map(([id]) => [covered[to.indexOf(id) - (to.length - covered.length)] ?? id, null])
+    : received;
   for (const ring of rings) {
     const replicas = replicasOf(ring, key);
     let counted = 0;
-    for (const replica of replicas) if (hasHeard(responses, replica)) counted++;
+    for (const replica of replicas) if (hasResponseFrom(responses, replica)) counted++;
     if (counted < countIn(replicas, needed)) return false;
   }
   return true;
 }
 
 /** Whether the node has responded. */
-export function hasHeard(heard: Heard, id: NodeId): boolean {
-  for (const response of heard) if (response[0] === id) return true;
+export function hasResponseFrom(received: Responses, id: NodeId): boolean {
+  for (const response of received) if (response[0] === id) return true;
   return false;
 }
 

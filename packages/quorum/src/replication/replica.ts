@@ -18,7 +18,7 @@ import { countOf, joinSeen, type Versions, versionName, withWrite } from '../rec
 import { nameOf, type Outputs, type QuorumState } from '../state.js';
 import { replyWhenDurable } from '../storage/durability.js';
 import { exceedsQuota } from '../storage/quota.js';
-import { durableOf, keep, latestOf, peekLatest } from '../storage/store.js';
+import { durableOf, latestOf, peekLatest, queueWrite } from '../storage/store.js';
 import { isFilled } from '../topology/own-disk.js';
 import { diskOf } from '../topology/topology.js';
 
@@ -59,13 +59,13 @@ export function onUpdate(
   const record = merges
     ? withChange(latest, rule, { by, change: value, floor })
     : withWrite(latest, { by, context, value, floor });
-  const isShrinking = merges && isRemoval(value) && record !== null && hasRoom(s, s.id, latest, record);
+  const isShrinking = merges && isRemoval(value) && record !== null && isWithinLimits(s, s.id, latest, record);
   if (record === null) return refuse(from, ticket, rule === 'counter' ? 'counter' : 'size', out);
   const refusal = isShrinking
     ? null
     : (limitOf(s, record, merges) ?? (exceedsQuota(s, own, record, 'client') ? 'quota' : null));
   if (refusal !== null) return refuse(from, ticket, refusal, out);
-  keep(s, { home: s.id, key, record });
+  queueWrite(s, { home: s.id, key, record });
   replyWhenDurable(
     s,
     { home: s.id, key },
@@ -93,9 +93,9 @@ export function onStore(s: QuorumState, from: NodeId, message: Of<'store'>, out:
   const merged = mergeIn(s, home, message, ticket === null ? 'repair' : 'client', out);
   if (typeof merged === 'string') return refuse(from, ticket, merged, out);
   if (ticket === null || !mayAcknowledge(s, key)) return;
-  const isOutdone =
+  const isSuperseded =
     merged.type === 'register' && record.type === 'register' && compareStamps(merged.stamp, record.stamp) !== 0;
-  const newer = isOutdone ? merged.stamp.count : null;
+  const newer = isSuperseded ? merged.stamp.count : null;
   replyWhenDurable(
     s,
     { home, key },
@@ -119,10 +119,10 @@ export function mergeIn(
   const latest = record.type === 'register' ? peekLatest(s, home, key) : latestOf(s, home, key);
   const merged = mergeRecords(latest, record)!;
   if (merged === latest) return merged;
-  if (!hasRoom(s, home, latest, merged)) return 'full';
+  if (!isWithinLimits(s, home, latest, merged)) return 'full';
   if (exceedsQuota(s, latest, merged, origin)) return 'quota';
   if (home === s.id && record.type === 'versions') maybeRename(s, latest, record, out);
-  keep(s, { home, key, record: merged });
+  queueWrite(s, { home, key, record: merged });
   return merged;
 }
 
@@ -140,13 +140,15 @@ function mayServeRead(s: QuorumState, key: string): boolean {
 /** Whether this replica counts toward the write quorum of the key. An admitted disk does, even while it is refilled. */
 const mayAcknowledge = (s: QuorumState, key: string): boolean => s.rings.topology !== undefined || mayServeRead(s, key);
 
-/** Checks the hint limit, and that the merged record can be decoded and fits in a frame (see `mostRecordBytes`). */
-function hasRoom(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged: KeyRecord): boolean {
+/**
+ * Checks the hint limit, and that the merged record can be decoded and fits in a frame (see `maxEncodedRecordBytes`).
+ */
+function isWithinLimits(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged: KeyRecord): boolean {
   const { settings, placement } = s;
   if (home !== s.id && latest === null && hintCountOf(s) >= settings.maxHints) return false;
   return (
     (merged.type === 'register' ? merged.stamp.count <= MAX_COUNT : merged.seen.length <= MAX_NAMES) &&
-    valueBytesOf(merged) <= 2 * placement.mostCopies * settings.maxValueBytes &&
+    valueBytesOf(merged) <= 2 * placement.maxCopies * settings.maxValueBytes &&
     metadataBytesOf(merged) <= MAX_METADATA_BYTES
   );
 }
@@ -154,7 +156,7 @@ function hasRoom(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged:
 /** Returns the number of hints on this node. */
 export function hintCountOf({ id, shelves }: QuorumState): number {
   let sum = 0;
-  for (const [home, shelf] of shelves) if (home !== id) sum += shelf.size;
+  for (const [home, table] of shelves) if (home !== id) sum += table.size;
   return sum;
 }
 

@@ -281,7 +281,7 @@ export class Member {
 
   private status(): shared.ServiceReply {
     const { members, create } = this.settings;
-    const rules = this.running?.node['core'].state.founding.rules.toString(16) ?? this.settings.rules;
+    const rules = this.running?.node['core'].state.initialPlacement.rules.toString(16) ?? this.settings.rules;
     const common = { type: 'ring', mayCreate: create !== 'never', rules } as const;
     if (this.isDiscovering) return { ...common, isEmpty: true, ringVersion: 0, epoch: 0, nodes: members, known: [] };
     const ring = this.running?.node.status().ring;

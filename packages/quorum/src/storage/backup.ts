@@ -48,13 +48,13 @@ const FORMAT: PartsFormat = {
   wrong: (what, options) => new InvalidBackup(what, options),
 };
 
-const OTHER_STORES = 'its parts belong to different clusters';
+const MIXED_CLUSTERS = 'its parts belong to different clusters';
 
 /** Returns this node's part of a backup, as of the time of the call. */
 export function backUp({ id, placement, rings, memory, settings, shelves }: QuorumState): AsyncIterable<Uint8Array> {
-  const captured = Array.from(shelves, ([home, shelf]) => ({
+  const captured = Array.from(shelves, ([home, table]) => ({
     home: home === id ? null : home,
-    entries: shelf.snapshot(),
+    entries: table.snapshot(),
   }));
   const one = (record: QuorumRecord): Uint8Array => encodeRecords([record])[0]!;
   function* all(): Generator<Uint8Array> {
@@ -93,7 +93,7 @@ export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promis
     else if (record.type === 'rings' && place === 1) rings.push(record.rings.now);
     else if (record.type === 'keep' && place > 1) {
       const known = records.get(record.key) ?? null;
-      if (known !== null && known.type !== record.record.type) throw new InvalidBackup(OTHER_STORES);
+      if (known !== null && known.type !== record.record.type) throw new InvalidBackup(MIXED_CLUSTERS);
       records.set(record.key, mergeRecords(known, withCopiedValues(record.record))!);
     } else throw new InvalidBackup(`it has an unexpected ${record.type} record at position ${place}`);
   });
@@ -102,7 +102,7 @@ export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promis
   if (head === undefined || ring === undefined) throw new InvalidBackup('it has no identity or ring record');
   const { cluster } = head.identity;
   if (heads.some(({ identity, mark }) => identity.cluster !== cluster || mark !== head.mark))
-    throw new InvalidBackup(OTHER_STORES);
+    throw new InvalidBackup(MIXED_CLUSTERS);
   if (rings.some(({ version }) => version !== ring.version))
     throw new InvalidBackup('the membership changed while it was taken');
   let keys = 0;

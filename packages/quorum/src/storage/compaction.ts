@@ -17,13 +17,13 @@ export function advanceCompaction(s: QuorumState, changes: readonly Change[], wr
   const bytes = changes.reduce((sum, change) => sum + changeBytes(change), 0);
   s.loggedBytes += bytes;
   if (s.pass === null) {
-    if (s.loggedBytes <= mostLogged(s)) return null;
+    if (s.loggedBytes <= maxLoggedBytes(s)) return null;
     s.pass = { mark: s.position, ...placesFrom(s, 0) };
     s.loggedBytes = bytes;
   }
   const { mark } = s.pass;
   let { places, next, shard } = s.pass;
-  const most = 2 * bytes + Math.min(s.settings.compactAfterBytes / 64, largestRecord(s));
+  const maxBytes = 2 * bytes + Math.min(s.settings.compactAfterBytes / 64, largestRecord(s));
   for (let carried = 0; next < places.length || shard < SHARDS; next++) {
     if (next === places.length) ({ places, next, shard } = placesFrom(s, shard));
     if (places.length === 0) break;
@@ -34,7 +34,7 @@ export function advanceCompaction(s: QuorumState, changes: readonly Change[], wr
     const record = isBehind ? durableOf(s, home, key) : latestOf(s, home, key);
     if (record === null) continue;
     const more = bytesOf(key, record);
-    if (carried > 0 && carried + more > most) break;
+    if (carried > 0 && carried + more > maxBytes) break;
     writes.push(recordOf(s, { home, key, record }));
     carried += more;
     s.loggedBytes += more;
@@ -50,7 +50,8 @@ function placesFrom(s: QuorumState, first: number): Omit<Pass, 'mark'> {
   return { places, next: 0, shard };
 }
 
-export const mostLogged = ({ liveBytes, settings }: QuorumState): number => 2 * liveBytes + settings.compactAfterBytes;
+export const maxLoggedBytes = ({ liveBytes, settings }: QuorumState): number =>
+  2 * liveBytes + settings.compactAfterBytes;
 
 /** Estimates the size of the metadata records. In a large cluster they exceed most key records. */
 export function memoryBytesOf({ ringsWanted: { now, next, topology }, collected }: QuorumState): number {

@@ -4,9 +4,9 @@ import type { Position } from '@dsys/wal';
 import { TOPOLOGY_VERSION } from '../codec/limits.js';
 import { identityOf, planOf } from '../configuration/cluster.js';
 import type { Change, Outputs, QuorumState, Reply } from '../state.js';
-import { advanceCompaction, memoryBytesOf, mostLogged } from './compaction.js';
+import { advanceCompaction, maxLoggedBytes, memoryBytesOf } from './compaction.js';
 import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
-import { changeBytes, largestRecord, pendingOf, recordOf, setPending, shelve } from './store.js';
+import { applyDurable, changeBytes, largestRecord, pendingOf, recordOf, setPending } from './store.js';
 
 const NO_CHANGES: readonly Change[] = [];
 
@@ -47,7 +47,7 @@ function takeChanges(s: QuorumState): Change[] {
 
 function persistBatches(s: QuorumState, out: Outputs): void {
   const batches = batchesOf(s, takeChanges(s));
-  // `keep` assigned every change to the first write, so renumber those of later batches.
+  // `queueWrite` assigned every change to the first write, so renumber those of later batches.
   const first = s.lastId + 1;
   for (const [i, changes] of batches.entries())
     if (i > 0) for (const change of changes) setPending(s, change, first + i);
@@ -61,17 +61,17 @@ function persistBatches(s: QuorumState, out: Outputs): void {
 /** Splits this step's changes into batches that fit one append, skipping superseded changes. */
 function batchesOf(s: QuorumState, changes: readonly Change[]): Change[][] {
   const batches: Change[][] = [];
-  let room = 0;
+  let remainingBytes = 0;
   for (const change of changes) {
     const { home, key, record } = change;
     if (pendingOf(s, home, key)?.record !== record) continue;
     const bytes = changeBytes(change);
-    if (bytes > room) {
+    if (bytes > remainingBytes) {
       batches.push([]);
-      room = largestRecord(s);
+      remainingBytes = largestRecord(s);
     }
     batches.at(-1)!.push(change);
-    room -= bytes;
+    remainingBytes -= bytes;
   }
   return batches;
 }
@@ -128,7 +128,7 @@ export function onPersisted(s: QuorumState, id: number, position: Position, out:
   s.position = position;
   const kept = s.inFlight.findIndex((each) => each.id > id);
   const durable = s.inFlight.splice(0, kept === -1 ? s.inFlight.length : kept);
-  for (const each of durable) for (const change of each.changes) shelve(s, change);
+  for (const each of durable) for (const change of each.changes) applyDurable(s, change);
   // Deleting most entries of a map is slower than building a new one, because the map shrinks repeatedly.
   if (s.inFlight.length <= 2 * durable.length) rebuildPending(s);
   else
@@ -163,5 +163,5 @@ export function onWriteRefused(s: QuorumState, id: number, now: number, out: Out
   s.storedAsked = null;
   s.writeAgainAt = now + s.settings.requestTimeoutMs;
   s.pass = null;
-  s.loggedBytes = mostLogged(s) + 1;
+  s.loggedBytes = maxLoggedBytes(s) + 1;
 }

@@ -29,7 +29,7 @@ import { maybeProbe } from '../replication/failure-detector.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { adopt, ringsOf } from '../topology/adoption.js';
 import { startUnconfirmed } from '../topology/first-epoch.js';
-import { leaveBehind } from '../topology/legacy.js';
+import { dropUnownedKeys } from '../topology/legacy.js';
 import { startRefill } from '../topology/legacy-refill.js';
 import { hasLostDisk, isFilled } from '../topology/own-disk.js';
 import { reach } from '../topology/peers.js';
@@ -38,7 +38,7 @@ import { isSameRange } from '../topology/transition.js';
 import type { QuorumTypes } from '../types.js';
 import type { ReplicaHistory } from './disk-record.js';
 import { RecordTable } from './record-table.js';
-import { type Past, replaying } from './replay.js';
+import { type ReplayedState, replaying } from './replay.js';
 import { account } from './store.js';
 
 /**
@@ -68,21 +68,21 @@ export function* recovering(
 ): Recovering<QuorumTypes> {
   const settings = withDefaults(options);
   const past = yield* replaying(records, codec);
-  const founding = foundingFor(id, withoutAddedPrefixes(given, past), past);
+  const initialPlacement = initialPlacementFor(id, withoutAddedPrefixes(given, past), past);
   if (past.identity !== null) {
-    const identity = identityOf(founding, id, settings.incarnation);
+    const identity = identityOf(initialPlacement, id, settings.incarnation);
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== founding.rules) throw new ClusterConfigMismatch(identity);
+    if (past.mark !== initialPlacement.rules) throw new ClusterConfigMismatch(identity);
   }
-  const isFounder = founding.ids.includes(id) && settings.incarnation === 1 && damage === null;
-  const stored = storedIn(past, settings, { boot, isWhole: damage === null });
+  const isInitialMember = initialPlacement.ids.includes(id) && settings.incarnation === 1 && damage === null;
+  const stored = storedIn(past, settings, { boot, isIntact: damage === null });
   const rings =
     stored.topology === null
-      ? ringsIn(past, founding, { id, isFounder, isWhole: damage === null })
-      : ringsOf(id, founding, stored);
+      ? ringsIn(past, initialPlacement, { id, isInitialMember, isIntact: damage === null })
+      : ringsOf(id, initialPlacement, stored);
   // A node that has joined a change from the first ring may be restarted with either member list.
   const isOfFirstRing = rings.now.version === 1 && (stored.topology === null || rings.now.ids.includes(id));
-  if (past.identity !== null && isOfFirstRing && rings.now.mark !== founding.mark)
+  if (past.identity !== null && isOfFirstRing && rings.now.mark !== initialPlacement.mark)
     throw new ClusterConfigMismatch(past.identity);
   // The keys in a corrupted log are discarded. The node starts empty and recovers them from the other replicas.
   const hadMemory = damage === null ? past.memory : null;
@@ -91,7 +91,7 @@ export function* recovering(
     id,
     boot,
     incarnation: settings.incarnation,
-    founding,
+    initialPlacement,
     stored,
     storedWanted: stored,
     storedAsked: hadMemory === null ? null : stored,
@@ -152,12 +152,12 @@ export function* recovering(
     collection: null,
   };
   if (damage === null) {
-    for (const [owner, shelf] of past.kept) {
+    for (const [owner, table] of past.kept) {
       const home = owner ?? id;
-      s.shelves.set(home, shelf);
-      for (const shard of shelf.index.shards)
-        for (const slot of shelf.index.slotsIn(shard)) {
-          account(s, { home, key: shelf.index.keyAt(slot), record: shelf.peekAt(slot) }, slot, null);
+      s.shelves.set(home, table);
+      for (const shard of table.index.shards)
+        for (const slot of table.index.slotsIn(shard)) {
+          account(s, { home, key: table.index.keyAt(slot), record: table.peekAt(slot) }, slot, null);
           yield;
         }
     }
@@ -187,7 +187,7 @@ function resumeWithoutEpoch(s: QuorumState, refills: boolean, now: number, out: 
   if (rings.step === MOVING) beginMoving(s, now, out);
   // Drop old copies only between changes. A pending change may have revoked a `lost` declaration, and keys held for
   // that node must stay until it ends.
-  if (rings.step === REST && rings.now.version > 1) leaveBehind(s);
+  if (rings.step === REST && rings.now.version > 1) dropUnownedKeys(s);
 }
 
 /**
@@ -195,11 +195,11 @@ function resumeWithoutEpoch(s: QuorumState, refills: boolean, now: number, out: 
  * readable epoch only tells the node whom to ask.
  */
 function storedIn(
-  { stored }: Past,
+  { stored }: ReplayedState,
   settings: Settings,
-  { boot, isWhole }: { readonly boot: number; readonly isWhole: boolean },
+  { boot, isIntact }: { readonly boot: number; readonly isIntact: boolean },
 ): StoredTopology {
-  if (stored !== null && isWhole) return stored;
+  if (stored !== null && isIntact) return stored;
   const diskId = 1 + ((settings.diskId + settings.incarnation * 2 ** 24 + boot) % (2 ** 48 - 1));
   return { diskId, topology: stored?.topology ?? null, promised: null, vote: null, hasLeft: false };
 }
@@ -209,7 +209,7 @@ function storedIn(
  * already includes it. It must not treat itself as an initial member, or it would conclude that it has left when peers
  * report a ring without it.
  */
-function foundingFor(id: NodeId, given: Placement, { rings }: Past): Placement {
+function initialPlacementFor(id: NodeId, given: Placement, { rings }: ReplayedState): Placement {
   if (rings?.standing !== 'new' || rings.now.members.some((member) => member.id === id)) return given;
   const members = given.members.filter((member) => member.id !== id);
   // If only this node is listed, use the stored members. Otherwise it would form a cluster by itself.
@@ -217,7 +217,7 @@ function foundingFor(id: NodeId, given: Placement, { rings }: Past): Placement {
 }
 
 /** The options may list added prefixes, as a restore requires. The hash in frames and on disk covers only the initial ones. */
-function withoutAddedPrefixes(given: Placement, { stored }: Past): Placement {
+function withoutAddedPrefixes(given: Placement, { stored }: ReplayedState): Placement {
   const added = stored?.topology?.prefixes ?? [];
   const ranges = given.ranges.filter((range) => !added.some((each) => isSameRange(each, range)));
   if (ranges.length === given.ranges.length) return given;
@@ -229,16 +229,21 @@ function withoutAddedPrefixes(given: Placement, { stored }: Past): Placement {
  * learns the current ring from its peers.
  */
 function ringsIn(
-  { rings }: Past,
-  founding: Placement,
-  { id, isFounder, isWhole }: { readonly id: NodeId; readonly isFounder: boolean; readonly isWhole: boolean },
+  { rings }: ReplayedState,
+  initialPlacement: Placement,
+  {
+    id,
+    isInitialMember,
+    isIntact,
+  }: { readonly id: NodeId; readonly isInitialMember: boolean; readonly isIntact: boolean },
 ): PlacedRings {
-  if (rings === null) return firstRings(founding, isFounder ? 'member' : 'new');
+  if (rings === null) return firstRings(initialPlacement, isInitialMember ? 'member' : 'new');
   const hasSelf = (ring: RingPlan) => ring.members.some((member) => member.id === id);
-  if (rings.standing === 'new' && (rings.now.version === 1 || !hasSelf(rings.now))) return firstRings(founding, 'new');
+  if (rings.standing === 'new' && (rings.now.version === 1 || !hasSelf(rings.now)))
+    return firstRings(initialPlacement, 'new');
   // The peers may have switched to the next ring, and the members of the old one may be gone.
-  const isReplaced = !isWhole && rings.step === NEW && hasSelf(rings.next!);
-  const now = withAddresses(placementOf(founding, isReplaced ? rings.next! : rings.now), founding);
-  if (!isWhole || rings.standing === 'new') return firstRings(now, 'new');
-  return { ...rings, now, next: rings.next === null ? null : placementOf(founding, rings.next) };
+  const isReplaced = !isIntact && rings.step === NEW && hasSelf(rings.next!);
+  const now = withAddresses(placementOf(initialPlacement, isReplaced ? rings.next! : rings.now), initialPlacement);
+  if (!isIntact || rings.standing === 'new') return firstRings(now, 'new');
+  return { ...rings, now, next: rings.next === null ? null : placementOf(initialPlacement, rings.next) };
 }

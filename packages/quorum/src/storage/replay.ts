@@ -11,7 +11,7 @@ import { type GcState, NOTHING_COLLECTED, type QuorumRecord, type ReplicaHistory
 import { RecordTable } from './record-table.js';
 
 /** The state that a node's log describes. */
-export interface Past {
+export interface ReplayedState {
   /** Null if the storage was never initialized. */
   readonly identity: Identity | null;
   /** Hash of the `n` and `prefixes` with which the storage was initialized. */
@@ -38,7 +38,7 @@ export class NewerDisk extends BrandedError {
 }
 
 /** Runs `replaying` to completion. */
-export const replay = (records: readonly StoredRecord[], codec?: LogFormat<QuorumRecord>): Past =>
+export const replay = (records: readonly StoredRecord[], codec?: LogFormat<QuorumRecord>): ReplayedState =>
   runToCompletion(replaying(records, codec));
 
 /**
@@ -48,12 +48,12 @@ export const replay = (records: readonly StoredRecord[], codec?: LogFormat<Quoru
 export function* replaying(
   records: readonly StoredRecord[],
   format: LogFormat<QuorumRecord> = CODEC,
-): Generator<undefined, Past> {
+): Generator<undefined, ReplayedState> {
   let identity: Identity | null = null;
   let mark = 0n;
   let memory: ReplicaHistory | null = null;
   let collected = NOTHING_COLLECTED;
-  let rings: Past['rings'] = null;
+  let rings: ReplayedState['rings'] = null;
   let stored: StoredTopology | null = null;
   const kept = new Map<NodeId | null, RecordTable>();
   for (const { record } of readLog('quorum', records, format, NewerDisk)) {

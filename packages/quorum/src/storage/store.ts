@@ -2,7 +2,7 @@
 import type { NodeId } from '@dsys/transport';
 import { count, emptyTree } from '../anti-entropy/merkle-tree.js';
 import { isSameLayout, type Placement } from '../configuration/cluster.js';
-import { isDeleted, type KeyRecord, metadataBytesOf, mostRecordBytes, valueBytesOf } from '../records/record.js';
+import { isDeleted, type KeyRecord, maxEncodedRecordBytes, metadataBytesOf, valueBytesOf } from '../records/record.js';
 import type { Change, Pending, QuorumState } from '../state.js';
 import type { QuorumRecord } from './disk-record.js';
 import { NO_SLOT } from './hash-table.js';
@@ -31,9 +31,9 @@ export const durableOf = (s: QuorumState, home: NodeId, key: string): KeyRecord 
 
 /** Like `durableOf`, but without a copy. The bytes of the record's values must not be kept or sent. */
 export function peekDurable(s: QuorumState, home: NodeId, key: string): KeyRecord | null {
-  const shelf = s.shelves.get(home);
-  const slot = shelf?.index.slotOf(key) ?? NO_SLOT;
-  return slot === NO_SLOT ? null : shelf!.peekAt(slot);
+  const table = s.shelves.get(home);
+  const slot = table?.index.slotOf(key) ?? NO_SLOT;
+  return slot === NO_SLOT ? null : table!.peekAt(slot);
 }
 
 /** Like `latestOf`, but without a copy. */
@@ -43,7 +43,7 @@ export function peekLatest(s: QuorumState, home: NodeId, key: string): KeyRecord
 }
 
 /** Queues a change for the write at the end of this step. */
-export function keep(s: QuorumState, change: Change): void {
+export function queueWrite(s: QuorumState, change: Change): void {
   // Most steps have one change, and the first `push` would reserve room for 17.
   if (s.changes.length === 0) s.changes = [change];
   else s.changes.push(change);
@@ -51,15 +51,15 @@ export function keep(s: QuorumState, change: Change): void {
 }
 
 /** Applies a durable change to the record tables and the Merkle tree. */
-export function shelve(s: QuorumState, change: Change): void {
+export function applyDurable(s: QuorumState, change: Change): void {
   const { home, key, record } = change;
-  let shelf = s.shelves.get(home);
-  if (shelf === undefined) s.shelves.set(home, (shelf = new RecordTable()));
-  const slot = shelf.index.slotOf(key);
-  if (slot === NO_SLOT) return record === null ? undefined : account(s, change, shelf.insert(key, record), null);
-  account(s, change, slot, shelf.peekAt(slot));
-  if (record === null) shelf.delete(key);
-  else shelf.replaceAt(slot, record);
+  let table = s.shelves.get(home);
+  if (table === undefined) s.shelves.set(home, (table = new RecordTable()));
+  const slot = table.index.slotOf(key);
+  if (slot === NO_SLOT) return record === null ? undefined : account(s, change, table.insert(key, record), null);
+  account(s, change, slot, table.peekAt(slot));
+  if (record === null) table.delete(key);
+  else table.replaceAt(slot, record);
 }
 
 /** Updates the Merkle tree, the tombstones and the sizes for a record that replaces `old` in a slot. */
@@ -81,7 +81,7 @@ export function account(s: QuorumState, { home, key, record }: Change, slot: num
 /** Returns the number of durable keys and hints. */
 export function recordCountOf({ shelves }: QuorumState): number {
   let sum = 0;
-  for (const shelf of shelves.values()) sum += shelf.size;
+  for (const table of shelves.values()) sum += table.size;
   return sum;
 }
 
@@ -132,7 +132,7 @@ export const changeBytes = ({ key, record }: Change): number =>
 
 /** Maximum size of a record. `QuorumNode` checks that four of them fit in one append. */
 export const largestRecord = ({ settings, placement }: QuorumState): number =>
-  mostRecordBytes(placement.mostCopies, settings.maxValueBytes);
+  maxEncodedRecordBytes(placement.maxCopies, settings.maxValueBytes);
 
 export function recordOf({ id }: QuorumState, { home, key, record }: Change): QuorumRecord {
   if (record === null) return home === id ? { type: 'forget', key } : { type: 'drop', home, key };

@@ -1,7 +1,7 @@
 /** The acceptor role for the next epoch. It responds only once its promise or vote is durable. */
 import { afterAccept, afterPrepare, type Vote } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import { markOf } from '../configuration/cluster.js';
+import { ringHashOf } from '../configuration/cluster.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { hasLostDisk } from './own-disk.js';
 import type { BallotMessage, StoredTopology } from './state.js';
@@ -47,7 +47,7 @@ export function sendDurableResponses(s: QuorumState, out: Outputs): void {
  * replaced the ring that it refers to.
  */
 export function voteOf({ storedWanted: { topology, vote }, ringsWanted }: QuorumState): Vote<Topology> | null {
-  return vote === null || (topology === null && markOf(vote.value.now) !== ringsWanted.now.mark) ? null : vote;
+  return vote === null || (topology === null && ringHashOf(vote.value.now) !== ringsWanted.now.mark) ? null : vote;
 }
 
 const ownDisk = (s: QuorumState): Disk => ({

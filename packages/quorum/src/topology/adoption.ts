@@ -1,10 +1,10 @@
 /** Stores a decided epoch, and puts it into effect once it is durable. */
 import { below } from '@dsys/core';
 import {
-  markOf,
   type Placement,
   placementOf,
   type RingPlan,
+  ringHashOf,
   withAddresses,
   withPrefixes,
 } from '../configuration/cluster.js';
@@ -52,7 +52,7 @@ const isRecordedAsFilled = ({ id, storedWanted }: QuorumState, topology: Topolog
 
 function store(s: QuorumState, stored: StoredTopology): void {
   s.storedWanted = stored;
-  s.ringsWanted = ringsOf(s.id, s.founding, stored, s.ringsWanted);
+  s.ringsWanted = ringsOf(s.id, s.initialPlacement, stored, s.ringsWanted);
 }
 
 /** Whether this disk must never serve again, because its records could resurrect values that were deleted since. */
@@ -77,16 +77,21 @@ function hasLeftIn(s: QuorumState, topology: Topology): boolean {
 }
 
 /** Derives the membership state from an epoch. It reuses the placements in `known`, which cache preference lists. */
-export function ringsOf(id: string, founding: Placement, stored: StoredTopology, known?: PlacedRings): PlacedRings {
+export function ringsOf(
+  id: string,
+  initialPlacement: Placement,
+  stored: StoredTopology,
+  known?: PlacedRings,
+): PlacedRings {
   const topology = stored.topology!;
   const { now, next, step, lost, prefixes } = topology;
-  const rules = withPrefixes(founding, prefixes);
+  const rules = withPrefixes(initialPlacement, prefixes);
   const placed = (plan: RingPlan): Placement => {
-    const mark = markOf(plan);
+    const mark = ringHashOf(plan);
     const same = [known?.now, known?.next].find(
       (ring) => ring?.mark === mark && ring.ranges.length === rules.ranges.length,
     );
-    return same ?? withAddresses(placementOf(rules, plan), founding);
+    return same ?? withAddresses(placementOf(rules, plan), initialPlacement);
   };
   const standing = stored.hasLeft ? 'left' : isAdmitted(topology, id, stored.diskId) ? 'member' : 'new';
   const { diskId } = stored;

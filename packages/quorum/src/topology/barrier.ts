@@ -23,10 +23,12 @@ import type { Command } from './transition.js';
 export const pollIntervalOf = ({ settings }: QuorumState): number => Math.ceil(settings.requestTimeoutMs / 8);
 
 /** Returns the nodes that this node exchanges heartbeats with. */
-export function peersOf({ id, rings, founding }: QuorumState): NodeId[] {
+export function peersOf({ id, rings, initialPlacement }: QuorumState): NodeId[] {
   const all = nodesOf(rings).filter((other) => !rings.lost.includes(other));
   // A node that is not admitted may have learned an obsolete epoch, so it also keeps asking the configured nodes.
-  return [...new Set(rings.standing === 'new' ? [...all, ...founding.ids] : all)].filter((other) => other !== id);
+  return [...new Set(rings.standing === 'new' ? [...all, ...initialPlacement.ids] : all)].filter(
+    (other) => other !== id,
+  );
 }
 
 /** Sends this node's progress. */

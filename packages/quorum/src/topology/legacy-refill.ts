@@ -11,7 +11,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { BRANCHES } from '../anti-entropy/anti-entropy.js';
-import { branchSums, FAN_OUT, leafSum } from '../anti-entropy/merkle-tree.js';
+import { branchHashes, FAN_OUT, leafHash } from '../anti-entropy/merkle-tree.js';
 import type { MessageBody, TreeNodeHash } from '../message.js';
 import { isServing, ringsAt } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
@@ -65,7 +65,7 @@ export function advanceRefill(s: QuorumState, now: number, out: Outputs): void {
   }
   const [peer, branches] = unverified.entries().next().value!;
   const sums = [
-    ...branchSums(s.tree, peer).filter(({ place }) => !branches.has(place)),
+    ...branchHashes(s.tree, peer).filter(({ place }) => !branches.has(place)),
     ...Array.from(branches.keys(), (place) => ({ place, sum: PLACEHOLDER_HASH })),
   ].sort((a, b) => a.place - b.place);
   refill.responsesDue = Math.min(BRANCHES, branches.size);
@@ -112,7 +112,7 @@ function verifyLeaves(s: QuorumState, peer: NodeId, candidates: readonly number[
   for (const branch of candidates) {
     const leaves = branches.get(branch);
     if (!leaves) continue;
-    const differing = leaves.filter(({ place, sum }) => leafSum(s.tree, peer, branch * FAN_OUT + place) !== sum);
+    const differing = leaves.filter(({ place, sum }) => leafHash(s.tree, peer, branch * FAN_OUT + place) !== sum);
     if (differing.length === 0) branches.delete(branch);
     else branches.set(branch, differing);
     if (isCurrent && differing.length < leaves.length) refill.retryAt = retryTime(s, now);

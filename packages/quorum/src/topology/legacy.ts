@@ -3,15 +3,15 @@
  * epoch: while a member runs an older release, and to finish a change that such a release started.
  */
 import type { NodeId } from '@dsys/transport';
-import { forget } from '../anti-entropy/tombstone-gc.js';
+import { purge } from '../anti-entropy/tombstone-gc.js';
 import {
-  homeOf,
-  markOf,
   type Placement,
   placementOf,
   planOf,
+  preferenceListOf,
   type RingPlan,
   ringAfter,
+  ringHashOf,
 } from '../configuration/cluster.js';
 import type { MessageBody } from '../message.js';
 import { beginMoving } from '../rebalancing/rebalance.js';
@@ -33,7 +33,7 @@ import {
 import { endAll, restartRequests } from '../replication/coordinator.js';
 import { restartListings } from '../replication/listing.js';
 import type { Outputs, QuorumState } from '../state.js';
-import { durableOf, keep, usePlacement } from '../storage/store.js';
+import { durableOf, queueWrite, usePlacement } from '../storage/store.js';
 import type { QuorumInput } from '../types.js';
 import { hasLostDisk } from './own-disk.js';
 import { reach } from './peers.js';
@@ -41,7 +41,7 @@ import { reach } from './peers.js';
 type ChangeNodes = Extract<QuorumInput, { type: 'changeNodes' }>;
 type RingMessage = Extract<MessageBody, { type: 'ring' }>;
 /** The membership state that a node reports to its peers. */
-type Told = Pick<PlacedRings, 'now' | 'next' | 'choice' | 'lost'>;
+type ReportedRings = Pick<PlacedRings, 'now' | 'next' | 'choice' | 'lost'>;
 
 /** Handles an operator's request for a membership change. */
 export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): void {
@@ -55,21 +55,23 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
   const choice = 1 + Math.max(rings.choice, s.choiceHeard);
   const gone = lost.filter((id) => nodesOf(rings).includes(id));
   // A node stays lost while it is in the ring, because other nodes hold the keys whose replicas are all lost (see
-  // `leaveBehind`).
-  const goneBefore = rings.lost.filter((id) => rings.now.ids.includes(id));
+  // `dropUnownedKeys`).
+  const lostBefore = rings.lost.filter((id) => rings.now.ids.includes(id));
   if (rings.next === null) {
     // Initial members may have been started with different addresses. Only a new ring gives all of them the same ones.
-    const isToldToAll = rings.now.version > 1 || nodes.every(({ address, url }) => (address ?? url) === undefined);
-    if (isToldToAll && markOf({ ...next, members: rings.now.members }) === next.mark) return answer('changed');
-    const allGone = union(goneBefore, gone);
+    const areAddressesAgreed =
+      rings.now.version > 1 || nodes.every(({ address, url }) => (address ?? url) === undefined);
+    if (areAddressesAgreed && ringHashOf({ ...next, members: rings.now.members }) === next.mark)
+      return answer('changed');
+    const allGone = union(lostBefore, gone);
     if (mayLoseLastCopy(rings.now, next, allGone)) return answer('other-change');
     want(s, { ...rings, next, step: KNOWN, choice: 0, lost: allGone });
   } else if (rings.next.mark === next.mark)
     want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
   else if (instead && rings.step === KNOWN) {
     // The operator can revoke a `lost` declaration by including the node in the chosen ring.
-    const stillGone = goneBefore.filter((id) => !next.ids.includes(id));
-    want(s, { ...rings, next, choice, lost: union(stillGone, gone) });
+    const stillLost = lostBefore.filter((id) => !next.ids.includes(id));
+    want(s, { ...rings, next, choice, lost: union(stillLost, gone) });
   } else if (mayFollow(rings, next, gone)) {
     // The previous change may already be reported as done elsewhere, or may be blocked by a lost node. Let it finish
     // without the lost nodes, and queue this change.
@@ -91,8 +93,8 @@ function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gon
 /** Whether a leaving node could hold the last copy of a key, because all new replicas of that key are lost. */
 function mayLoseLastCopy(now: Placement, next: Placement, lost: readonly NodeId[]): boolean {
   const isLeaving = (id: NodeId) => !next.ids.includes(id) && !lost.includes(id);
-  const leastHomes = Math.min(next.leastCopies, next.ids.length);
-  return now.ids.some(isLeaving) && next.ids.filter((id) => lost.includes(id)).length >= leastHomes;
+  const minReplicas = Math.min(next.minCopies, next.ids.length);
+  return now.ids.some(isLeaving) && next.ids.filter((id) => lost.includes(id)).length >= minReplicas;
 }
 
 /** Handles a peer's report of its rings. */
@@ -104,19 +106,20 @@ export function onRing(
 ): void {
   const { at, asks } = message;
   const mine = s.ringsWanted;
-  const theirs = toldIn(s, message);
+  const theirs = reportedRingsOf(s, message);
   const isSame = theirs.now.mark === mine.now.mark;
   const isNextTaken = at.stage % STEPS.length >= BOTH;
   const isTaken = !isSame || isNextTaken;
   // A node that has left or has not joined yet may report an obsolete ring.
-  const isOfTheirs = (isNextTaken ? nodesOf({ ...mine, ...theirs }) : theirs.now.ids).includes(from);
+  const isSenderMember = (isNextTaken ? nodesOf({ ...mine, ...theirs }) : theirs.now.ids).includes(from);
   // Ignore a next ring that an operator has since replaced, which one peer may still report. Otherwise, a node that is
   // in only one of the two rings would keep switching between them.
-  const isGivenUp = isSame && theirs.next !== null && !isNextTaken && theirs.choice < s.choiceHeard;
+  const isAbandoned = isSame && theirs.next !== null && !isNextTaken && theirs.choice < s.choiceHeard;
   if (isSame && theirs.next !== null) s.choiceHeard = Math.max(s.choiceHeard, theirs.choice);
   if (mine.standing === 'new') {
     // This node may know a newer ring than the peer, if it lost only part of its log.
-    if (isOfTheirs && !isGivenUp && (theirs.next ?? theirs.now).version >= mine.now.version) believe(s, theirs, at);
+    if (isSenderMember && !isAbandoned && (theirs.next ?? theirs.now).version >= mine.now.version)
+      adoptRings(s, theirs, at);
     // The members of that ring can report its successors.
     else if (theirs.now.version > mine.now.version) want(s, firstRings(theirs.now, 'new'));
   } else if (theirs.lost.includes(s.id) && theirs.now.version >= mine.now.version) {
@@ -132,7 +135,7 @@ export function onRing(
     // After a disk loss, this node has forgotten steps that its peers saw it complete. They may be too far ahead to
     // accept its messages, so adopt their state.
     if (at.stage > stageOf(mine) + 1 && mine.standing === 'member' && hasLostDisk(s))
-      believe(s, isSame ? { ...theirs, lost: s.ringsWanted.lost } : theirs, at);
+      adoptRings(s, isSame ? { ...theirs, lost: s.ringsWanted.lost } : theirs, at);
   } else if (isSame && theirs.next !== null) {
     // There are two candidates for the next ring. Once all nodes have reached the step `known` for one of them, the
     // other can no longer be chosen.
@@ -146,8 +149,8 @@ export function onRing(
     }
   } else if (!isSame && theirs.now.version === mine.now.version) report(s, mine.now, theirs.now, out);
   else if (theirs.now.version > mine.now.version && mine.standing === 'member')
-    if (nodesOf(mine).includes(from) || (hasLostDisk(s) && isOfTheirs)) catchUp(s, theirs, at);
-  if (asks || at.stage < stageOf(s.rings)) tell(s, [from], out);
+    if (nodesOf(mine).includes(from) || (hasLostDisk(s) && isSenderMember)) catchUp(s, theirs, at);
+  if (asks || at.stage < stageOf(s.rings)) sendRings(s, [from], out);
 }
 
 /** Periodically sends this node's rings to the peers that it waits for, and requests theirs. */
@@ -157,7 +160,7 @@ export function maybeAsk(s: QuorumState, now: number, out: Outputs): void {
   if (!isChanging(s) || s.moving !== null) return;
   const others = awaited(s);
   if (others.length === 0) want(s, { ...s.ringsWanted, standing: 'member' });
-  tell(s, others, out, true);
+  sendRings(s, others, out, true);
 }
 
 /**
@@ -173,7 +176,7 @@ export const isChanging = ({ rings, ringsWanted }: QuorumState): boolean =>
   ((rings.step !== REST && rings.standing === 'member') || rings.standing === 'new');
 
 /** Sends this node's rings to the given nodes. */
-export function tell(s: QuorumState, to: readonly NodeId[], out: Outputs, asks = false): void {
+export function sendRings(s: QuorumState, to: readonly NodeId[], out: Outputs, asks = false): void {
   const { now, next, choice, lost } = s.rings;
   const others = to.filter((id) => id !== s.id);
   const message = { type: 'ring', now: planOf(now), next: next && planOf(next), choice, lost, asks } as const;
@@ -192,7 +195,7 @@ export function onRingsKept(s: QuorumState, before: PlacedRings, now: number, ou
   if (hasLeft) for (const asked of s.nextChanges.splice(0)) changeNodes(s, asked, out);
   if (hasLeft) endAll(s, out);
   if (hasLeft) s.moving = null;
-  tell(s, union(nodesOf(before), nodesOf(after)), out);
+  sendRings(s, union(nodesOf(before), nodesOf(after)), out);
 }
 
 /**
@@ -259,7 +262,7 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
   if (step === KNOWN || wasNew) reach(s, out);
   if (wasNew) s.moving = null;
   if (step === MOVING) beginMoving(s, now, out);
-  if (step === REST || (wasNew && step !== MOVING)) leaveBehind(s, wasNew);
+  if (step === REST || (wasNew && step !== MOVING)) dropUnownedKeys(s, wasNew);
   if (step !== REST) return;
   for (const [ref, mark] of s.changing)
     out.push({ type: 'answer', ref, answer: { outcome: mark === rings.now.mark ? 'changed' : 'other-change' } });
@@ -275,28 +278,29 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
  * learned of the ring, it converts them to hints instead. A record whose replicas are all lost is kept until the change
  * that removes those nodes transfers it.
  */
-export function leaveBehind(s: QuorumState, areTheyMissed = false): void {
-  const strays = [...s.shelves.get(s.id)!.keys()].filter((key) => {
-    const home = homeOf(s.placement, key);
-    return !home.includes(s.id) && home.some((id) => !s.rings.lost.includes(id));
+export function dropUnownedKeys(s: QuorumState, convertToHints = false): void {
+  const unowned = [...s.shelves.get(s.id)!.keys()].filter((key) => {
+    const replicas = preferenceListOf(s.placement, key);
+    return !replicas.includes(s.id) && replicas.some((id) => !s.rings.lost.includes(id));
   });
-  if (areTheyMissed)
-    for (const key of strays) keep(s, { home: homeOf(s.placement, key)[0]!, key, record: durableOf(s, s.id, key) });
-  forget(s, strays);
+  if (convertToHints)
+    for (const key of unowned)
+      queueWrite(s, { home: preferenceListOf(s.placement, key)[0]!, key, record: durableOf(s, s.id, key) });
+  purge(s, unowned);
 }
 
 /** Retries dropping old copies after the disk was full. */
 export function dropAgain(s: QuorumState): void {
   if (!s.areDropsRefused || s.rings.step !== REST || s.rings.topology !== undefined) return;
   s.areDropsRefused = false;
-  leaveBehind(s);
+  dropUnownedKeys(s);
 }
 
 /**
  * Adopts the rings that a peer reports. If they do not include this node, it has left if its current ring lists it, and
  * otherwise keeps waiting to join.
  */
-function believe(s: QuorumState, theirs: Told, { stage }: RingPosition): void {
+function adoptRings(s: QuorumState, theirs: ReportedRings, { stage }: RingPosition): void {
   const step = stage % STEPS.length;
   // Repeat `moving`, because the node may have accepted writes that it must still transfer.
   if (nodesOf({ ...s.rings, ...theirs }).includes(s.id) && !theirs.lost.includes(s.id))
@@ -309,9 +313,9 @@ function believe(s: QuorumState, theirs: Told, { stage }: RingPosition): void {
  * has been removed. The exception is a node that lost its disk: it may have adopted an obsolete ring, and it holds no
  * stale data, so it can safely adopt the newer ring.
  */
-function catchUp(s: QuorumState, theirs: Told, at: RingPosition): void {
+function catchUp(s: QuorumState, theirs: ReportedRings, at: RingPosition): void {
   if (!s.rings.now.ids.includes(s.id)) waitAgain(s, theirs);
-  else if (hasLostDisk(s)) believe(s, theirs, at);
+  else if (hasLostDisk(s)) adoptRings(s, theirs, at);
   else leave(s);
 }
 
@@ -326,7 +330,7 @@ function leave(s: QuorumState): void {
 }
 
 /** Returns a joining node to waiting after its change was cancelled. */
-function waitAgain(s: QuorumState, { now }: Told): void {
+function waitAgain(s: QuorumState, { now }: ReportedRings): void {
   if (s.ringsWanted.standing !== 'left') want(s, firstRings(now, 'new'));
 }
 
@@ -339,11 +343,11 @@ function report(s: QuorumState, mine: Placement, theirs: Placement, out: Outputs
   });
 }
 
-function toldIn({ placement, rings }: QuorumState, { now, next, choice, lost }: RingMessage): Told {
+function reportedRingsOf({ placement, rings }: QuorumState, { now, next, choice, lost }: RingMessage): ReportedRings {
   // Reuse known placements, because building one is slow and most messages report the same two rings.
   const known = [rings.now, rings.next];
   const ringOf = (plan: RingPlan): Placement => {
-    const mark = markOf(plan);
+    const mark = ringHashOf(plan);
     return known.find((ring) => ring?.mark === mark) ?? placementOf(placement, plan);
   };
   return { now: ringOf(now), next: next === null ? null : ringOf(next), choice, lost };

@@ -5,11 +5,11 @@ import type { Outputs, QuorumState } from '../state.js';
 import { allMembersOf, type Topology } from './topology.js';
 
 /** Passes the addresses of all nodes to the transport, if there are any. The nodes of `before` stay for now. */
-export function reach({ rings, founding }: QuorumState, out: Outputs, before?: Topology): void {
+export function reach({ rings, initialPlacement }: QuorumState, out: Outputs, before?: Topology): void {
   const { now, next, topology, standing } = rings;
   const all = new Map<NodeId, QuorumMember>();
   for (const member of [
-    ...(topology !== undefined && standing === 'new' ? founding.members : []),
+    ...(topology !== undefined && standing === 'new' ? initialPlacement.members : []),
     ...(before === undefined ? [] : allMembersOf(before)),
     ...(topology?.draining ?? []),
     ...now.members,

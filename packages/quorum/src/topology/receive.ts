@@ -1,6 +1,6 @@
 /** Validates the sender and the epoch of a topology message, and passes it to the role that handles it. */
 import type { NodeId } from '@dsys/transport';
-import { markOf } from '../configuration/cluster.js';
+import { ringHashOf } from '../configuration/cluster.js';
 import type { MessageBody } from '../message.js';
 import { resendTo } from '../rebalancing/rebalance.js';
 import { nodesOf, placeOf, type RingPosition } from '../rebalancing/ring-transition.js';
@@ -46,7 +46,7 @@ function mayTakePart(s: QuorumState, from: NodeId, message: BallotMessage, at: R
   if (topology !== null)
     return isAdmitted(topology, s.id, diskId) && (from === s.id || isAdmitted(topology, from, at.diskId));
   const { now, lost } = s.rings;
-  if (message.type === 'accept' && markOf(message.value.now) !== now.mark) return false;
+  if (message.type === 'accept' && ringHashOf(message.value.now) !== now.mark) return false;
   const { stage, mark } = placeOf(s.rings);
   return hasStableRing(s) && at.stage === stage && at.mark === mark && now.ids.includes(from) && !lost.includes(from);
 }
@@ -72,7 +72,7 @@ function onDecided(s: QuorumState, from: NodeId, theirs: Topology, at: RingPosit
 function reportConflict(s: QuorumState, mine: Topology, theirs: Topology, out: Outputs): void {
   const nodes = [idsOf(mine.now.members), idsOf(theirs.now.members)];
   if (s.conflicts.size > 0) return;
-  s.conflicts.set(markOf(theirs.now), nodes[1]!);
+  s.conflicts.set(ringHashOf(theirs.now), nodes[1]!);
   out.push({ type: 'event', event: { type: 'conflict', version: mine.now.version, nodes } });
 }
 

@@ -10,7 +10,7 @@
  * the next ring, so the change finishes and another one follows.
  */
 import type { NodeId } from '@dsys/transport';
-import { markOf, type QuorumMember, type RingPlan } from '../configuration/cluster.js';
+import { type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.js';
 import type { ResolvedPrefixConfig } from '../configuration/prefix-config.js';
 import { KNOWN, NEW, REST } from '../rebalancing/ring-transition.js';
 import {
@@ -156,7 +156,7 @@ function pruned(at: Topology): Topology {
 
 const ringAfter = (now: RingPlan, members: readonly QuorumMember[]): RingPlan => ({
   version: now.version + 1,
-  follows: markOf(now),
+  follows: ringHashOf(now),
   members,
 });
 

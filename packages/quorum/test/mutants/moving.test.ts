@@ -1,6 +1,6 @@
 /** Regression scenarios for bugs that lose writes or resurrect values during a membership change. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, homeOf, ringAfter } from '../../src/configuration/cluster.js';
+import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
 import { RELEASES } from '../harness.js';
 
 const asNodes = (ids) => ids.map((id) => ({ id }));
@@ -11,7 +11,7 @@ const FOUR = [...THREE, 'n4'];
 function keyThat(nodes, next, n, isIt) {
   const before = checkCluster({ cluster: 'test', nodes: asNodes(nodes), n });
   const after = ringAfter(before, asNodes(next));
-  for (let i = 0; ; i++) if (isIt(homeOf(before, `${i}`), homeOf(after, `${i}`))) return `${i}`;
+  for (let i = 0; ; i++) if (isIt(preferenceListOf(before, `${i}`), preferenceListOf(after, `${i}`))) return `${i}`;
 }
 
 /** Sets up one replica per key. `key` moves from n1 to the joining node n4. */
@@ -81,7 +81,7 @@ describe.each(RELEASES)('in $release', ({ Cluster }) => {
     harness.change('n1', [...FOUR, 'n5']);
     harness.until(() => harness.state('n5').shelves.get('n5').has(key));
     harness.partition('n5');
-    const stays = harness.home(key).find((id) => homeOf(harness.state(id).rings.next, key).includes(id));
+    const stays = harness.home(key).find((id) => preferenceListOf(harness.state(id).rings.next, key).includes(id));
     const { seen } = harness.state(stays).shelves.get(stays).get(key);
     expect(harness.write(stays, key, null, { context: seen })).toBe('stored');
     harness.pass(10_000);

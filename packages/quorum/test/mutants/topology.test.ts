@@ -1,6 +1,6 @@
 /** Regression scenarios for the safety rules of the topology. */
 import { expect, test } from 'vitest';
-import { checkCluster, homeOf, ringAfter } from '../../src/configuration/cluster.js';
+import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
 import { MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
 import { Harness } from '../harness.js';
 import { keyWhere, membersOf } from '../rules/fixtures.js';
@@ -12,7 +12,7 @@ function joining() {
   const harness = new Harness({ n: 1 });
   const now = checkCluster(harness.of);
   const next = ringAfter(now, membersOf('n1 n2 n3 n4'));
-  const key = keyWhere((each) => homeOf(now, each)[0] === 'n2' && homeOf(next, each)[0] === 'n4');
+  const key = keyWhere((each) => preferenceListOf(now, each)[0] === 'n2' && preferenceListOf(next, each)[0] === 'n4');
   harness.write('n1', key, 'one');
   harness.join('n4');
   harness.change('n1', next.ids);

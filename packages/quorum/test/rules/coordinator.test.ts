@@ -1,6 +1,6 @@
 /** How a coordinator counts responses, retries and gives up. */
 import { describe, expect, test } from 'vitest';
-import { homeOf } from '../../src/configuration/cluster.js';
+import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { BOTH, KNOWN } from '../../src/rebalancing/ring-transition.js';
 import { isEnough } from '../../src/replication/quorums.js';
 import {
@@ -64,7 +64,7 @@ describe('quorums', () => {
   test('during a membership change, both preference lists need a quorum', () => {
     const harness = new QuietHarness({ n: 1 });
     const next = ringWith(firstRing(harness), 'n1 n2 n3 n4');
-    const key = keyWhere((each) => homeOf(next, each)[0] === 'n4');
+    const key = keyWhere((each) => preferenceListOf(next, each)[0] === 'n4');
     const [old] = harness.home(key);
     advanceTo(harness, 'n1', next, BOTH);
     const request = { key, needed: 1, to: [old, 'n4'], covered: [] };
@@ -352,7 +352,7 @@ test('while two rings are in use, a request goes to the replicas of both', () =>
   advanceTo(harness, 'n1', next, BOTH);
   harness.get(
     'n1',
-    keyWhere((key) => homeOf(next, key)[0] === 'n4' && harness.home(key)[0] === 'n2'),
+    keyWhere((key) => preferenceListOf(next, key)[0] === 'n4' && harness.home(key)[0] === 'n2'),
   );
   expect(harness.waiting({ type: 'read' }).map(({ to }) => to)).toEqual(['n2', 'n4']);
 });

@@ -4,15 +4,15 @@ import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
 import { digestOf } from '../../src/anti-entropy/digest.js';
 import {
-  branchSums,
+  branchHashes,
   count,
   differing,
   digestsIn,
   emptyTree,
+  leafHash,
   leafOf,
-  leafSum,
 } from '../../src/anti-entropy/merkle-tree.js';
-import { checkCluster, homeOf } from '../../src/configuration/cluster.js';
+import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.js';
 import {
   amountEntry,
   countIn,
@@ -152,7 +152,7 @@ describe('CRDT updates', () => {
 describe('the Merkle tree', () => {
   const placement = checkCluster({ cluster: 'test', nodes: membersOf('n1 n2 n3 n4 n5') });
   const self = { placement, id: 'n1' };
-  const key = keyWhere((each) => homeOf(placement, each).includes('n1'));
+  const key = keyWhere((each) => preferenceListOf(placement, each).includes('n1'));
 
   test('hashes a key’s latest record for each other replica, and for no other node', () => {
     const tree = emptyTree();
@@ -160,10 +160,10 @@ describe('the Merkle tree', () => {
     count(tree, self, key, 1, versions('b', 2));
     const leaf = leafOf(key);
     for (const peer of placement.ids) {
-      const shares = homeOf(placement, key).includes(peer);
+      const shares = preferenceListOf(placement, key).includes(peer);
       const sum = shares && peer !== 'n1' ? digestOf(key, versions('b', 2)) : 0;
-      expect(leafSum(tree, peer, leaf)).toBe(sum);
-      expect(branchSums(tree, peer)).toEqual(sum === 0 ? [] : [{ place: leaf >> 8, sum }]);
+      expect(leafHash(tree, peer, leaf)).toBe(sum);
+      expect(branchHashes(tree, peer)).toEqual(sum === 0 ? [] : [{ place: leaf >> 8, sum }]);
       expect(digestsIn(tree, { keyAt: () => key }, peer, leaf)).toEqual(sum === 0 ? [] : [{ key, digest: sum }]);
     }
   });
@@ -172,9 +172,9 @@ describe('the Merkle tree', () => {
     const tree = emptyTree();
     count(tree, self, key, 1, versions('a'));
     count(tree, self, key, 1, null);
-    const foreign = keyWhere((each) => !homeOf(placement, each).includes('n1'));
+    const foreign = keyWhere((each) => !preferenceListOf(placement, each).includes('n1'));
     count(tree, self, foreign, 2, versions('a'));
-    expect([leafCount(tree), placement.ids.flatMap((peer) => branchSums(tree, peer))]).toEqual([0, []]);
+    expect([leafCount(tree), placement.ids.flatMap((peer) => branchHashes(tree, peer))]).toEqual([0, []]);
   });
 
   test('two hash lists differ where a hash is different or missing', () => {
@@ -215,5 +215,5 @@ describe('the Merkle tree', () => {
 test('the replicas of a key are in different zones', () => {
   const nodes = membersOf('n1 n2 n3 n4').map(({ id }, i) => ({ id, zone: i < 3 ? 'a' : 'b' }));
   const placement = checkCluster({ cluster: 'test', nodes, n: 2 });
-  for (let i = 0; i < 20; i++) expect(homeOf(placement, `k${i}`)).toContain('n4');
+  for (let i = 0; i < 20; i++) expect(preferenceListOf(placement, `k${i}`)).toContain('n4');
 });

@@ -1,6 +1,6 @@
 /** How one node reacts to membership requests and to its peers' reports of their rings, in format version 1. */
 import { describe, expect, test } from 'vitest';
-import { homeOf, planOf, ringAfter } from '../../src/configuration/cluster.js';
+import { planOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
 import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/rebalancing/ring-transition.js';
 import { firstRelease, LegacyHarness } from '../harness.js';
 import {
@@ -446,10 +446,10 @@ describe('a node that has lost its disk', () => {
 
   test('keeps the records that it took under an obsolete ring as hints for their replicas', () => {
     const harness = replaced({ now });
-    const key = keyWhere((each) => !homeOf(THIRD, each).includes('n1'));
+    const key = keyWhere((each) => !preferenceListOf(THIRD, each).includes('n1'));
     exchange(harness, 'n2', 'n1', store(key, versions('a')));
     report(harness, 'n2', 'n1', { now: THIRD });
-    expect([durable(harness, 'n1', key), durable(harness, 'n1', key, homeOf(THIRD, key)[0])]).toEqual([
+    expect([durable(harness, 'n1', key), durable(harness, 'n1', key, preferenceListOf(THIRD, key)[0])]).toEqual([
       null,
       versions('a'),
     ]);

@@ -1,8 +1,8 @@
 /** Anti-entropy, rebalancing and the refill of a lost disk: which records are sent, and when the work is complete. */
 import { describe, expect, test } from 'vitest';
 import { digestOf } from '../../src/anti-entropy/digest.js';
-import { leafOf, leafSums } from '../../src/anti-entropy/merkle-tree.js';
-import { homeOf } from '../../src/configuration/cluster.js';
+import { leafHashes, leafOf } from '../../src/anti-entropy/merkle-tree.js';
+import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
 import { isRefilling } from '../../src/topology/legacy-refill.js';
 import { firstRelease, LegacyHarness } from '../harness.js';
@@ -95,7 +95,7 @@ function growing(Cluster) {
   const harness = new Cluster({ n: 2 });
   const now = firstRing(harness);
   const next = ringWith(now, 'n1 n2 n3 n4');
-  const homes = (ring, key) => [...homeOf(ring, key)].sort().join(' ');
+  const homes = (ring, key) => [...preferenceListOf(ring, key)].sort().join(' ');
   const keyFor = (before, after, prefix) =>
     keyWhere((key) => homes(now, key) === before && homes(next, key) === after, prefix);
   const lacks = (from, { ticket }, keys) =>
@@ -319,7 +319,7 @@ describe('a refill in format version 1', () => {
     const now = firstRing(harness);
     const leaf = leafOf('k');
     const branch = leaf >> 8;
-    const sums = leafSums(harness.state('n2').tree, 'n1', branch);
+    const sums = leafHashes(harness.state('n2').tree, 'n1', branch);
     const join = () => report(harness, 'n2', 'n1', { now });
     const hashes = (from, of, list = [], more = {}) =>
       inject(harness, from, 'n1', { type: 'sums', branch: of, sums: list, ...more }).filter(

@@ -1,6 +1,6 @@
 /** Model checks with small bounds, and controls that show that each search finds a removed rule. See `models.long.ts`. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, homeOf } from '../../src/configuration/cluster.js';
+import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.js';
 import { MOVED, MOVING } from '../../src/rebalancing/ring-transition.js';
 import { mayRelease } from '../../src/rebalancing/transfer-plan.js';
 import { quorumAfter } from '../../src/topology/agreement.js';
@@ -13,7 +13,9 @@ import { checkTransition } from './transition-model.js';
 describe('transition', () => {
   const targets = [['n2', 'n3', 'n4'], THREE];
   const [next, now] = targets.map((ids) => checkCluster({ cluster: 'test', nodes: membersOf(ids), n: 2 }));
-  const key = keysOf(50).find((each) => homeOf(now, each).includes('n1') && homeOf(next, each).includes('n4'));
+  const key = keysOf(50).find(
+    (each) => preferenceListOf(now, each).includes('n1') && preferenceListOf(next, each).includes('n4'),
+  );
   const bounds = { members: THREE, targets, n: 2, key, requests: 2, losses: 1, wipes: 0 };
   const edited = (edit) => ({
     transition(at, command) {

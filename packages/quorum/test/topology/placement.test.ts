@@ -10,19 +10,19 @@ import { isPolling, peersOf } from '../../src/topology/barrier.js';
 import { isSettled } from '../../src/topology/topology.js';
 import { admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.js';
 
-const founding = checkCluster({ cluster: 'test', nodes: membersOf(THREE) });
+const initialPlacement = checkCluster({ cluster: 'test', nodes: membersOf(THREE) });
 const FIRST = firstTopology(THREE);
 
 /** Returns the parts of a node's state that derive from its epoch. The disk of `nX` has the ID X. */
 function nodeIn(topology, id = 'n1', { hasLeft = false, known } = {}) {
   const stored = { diskId: Number(id.slice(1)), topology, hasLeft };
-  const rings = ringsOf(id, founding, stored, known);
-  return { id, founding, stored, rings, placement: rings.now };
+  const rings = ringsOf(id, initialPlacement, stored, known);
+  return { id, initialPlacement, stored, rings, placement: rings.now };
 }
 
 test('an added prefix applies to the placement, which is otherwise reused', () => {
-  expect(withPrefixes(founding, [])).toBe(founding);
-  expect(ruleOf(withPrefixes(founding, [['a/', 'set']]), 'a/1')).toBe('set');
+  expect(withPrefixes(initialPlacement, [])).toBe(initialPlacement);
+  expect(ruleOf(withPrefixes(initialPlacement, [['a/', 'set']]), 'a/1')).toBe('set');
   const known = nodeIn(FIRST).rings;
   expect(nodeIn({ ...FIRST, epoch: 2 }, 'n1', { known }).rings.now).toBe(known.now);
   expect(ruleOf(nodeIn({ ...FIRST, prefixes: [['a/', 'set']] }, 'n1', { known }).placement, 'a/1')).toBe('set');

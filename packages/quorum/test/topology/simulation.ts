@@ -5,7 +5,7 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import { MemoryDisk } from '@dsys/wal';
-import { homeOf } from '../../src/configuration/cluster.js';
+import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { quorumWithRefill } from '../../src/protocol.js';
 import { NEW, STEPS } from '../../src/rebalancing/ring-transition.js';
 import { isSameRecord, valuesOf } from '../../src/records/record.js';
@@ -443,7 +443,7 @@ class World extends Scenario {
     const divergence = this.divergence();
     if (divergence !== null) throw new Error(divergence);
     const { placement } = this.state(this.latest.now.members[0].id);
-    const countOf = (key) => valuesOf(this.recordAt(homeOf(placement, key)[0], key)).length;
+    const countOf = (key) => valuesOf(this.recordAt(preferenceListOf(placement, key)[0], key)).length;
     for (const key of this.written.keys())
       if (this.copiesOwed(key) > 0 && countOf(key) === 0) throw new Error(`${key} is lost`);
     for (const [key, w] of this.deleted)
@@ -457,7 +457,7 @@ class World extends Scenario {
       const { shelves, placement } = this.state(id);
       for (const [home, shelf] of shelves)
         for (const [key, record] of shelf) {
-          const replicas = homeOf(placement, key);
+          const replicas = preferenceListOf(placement, key);
           if (home !== id || !replicas.includes(id)) return `${id} still has a copy of ${key} for ${home}`;
           if (replicas.some((other) => !isSameRecord(this.recordAt(other, key), record)))
             return `the replicas of ${key} differ`;

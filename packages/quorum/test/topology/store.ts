@@ -1,5 +1,5 @@
 /** The scenario harness, with the faults and the views that the tests of the topology need. */
-import { homeOf } from '../../src/configuration/cluster.js';
+import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { healthOf } from '../../src/driver/health.js';
 import { statusOf } from '../../src/driver/status.js';
 import { quorumWithRefill } from '../../src/protocol.js';
@@ -45,7 +45,7 @@ export class Store extends Harness {
   health = (id) => healthOf({ live: true, ready: true, reasons: [], warnings: [] }, this.state(id));
   keysOn = (id) => [...this.state(id).shelves.get(id).keys()];
   holders = (key) => [...this.nodes.keys()].filter((id) => this.state(id).shelves.get(id).has(key)).sort();
-  replicas = (id, key) => homeOf(this.state(id).placement, key).toSorted();
+  replicas = (id, key) => preferenceListOf(this.state(id).placement, key).toSorted();
   /** Returns the state of the disk of `of` in the epoch that `id` knows. */
   diskState = (id, of) => diskOf(this.topology(id), of)?.state;
 

@@ -1,6 +1,6 @@
 /** The transfers of one epoch: their targets, window, retries and scans. */
 import { expect, test } from 'vitest';
-import { homeOf, ringAfter } from '../../src/configuration/cluster.js';
+import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
 import { readDisk } from '../../src/index.js';
 import { transferDeadline } from '../../src/rebalancing/rebalance.js';
 import { nodesOf } from '../../src/rebalancing/ring-transition.js';
@@ -66,7 +66,8 @@ test('at the step moving, a node offers the keys whose replicas change, its hint
   const keyOn = (now, next) =>
     keysOf(200).find(
       (key) =>
-        `${[state.rings.now, state.rings.next].map((ring) => homeOf(ring, key).toSorted())}` === `${[now, next]}`,
+        `${[state.rings.now, state.rings.next].map((ring) => preferenceListOf(ring, key).toSorted())}` ===
+        `${[now, next]}`,
     );
   const targets = (home, key) => targetsOf(state, home, key).toSorted();
   expect(targets('n1', keyOn(TWO, TWO))).toEqual([]);

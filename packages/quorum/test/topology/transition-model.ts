@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { checkCluster, homeOf, placementOf } from '../../src/configuration/cluster.js';
-import { homesOf, joined, NEW } from '../../src/rebalancing/ring-transition.js';
+import { checkCluster, placementOf, preferenceListOf } from '../../src/configuration/cluster.js';
+import { joined, NEW, preferenceListsOf } from '../../src/rebalancing/ring-transition.js';
 import { hasWork, mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.js';
 import { awaitedIn, completeRingOf, diskOf, idsOf, isSettled, participantsOf } from '../../src/topology/topology.js';
 import { transition } from '../../src/topology/transition.js';
@@ -147,8 +147,8 @@ class Epochs {
     const { now, next, step, lost, target, draining, disks } = topology;
     const rings = { now: this.placed(now), next: this.placed(next), step, lost, topology };
     const placement = step === NEW ? rings.next : rings.now;
-    const homes = homesOf({ rings }, key);
-    const replicas = homeOf(this.placed(completeRingOf(topology)), key);
+    const homes = preferenceListsOf({ rings }, key);
+    const replicas = preferenceListOf(this.placed(completeRingOf(topology)), key);
     const [successors, plans] = [new Map(), new Map()];
     const after = (label, command) =>
       cached(successors, label, () => {
@@ -222,7 +222,7 @@ export const targetsFor = (members, joining) => [
 /** Returns one key for each way in which the targets place a key, starting with the one that they move most. */
 export function distinctKeys({ targets, n }) {
   const rings = targets.map((ids) => checkCluster({ cluster: 'test', nodes: membersOf(ids), n }));
-  const homesIn = (key) => rings.map((ring) => homeOf(ring, key).toSorted());
+  const homesIn = (key) => rings.map((ring) => preferenceListOf(ring, key).toSorted());
   const spreadOf = (key) => new Set(homesIn(key).map(String)).size;
   const keys = new Map(Array.from({ length: 500 }, (_, i) => [homesIn(`key/${i}`).join(' '), `key/${i}`]));
   return [...keys.values()].sort((a, b) => spreadOf(b) - spreadOf(a));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { markOf } from '../../src/configuration/cluster.js';
+import { ringHashOf } from '../../src/configuration/cluster.js';
 import { KNOWN, NEW, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
 import {
   awaitedIn,
@@ -26,7 +26,7 @@ describe('a change', () => {
     for (; !isSettled(topology); topology = after(topology, ADVANCE))
       steps.push(`${topology.epoch} ${topology.isCleaning ? 'cleaning' : STEPS[topology.step]}`);
     expect(steps).toEqual(['2 known', '3 both', '4 moving', '5 moved', '6 new', '7 cleaning']);
-    expect(topology.now).toEqual({ version: 2, follows: markOf(FIRST.now), members: membersOf(REPLACED) });
+    expect(topology.now).toEqual({ version: 2, follows: ringHashOf(FIRST.now), members: membersOf(REPLACED) });
     expect(topology).toMatchObject({ epoch: 8, next: null, draining: [], isCleaning: false });
     expect(idsOf(topology.disks)).toEqual(['n2', 'n3']);
   });
