@@ -29,7 +29,7 @@ export function preferenceList<N extends RingNode>(
 
   // `rounds[r]` holds the r-th node found in each zone. Without zone spreading, all nodes are in round 0.
   const rounds: number[][] = [[]];
-  const met = spread && new Map<string, number>();
+  const countByZone = spread && new Map<string, number>();
   // Once every zone has supplied this many nodes, all rounds that the list needs are complete.
   const enough = Math.ceil(n / roster.zoneCount);
   let zonesWithEnough = 0;
@@ -39,10 +39,10 @@ export function preferenceList<N extends RingNode>(
     seen.add(node);
     if (isDown?.(roster.nodes[node]!)) continue;
     let round = 0;
-    if (met !== undefined) {
+    if (countByZone !== undefined) {
       const { zone } = roster.members[node]!;
-      round = met.get(zone) ?? 0;
-      met.set(zone, round + 1);
+      round = countByZone.get(zone) ?? 0;
+      countByZone.set(zone, round + 1);
       if (round + 1 === enough && ++zonesWithEnough === roster.zoneCount) steps = 0;
     }
     (rounds[round] ??= []).push(node);

@@ -57,13 +57,13 @@ export function explanationOf<N extends RingNode>(
   if (!(Number.isInteger(next) && next >= 0)) throw outOfRange('next', 'an integer of 0 or more', next);
   const { table, dialect } = ring;
   const name = pointNamer(ring);
-  const met = new Set<number>();
+  const seen = new Set<number>();
   const points: RingPoint<N>[] = [];
   for (let steps = walk.length; steps > 0 && points.length <= next; steps--) {
     const i = walk.next();
     const node = table.owners[i]!;
-    if (met.has(node)) continue;
-    met.add(node);
+    if (seen.has(node)) continue;
+    seen.add(node);
     points.push(name(i));
   }
   const [point, ...others] = points as [RingPoint<N>, ...RingPoint<N>[]];

@@ -89,7 +89,7 @@ export function ownershipOf<N extends RingNode>(roster: Roster<N>, shares: Float
 }
 
 const maxOverMean = (shares: readonly { share: number; expected: number }[]): number =>
-  shares.reduce((most, { share, expected }) => Math.max(most, share / expected), 0);
+  shares.reduce((max, { share, expected }) => Math.max(max, share / expected), 0);
 
 /** Returns the ranges that cover the ring from 0 to 2^32. Adjacent ranges with the same owner are merged. */
 export function rangesOf<N extends RingNode>(ring: Placed & { readonly roster: Roster<N> }): RingRange<N>[] {

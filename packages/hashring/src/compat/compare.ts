@@ -6,7 +6,7 @@ import type { Placement } from '../placement.js';
 import type { Key, RingDialect } from '../ring/dialect.js';
 import { CIRCLE } from '../ring/points.js';
 import { Ring } from '../ring/ring.js';
-import { sentenceOf } from './comparison-labels.js';
+import { summarize } from './comparison-labels.js';
 import { type Difference, differencesOf, keyHashOf } from './differences.js';
 
 /**
@@ -82,7 +82,7 @@ export function compare<N extends RingNode>(
   const list = [...nodes];
   const [ours, theirs] = [placed(a, list), placed(b, list)];
   const rings = ours instanceof Ring && theirs instanceof Ring ? ([ours, theirs] as const) : null;
-  const exact = keys === undefined && rings !== null && hashAlike(rings[0], rings[1]);
+  const exact = keys === undefined && rings !== null && haveSameKeyHash(rings[0], rings[1]);
   const tried = exact ? 0 : (keys?.length ?? sampleSize);
   const tally = exact ? overlay(rings[0], rings[1]) : new Tally(tried);
   for (let i = 0; i < tried; i++) {
@@ -98,7 +98,7 @@ export function compare<N extends RingNode>(
     flows: tally.flows(),
     differences: rings !== null ? differencesOf(rings[0], rings[1]) : [strategies(ours, theirs)],
   };
-  return { ...found, sentence: sentenceOf(nameOf(ours), nameOf(theirs), found, list.length) };
+  return { ...found, sentence: summarize(nameOf(ours), nameOf(theirs), found, list.length) };
 }
 
 function placed<N extends RingNode>(preset: Preset, nodes: readonly N[]): Placement<N> {
@@ -115,7 +115,7 @@ const nameOf = (placement: Placement): string =>
 const strategies = (a: Placement, b: Placement): Difference => ({ rule: 'strategy', a: nameOf(a), b: nameOf(b) });
 
 /** Whether a key has the same position on both rings. */
-const hashAlike = (a: Ring, b: Ring): boolean =>
+const haveSameKeyHash = (a: Ring, b: Ring): boolean =>
   a.dialect.bits === b.dialect.bits && keyHashOf(a.dialect) === keyHashOf(b.dialect);
 
 /** Compares the ranges of two rings. */

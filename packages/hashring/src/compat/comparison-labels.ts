@@ -2,11 +2,11 @@ import type { Comparison } from './compare.js';
 import type { Difference } from './differences.js';
 
 /** Summarizes a comparison: the fraction of keys that move, and the reasons. */
-export function sentenceOf(a: string, b: string, found: Omit<Comparison, 'sentence'>, nodeCount: number): string {
-  return `${a} and ${b} ${shareInWords(found)}. ${reasonInWords(found, nodeCount)}`;
+export function summarize(a: string, b: string, found: Omit<Comparison, 'sentence'>, nodeCount: number): string {
+  return `${a} and ${b} ${describeShare(found)}. ${describeReasons(found, nodeCount)}`;
 }
 
-function shareInWords({ moved, method, error, sampleSize }: Omit<Comparison, 'sentence'>): string {
+function describeShare({ moved, method, error, sampleSize }: Omit<Comparison, 'sentence'>): string {
   const keys = method === 'keys' ? `of ${sampleSize} keys` : 'of all keys';
   const share = moved === 0 ? `none ${keys}` : `${percent(moved)} ${keys}`;
   const how =
@@ -14,14 +14,14 @@ function shareInWords({ moved, method, error, sampleSize }: Omit<Comparison, 'se
   return `send ${share} to different nodes${how}`;
 }
 
-function reasonInWords({ differences, moved }: Omit<Comparison, 'sentence'>, nodeCount: number): string {
+function describeReasons({ differences, moved }: Omit<Comparison, 'sentence'>, nodeCount: number): string {
   if (differences.length === 0)
     return moved === 0 ? 'For these nodes their rules are the same.' : 'Their rules are not described.';
-  const reasons = differences.map((difference) => inWords(difference, nodeCount)).join('; ');
+  const reasons = differences.map((difference) => describeDifference(difference, nodeCount)).join('; ');
   return `${moved === 0 ? 'Their rules differ all the same' : 'The reason'}: ${reasons}.`;
 }
 
-function inWords(difference: Difference, nodeCount: number): string {
+function describeDifference(difference: Difference, nodeCount: number): string {
   switch (difference.rule) {
     case 'key-hash':
       return `keys are hashed by ${difference.a} and by ${difference.b}`;
@@ -32,7 +32,7 @@ function inWords(difference: Difference, nodeCount: number): string {
     case 'point-count':
       return `${difference.nodes} of ${nodeCount} nodes have other numbers of points (${difference.node}: ${difference.a} and ${difference.b})`;
     case 'search':
-      return `the owning point is ${searchInWords(difference.a)} and ${searchInWords(difference.b)}`;
+      return `the owning point is ${describeSearch(difference.a)} and ${describeSearch(difference.b)}`;
     case 'ties':
       return `at ${difference.positions} positions two nodes have a point, and another one wins (${difference.a}, ${difference.b})`;
     case 'strategy':
@@ -42,7 +42,7 @@ function inWords(difference: Difference, nodeCount: number): string {
   }
 }
 
-const searchInWords = (search: string): string =>
+const describeSearch = (search: string): string =>
   search === 'nearest'
     ? 'the nearest one'
     : search === 'above'

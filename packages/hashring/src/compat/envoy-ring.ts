@@ -106,8 +106,8 @@ export function envoyCounts(
 ): number[] {
   const total = members.reduce((sum, { weight }) => sum + weight, 0);
   const shares = members.map(({ weight }) => weight / total);
-  const least = shares.reduce((min, share) => Math.min(min, share), 1);
-  const scale = Math.min(Math.ceil(least * minimumRingSize) / least, maximumRingSize);
+  const minShare = shares.reduce((min, share) => Math.min(min, share), 1);
+  const scale = Math.min(Math.ceil(minShare * minimumRingSize) / minShare, maximumRingSize);
   checkPointCount(Math.ceil(scale));
   let current = 0;
   let target = 0;

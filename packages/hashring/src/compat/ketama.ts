@@ -9,19 +9,19 @@ import type { Key } from '../ring/dialect.js';
  *     md5("10.0.1.1:11211-1")  =  4 words  =  points 4, 5, 6, 7
  *
  * A key's position is the first word of its own MD5. For clients that limit the label length, only the first
- * `mostBytes` bytes are hashed.
+ * `maxBytes` bytes are hashed.
  */
 export function ketamaPoints(
   label: string,
   digests: number,
   wordsPerDigest = 4,
-  mostBytes: number = Infinity,
+  maxBytes: number = Infinity,
 ): Uint32Array {
   const points = new Uint32Array(digests * wordsPerDigest);
   for (let k = 0; k < digests; k++) {
     const text = `${label}-${k}`;
     // A UTF-16 unit takes three bytes at most.
-    md5Lanes(3 * text.length > mostBytes ? keyBytes(text).subarray(0, mostBytes) : text, digest);
+    md5Lanes(3 * text.length > maxBytes ? keyBytes(text).subarray(0, maxBytes) : text, digest);
     for (let word = 0; word < wordsPerDigest; word++) points[k * wordsPerDigest + word] = digest[word]!;
   }
   return points;

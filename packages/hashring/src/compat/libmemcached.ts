@@ -137,9 +137,7 @@ const KETAMA = {
 export function weightedPoints(
   members: readonly Member[],
   labelOf: (id: string) => string,
-  mostBytes?: number,
+  maxBytes?: number,
 ): Uint32Array[] {
-  return sharesOf(members).map((share, i) =>
-    ketamaPoints(labelOf(members[i]!.id), float32Digests(share), 4, mostBytes),
-  );
+  return sharesOf(members).map((share, i) => ketamaPoints(labelOf(members[i]!.id), float32Digests(share), 4, maxBytes));
 }

@@ -7,7 +7,7 @@
  *     1,000 repeated keys, decoded each time    53 ns     the original 88     without 170
  *     previously unseen keys                   360 ns     the original 3,500  without 220
  */
-export class RecentAnswers {
+export class LookupCache {
   readonly #half: number;
   #young = new Map<string, string>();
   #old = new Map<string, string>();

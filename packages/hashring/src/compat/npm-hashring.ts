@@ -1,6 +1,6 @@
 import { wrongType } from '../errors.js';
 import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.js';
-import { RecentAnswers } from './npm-cache.js';
+import { LookupCache } from './npm-cache.js';
 import { type Digester, digesterOf, type NpmAlgorithm } from './npm-digest.js';
 import { countOption, type NpmHashringOptions, replicasOf } from './npm-options.js';
 import { mergeServers, type NpmServer, type NpmServers, parseServers, vnodesOf } from './npm-servers.js';
@@ -51,12 +51,12 @@ export class NpmHashring {
   size = 0;
 
   readonly #digester: Digester;
-  readonly #recent: RecentAnswers;
+  readonly #recent: LookupCache;
   #table: PointTable | null = null;
   /** The server name for each owner index in the table. `swap` replaces names here without rebuilding the table. */
   #names: string[] = [];
   /** Cached points, by digest count and name. Hashing dominates a rebuild, and most servers keep their points. */
-  #made: ReadonlyMap<string, Uint32Array> = new Map();
+  #pointCache: ReadonlyMap<string, Uint32Array> = new Map();
 
   /** Creates a ring. Throws `TypeError` or `RangeError` for invalid servers or options, or too many points. */
   constructor(servers?: NpmServers, algorithm?: NpmAlgorithm | null, options: NpmHashringOptions = {}) {
@@ -65,7 +65,7 @@ export class NpmHashring {
     this.defaultport = options['default port'] || null;
     this.replicas = replicasOf(options);
     this.#digester = digesterOf(this.algorithm);
-    this.#recent = new RecentAnswers(
+    this.#recent = new LookupCache(
       countOption('max cache size', options['max cache size'] ?? 5000, Number.POSITIVE_INFINITY),
     );
     this.servers = parseServers(servers);
@@ -164,10 +164,10 @@ export class NpmHashring {
 
   /** Removes a server. Given a list, it removes only the last entry, like the original. */
   remove(server: NpmServers): this {
-    const gone = parseServers(server).at(-1);
-    if (gone === undefined) throw wrongType('server', 'a server or a non-empty list of servers', server);
-    delete this.vnodes[gone.string];
-    this.servers = this.servers.filter(({ string }) => string !== gone.string);
+    const removed = parseServers(server).at(-1);
+    if (removed === undefined) throw wrongType('server', 'a server or a non-empty list of servers', server);
+    delete this.vnodes[removed.string];
+    this.servers = this.servers.filter(({ string }) => string !== removed.string);
     return this.continuum();
   }
 
@@ -243,15 +243,15 @@ export class NpmHashring {
       return Math.max(0, Math.ceil(digests)) || 0;
     });
     checkPointCount(counts.reduce((sum, count) => sum + count, 0) * this.replicas);
-    const made = new Map<string, Uint32Array>();
+    const pointCache = new Map<string, Uint32Array>();
     const points = servers.map((server, i) => {
       const name = this.defaultport && server.port === this.defaultport ? server.host : server.string;
       const memo = `${counts[i]} ${name}`;
-      const own = made.get(memo) ?? this.#made.get(memo) ?? this.#hashed(name, counts[i]!);
-      made.set(memo, own);
+      const own = pointCache.get(memo) ?? this.#pointCache.get(memo) ?? this.#hashed(name, counts[i]!);
+      pointCache.set(memo, own);
       return own;
     });
-    this.#made = made;
+    this.#pointCache = pointCache;
     return points;
   }
 

@@ -110,18 +110,18 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
    */
   static of<N extends SlotNode>(nodes: Iterable<N>): RedisCluster<N> {
     const listed = Roster.of(nodes).nodes;
-    const owners = new Uint16Array(SLOT_COUNT).fill(NOBODY);
+    const owners = new Uint16Array(SLOT_COUNT).fill(UNASSIGNED);
     for (const [index, node] of listed.entries()) {
       for (const range of node.slots) {
         const [first, last] = checkedRange(range);
         for (let slot = first; slot <= last; slot++) {
-          if (owners[slot] !== NOBODY)
+          if (owners[slot] !== UNASSIGNED)
             throw outOfRange(`slots of ${node.id}`, `disjoint from the slots of ${listed[owners[slot]!]!.id}`, slot);
           owners[slot] = index;
         }
       }
     }
-    const gap = owners.indexOf(NOBODY);
+    const gap = owners.indexOf(UNASSIGNED);
     if (gap >= 0) throw outOfRange('slots', `ranges that cover 0..${SLOT_COUNT - 1}`, `no owner for slot ${gap}`);
     return new RedisCluster(listed, owners);
   }
@@ -167,7 +167,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
 }
 
 /** Marks an unassigned slot. It is never a node index, because a cluster has at most 16,384 masters with slots. */
-const NOBODY = 0xffff;
+const UNASSIGNED = 0xffff;
 
 function checkedRange(range: SlotRange): SlotRange {
   if (!Array.isArray(range) || range.length !== 2) throw wrongType('slots', 'a list of [first, last]', range);

@@ -79,7 +79,7 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
     pointsPerNode: fixedPoints(160),
     weight: INTEGER_WEIGHTS,
     position: hashTag === undefined ? ofWhole : (key) => ofWhole(taggedPart(key, hashTag[0]!, hashTag[1]!)),
-    points: (members) => withoutBeaten(members, weightedPoints(members, twemproxyName, MOST_LABEL_BYTES)),
+    points: (members) => withoutLostTies(members, weightedPoints(members, twemproxyName, MAX_LABEL_BYTES)),
     rules: {
       program: 'nutcracker 0.5.0, distribution: ketama',
       keyHash: keyHash.name + (hashTag === undefined ? '' : ` of the part within ${hashTag}`),
@@ -95,7 +95,7 @@ const isEmpty = (key: Key): boolean => (typeof key === 'string' || isUint8Array(
  * The size of the label buffer in `ketama_update`. A server with a longer name gets few distinct points, and twemproxy
  * logs this.
  */
-const MOST_LABEL_BYTES = 272;
+const MAX_LABEL_BYTES = 272;
 
 /**
  * Returns the server name that `conf_add_server` derives from a configuration line. An explicit name is unchanged
@@ -109,7 +109,7 @@ const twemproxyName = (id: string): string =>
  * Removes points that lose a tie. twemproxy breaks ties by name length first, whereas `Ring` supports only ID or list
  * order. About one in 30 rings of 100 servers has a tie.
  */
-function withoutBeaten(members: readonly Member[], points: readonly Uint32Array[]): Uint32Array[] {
+function withoutLostTies(members: readonly Member[], points: readonly Uint32Array[]): Uint32Array[] {
   const left = [...points];
   const taken = new Set<number>();
   for (const i of members.map((_, index) => index).sort((a, b) => byLength(members[a]!, members[b]!))) {

@@ -41,8 +41,8 @@ export class RingManager<N extends RingNode = RingNode> {
   #epoch = 0;
   readonly #listeners = new Set<{ readonly call: Listener<N> }>();
   /** Pending events. There are several if a listener makes another change. */
-  readonly #untold: RingChanged<N>[] = [];
-  #telling = false;
+  readonly #pendingEvents: RingChanged<N>[] = [];
+  #isNotifying = false;
 
   /** Starts with the given ring at epoch 0. */
   constructor(ring: Ring<N>) {
@@ -132,15 +132,15 @@ export class RingManager<N extends RingNode = RingNode> {
     const before = this.#ring;
     this.#ring = after;
     this.#epoch++;
-    this.#untold.push({ epoch: this.#epoch, before, after, plan: (options) => diff(before, after, options) });
-    if (!this.#telling) this.#tell();
+    this.#pendingEvents.push({ epoch: this.#epoch, before, after, plan: (options) => diff(before, after, options) });
+    if (!this.#isNotifying) this.#notify();
     return after;
   }
 
-  #tell(): void {
-    this.#telling = true;
+  #notify(): void {
+    this.#isNotifying = true;
     const errors: unknown[] = [];
-    for (let change = this.#untold.shift(); change !== undefined; change = this.#untold.shift()) {
+    for (let change = this.#pendingEvents.shift(); change !== undefined; change = this.#pendingEvents.shift()) {
       for (const { call } of [...this.#listeners]) {
         try {
           call(change);
@@ -149,7 +149,7 @@ export class RingManager<N extends RingNode = RingNode> {
         }
       }
     }
-    this.#telling = false;
+    this.#isNotifying = false;
     if (errors.length === 1) throw errors[0];
     if (errors.length > 1) throw new AggregateError(errors, `${errors.length} ring change listeners threw an error`);
   }

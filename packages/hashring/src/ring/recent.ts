@@ -10,20 +10,20 @@
  *
  * In V8 a substring keeps its parent string alive, so the cache stores copies of the keys.
  */
-const MOST_KEYS = 4096;
+const MAX_KEYS = 4096;
 /** Maximum score. A higher limit would keep the cache active too long after the workload changes. */
-const MOST_POINTS = 2 * MOST_KEYS;
+const MAX_SCORE = 2 * MAX_KEYS;
 /** Maximum length of a cached key in UTF-16 code units, which limits the keys to 256 KiB in total. */
-const LONGEST = 32;
+const MAX_KEY_LENGTH = 32;
 /** Maximum length of a bypass period, in lookups. At this limit, only one lookup in a thousand uses the cache. */
-const LONGEST_REST = 2 ** 22;
+const MAX_BYPASS_LOOKUPS = 2 ** 22;
 
 /** An adaptive cache from string keys to owner indices. */
 export class Recent {
   /** Number of lookups that will bypass the cache. */
   rest = 8192;
   private nextRest = 65_536;
-  private points = MOST_KEYS;
+  private points = MAX_KEYS;
   /** Maps each cached key to its owner's index in `nodes`. */
   private readonly owners = new Map<string, number>();
 
@@ -31,7 +31,7 @@ export class Recent {
   ownerIndex(key: string): number {
     const index = this.owners.get(key);
     if (index === undefined) return -1;
-    if (this.points < MOST_POINTS) this.points++;
+    if (this.points < MAX_SCORE) this.points++;
     return index;
   }
 
@@ -39,12 +39,12 @@ export class Recent {
   note(key: string, index: number): void {
     const { owners } = this;
     if (--this.points > 0) {
-      if (owners.size < MOST_KEYS && key.length <= LONGEST) owners.set(key.split('').join(''), index);
+      if (owners.size < MAX_KEYS && key.length <= MAX_KEY_LENGTH) owners.set(key.split('').join(''), index);
       return;
     }
     owners.clear();
-    this.points = MOST_KEYS;
+    this.points = MAX_KEYS;
     this.rest = this.nextRest;
-    this.nextRest = Math.min(2 * this.nextRest, LONGEST_REST);
+    this.nextRest = Math.min(2 * this.nextRest, MAX_BYPASS_LOOKUPS);
   }
 }

@@ -23,7 +23,7 @@ export interface Turn {
  */
 export function filledTable(turns: readonly Turn[], tableSize: number): Uint32Array {
   assert(turns.length > 0 && turns.length <= tableSize, 'the table must have at least one entry per node');
-  const heaviest = turns.reduce((most, { weight }) => Math.max(most, weight), 0);
+  const heaviest = turns.reduce((max, { weight }) => Math.max(max, weight), 0);
   const table = new Uint32Array(tableSize).fill(FREE);
   const next = Uint32Array.from(turns, ({ offset }) => offset);
   const taken = new Float64Array(turns.length);

@@ -58,13 +58,13 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
   readonly #roster: Roster<N>;
   /** The hash of each ID, from which the node's scores are computed. */
   readonly #seeds: Uint32Array;
-  readonly #alike: boolean;
+  readonly #hasEqualWeights: boolean;
 
   private constructor(roster: Roster<N>) {
     this.nodes = roster.nodes;
     this.#roster = roster;
     this.#seeds = Uint32Array.from(roster.members, ({ id }) => xxh32(id, RING_SEED));
-    this.#alike = roster.members.every(({ weight }) => weight === roster.members[0]!.weight);
+    this.#hasEqualWeights = roster.members.every(({ weight }) => weight === roster.members[0]!.weight);
   }
 
   /** The number of nodes. */
@@ -149,7 +149,7 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
 
   #bid(hash: number, node: number): number {
     const u = mixed(hash ^ this.#seeds[node]!);
-    return this.#alike ? u : this.members[node]!.weight / minusLog((u + 0.5) / 2 ** 32);
+    return this.#hasEqualWeights ? u : this.members[node]!.weight / minusLog((u + 0.5) / 2 ** 32);
   }
 }
 

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RecentAnswers } from '../../src/compat/npm-cache.js';
+import { LookupCache } from '../../src/compat/npm-cache.js';
 
 describe('the lookup cache', () => {
   test('returns stored values and stays within its size', () => {
     const asked = fc.array(fc.integer({ min: 0, max: 30 }).map(String), { maxLength: 300 });
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 20 }), asked, (size, keys) => {
-        const recent = new RecentAnswers(size);
+        const recent = new LookupCache(size);
         for (const key of keys) {
           expect([undefined, `answer ${key}`]).toContain(recent.get(key));
           recent.set(key, `answer ${key}`);
@@ -18,7 +18,7 @@ describe('the lookup cache', () => {
   });
 
   test('retains frequent keys among any number of other keys', () => {
-    const recent = new RecentAnswers(10);
+    const recent = new LookupCache(10);
     recent.set('often', 'a');
     for (let i = 0; i < 1000; i++) {
       recent.set(`once ${i}`, 'b');
@@ -27,7 +27,7 @@ describe('the lookup cache', () => {
   });
 
   test('retains at least the most recent half of its size', () => {
-    const recent = new RecentAnswers(10);
+    const recent = new LookupCache(10);
     for (let i = 0; i < 100; i++) {
       recent.set(`${i}`, `${i}`);
       for (let j = Math.max(0, i - 4); j <= i; j++) expect(recent.get(`${j}`)).toBe(`${j}`);
@@ -35,10 +35,10 @@ describe('the lookup cache', () => {
   });
 
   test('is empty with a size of 0 and after clear', () => {
-    const none = new RecentAnswers(0);
+    const none = new LookupCache(0);
     none.set('a', 'b');
     expect([none.get('a'), none.count]).toEqual([undefined, 0]);
-    const some = new RecentAnswers(Number.POSITIVE_INFINITY);
+    const some = new LookupCache(Number.POSITIVE_INFINITY);
     some.set('__proto__', 'b');
     expect(some.get('__proto__')).toBe('b');
     some.clear();
