@@ -43,7 +43,7 @@ const PARAMETER_BYTES = 6;
  * Maximum size of a filter that buffers keys (16 MiB). The limit exists because the shared key buffer prevents the
  * filter from being garbage-collected until it is flushed.
  */
-const MOST_BITS = 2 ** 27;
+const MAX_DEFERRED_BITS = 2 ** 27;
 
 /** Options for {@link BloomFilter.fromBytes}. */
 export interface FromBytesOptions {
@@ -94,7 +94,7 @@ export class BloomFilter extends CoreBloomFilter {
    * immediately.
    */
   override add(key: Key | HashedKey): void {
-    if (typeof key === 'string' && this.isAlone && this.bitCount <= MOST_BITS && deferKey(this, key)) return;
+    if (typeof key === 'string' && this.isAlone && this.bitCount <= MAX_DEFERRED_BITS && deferKey(this, key)) return;
     super.add(key);
   }
 

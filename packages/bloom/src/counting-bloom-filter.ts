@@ -101,7 +101,7 @@ export class CountingBloomFilter {
   /** The underlying counter array, not a copy. */
   readonly counters: Uint8Array;
   /** The value of a saturated counter. */
-  readonly #most: number;
+  readonly #maxCounter: number;
   /** The number of groups of 32 counters. Each group corresponds to one word in the classic layout. */
   readonly #wordCount: number;
 
@@ -159,7 +159,7 @@ export class CountingBloomFilter {
     this.counterBits = counterBits;
     this.hashCount = hashCount;
     this.counters = counters;
-    this.#most = 2 ** counterBits - 1;
+    this.#maxCounter = 2 ** counterBits - 1;
     this.#wordCount = counters.length / (4 * counterBits);
   }
 
@@ -184,12 +184,12 @@ export class CountingBloomFilter {
   /** Returns false if the key is definitely absent, and true if it is probably present. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
-    return this.#least(pair[0]! | 0, pair[1]! | 0) > 0;
+    return this.#minCounter(pair[0]! | 0, pair[1]! | 0) > 0;
   }
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersOf(keys, (low, high) => this.#least(low, high) > 0);
+    return answersOf(keys, (low, high) => this.#minCounter(low, high) > 0);
   }
 
   /**
@@ -244,7 +244,7 @@ export class CountingBloomFilter {
   /** Returns the number of saturated counters, which are never decremented. O(counters). */
   saturatedCount(): number {
     const counters = this.#own();
-    const full = this.#most;
+    const full = this.#maxCounter;
     let count = 0;
     for (let place = 0; place < this.counterCount; place++) if (this.#at(counters, place) === full) count++;
     return count;
@@ -313,31 +313,31 @@ export class CountingBloomFilter {
     this.#find(low, high);
     for (let i = 0; i < this.hashCount; i++) {
       const place = places[i]!;
-      if (this.#at(counters, place) === this.#most) continue;
+      if (this.#at(counters, place) === this.#maxCounter) continue;
       if (this.counterBits === 8) counters[place]!++;
       else counters[place >>> 1]! += 1 << ((place & 1) << 2);
     }
   }
 
   #remove(low: number, high: number): boolean {
-    if (this.#least(low, high) === 0) return false;
+    if (this.#minCounter(low, high) === 0) return false;
     const counters = this.#own();
     for (let i = 0; i < this.hashCount; i++) {
       const place = places[i]!;
       const count = this.#at(counters, place);
       // When a false positive is removed and two of its positions coincide, the counter may already be 0 on the second
       // visit.
-      if (count === this.#most || count === 0) continue;
+      if (count === this.#maxCounter || count === 0) continue;
       if (this.counterBits === 8) counters[place]!--;
       else counters[place >>> 1]! -= 1 << ((place & 1) << 2);
     }
     return true;
   }
 
-  #least(low: number, high: number): number {
+  #minCounter(low: number, high: number): number {
     const counters = this.#own();
     this.#find(low, high);
-    let least = this.#most;
+    let least = this.#maxCounter;
     for (let i = 0; i < this.hashCount && least > 0; i++) least = Math.min(least, this.#at(counters, places[i]!));
     return least;
   }

@@ -21,9 +21,9 @@ import { KERNEL } from './kernel.bytes.js';
 import { BLOCK_WORDS } from './split-block.js';
 
 /** Maximum number of keys per call. */
-const MOST_KEYS = 2048;
+const MAX_KEYS_PER_CALL = 2048;
 /** The byte offset of the blocks in the module's memory. */
-const BLOCKS: number = 8 * MOST_KEYS;
+const BLOCKS: number = 8 * MAX_KEYS_PER_CALL;
 const PAGE = 65_536;
 /** Maximum filter size for the SIMD path. It is limited because WebAssembly memory never shrinks. */
 const MAX_BYTES = 2 ** 24;
@@ -52,35 +52,35 @@ export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null 
   if (words.length === 0) throw moved();
   const blockCount = words.length / BLOCK_WORDS;
   if (!(countOf(keys) >= 2 * blockCount) || words.byteLength > MAX_BYTES || hashKernel() !== 'wasm') return null;
-  const lent = kernelFor(words.byteLength);
-  if (lent === null) return null;
-  const { buffer } = lent.memory;
-  const lanesThere = new Uint32Array(buffer, 0, 2 * MOST_KEYS);
+  const instance = kernelFor(words.byteLength);
+  if (instance === null) return null;
+  const { buffer } = instance.memory;
+  const kernelLanes = new Uint32Array(buffer, 0, 2 * MAX_KEYS_PER_CALL);
   const blocks = new Uint32Array(buffer, BLOCKS, words.length);
   const isQuiet = !Array.isArray(keys);
-  let hasBegun = false;
+  let hasStarted = false;
   kernel = null; // A reentrant call uses the TypeScript fallback.
   try {
     return hashBatches(keys, (lanes, count) => {
       // Copy the words in the first callback and no earlier, because reading packed keys may first run a getter that
       // modifies the filter.
-      if (!hasBegun && isQuiet) blocks.set(words);
-      else if (!hasBegun) blocks.fill(0);
-      hasBegun = true;
-      for (let from = 0; from < count; from += MOST_KEYS) {
-        const some = Math.min(MOST_KEYS, count - from);
-        lanesThere.set(lanes.subarray(2 * from, 2 * (from + some)));
-        lent.insert(some, blockCount);
+      if (!hasStarted && isQuiet) blocks.set(words);
+      else if (!hasStarted) blocks.fill(0);
+      hasStarted = true;
+      for (let from = 0; from < count; from += MAX_KEYS_PER_CALL) {
+        const some = Math.min(MAX_KEYS_PER_CALL, count - from);
+        kernelLanes.set(lanes.subarray(2 * from, 2 * (from + some)));
+        instance.insert(some, blockCount);
       }
     });
   } finally {
-    kernel = lent;
-    if (hasBegun && isQuiet) words.set(blocks);
-    else if (hasBegun) putOver(words, blocks);
+    kernel = instance;
+    if (hasStarted && isQuiet) words.set(blocks);
+    else if (hasStarted) orInto(words, blocks);
   }
 }
 
-function putOver(words: Uint32Array, blocks: Uint32Array): void {
+function orInto(words: Uint32Array, blocks: Uint32Array): void {
   for (let i = 0; i < words.length; i++) words[i]! |= blocks[i]!;
 }
 

@@ -79,9 +79,9 @@ function ofView(byteCount: number, write: (view: DataView) => void): Uint8Array 
   return bytes;
 }
 
-function integer(value: ParquetValue, what: string, least: number, most: number): number {
-  if (typeof value === 'bigint' && value >= BigInt(least) && value <= BigInt(most)) return Number(value);
-  if (!(Number.isInteger(value) && (value as number) >= least && (value as number) <= most))
+function integer(value: ParquetValue, what: string, min: number, max: number): number {
+  if (typeof value === 'bigint' && value >= BigInt(min) && value <= BigInt(max)) return Number(value);
+  if (!(Number.isInteger(value) && (value as number) >= min && (value as number) <= max))
     throw outOfRange('value', what, value);
   return value as number;
 }
