@@ -1,7 +1,7 @@
 /** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { outOfRange, wrongType } from './errors.js';
-import { MOST_KEYS, placesOf } from './places.js';
+import { MAX_KEYS_PER_CALL, placesOf } from './places.js';
 import { ROW_STEP } from './rows.js';
 import { checkCount } from './shape.js';
 import { addPlain, type Cells, maxCounter, type Table } from './table.js';
@@ -101,8 +101,8 @@ function eachRow(
   count: number,
   visit: (places: Int32Array, from: number, most: number) => void,
 ): void {
-  for (let from = 0; from < count; from += MOST_KEYS) {
-    const most = Math.min(MOST_KEYS, count - from);
+  for (let from = 0; from < count; from += MAX_KEYS_PER_CALL) {
+    const most = Math.min(MAX_KEYS_PER_CALL, count - from);
     const part = from === 0 ? lanes : lanes.subarray(2 * from);
     for (let row = 0, k = ROW_STEP; row < cells.length; row += width, k = (k + ROW_STEP) | 0)
       visit(placesOf(part, most, k, width, row, row > 0), from, most);

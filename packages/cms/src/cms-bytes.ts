@@ -62,11 +62,11 @@ export function writeParameters(writer: ByteWriter, own: number, counterBits: Co
 export function readParameters(
   reader: ByteReader,
   field: string,
-  most: number,
+  max: number,
 ): { readonly own: number; readonly counterBits: CounterBits } {
   readHead(reader);
   const own = readU8(reader, field);
-  if (own > most) throw reader.invalid(field, `0..${most}`, own);
+  if (own > max) throw reader.invalid(field, `0..${max}`, own);
   const counterBytes = readU8(reader, 'counterBytes');
   if (counterBytes !== 4 && counterBytes !== 8) throw reader.invalid('counterBytes', '4 or 8', counterBytes);
   const zero = readU32(reader, 'reserved');

@@ -1,5 +1,5 @@
 /** Deprecated names of the main entry point. */
-import { fromTransferable, type Transferable, type TransferableMessage, toTransferable } from './hand-over.js';
+import { fromTransferable, type Transferable, type TransferableMessage, toTransferable } from './transferable.js';
 
 /** @deprecated Use {@link toTransferable}. */
 export const handOver: typeof toTransferable = toTransferable;

@@ -17,13 +17,6 @@ export { CountMinSketch } from './count-min-sketch.js';
 export { type HandedOver, handOver, takeOver } from './deprecated.js';
 export { type BitsOption, DyadicCountMin, type HeavyHitter } from './dyadic.js';
 export { type BadOption, CountMinError, type CountMinErrorCode } from './errors.js';
-export {
-  type CountMinMessage,
-  fromTransferable,
-  type Transferable,
-  type TransferableMessage,
-  toTransferable,
-} from './hand-over.js';
 export type { PlainCountMin } from './plain.js';
 export type { Count, CounterBits, ShapeRule } from './shape.js';
 export type { Cells, Table } from './table.js';
@@ -31,4 +24,11 @@ export type { BaseTopK, TopEntry } from './top-k/base.js';
 export { CountMinTopK, type KOption } from './top-k/count-min-top-k.js';
 export { SpaceSaving, type SpaceSavingOptions } from './top-k/space-saving.js';
 export { TopK } from './top-k/top-k.js';
+export {
+  type CountMinMessage,
+  fromTransferable,
+  type Transferable,
+  type TransferableMessage,
+  toTransferable,
+} from './transferable.js';
 export { type PanesOption, WindowedCountMin } from './windowed.js';

@@ -8,9 +8,9 @@ import { KERNEL } from './kernel.bytes.js';
 import { columnOf } from './rows.js';
 
 /** Maximum number of keys per call, limited by the module's memory. */
-export const MOST_KEYS = 2048;
+export const MAX_KEYS_PER_CALL = 2048;
 /** Up to this width, hash · width is exact in a float64, so TypeScript and WebAssembly compute the same column. */
-const MOST_WIDTH = 2 ** 21;
+const MAX_KERNEL_WIDTH = 2 ** 21;
 const PLACES = 16_384;
 
 interface Module {
@@ -25,13 +25,13 @@ interface Exports {
 }
 
 /** The module instance: `undefined` before first use, and `null` if this runtime cannot instantiate it. */
-let made: Module | null | undefined;
+let cachedModule: Module | null | undefined;
 let scratch: Int32Array | undefined;
 
 /**
- * Returns the counter indexes of up to `MOST_KEYS` keys in one row. `row` is the index of the row's first counter, and
- * `k` is the row's seed. Set `again` if `lanes` is unchanged since the previous call, to skip copying it. The next call
- * overwrites the returned array.
+ * Returns the counter indexes of up to `MAX_KEYS_PER_CALL` keys in one row. `row` is the index of the row's first
+ * counter, and `k` is the row's seed. Set `again` if `lanes` is unchanged since the previous call, to skip copying it.
+ * The next call overwrites the returned array.
  */
 export function placesOf(
   lanes: Uint32Array,
@@ -41,15 +41,15 @@ export function placesOf(
   row: number,
   again: boolean,
 ): Int32Array {
-  if (width <= MOST_WIDTH && hashKernel() === 'wasm') {
-    if (made === undefined) made = instance();
-    if (made !== null) {
-      if (!again) made.lanes.set(lanes.length === 2 * count ? lanes : lanes.subarray(0, 2 * count));
-      made.run(count, k, width, row);
-      return made.places;
+  if (width <= MAX_KERNEL_WIDTH && hashKernel() === 'wasm') {
+    if (cachedModule === undefined) cachedModule = instance();
+    if (cachedModule !== null) {
+      if (!again) cachedModule.lanes.set(lanes.length === 2 * count ? lanes : lanes.subarray(0, 2 * count));
+      cachedModule.run(count, k, width, row);
+      return cachedModule.places;
     }
   }
-  scratch ??= new Int32Array(MOST_KEYS);
+  scratch ??= new Int32Array(MAX_KEYS_PER_CALL);
   for (let i = 0; i < count; i++) scratch[i] = row + columnOf(lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0, k, width);
   return scratch;
 }
@@ -59,8 +59,8 @@ function instance(): Module | null {
   if (module === null) return null;
   const { buffer } = module.memory;
   return {
-    lanes: new Uint32Array(buffer, 0, 2 * MOST_KEYS),
-    places: new Int32Array(buffer, PLACES, MOST_KEYS),
+    lanes: new Uint32Array(buffer, 0, 2 * MAX_KEYS_PER_CALL),
+    places: new Int32Array(buffer, PLACES, MAX_KEYS_PER_CALL),
     run: module.places,
   };
 }

@@ -49,7 +49,7 @@ export function clearTable(table: Table): void {
 /** Adds n to every cell of a key. */
 export function addPlain(table: Table, low: number, high: number, n: number): void {
   const { cells, width } = table;
-  if (table.total + n > maxCounter(table.counterBits)) checkRoom(table, n, greatest(table, low, high));
+  if (table.total + n > maxCounter(table.counterBits)) checkOverflow(table, n, greatest(table, low, high));
   for (let row = 0, k = ROW_STEP; row < cells.length; row += width, k = (k + ROW_STEP) | 0)
     cells[row + columnOf(low, high, k, width)]! += n;
   table.total += n;
@@ -67,7 +67,7 @@ export function addConservative(table: Table, low: number, high: number, n: numb
     places[row] = at;
     if (cells[at]! < least) least = cells[at]!;
   }
-  if (table.total + n > maxCounter(table.counterBits)) checkRoom(table, n, least);
+  if (table.total + n > maxCounter(table.counterBits)) checkOverflow(table, n, least);
   const raised = least + n;
   for (let row = 0; row < depth; row++) if (cells[places[row]!]! < raised) cells[places[row]!] = raised;
   table.total += n;
@@ -113,7 +113,7 @@ function greatest(table: Table, low: number, high: number): number {
  * Throws if adding n would overflow the total or `cell`, the largest counter that will be incremented. Callers can skip
  * this check while the total fits in one counter.
  */
-function checkRoom({ total, counterBits }: Table, n: number, cell: number): void {
+function checkOverflow({ total, counterBits }: Table, n: number, cell: number): void {
   checkSum('the sum of all counts', total + n, Number.MAX_SAFE_INTEGER);
   checkSum(`a counter of ${counterBits} bits`, cell + n, maxCounter(counterBits));
 }

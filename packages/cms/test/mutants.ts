@@ -153,10 +153,10 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C18',
     sentence: 'A transferred sketch keeps using the transferred counters.',
-    file: 'src/hand-over.ts',
+    file: 'src/transferable.ts',
     find: '  sketch.table.cells = emptyCells(sketch.table);\n',
     replace: '',
-    killedBy: ['test/hand-over.test.ts'],
+    killedBy: ['test/transferable.test.ts'],
   },
   {
     id: 'C19',
@@ -170,7 +170,7 @@ export const mutants: readonly Mutant[] = [
     id: 'C20',
     sentence: 'A saturated RedisBloom counter wraps to 0.',
     file: 'src/redisbloom/redisbloom-count-min.ts',
-    find: 'Math.min(this.#cells[at]! + n, MOST)',
+    find: 'Math.min(this.#cells[at]! + n, MAX_COUNTER)',
     replace: '(this.#cells[at]! + n) % 2 ** 32',
     killedBy: REDIS,
   },

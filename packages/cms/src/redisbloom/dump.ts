@@ -25,7 +25,7 @@ const STRING = 5;
 const END = 0;
 const FOOTER_BYTES = 10;
 /** The first RDB version that has this kind of module value (Redis 4.0). */
-export const LEAST_RDB_VERSION = 8;
+export const MIN_RDB_VERSION = 8;
 
 /** The alphabet of module type names. Each character is encoded in six bits. */
 const TYPE_CHARACTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
@@ -67,8 +67,8 @@ export function openDump(bytes: Uint8Array, name: string, version: number): { re
     );
   reader.fieldOffset = end;
   const rdbVersion = bytes[end]! | (bytes[end + 1]! << 8);
-  if (rdbVersion < LEAST_RDB_VERSION)
-    throw reader.invalid('rdbVersion', `${LEAST_RDB_VERSION} or newer`, rdbVersion, 'decode-unknown-version');
+  if (rdbVersion < MIN_RDB_VERSION)
+    throw reader.invalid('rdbVersion', `${MIN_RDB_VERSION} or newer`, rdbVersion, 'decode-unknown-version');
   const type = typeOf(readLength(reader, 'module'));
   if (type.name !== name) throw reader.invalid('module', name, `${type.name}, another type`, 'decode-other-kind');
   if (type.version !== version)

@@ -6,7 +6,7 @@ import {
   beginDump,
   closeDump,
   finishDump,
-  LEAST_RDB_VERSION,
+  MIN_RDB_VERSION,
   openDump,
   readBlob,
   readUnsigned,
@@ -35,7 +35,7 @@ export interface DumpOptions {
 const TYPE = 'CMSk-TYPE';
 const TYPE_VERSION = 0;
 const MAX_DEPTH = 65_535;
-const MOST = 0xffff_ffff;
+const MAX_COUNTER = 0xffff_ffff;
 
 /**
  * A count-min sketch that is bit-compatible with RedisBloom. It reproduces CMS.INCRBY, CMS.QUERY and CMS.MERGE, reads
@@ -145,10 +145,10 @@ export class RedisBloomCountMin {
         'counter-overflow',
         `the sum of all counts must stay below 2^53, but this update would overflow the current sum of ${this.#total}`,
       );
-    let least = MOST;
+    let least = MAX_COUNTER;
     for (let row = 0; row < this.depth; row++) {
       const at = row * this.width + (murmur2(key, row) % this.width);
-      const raised = Math.min(this.#cells[at]! + n, MOST);
+      const raised = Math.min(this.#cells[at]! + n, MAX_COUNTER);
       this.#cells[at] = raised;
       if (raised < least) least = raised;
     }
@@ -162,11 +162,11 @@ export class RedisBloomCountMin {
    */
   count(key: string | Uint8Array): Count {
     checkKey(key);
-    let least = MOST;
+    let least = MAX_COUNTER;
     for (let row = 0; row < this.depth; row++)
       least = Math.min(least, this.#cells[row * this.width + (murmur2(key, row) % this.width)]!);
     const count = countOf(least, this.epsilon * this.#total);
-    return least === MOST ? { ...count, upper: Infinity } : count;
+    return least === MAX_COUNTER ? { ...count, upper: Infinity } : count;
   }
 
   /**
@@ -189,7 +189,7 @@ export class RedisBloomCountMin {
     if (!Number.isSafeInteger(weight) || weight === 0) throw outOfRange('weight', 'an integer other than 0', weight);
     checkSame<RedisBloomShape>(this, other, ['width', 'depth']);
     const cells = new Uint32Array(this.#cells.length);
-    for (let i = 0; i < cells.length; i++) cells[i] = within(this.#cells[i]! + weight * other.#cells[i]!, MOST);
+    for (let i = 0; i < cells.length; i++) cells[i] = within(this.#cells[i]! + weight * other.#cells[i]!, MAX_COUNTER);
     this.#total = within(this.#total + weight * other.#total, Number.MAX_SAFE_INTEGER);
     this.#cells = cells;
     return this;
@@ -198,8 +198,8 @@ export class RedisBloomCountMin {
   /** Serializes the sketch as a payload for RESTORE. */
   toDump(options: DumpOptions = {}): Uint8Array<ArrayBuffer> {
     const { rdbVersion = 10 } = resolveOptions('RedisBloomCountMin.toDump', options, { rdbVersion: true });
-    if (!(Number.isInteger(rdbVersion) && rdbVersion >= LEAST_RDB_VERSION && rdbVersion <= 65_535))
-      throw outOfRange('rdbVersion', `an integer ${LEAST_RDB_VERSION}..65535`, rdbVersion);
+    if (!(Number.isInteger(rdbVersion) && rdbVersion >= MIN_RDB_VERSION && rdbVersion <= 65_535))
+      throw outOfRange('rdbVersion', `an integer ${MIN_RDB_VERSION}..65535`, rdbVersion);
     const blob = new Uint8Array(4 * this.#cells.length);
     const view = new DataView(blob.buffer);
     for (let i = 0; i < this.#cells.length; i++) view.setUint32(4 * i, this.#cells[i]!, true);

@@ -127,7 +127,7 @@ export class Candidates {
       xxh64Lanes(key, pair);
       const [low, high] = [pair[0]!, pair[1]!];
       if (!kept.isFull) kept.insert(low, high, key, count, extra);
-      else if (kept.#goesBefore(kept.root, count, low, high)) kept.replaceRoot(low, high, key, count, extra);
+      else if (kept.#precedes(kept.root, count, low, high)) kept.replaceRoot(low, high, key, count, extra);
     }
     return kept;
   }
@@ -153,14 +153,14 @@ export class Candidates {
    * by itself.
    */
   #grow(): void {
-    const room = Math.min(this.capacity, Math.max(16, 2 * this.counts.length));
-    this.counts = longer(this.counts, new Float64Array(room));
-    this.extras = longer(this.extras, new Float64Array(room));
-    this.#low = longer(this.#low, new Uint32Array(room));
-    this.#high = longer(this.#high, new Uint32Array(room));
-    this.#heap = longer(this.#heap, new Uint32Array(room));
-    this.#place = longer(this.#place, new Uint32Array(room));
-    this.#table = new Uint32Array(2 ** Math.ceil(Math.log2(2 * room)));
+    const size = Math.min(this.capacity, Math.max(16, 2 * this.counts.length));
+    this.counts = longer(this.counts, new Float64Array(size));
+    this.extras = longer(this.extras, new Float64Array(size));
+    this.#low = longer(this.#low, new Uint32Array(size));
+    this.#high = longer(this.#high, new Uint32Array(size));
+    this.#heap = longer(this.#heap, new Uint32Array(size));
+    this.#place = longer(this.#place, new Uint32Array(size));
+    this.#table = new Uint32Array(2 ** Math.ceil(Math.log2(2 * size)));
     for (let slot = 0; slot < this.size; slot++) this.#link(slot);
   }
 
@@ -215,10 +215,10 @@ export class Candidates {
   }
 
   #isBelow(a: number, b: number): boolean {
-    return this.#goesBefore(a, this.counts[b]!, this.#low[b]!, this.#high[b]!);
+    return this.#precedes(a, this.counts[b]!, this.#low[b]!, this.#high[b]!);
   }
 
-  #goesBefore(slot: number, count: number, low: number, high: number): boolean {
+  #precedes(slot: number, count: number, low: number, high: number): boolean {
     const mine = this.counts[slot]!;
     if (mine !== count) return mine < count;
     const myHigh = this.#high[slot]!;

@@ -92,7 +92,7 @@ function readCandidates(reader: ByteReader, capacity: number, total: number): Ca
     const extra = readU64Number(reader, 'extra', estimate);
     xxh64Lanes(key, lanes);
     const here = [estimate, lanes[1]!, lanes[0]!] as const;
-    if (!isFalling(before, here))
+    if (!isDescending(before, here))
       throw reader.invalid(
         'count',
         'entries in descending order of count, then of hash',
@@ -107,7 +107,7 @@ function readCandidates(reader: ByteReader, capacity: number, total: number): Ca
   return candidates;
 }
 
-function isFalling(a: readonly number[], b: readonly number[]): boolean {
+function isDescending(a: readonly number[], b: readonly number[]): boolean {
   const i = a.findIndex((part, j) => part !== b[j]);
   return i >= 0 && a[i]! > b[i]!;
 }
