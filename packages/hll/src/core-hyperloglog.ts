@@ -3,7 +3,7 @@ import { checkDialect, type Dialect, HllError, outOfRange, requireOptions, wrong
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE_ERROR } from './improved.js';
 import { toLeanJson } from './lean-json.js';
 import { copyParts, emptyParts, type HashSource, insert, join, type Parts } from './parts.js';
-import { itemsBehind, LEAST_PRECISION, MOST_PRECISION } from './small.js';
+import { estimateFromTokens, MAX_PRECISION, MIN_PRECISION } from './small.js';
 
 /** Options for creating a HyperLogLog. */
 export interface HyperLogLogOptions {
@@ -127,7 +127,7 @@ export class CoreHyperLogLog {
   estimate(estimator: 'best' | 'improved' = 'best'): number {
     const { hashes, tokens, registers, precision } = this.parts;
     if (hashes !== null) return hashes.count;
-    if (tokens !== null) return itemsBehind(tokens.count);
+    if (tokens !== null) return estimateFromTokens(tokens.count);
     if (estimator === 'best' && this.hasMartingale) return registers!.martingale;
     return improvedEstimate(registers!.histogram(), precision, 64 - precision);
   }
@@ -184,8 +184,8 @@ export class CoreHyperLogLog {
 
 /** Throws `RangeError` unless the precision is 4..18. */
 export function checkPrecision(precision: unknown): void {
-  if (!Number.isInteger(precision) || (precision as number) < LEAST_PRECISION || (precision as number) > MOST_PRECISION)
-    throw outOfRange('precision', `an integer ${LEAST_PRECISION}..${MOST_PRECISION}`, precision);
+  if (!Number.isInteger(precision) || (precision as number) < MIN_PRECISION || (precision as number) > MAX_PRECISION)
+    throw outOfRange('precision', `an integer ${MIN_PRECISION}..${MAX_PRECISION}`, precision);
 }
 
 /** The error for passing a key to a sketch that expects hashes, or the reverse. */

@@ -1,6 +1,6 @@
 /** Deprecated names of the main entry point. */
 import type { SketchConstructor } from './core-hyperloglog.js';
-import { fromTransferable, type HyperLogLogMessage, type TransferableMessage, toTransferable } from './hand-over.js';
+import { fromTransferable, type HyperLogLogMessage, type TransferableMessage, toTransferable } from './transferable.js';
 
 /** @deprecated Use {@link toTransferable}. */
 export const handOver: typeof toTransferable = toTransferable;

@@ -18,22 +18,14 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import type { HashSource, Parts } from './parts.js';
-import { MOST_ZEROS } from './place.js';
+import { MAX_ZEROS } from './place.js';
 import { Registers, registerBytes } from './registers.js';
-import {
-  exactCapacity,
-  Hashes,
-  LEAST_PRECISION,
-  MOST_PRECISION,
-  sortedTokens,
-  Tokens,
-  tokenCapacity,
-} from './small.js';
+import { exactCapacity, Hashes, MAX_PRECISION, MIN_PRECISION, sortedTokens, Tokens, tokenCapacity } from './small.js';
 
 const KIND = 'hll';
 const VERSION = 1;
 const HEAD_BYTES = 11;
-const MAX_BYTES = HEAD_BYTES + 10 + registerBytes(MOST_PRECISION);
+const MAX_BYTES = HEAD_BYTES + 10 + registerBytes(MAX_PRECISION);
 
 const EXACT = 0;
 const SPARSE = 1;
@@ -97,7 +89,7 @@ function inOrder({ lanes, count }: Hashes): Uint32Array[] {
 /** The bytes "HYLL", read as a little-endian integer. */
 const REDIS_MAGIC = 0x4c4c5948;
 
-function refuseRedis(bytes: Uint8Array): void {
+function rejectRedisFormat(bytes: Uint8Array): void {
   const reader = new ByteReader(bytes);
   if (readU32(reader, 'magic') === REDIS_MAGIC)
     throw reader.invalid(
@@ -110,13 +102,13 @@ function refuseRedis(bytes: Uint8Array): void {
 
 /** Reads a sketch. With `asView`, the registers are used in place until the sketch changes. Throws `DecodeError`. */
 export function decodeParts(bytes: Uint8Array, asView: boolean): Parts {
-  refuseRedis(bytes);
+  rejectRedisFormat(bytes);
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });
   const reader = new ByteReader(payload);
   const hash = readHead(reader);
   const precision = readU8(reader, 'precision');
-  if (precision < LEAST_PRECISION || precision > MOST_PRECISION)
-    throw reader.invalid('precision', `${LEAST_PRECISION}..${MOST_PRECISION}`, precision);
+  if (precision < MIN_PRECISION || precision > MAX_PRECISION)
+    throw reader.invalid('precision', `${MIN_PRECISION}..${MAX_PRECISION}`, precision);
   const parts: Parts = { precision, hash, hashes: null, tokens: null, registers: null };
   const representation = readU8(reader, 'representation');
   if (representation === DENSE) parts.registers = readRegisters(reader, precision, asView);
@@ -149,10 +141,10 @@ export function readMartingale(reader: ByteReader): number {
 }
 
 /** Rejects register values above the maximum rank of a 64-bit hash. */
-export function checkRanks(reader: ByteReader, registers: Registers, most: number): void {
+export function checkRanks(reader: ByteReader, registers: Registers, max: number): void {
   const counts = registers.histogram();
-  for (let rank = 63; rank > most; rank--)
-    if (counts[rank]! > 0) throw reader.invalid('registers', `ranks of at most ${most}`, rank);
+  for (let rank = 63; rank > max; rank--)
+    if (counts[rank]! > 0) throw reader.invalid('registers', `ranks of at most ${max}`, rank);
 }
 
 function readTokens(reader: ByteReader, precision: number): Tokens {
@@ -164,8 +156,8 @@ function readTokens(reader: ByteReader, precision: number): Tokens {
   let token = -1;
   for (let i = 0; i < count; i++) {
     token += readVarint(reader, 'token', 0xffff_ffff) + 1;
-    if (token > 0xffff_ffff || (token & 63) > MOST_ZEROS)
-      throw reader.invalid('token', `a 32-bit token whose low six bits are 0..${MOST_ZEROS}`, token);
+    if (token > 0xffff_ffff || (token & 63) > MAX_ZEROS)
+      throw reader.invalid('token', `a 32-bit token whose low six bits are 0..${MAX_ZEROS}`, token);
     tokens.add(token);
   }
   return tokens;

@@ -15,7 +15,7 @@ import { insertBatch } from './kernel.js';
 import { fromLeanJson } from './lean-json.js';
 import { copyParts, insert, lower, type Parts, registersOf } from './parts.js';
 import { registerValues } from './registers.js';
-import { LEAST_PRECISION, MOST_PRECISION } from './small.js';
+import { MAX_PRECISION, MIN_PRECISION } from './small.js';
 
 /**
  * A HyperLogLog: estimates the number of distinct items (the cardinality) in at most 0.75 · 2^precision bytes.
@@ -57,8 +57,8 @@ export class HyperLogLog extends CoreHyperLogLog {
     error: number;
   }): HyperLogLog {
     const { error } = resolveOptions('HyperLogLog.forError', options, { error: true });
-    const precision = Math.max(LEAST_PRECISION, Math.ceil(2 * Math.log2(IMPROVED_ERROR / error)));
-    if (!(error < 1) || precision > MOST_PRECISION) throw outOfRange('error', '0.00203..1', error);
+    const precision = Math.max(MIN_PRECISION, Math.ceil(2 * Math.log2(IMPROVED_ERROR / error)));
+    if (!(error < 1) || precision > MAX_PRECISION) throw outOfRange('error', '0.00203..1', error);
     return HyperLogLog.create({ precision });
   }
 

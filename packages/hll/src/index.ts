@@ -11,13 +11,6 @@
 export { CoreHyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './core-hyperloglog.js';
 export { type HandedOver, handOver, type MadeOfParts, takeOver } from './deprecated.js';
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
-export {
-  fromTransferable,
-  type HyperLogLogMessage,
-  type TransferableMessage,
-  toTransferable,
-  type UltraLogLogMessage,
-} from './hand-over.js';
 export { HyperLogLog } from './hyperloglog.js';
 export type { Bounds } from './improved.js';
 export {
@@ -30,4 +23,11 @@ export {
   joint,
 } from './joint.js';
 export type { HashSource } from './parts.js';
+export {
+  fromTransferable,
+  type HyperLogLogMessage,
+  type TransferableMessage,
+  toTransferable,
+  type UltraLogLogMessage,
+} from './transferable.js';
 export { type UltraEstimator, UltraLogLog, type UltraLogLogOptions } from './ultraloglog.js';

@@ -23,16 +23,16 @@ type Rates = readonly [a: number, b: number, x: number];
 
 /** Rates below this number of items per register are treated as zero. */
 const ABSENT = 1e-7;
-const MOST_ROUNDS = 60;
+const MAX_ROUNDS = 60;
 
-export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
+export function fit(cells: readonly Cell[], max: number, start: Rates): Fit {
   let m = 0;
   for (const { count } of cells) m += count;
-  let model = new Model(most, start);
+  let model = new Model(max, start);
   let reached = model.logOf(cells);
   // Optimize the logarithms of the rates, so that the rates stay positive. Each step changes a rate by a factor of at
   // most e².
-  for (let round = 0; round < MOST_ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     const { rates } = model;
     const gradient = model.gradientOf(cells).map((g, i) => g * rates[i]!);
     const information = model.information().map((f, i) => f * m * rates[Math.floor(i / 3)]! * rates[i % 3]!);
@@ -47,7 +47,7 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
     let better: Model | null = null;
     for (let half = 0; half < 30 && better === null; half++) {
       const next = new Model(
-        most,
+        max,
         [0, 1, 2].map((i) => Math.max(rates[i]! * Math.exp(step[i]!), ABSENT / 10)) as unknown as Rates,
       );
       const got = next.logOf(cells);
@@ -62,7 +62,7 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
   const [a, b, x] = model.rates.map((rate) => (rate < ABSENT ? 0 : rate));
   // If a sketch is empty, its own rate and the intersection's rate are known to be zero.
   const [hasA, hasB] = [cells.some(({ k }) => k > 0), cells.some(({ l }) => l > 0)];
-  return { rates: [a!, b!, x!], covariance: covarianceOf(model.rates, [hasA, hasB, hasA && hasB], most, m) };
+  return { rates: [a!, b!, x!], covariance: covarianceOf(model.rates, [hasA, hasB, hasA && hasB], max, m) };
 }
 
 /**
@@ -70,12 +70,12 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
  * positive is first raised to its own standard error. Otherwise, a subset estimated as empty would get a standard error
  * of 0, although it may contain items whose registers were raised higher by other items.
  */
-function covarianceOf(found: Rates, mayBe: readonly boolean[], most: number, m: number): number[] {
+function covarianceOf(found: Rates, mayBe: readonly boolean[], max: number, m: number): number[] {
   let rates = found;
   for (let round = 1; ; round++) {
-    const covariance = inverted(new Model(most, rates).information().map((f) => f * m));
+    const covariance = inverted(new Model(max, rates).information().map((f) => f * m));
     const least = rates.map((rate, i) => (mayBe[i] ? Math.sqrt(covariance[4 * i]!) : rate));
-    if (round === MOST_ROUNDS || least.every((rate, i) => !(rate > 1.1 * rates[i]!))) return covariance;
+    if (round === MAX_ROUNDS || least.every((rate, i) => !(rate > 1.1 * rates[i]!))) return covariance;
     rates = rates.map((rate, i) => Math.max(rate, least[i]!)) as unknown as Rates;
   }
 }
@@ -92,7 +92,7 @@ interface Single {
  */
 class Model {
   readonly rates: Rates;
-  readonly #most: number;
+  readonly #max: number;
   /**
    * Let a, b and x be the rates of items only in A, only in B, and in both. The smaller value of a pair has the rate a
    * + x if it is in sketch A, and b + x if it is in B. The larger value has the rate a or b, respectively.
@@ -106,15 +106,15 @@ class Model {
   /** Scratch buffer for the result of `#at`. */
   readonly #pair = new Float64Array(4);
 
-  constructor(most: number, rates: Rates) {
+  constructor(max: number, rates: Rates) {
     const [a, b, x] = rates;
     this.rates = rates;
-    this.#most = most;
-    this.#lowA = single(most, a + x);
-    this.#lowB = single(most, b + x);
-    this.#highA = single(most, a);
-    this.#highB = single(most, b);
-    this.#diagonal = diagonal(most, rates);
+    this.#max = max;
+    this.#lowA = single(max, a + x);
+    this.#lowB = single(max, b + x);
+    this.#highA = single(max, a);
+    this.#highB = single(max, b);
+    this.#diagonal = diagonal(max, rates);
   }
 
   logOf(cells: readonly Cell[]): number {
@@ -138,8 +138,8 @@ class Model {
    */
   information(): number[] {
     const sum = new Array<number>(9).fill(0);
-    for (let k = 0; k <= this.#most; k++)
-      for (let l = 0; l <= this.#most; l++) {
+    for (let k = 0; k <= this.#max; k++)
+      for (let l = 0; l <= this.#max; l++) {
         const pair = this.#at(k, l);
         if (!(pair[0]! > -42)) continue;
         const probability = Math.exp(pair[0]!);
@@ -171,28 +171,28 @@ class Model {
 }
 
 /** The probability that an item has rank k. It is 2^−k, except that the maximum rank includes the whole tail. */
-const shareOf = (k: number, most: number): number => 2 ** -(k === most ? k - 1 : k);
+const shareOf = (k: number, max: number): number => 2 ** -(k === max ? k - 1 : k);
 
-function single(most: number, rate: number): Single {
-  const log = new Float64Array(most + 1);
-  const slope = new Float64Array(most + 1);
+function single(max: number, rate: number): Single {
+  const log = new Float64Array(max + 1);
+  const slope = new Float64Array(max + 1);
   log[0] = -rate;
   slope[0] = -1;
-  for (let k = 1; k <= most; k++) {
-    const z = shareOf(k, most);
-    const below = k === most ? 0 : z;
+  for (let k = 1; k <= max; k++) {
+    const z = shareOf(k, max);
+    const below = k === max ? 0 : z;
     log[k] = Math.log(-Math.expm1(-rate * z)) - below * rate;
     slope[k] = z / Math.expm1(rate * z) - below;
   }
   return { log, slope };
 }
 
-function diagonal(most: number, [a, b, x]: Rates): Float64Array {
-  const made = new Float64Array(4 * (most + 1));
+function diagonal(max: number, [a, b, x]: Rates): Float64Array {
+  const made = new Float64Array(4 * (max + 1));
   made.set([-(a + b + x), -1, -1, -1]);
-  for (let k = 1; k <= most; k++) {
-    const z = shareOf(k, most);
-    const below = k === most ? 0 : z;
+  for (let k = 1; k <= max; k++) {
+    const z = shareOf(k, max);
+    const below = k === max ? 0 : z;
     const noneA = Math.exp(-(a + x) * z);
     const noneB = Math.exp(-(b + x) * z);
     const none = Math.exp(-(a + b + x) * z);

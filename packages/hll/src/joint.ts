@@ -20,7 +20,7 @@ import { improvedEstimate } from './improved.js';
 import { type Cell, type Fit, fit } from './joint-fit.js';
 import type { Parts } from './parts.js';
 import { tokenOf } from './place.js';
-import { MOST_PRECISION, sortedTokens } from './small.js';
+import { MAX_PRECISION, sortedTokens } from './small.js';
 
 /** A sketch that supports intersection estimates. Every HyperLogLog class in this package implements it. */
 export interface Joinable extends HasDialect {
@@ -138,14 +138,14 @@ function jointOf(a: Joinable, b: Joinable): Joint {
   const ofA = a.precision > precision ? a.fold(precision) : a;
   const ofB = b.precision > precision ? b.fold(precision) : b;
   const cells = cellsOf(ofA.registers(), ofB.registers());
-  const most = Math.max(ofA.maxRank, ofB.maxRank);
-  return described(fit(cells, most, start(cells, precision, most)), 2 ** precision);
+  const max = Math.max(ofA.maxRank, ofB.maxRank);
+  return described(fit(cells, max, start(cells, precision, max)), 2 ** precision);
 }
 
 function joinable(sketch: Joinable | JoinableAsHyperLogLog, name: string): Joinable {
   if (typeof sketch?.fold !== 'function') throw wrongType(name, 'a sketch', sketch);
   if (!('toHyperLogLog' in sketch)) return sketch;
-  return (sketch.precision > MOST_PRECISION ? sketch.fold(MOST_PRECISION) : sketch).toHyperLogLog();
+  return (sketch.precision > MAX_PRECISION ? sketch.fold(MAX_PRECISION) : sketch).toHyperLogLog();
 }
 
 /** Counts the shared items directly if both sketches are exact or sparse. Otherwise returns null. */
@@ -188,11 +188,11 @@ function cellsOf(a: Uint8Array, b: Uint8Array): Cell[] {
 }
 
 /** Computes initial rates for the solver by inclusion-exclusion, clamped to positive values. */
-function start(cells: readonly Cell[], precision: number, most: number): [number, number, number] {
+function start(cells: readonly Cell[], precision: number, max: number): [number, number, number] {
   const estimate = (of: (cell: Cell) => number): number => {
-    const counts = new Float64Array(most + 1);
+    const counts = new Float64Array(max + 1);
     for (const cell of cells) counts[of(cell)]! += cell.count;
-    return Math.min(improvedEstimate(counts, precision, most - 1) / 2 ** precision, 2 ** most);
+    return Math.min(improvedEstimate(counts, precision, max - 1) / 2 ** precision, 2 ** max);
   };
   const countA = estimate(({ k }) => k);
   const countB = estimate(({ l }) => l);

@@ -11,15 +11,15 @@ import { insertAll, type Parts } from './parts.js';
 import { NONE, type Registers } from './registers.js';
 
 /** Maximum number of hashes per batch. */
-const MOST_KEYS = 2048;
-const SUMS: number = 8 * MOST_KEYS;
+const MAX_HASHES_PER_BATCH = 2048;
+const SUMS: number = 8 * MAX_HASHES_PER_BATCH;
 const REGISTERS: number = SUMS + 32;
 /**
  * Maximum ratio of register bytes to hashes in a batch. Above it, copying the registers costs too much and the module
  * is not used. A full batch of 2,048 hashes therefore qualifies up to precision 15, which also fits the module's
  * memory.
  */
-const BYTES_A_HASH = 16;
+const MAX_BYTES_PER_HASH = 16;
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
@@ -40,7 +40,8 @@ let kernel: Kernel | null | undefined;
 /** Adds a batch of hashes. Each hash is a pair of 32-bit values, low half first. */
 export function insertBatch(parts: Parts, lanes: Uint32Array, count: number): void {
   const { registers } = parts;
-  const isWorthIt = registers !== null && count <= MOST_KEYS && registers.bytes.length <= BYTES_A_HASH * count;
+  const isWorthIt =
+    registers !== null && count <= MAX_HASHES_PER_BATCH && registers.bytes.length <= MAX_BYTES_PER_HASH * count;
   if (isWorthIt && hashKernel() === 'wasm') {
     if (kernel === undefined) kernel = instance();
     if (kernel !== null) return raiseBy(kernel, registers, lanes, count);
@@ -74,7 +75,7 @@ function instance(): Kernel | null {
   if (module === null) return null;
   const { buffer } = module.memory;
   return {
-    lanes: new Uint32Array(buffer, 0, 2 * MOST_KEYS),
+    lanes: new Uint32Array(buffer, 0, 2 * MAX_HASHES_PER_BATCH),
     sums: new Float64Array(buffer, SUMS, 3),
     bytes: new Uint8Array(buffer, REGISTERS),
     raise: module.raise,

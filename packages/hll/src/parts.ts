@@ -2,7 +2,7 @@
 import { HllError } from './errors.js';
 import { rankOf, rankOfToken, tokenOf } from './place.js';
 import { NONE, Registers } from './registers.js';
-import { exactCapacity, Hashes, itemsBehind, Tokens, tokenCapacity } from './small.js';
+import { estimateFromTokens, exactCapacity, Hashes, Tokens, tokenCapacity } from './small.js';
 
 /** How hashes are computed: by the sketch with XXH64 and seed 0 (`'xxh64'`), or by the caller (`'other'`). */
 export type HashSource = 'xxh64' | 'other';
@@ -54,7 +54,7 @@ function insertSmall(parts: Parts, low: number, high: number): boolean {
   if (tokens!.count < tokenCapacity(precision)) return tokens!.add(token);
   if (tokens!.has(token)) return false;
   // Initialize the martingale with the nearly exact sparse estimate. It tracks every later insertion.
-  toRegisters(parts, itemsBehind(tokens!.count));
+  toRegisters(parts, estimateFromTokens(tokens!.count));
   return insert(parts, low, high);
 }
 

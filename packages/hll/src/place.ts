@@ -19,7 +19,7 @@
 export const TOKEN_INDEX_BITS = 26;
 
 /** Maximum number of zeros that can follow the index of a token. */
-export const MOST_ZEROS = 38;
+export const MAX_ZEROS = 38;
 
 /** Rank of a hash at precision p, 1..65 − p. */
 export function rankOf(low: number, high: number, precision: number): number {

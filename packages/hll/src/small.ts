@@ -10,8 +10,8 @@ import { rankOfToken } from './place.js';
 import type { Registers } from './registers.js';
 
 /** Lowest and highest number of index bits. */
-export const LEAST_PRECISION = 4;
-export const MOST_PRECISION = 18;
+export const MIN_PRECISION = 4;
+export const MAX_PRECISION = 18;
 
 /**
  * Maximum number of full hashes: 32 at precision 10 and above, and 0 at precision 4, where a sketch is always dense.
@@ -112,4 +112,4 @@ function slotOf(table: Uint32Array, token: number): number {
  * Estimates the number of items from the number of tokens, correcting for the n² / (6 · 2^26) collisions expected among
  * n items.
  */
-export const itemsBehind = (count: number): number => count + (count * count) / (6 * 2 ** 26);
+export const estimateFromTokens = (count: number): number => count + (count * count) / (6 * 2 ** 26);

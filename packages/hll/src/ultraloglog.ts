@@ -58,8 +58,8 @@ export interface UltraLogLogOptions {
  */
 export type UltraEstimator = 'best' | 'fgra' | 'likelihood';
 
-const LEAST_PRECISION = 3;
-const MOST_PRECISION = 26;
+const MIN_PRECISION = 3;
+const MAX_PRECISION = 26;
 const KIND = 'ull';
 const VERSION = 1;
 const HEAD_BYTES = 19;
@@ -109,7 +109,7 @@ export class UltraLogLog {
       { precision: true, hash: true },
       { suggestions: { p: 'precision' } },
     );
-    checkPrecision(precision, MOST_PRECISION);
+    checkPrecision(precision, MAX_PRECISION);
     if (hash !== 'xxh64' && hash !== 'other') throw wrongType('hash', '"xxh64" or "other"', hash);
     return new UltraLogLog(new UltraRegisters(precision), hash);
   }
@@ -130,13 +130,13 @@ export class UltraLogLog {
     } = {},
   ): UltraLogLog {
     const { view = false } = resolveOptions('UltraLogLog.fromBytes', options, { view: true });
-    const maxBytes = HEAD_BYTES + 2 ** MOST_PRECISION;
+    const maxBytes = HEAD_BYTES + 2 ** MAX_PRECISION;
     const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes });
     const reader = new ByteReader(payload);
     const hash = readHead(reader);
     const precision = readU8(reader, 'precision');
-    if (precision < LEAST_PRECISION || precision > MOST_PRECISION)
-      throw reader.invalid('precision', `${LEAST_PRECISION}..${MOST_PRECISION}`, precision);
+    if (precision < MIN_PRECISION || precision > MAX_PRECISION)
+      throw reader.invalid('precision', `${MIN_PRECISION}..${MAX_PRECISION}`, precision);
     const martingale = readMartingale(reader);
     const stored = readFixedBytes(reader, 'registers', 2 ** precision);
     reader.end();
@@ -368,9 +368,9 @@ function likelihood(counts: Int32Array, precision: number): number {
   return (2 * x * m) / (1 + 0.48147376527720065 / m);
 }
 
-function checkPrecision(precision: unknown, most: number): void {
-  if (!Number.isInteger(precision) || (precision as number) < LEAST_PRECISION || (precision as number) > most)
-    throw outOfRange('precision', `an integer ${LEAST_PRECISION}..${most}`, precision);
+function checkPrecision(precision: unknown, max: number): void {
+  if (!Number.isInteger(precision) || (precision as number) < MIN_PRECISION || (precision as number) > max)
+    throw outOfRange('precision', `an integer ${MIN_PRECISION}..${max}`, precision);
 }
 
 /** Scratch buffer for the two 32-bit halves of a key's hash. */

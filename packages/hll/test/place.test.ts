@@ -1,6 +1,6 @@
 /** Where hashes land, against the definition in arithmetic of 64 bits: also those that no test key ever has. */
 import { describe, expect, test } from 'vitest';
-import { leadingZeros, MOST_ZEROS, rankOf, rankOfToken, tokenOf, zerosAbove } from '../src/place.js';
+import { leadingZeros, MAX_ZEROS, rankOf, rankOfToken, tokenOf, zerosAbove } from '../src/place.js';
 import { Registers } from '../src/registers.js';
 import { UltraRegisters } from '../src/ultra-registers.js';
 import { generator, splitmix64 } from './support.js';
@@ -32,7 +32,7 @@ describe.each([3, 4, 5, 9, 14, 18, 21, 26])('at precision %i', (precision) => {
   test('a token lands where its hash does', () => {
     for (const hash of hashes) {
       const token = tokenOf(low(hash), high(hash));
-      expect(token & 63).toBeLessThanOrEqual(MOST_ZEROS);
+      expect(token & 63).toBeLessThanOrEqual(MAX_ZEROS);
       expect(token >>> (32 - precision), bits(hash)).toBe(Number(hash >> BigInt(64 - precision)));
       expect(rankOfToken(token, precision), bits(hash)).toBe(rankOf(low(hash), high(hash), precision));
     }

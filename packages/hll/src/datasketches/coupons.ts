@@ -15,7 +15,7 @@
 const ADDRESS_BITS = 26;
 export const ADDRESS_MASK: number = 2 ** ADDRESS_BITS - 1;
 export const LIST_CAPACITY = 8;
-const LEAST_LOG_SLOTS = 5;
+const MIN_LOG_SLOTS = 5;
 
 /** Packs an address and a value into a coupon. */
 export const couponOf = (address: number, value: number): number => ((value << ADDRESS_BITS) | address) >>> 0;
@@ -43,12 +43,12 @@ export class Coupons {
   }
 
   /** Grows the storage for the next coupon if needed. Returns false if the sketch must switch to registers. */
-  makeRoom(precision: number): boolean {
+  ensureCapacity(precision: number): boolean {
     if (!this.isTable) {
       if (this.count < LIST_CAPACITY) return true;
       if (precision < 8) return false;
       this.isTable = true;
-      this.#resize(2 ** LEAST_LOG_SLOTS);
+      this.#resize(2 ** MIN_LOG_SLOTS);
       return true;
     }
     if (4 * this.count <= 3 * this.slots.length) return true;

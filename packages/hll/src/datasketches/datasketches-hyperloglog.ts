@@ -6,7 +6,7 @@ import { checkDialect, type Dialect, outOfRange, resolveOptions, wrongType } fro
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE_ERROR } from '../improved.js';
 import { leadingZeros } from '../place.js';
 import { Registers, registerValues } from '../registers.js';
-import { itemsBehind } from '../small.js';
+import { estimateFromTokens } from '../small.js';
 import { ADDRESS_MASK, Coupons, couponOf, rankIn } from './coupons.js';
 import { type DataSketchesType, MAX_RANK, readSketch, writeSketch } from './serialized.js';
 
@@ -157,13 +157,13 @@ export class DataSketchesHyperLogLog {
   #take(coupon: number): boolean {
     if (this.#coupons === null) return this.#registers!.raise(coupon & (2 ** this.#precision - 1), rankIn(coupon));
     if (!this.#coupons.add(coupon)) return false;
-    if (!this.#coupons.makeRoom(this.#precision)) this.#toRegisters();
+    if (!this.#coupons.ensureCapacity(this.#precision)) this.#toRegisters();
     return true;
   }
 
   #toRegisters(): void {
     const registers = this.#registersNow();
-    registers.martingale = itemsBehind(this.#coupons!.count);
+    registers.martingale = estimateFromTokens(this.#coupons!.count);
     this.#registers = registers;
     this.#coupons = null;
   }
@@ -181,7 +181,7 @@ export class DataSketchesHyperLogLog {
    * a merge it uses Ertl's improved estimator, whereas DataSketches interpolates in tables.
    */
   estimate(): number {
-    if (this.#coupons !== null) return itemsBehind(this.#coupons.count);
+    if (this.#coupons !== null) return estimateFromTokens(this.#coupons.count);
     const registers = this.#registers!;
     if (this.hasMartingale) return registers.martingale;
     return improvedEstimate(registers.histogram(), this.#precision, MAX_RANK - 1);
@@ -331,9 +331,9 @@ function utf16(text: string): Uint8Array {
   return bytes;
 }
 
-function checkPrecision(precision: unknown, most: number): void {
-  if (!Number.isInteger(precision) || (precision as number) < 4 || (precision as number) > most)
-    throw outOfRange('precision', `an integer 4..${most}`, precision);
+function checkPrecision(precision: unknown, max: number): void {
+  if (!Number.isInteger(precision) || (precision as number) < 4 || (precision as number) > max)
+    throw outOfRange('precision', `an integer 4..${max}`, precision);
 }
 
 function checkType(type: unknown): void {

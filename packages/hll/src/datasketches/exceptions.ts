@@ -10,13 +10,13 @@
 export const EXCEPTION = 15;
 
 /** Base-2 logarithm of the table's initial size. */
-const leastLogSlots = (precision: number): number =>
+const minLogSlots = (precision: number): number =>
   precision < 7 ? 2 : precision < 10 ? 3 : precision < 12 ? 4 : precision < 14 ? 5 : precision - 8;
 
 /** Builds the exception table. Returns its pairs in slot order, and the base-2 logarithm of its size. */
 export function exceptionTable(pairs: readonly number[], precision: number): { pairs: number[]; logSlots: number } {
   if (pairs.length === 0) return { pairs: [], logSlots: 0 };
-  let logSlots = leastLogSlots(precision);
+  let logSlots = minLogSlots(precision);
   while (4 * pairs.length > 3 * 2 ** logSlots) logSlots++;
   const slots = new Uint32Array(2 ** logSlots);
   const mask = slots.length - 1;

@@ -102,18 +102,18 @@ function readCoupons(
 ): number[] {
   const count = mode === LIST ? listCount : readU32(reader, 'count');
   // A table is at most three quarters full, and has at most one slot for every eight registers.
-  const most = mode === LIST ? 8 : precision < 8 ? 0 : 0.75 * 2 ** (precision - 3) + 1;
-  if (count > most) throw reader.invalid('count', `at most ${most}`, count, 'decode-too-large');
+  const max = mode === LIST ? 8 : precision < 8 ? 0 : 0.75 * 2 ** (precision - 3) + 1;
+  if (count > max) throw reader.invalid('count', `at most ${max}`, count, 'decode-too-large');
   const slots = isCompact || count === 0 ? count : mode === LIST ? 8 : 2 ** Math.min(logSlots, 20);
   if (4 * slots > reader.remaining) throw reader.truncated('coupons', 4 * slots);
   const coupons: number[] = [];
-  const met = new Set<number>();
+  const seen = new Set<number>();
   for (let i = 0; i < slots; i++) {
     const coupon = readU32(reader, 'coupon');
     if (coupon === 0 && !isCompact) continue;
-    if (rankIn(coupon) === 0 || met.has(coupon))
+    if (rankIn(coupon) === 0 || seen.has(coupon))
       throw reader.invalid('coupon', 'a unique coupon with a value of 1..63', coupon);
-    met.add(coupon);
+    seen.add(coupon);
     coupons.push(coupon);
   }
   if (coupons.length !== count)

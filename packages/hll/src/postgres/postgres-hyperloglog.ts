@@ -174,8 +174,8 @@ export class PostgresHyperLogLog {
     const alpha = m === 16 ? 0.673 : m === 32 ? 0.697 : m === 64 ? 0.709 : 0.7213 / (1 + 1.079 / m);
     const raw = (alpha * m * m) / sum;
     if (counts[0]! > 0 && raw < 2.5 * m) return m * Math.log(m / counts[0]!);
-    const most = 2 ** (2 ** this.parameters.registerBits - 2 + this.precision);
-    return raw <= most / 30 ? raw : -most * Math.log(1 - raw / most);
+    const max = 2 ** (2 ** this.parameters.registerBits - 2 + this.precision);
+    return raw <= max / 30 ? raw : -max * Math.log(1 - raw / max);
   }
 
   /** The relative standard error of `estimate()`; 0 while the sketch holds full hashes. */
@@ -293,9 +293,9 @@ export class PostgresHyperLogLog {
   }
 }
 
-function checkInteger(option: string, value: unknown, least: number, most: number): void {
-  if (!Number.isInteger(value) || (value as number) < least || (value as number) > most)
-    throw outOfRange(option, `an integer ${least}..${most}`, value);
+function checkInteger(option: string, value: unknown, min: number, max: number): void {
+  if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
+    throw outOfRange(option, `an integer ${min}..${max}`, value);
 }
 
 /** Scratch buffer for a key's 128-bit hash. */

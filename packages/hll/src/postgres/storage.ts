@@ -59,13 +59,13 @@ export interface PostgresState {
 const HEADER_BYTES = 3;
 const AUTO = 63;
 /** Maximum number of hashes that the extension's buffer of 128 kB holds. */
-const MOST_EXPLICIT = 16_383;
+const MAX_EXPLICIT = 16_383;
 const TYPES: readonly PostgresRepresentation[] = ['empty', 'explicit', 'sparse', 'full'];
 
 /** Returns the maximum number of hashes in the EXPLICIT representation. */
 export function explicitCapacity({ precision, registerBits, explicitThreshold }: PostgresParameters): number {
-  if (explicitThreshold !== 'auto') return Math.min(explicitThreshold, MOST_EXPLICIT);
-  return Math.min(Math.floor(fullBytes(precision, registerBits) / 8), MOST_EXPLICIT);
+  if (explicitThreshold !== 'auto') return Math.min(explicitThreshold, MAX_EXPLICIT);
+  return Math.min(Math.floor(fullBytes(precision, registerBits) / 8), MAX_EXPLICIT);
 }
 
 const fullBytes = (precision: number, registerBits: number): number => Math.ceil((registerBits * 2 ** precision) / 8);
@@ -142,7 +142,7 @@ function readState(reader: ByteReader, type: PostgresRepresentation, parameters:
  * the length of `data`.
  */
 function fill(reader: ByteReader, { precision, bytes }: Registers, data: Uint8Array, width: number): void {
-  const most = 65 - precision;
+  const max = 65 - precision;
   const mask = (1 << width) - 1;
   let from = 0;
   let bits = 0;
@@ -156,7 +156,7 @@ function fill(reader: ByteReader, { precision, bytes }: Registers, data: Uint8Ar
       }
       count -= width;
       const value = (bits >>> count) & mask;
-      if (value > most) throw reader.invalid('data', `values up to ${most}`, value);
+      if (value > max) throw reader.invalid('data', `values up to ${max}`, value);
       four |= value << shift;
     }
     bytes[at] = four;

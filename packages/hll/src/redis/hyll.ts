@@ -26,7 +26,7 @@ const HEADER_BYTES = 16;
 const COUNT = 2 ** PRECISION;
 const DENSE_BYTES = registerBytes(PRECISION);
 /** Largest value that a run can have. */
-const MOST_IN_RUN = 32;
+const MAX_RUN_VALUE = 32;
 /** Redis' default of `hll-sparse-max-bytes`, header included. */
 export const SPARSE_MAX_BYTES = 3000;
 
@@ -104,7 +104,7 @@ export function writeHyll(
 function writeRuns(writer: ByteWriter, registers: Registers): boolean {
   for (let index = 0; index < COUNT; ) {
     const value = registers.get(index);
-    if (value > MOST_IN_RUN) return false;
+    if (value > MAX_RUN_VALUE) return false;
     const longest = Math.min(COUNT - index, value === 0 ? COUNT : 4);
     let length = 1;
     while (length < longest && registers.get(index + length) === value) length++;

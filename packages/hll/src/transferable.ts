@@ -115,7 +115,7 @@ function ultraMessage({ precision, hash, parts }: UltraLogLog): UltraLogLogMessa
 export function fromTransferable(message: HyperLogLogMessage): HyperLogLog;
 export function fromTransferable(message: UltraLogLogMessage): UltraLogLog;
 export function fromTransferable(message: HyperLogLogMessage | UltraLogLogMessage): HyperLogLog | UltraLogLog {
-  if (message?.kind === 'hll') return takePlain(message);
+  if (message?.kind === 'hll') return fromPlainMessage(message);
   if (message?.kind !== 'ull') throw wrongType('message', 'a message created by toTransferable', message);
   const { precision, hash, martingale, state } = message;
   const sketch = UltraLogLog.create({ precision, hash });
@@ -125,7 +125,7 @@ export function fromTransferable(message: HyperLogLogMessage | UltraLogLogMessag
   return sketch;
 }
 
-function takePlain(message: HyperLogLogMessage): HyperLogLog {
+function fromPlainMessage(message: HyperLogLogMessage): HyperLogLog {
   const { precision, hash, representation, count, martingale, state } = message;
   // `create` checks precision and hash.
   const sketch = HyperLogLog.create({ precision, hash });
