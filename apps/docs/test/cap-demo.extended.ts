@@ -11,7 +11,7 @@ import { attempts, SETTINGS, wins } from './cap-search.js';
 import { player } from './played.js';
 import { linesOf } from './rounds.js';
 
-const { step, say, goals } = capDemo;
+const { step, narrate, goals } = capDemo;
 
 /** As one press of Play does it: up to the first stop. */
 function pressPlay(begin: State) {
@@ -19,7 +19,7 @@ function pressPlay(begin: State) {
   let state = begin;
   for (let action = rules.next(state); action !== null; action = rules.next(state)) {
     const after = step(state, action);
-    said.push(say(state, action, after));
+    said.push(narrate(state, action, after));
     const isStop = rules.isStop(state, after);
     state = after;
     if (isStop) break;
@@ -55,7 +55,7 @@ test('the sliders ask the same again: R + W above 3 leaves no old value, and no 
     const action: Action = { type: 'quorums', r, w };
     const after = step(state, action);
     expect(goal('both').reachedBy(state, action, after)).toBe(false);
-    expect(goal('both').inVain!(state, action, after)).toContain('CAP theorem');
+    expect(goal('both').explainFailure!(state, action, after)).toContain('CAP theorem');
     expect(goal('quorums').reachedBy(state, action, after)).toBe(after.quorum.contradiction === null);
     return lost(after.quorum);
   });
@@ -143,12 +143,12 @@ test('a number is called old when one copy could not have given it, and the foot
   const said: string[] = [];
   const empty = start({ r: 1, w: 2 });
   const read: Action = { type: 'read', node: 'n2' };
-  expect(say(empty, read, step(empty, read))).toBe('A client of n2 reads. Both stores give “no number yet”.');
+  expect(narrate(empty, read, step(empty, read))).toBe('A client of n2 reads. Both stores give “no number yet”.');
   let state = empty;
   const act = (action: Action) => {
     const before = state;
     state = step(state, action);
-    said.push(say(before, action, state));
+    said.push(narrate(before, action, state));
   };
   act({ type: 'cut', node: 'n3' });
   for (const node of ['n3', 'n1'] as const) act({ type: 'write', node });
@@ -168,7 +168,7 @@ test('a link reproduces the run, and an invalid link is rejected', () => {
   const { actions } = goal('quorums').solution!();
   const history = { steps: actions.map((action, i) => ({ action, parent: i - 1 })), at: actions.length - 1 };
   const run = decodeRun(encodeRun({ demo: 'cap', version: 1, options: { r: 1, w: 1 }, history }), capDemo);
-  expect(new Replay(capDemo, run.options).sayAt(run.history)).toBe(
+  expect(new Replay(capDemo, run.options).narrationAt(run.history)).toBe(
     'Now a read waits for 2 of 3 copies, and a write for 2. The same requests again: one client has no answer, and no read is stale.',
   );
   for (const action of [null, { type: 'drop' }, { type: 'read', node: 'n4' }, { type: 'cut', node: 'n2' }])

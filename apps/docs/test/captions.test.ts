@@ -12,7 +12,7 @@ import { raftScene } from '../demos/raft/scene.js';
 function captionsOf(scene, options, next) {
   const demo = demoOf(scene);
   let stage = demo.start(options);
-  const captions = [demo.greet(stage)];
+  const captions = [demo.intro(stage)];
   for (let i = 0, id = next(stage, 0); id; id = next(stage, ++i)) {
     const before = stage;
     stage = demo.step(before, id);

@@ -56,7 +56,7 @@ test('one node alone answers no sum, and only a node with a request can time out
 });
 
 test('nodes that lose their votes lose an increment, and the page reports it', () => {
-  const wishes = [
+  const commands = [
     add('n1'),
     'quiet',
     'crash n1 0',
@@ -67,7 +67,7 @@ test('nodes that lose their votes lose an increment, and the page reports it', (
     add('n2'),
     'on',
   ];
-  expect(wished(changed(scene, forgets), wishes).said.at(-1)).toBe(
+  expect(wished(changed(scene, forgets), commands).said.at(-1)).toBe(
     'Violated: Each addition counts once. n2 answers 1, so an earlier addition is lost.',
   );
 });

@@ -60,7 +60,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     expect(await textOf(page, '.check-verdict')).toContain('At the beginning one copy is empty');
     await page.fill('textarea', `${lines[0]}\nnonsense`);
     await page.getByRole('button', { name: 'Check it' }).click();
-    expect(await textOf(page, '.kit-complaint')).toContain('line 2: not JSON');
+    expect(await textOf(page, '.kit-error')).toContain('line 2: not JSON');
     await close();
   });
 });

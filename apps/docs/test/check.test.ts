@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { testOf } from '../demos/check/code.js';
 import { type Action, checkDemo } from '../demos/check/demo.js';
 import { EXAMPLES } from '../demos/check/examples.js';
-import { bring } from '../demos/check/import.js';
-import { judge, lines, timeLineOf } from '../demos/check/judge.js';
+import { importHistory } from '../demos/check/import.js';
 import { kindOf } from '../demos/check/models.js';
 import { ndjsonOf, type Packed, packed } from '../demos/check/operation.js';
+import { checkBoard, lines, timeLineOf } from '../demos/check/results.js';
 import { emptyHistory, record } from '../demos/kit/history.js';
 import { digestOf, Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';
@@ -14,7 +14,7 @@ import { decodeRun, encodeRun } from '../demos/kit/run.js';
 function play(...actions: Action[]) {
   const history = actions.reduce(record<Action>, emptyHistory<Action>());
   const replay = new Replay(checkDemo, {});
-  return { history, replay, state: replay.stateAt(history), said: replay.sayAt(history) };
+  return { history, replay, state: replay.stateAt(history), said: replay.narrationAt(history) };
 }
 
 const reached = (...actions: Action[]): string[] => {
@@ -86,12 +86,12 @@ describe('check a history', () => {
 
   test('bars that touch overlap', () => {
     const { state } = play(load('sequential'), change('sequential', 1, { start: 8 }));
-    expect(judge(state).linear.verdict).toBe('ok');
+    expect(checkBoard(state).linear.verdict).toBe('ok');
   });
 
   test('a failed operation is drawn but ignored by the checker', () => {
     const { state } = play(change('overlap', 1, { answer: 'fail' }));
-    expect(judge(state).linear.verdict).toBe('illegal');
+    expect(checkBoard(state).linear.verdict).toBe('illegal');
     expect(timeLineOf(state, 12).bars[1]).toMatchObject({ tone: 'aside', note: 'failed: did not happen' });
   });
 
@@ -121,10 +121,10 @@ describe('histories in and out', () => {
     for (const { id, kind } of EXAMPLES) {
       const { state } = play(load(id));
       const text = ndjsonOf(state.drawn);
-      const verdict = judge(state).linear.verdict;
+      const verdict = checkBoard(state).linear.verdict;
       expect(linearizable(parseHistory(text), kindOf(kind).model).verdict).toBe(verdict);
-      const { operations } = bring(text, kindOf(kind));
-      expect(judge(play({ type: 'bring', kind, operations }).state).linear.verdict).toBe(verdict);
+      const { operations } = importHistory(text, kindOf(kind));
+      expect(checkBoard(play({ type: 'bring', kind, operations }).state).linear.verdict).toBe(verdict);
     }
   });
 
@@ -135,12 +135,12 @@ describe('histories in and out', () => {
     ]).flat();
     const wrong = ['invoke', 'ok'].map((type) => ({ process: 9, type, f: 'read', value: type === 'ok' ? 3 : null }));
     const text = [...events, ...wrong].map((event) => JSON.stringify(event)).join('\n');
-    const { operations, note } = bring(text, kindOf('register'));
+    const { operations, note } = importHistory(text, kindOf('register'));
     expect(note).toBe(
       `101 operations: not linearizable. The picture shows the ${operations.length} that contradict each other.`,
     );
     expect(operations.length).toBeLessThan(10);
-    expect(() => bring(events.map((event) => JSON.stringify(event)).join('\n'), kindOf('register'))).toThrow(
+    expect(() => importHistory(events.map((event) => JSON.stringify(event)).join('\n'), kindOf('register'))).toThrow(
       /^100 operations: linearizable\./,
     );
   });
@@ -149,7 +149,7 @@ describe('histories in and out', () => {
     const text = ['invoke', 'info', 'invoke', 'ok']
       .map((type, i) => JSON.stringify({ process: 1, type, f: 'write', value: i }))
       .join('\n');
-    expect(bring(text, kindOf('register')).operations.map(([client]) => client)).toEqual([0, 1]);
+    expect(importHistory(text, kindOf('register')).operations.map(([client]) => client)).toEqual([0, 1]);
   });
 
   test('the test that is given has the same events', () => {

@@ -18,7 +18,7 @@ describeWith([CHROMIUM], 'FLP, in a browser', () => {
     await page.click('.flp-link:has-text("prepare 1")');
     expect(await textOf(page, '.kit-sentence')).toBe('x promises A to take nothing below 1.');
     await page.click('.kit-play');
-    await page.waitForSelector('.flp-letter.flying');
+    await page.waitForSelector('.flp-message.flying');
     await close();
   });
 

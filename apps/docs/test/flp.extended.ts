@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { codeFor } from '../demos/flp/code.js';
 import { flpDemo, rules } from '../demos/flp/demo.js';
 import type { Action, State } from '../demos/flp/state.js';
-import { decided, decisionIn, ESCAPES, type Escape, lettersIn, SYSTEMS, sameBut } from '../demos/flp/system.js';
+import { decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS, sameBut } from '../demos/flp/system.js';
 import { player } from './played.js';
 
 const play = player(flpDemo);
@@ -16,7 +16,7 @@ function playOn(...before: Action[]) {
   let { state, sentence } = play(...before);
   for (let next = rules.next(state); next !== null; next = rules.next(state)) {
     const after = flpDemo.step(state, next);
-    sentence = flpDemo.say(state, next, after);
+    sentence = flpDemo.narrate(state, next, after);
     state = after;
   }
   return { state, sentence };
@@ -47,7 +47,7 @@ test.each([
 
 test('under a coin the reader can’t choose', () => {
   const { state } = play(under('a coin'));
-  const others = lettersIn(state.net).filter(({ from, to }) => {
+  const others = messagesIn(state.net).filter(({ from, to }) => {
     const next = rules.next(state);
     return next?.type === 'deliver' && (next.from !== from || next.to !== to);
   });
@@ -66,7 +66,7 @@ test('each link has at most one message on it, whatever is delivered', () => {
   for (let seed = 1; seed < 13; seed++) {
     let state: State = play(under(ESCAPES[seed % 4]!)).state;
     for (let i = seed; decisionIn(state.net) === null && state.deliveries < 40; i = (i * 48271) % 2147483647) {
-      const letters = lettersIn(state.net);
+      const letters = messagesIn(state.net);
       const links = letters.map(({ from, to }) => [from, to].sort().join());
       expect(new Set(links).size).toBe(letters.length);
       const { from, to } = letters[i % letters.length]!;

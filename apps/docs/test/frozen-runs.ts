@@ -19,7 +19,7 @@ export function shownBy<V extends Vocabulary>(scene: Scene<V>, link: string): Fr
   const run = decodeRun(link, demo);
   const replay = new Replay(demo, run.options);
   const nodes = shownNodes(scene, replay.stateAt(run.history)).map((node) => nodeSentence(scene, node));
-  return { link: encodeRun(run), nodes, sentence: replay.sayAt(run.history) };
+  return { link: encodeRun(run), nodes, sentence: replay.narrationAt(run.history) };
 }
 
 /** Shared links must keep their meaning. This pins a protocol’s bytes, its steps and the narration. */

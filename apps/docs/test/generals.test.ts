@@ -2,8 +2,8 @@ import { every, oralMessages, run, signedMessages } from '@dsys/generals';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/generals/code.js';
 import { generalsDemo } from '../demos/generals/demo.js';
+import { executionOf } from '../demos/generals/execution.js';
 import type { Action } from '../demos/generals/state.js';
-import { warOf } from '../demos/generals/war.js';
 import { player } from './played.js';
 
 const play = player(generalsDemo);
@@ -45,7 +45,7 @@ test('the code that is shown runs the war that is shown', () => {
       .replace(/^import.*$/m, '')
       .replace(/\nconsole\.log\(war[\s\S]*$/, '\nreturn war;');
     const war = new Function('oralMessages', 'signedMessages', 'run', program)(oralMessages, signedMessages, run);
-    expect(war).toEqual(warOf(state));
+    expect(war).toEqual(executionOf(state));
   }
 });
 
@@ -62,7 +62,7 @@ test.each(['spoken', 'signed'] as const)('the code that is shown ends where all 
   new Function('oralMessages', 'signedMessages', 'run', 'every', 'console', program)(
     ...[oralMessages, signedMessages, run, every, console],
   );
-  expect(printed).toEqual([[warOf(state).decisions, true, true]]);
+  expect(printed).toEqual([[executionOf(state).decisions, true, true]]);
 });
 
 test('a link that holds anything else is refused', () => {

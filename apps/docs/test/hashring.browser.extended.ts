@@ -122,9 +122,9 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
 
   test('a corrupt link shows an error and leaves the demo usable', async () => {
     const { page, close } = await open({}, '#run=abc%00');
-    expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
+    expect(await textOf(page, '.kit-error')).toContain('This link is damaged');
     await page.click('[aria-label="Remove cache-1"]');
-    expect(await page.locator('.kit-complaint').count()).toBe(0);
+    expect(await page.locator('.kit-error').count()).toBe(0);
     await close();
   });
 

@@ -115,7 +115,7 @@ describe('narration', () => {
       strategy('maglev'),
     ];
     const { history, replay } = play(actions);
-    for (let i = -1; i < actions.length; i++) expect(replay.sayAt(history, i)).toMatch(/^.{20,}[.]$/);
+    for (let i = -1; i < actions.length; i++) expect(replay.narrationAt(history, i)).toMatch(/^.{20,}[.]$/);
   });
 });
 

@@ -37,8 +37,8 @@ test('a new leader proposes the value of an older one again, in its own ballot',
 });
 
 test('a hole is shown, and filled with a no-op, which takes the place of the old leader’s vote when it is back', () => {
-  const { wishes } = scene.goals.find(({ id }) => id === 'hole').solution;
-  const crashed = wished(scene, wishes.slice(0, wishes.indexOf('timeout n3')));
+  const { commands } = scene.goals.find(({ id }) => id === 'hole').solution;
+  const crashed = wished(scene, commands.slice(0, commands.indexOf('timeout n3')));
   expect(slotsOf(crashed.stage)).toEqual(['down', ['hole', 'accepted B 1.n1'], []]);
   expect(crashed.said.at(-1)).toContain('The clients get no response');
   const { stage, said } = wayTo(scene, 'hole');

@@ -3,9 +3,9 @@ import { classify, runStoreScenario } from '@dsys/theorems';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/pacelc/code.js';
 import { pacelcDemo, rules } from '../demos/pacelc/demo.js';
-import { FAST_ONLY, figuresOf, ORDER, requestMs, type State } from '../demos/pacelc/state.js';
+import { FAST_ONLY, ORDER, requestMs, type State, statisticsOf } from '../demos/pacelc/state.js';
 
-const { step, say, goals, start, defaults } = pacelcDemo;
+const { step, narrate, goals, start, defaults } = pacelcDemo;
 
 test('Play measures every setting, and waiting for more replicas gives fewer stale reads', () => {
   let state: State = start(defaults);
@@ -31,7 +31,7 @@ test('a read counts as old when it misses the write right before it', () => {
   const request = (f: 'read' | 'write', value: number, tookMs: number) =>
     ({ f, value, tookMs, node: 'n1', outcome: 'answered', fromMs: 0 }) as const;
   const requests = [request('write', 1, 10), request('read', 1, 2), request('write', 2, 30), request('read', 1, 4)];
-  expect(figuresOf(requests)).toEqual({ readMs: 3, writeMs: 20, old: 0.5 });
+  expect(statisticsOf(requests)).toEqual({ readMs: 3, writeMs: 20, old: 0.5 });
 });
 
 test('each solution reaches its goal on its last step and reports the measurements', () => {
@@ -42,7 +42,7 @@ test('each solution reaches its goal on its last step and reports the measuremen
     const reached = actions.map((action) => {
       const before = state;
       state = step(state, action);
-      sentence = say(before, action, state);
+      sentence = narrate(before, action, state);
       return reachedBy(before, action, state);
     });
     expect(reached.indexOf(true), id).toBe(actions.length - 1);

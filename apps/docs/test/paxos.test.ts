@@ -40,7 +40,7 @@ test('two values are chosen only if an acceptor loses its state, and the page re
     actions.reduce(
       ({ stage }, action) => {
         const after = demo.step(stage, action);
-        return { stage: after, said: demo.say(stage, action, after) };
+        return { stage: after, said: demo.narrate(stage, action, after) };
       },
       { stage: demo.start(variant) },
     );

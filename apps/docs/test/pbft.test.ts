@@ -7,23 +7,23 @@ import { Replay } from '../demos/kit/replay.js';
 import { decodeRun } from '../demos/kit/run.js';
 import { codeFor } from '../demos/pbft/code.js';
 import { goals, pbftDemo, rules } from '../demos/pbft/demo.js';
-import { ledgerOf, lettersTo } from '../demos/pbft/letters.js';
-import { rowsOf } from '../demos/pbft/seats.js';
+import { ledgerOf, messagesTo } from '../demos/pbft/messages.js';
 import {
   type Action,
   canWait,
   differenceIn,
   honestIn,
-  lettersIn,
+  messagesIn,
   type State,
   start,
   step,
 } from '../demos/pbft/state.js';
 import type { Scene } from '../demos/pbft/system.js';
+import { rowsOf } from '../demos/pbft/vote-table.js';
 
 /** Returns the caption of a step. Every caption in these tests must have at most 15 words. */
 function captionOf(before: State, action: Action, after: State): string {
-  const caption = pbftDemo.say(before, action, after);
+  const caption = pbftDemo.narrate(before, action, after);
   expect(caption.split(' ').length, caption).toBeLessThanOrEqual(15);
   return caption;
 }
@@ -70,18 +70,18 @@ test('the first click plays one request: pre-prepare, prepare, commit, reply, in
   const votes = honestIn(state).flatMap((id) =>
     rowsOf(state, id).flatMap(({ seats }) => seats.flatMap(({ cells }) => cells)),
   );
-  expect(votes.map(({ heard }) => heard)).toEqual(Array(32).fill('Ann'));
+  expect(votes.map(({ received }) => received)).toEqual(Array(32).fill('Ann'));
 });
 
 test.each(['none', 'one', 'two', 'silent'] as const)('the greeting of scene %s has at most 15 words', (scene) => {
-  expect(pbftDemo.greet(start({ scene })).split(' ').length).toBeLessThanOrEqual(15);
+  expect(pbftDemo.intro(start({ scene })).split(' ').length).toBeLessThanOrEqual(15);
 });
 
 /** The replicas whose seat for such a message is a button. */
 function seatsAt(state: State, to: string, kind: string): string[] {
   const title = { 'PRE-PREPARE': 'PREPARE', SUSPECT: 'VIEW-CHANGE', 'NEW-VIEW': 'VIEW-CHANGE' }[kind] ?? kind;
   const { seats } = rowsOf(state, to).find((row) => row.title === title)!;
-  return seats.filter(({ cells }) => cells.some(({ letter }) => letter !== null)).map(({ from }) => from);
+  return seats.filter(({ cells }) => cells.some(({ message }) => message !== null)).map(({ from }) => from);
 }
 
 /**
@@ -93,7 +93,7 @@ function wander(scene: Scene, seed: number, isSplit: boolean): State {
   let random = seed;
   for (let i = 0; i < 40 && differenceIn(state) === null; i++) {
     random = (random * 48_271) % 2_147_483_647;
-    const letters = lettersIn(state).filter(
+    const letters = messagesIn(state).filter(
       ({ from, to, says }) => !isSplit || honestIn(state).includes(from) || says === (to === 'bolt' ? 'Ann' : 'Bob'),
     );
     if (letters.length === 0 && !canWait(state)) break;
@@ -133,7 +133,7 @@ test('two traitors need eight messages, and no fewer: each of two honest replica
   let nets = [net];
   for (let heard = 1; heard <= 3; heard++) {
     nets = nets.flatMap((before) =>
-      lettersTo(before, 'bolt').map(({ frame }) => {
+      messagesTo(before, 'bolt').map(({ frame }) => {
         const after = before.fork();
         after.perform(named({ type: 'deliver', frame: frame.id }));
         return after;
@@ -213,6 +213,6 @@ test('links that were sent once show what they showed when they were made', () =
   for (const name of readdirSync(folder)) {
     const { link, sentence } = JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
     const run = decodeRun(link, pbftDemo);
-    expect(new Replay(pbftDemo, run.options).sayAt(run.history), name).toBe(sentence);
+    expect(new Replay(pbftDemo, run.options).narrationAt(run.history), name).toBe(sentence);
   }
 });

@@ -2,7 +2,7 @@
 import type { Vocabulary } from '@dsys/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { twoPhaseScene } from '../demos/explore/scene.js';
-import { BEAT_MS, type Play } from '../demos/kit/use-play.js';
+import { type Play, TICK_MS } from '../demos/kit/use-play.js';
 import type { RunInPage } from '../demos/kit/use-run.js';
 import { actorsOf, readAct } from '../demos/player/acts.js';
 import { choices, demoOf, type Scene, type SceneOptions, type Stage } from '../demos/player/scene.js';
@@ -27,12 +27,12 @@ function played<V extends Vocabulary>({ run, play }: Player<V>): string[] {
   const said: string[] = [];
   play.toggle();
   while (play.isPlaying.value && said.length < 100) {
-    vi.advanceTimersByTime(BEAT_MS);
+    vi.advanceTimersByTime(TICK_MS);
     said.push(run.sentence.value);
   }
   play.toggle(); // Meant to pause it, and a moment late.
   expect(play.isPlaying.value).toBe(false);
-  vi.advanceTimersByTime(BEAT_MS);
+  vi.advanceTimersByTime(TICK_MS);
   return said;
 }
 
@@ -40,7 +40,7 @@ describe('Play outside a tour', () => {
   test('elects a leader within ten seconds of the first press, an event a second, and stops there', () => {
     const player = playerOf(raftScene);
     const said = played(player);
-    expect(said.length * BEAT_MS).toBeLessThan(10_000);
+    expect(said.length * TICK_MS).toBeLessThan(10_000);
     expect(said[0]).toContain('The timer of n1 has run out. n1 is now candidate');
     expect(said.at(-1)).toContain('n1 is now leader');
     expect(player.run.history.value.steps).toHaveLength(said.length);
@@ -67,11 +67,11 @@ describe('Play outside a tour', () => {
     const { run, play } = playerOf(pingScene);
     for (const interfere of [() => play.toggle(), () => play.forward(), () => run.act('crash n3 0')]) {
       play.toggle();
-      vi.advanceTimersByTime(BEAT_MS);
+      vi.advanceTimersByTime(TICK_MS);
       interfere();
       await Promise.resolve(); // Vue notifies watchers at this point.
       const { at } = run.history.value;
-      vi.advanceTimersByTime(10 * BEAT_MS);
+      vi.advanceTimersByTime(10 * TICK_MS);
       expect(run.history.value.at).toBe(at);
     }
   });

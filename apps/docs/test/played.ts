@@ -17,7 +17,7 @@ export const player =
     const history = actions.reduce<History<Action>>(record, emptyHistory());
     return {
       state: replay.stateAt(history),
-      sentence: replay.sayAt(history),
+      sentence: replay.narrationAt(history),
       reached: [...replay.reached(history).keys()].map(({ id }) => id),
     };
   };

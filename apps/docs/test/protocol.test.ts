@@ -6,8 +6,8 @@ import { emptyHistory, line, record } from '../demos/kit/history.js';
 import { digestOf, Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';
 import { diagramOf } from '../demos/player/diagram.js';
+import { labelOf } from '../demos/player/narration.js';
 import { choices, demoOf, type SceneOptions, type Stage } from '../demos/player/scene.js';
-import { labelOf } from '../demos/player/sentences.js';
 import { pingScene } from '../demos/protocol/scene.js';
 
 const demo = demoOf(pingScene);
@@ -53,8 +53,10 @@ describe('the ping counter in the player', () => {
         .world.network.inOrder()
         .map(({ to }) => to),
     ).toEqual(['n2', 'n3']);
-    expect(run.sayAt(history, 0)).toBe('The timer of n1 has run out. n1 is now asking; n1 writes to its disk.');
-    expect(run.sayAt(history)).toMatch(/^The writes of n1 are flushed to disk\. “ask, term 1” goes to n2 and n3\.$/);
+    expect(run.narrationAt(history, 0)).toBe('The timer of n1 has run out. n1 is now asking; n1 writes to its disk.');
+    expect(run.narrationAt(history)).toMatch(
+      /^The writes of n1 are flushed to disk\. “ask, term 1” goes to n2 and n3\.$/,
+    );
   });
 
   test('an election and a ping reach the first two goals', () => {
@@ -79,7 +81,7 @@ describe('the ping counter in the player', () => {
       ],
       options,
     );
-    expect(broken.run.sayAt(broken.history)).toMatch(
+    expect(broken.run.narrationAt(broken.history)).toMatch(
       /^Violated: at most one node is elected in a term\. In term 1 both n1 and n3/,
     );
     expect(choices(pingScene, broken.stage)).toEqual([]);

@@ -204,13 +204,13 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
   test('an unreadable link shows an error, and the run continues', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#run=%`);
-    expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
+    expect(await textOf(page, '.kit-error')).toContain('This link is damaged');
     await openParts(page);
     await press(page, 'Time out n1');
     await page.evaluate(() => {
       location.hash = '#run=broken';
     });
-    await page.waitForSelector('.kit-complaint');
+    await page.waitForSelector('.kit-error');
     await press(page, 'Run until idle');
     expect(await textOf(page, '.player-on span')).toContain('n1 is now leader');
     await page.click('.VPNavBar >> text=Guide');

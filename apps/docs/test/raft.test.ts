@@ -7,31 +7,31 @@ import { emptyHistory, line, record } from '../demos/kit/history.js';
 import { digestOf, Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';
 import { readAct, worldActions } from '../demos/player/acts.js';
-import { nextByItself } from '../demos/player/by-itself.js';
+import { nextAutomaticEvent } from '../demos/player/automatic-events.js';
 import { actsOf, type Scenario } from '../demos/player/scenario.js';
 import { choices, demoOf, type SceneOptions, shownNodes } from '../demos/player/scene.js';
-import { decisionsOf, leaderOf } from '../demos/raft/deciding.js';
 import { offersOf } from '../demos/raft/members.js';
 import { statesOf } from '../demos/raft/narration.js';
+import { decisionsOf, leaderOf } from '../demos/raft/pending-decisions.js';
 import { releasesOf } from '../demos/raft/releases.js';
 import {
   applied,
   ask,
   askedTwice,
   committed,
+  committedSurvives,
   diskLost,
   election,
-  figure8Begun,
   figure8Ends,
+  figure8Start,
   healed,
-  keptForGood,
   moved,
   oldTermsLost,
   repaired,
-  saidTooEarly,
+  rolledBack,
+  sentTooEarly,
   snapshotInstalled,
   split,
-  takenBack,
   upgraded,
   votedTwice,
 } from '../demos/raft/scenarios.js';
@@ -40,9 +40,9 @@ import { raftScene } from '../demos/raft/scene.js';
 const demo = demoOf(raftScene);
 
 /** Plays these steps. `scenario.ts` describes their names. */
-function play(wishes: readonly string[], options: SceneOptions = demo.defaults) {
+function play(commands: readonly string[], options: SceneOptions = demo.defaults) {
   const run = new Replay(demo, options);
-  const history = actsOf(raftScene, demo.start(options), wishes, demo.step).reduce(record, emptyHistory<string>());
+  const history = actsOf(raftScene, demo.start(options), commands, demo.step).reduce(record, emptyHistory<string>());
   const stage = run.stateAt(history);
   return {
     run,
@@ -54,13 +54,13 @@ function play(wishes: readonly string[], options: SceneOptions = demo.defaults) 
   };
 }
 
-const played = ({ variant, wishes }: Scenario) => play(wishes, { variant });
+const played = ({ variant, commands }: Scenario) => play(commands, { variant });
 
 describe('Raft in the player', () => {
   test('five events elect a leader, and each is narrated', () => {
     const { run, history, goals } = played(election);
     expect(goals).toEqual(['elect']);
-    expect(line(history).map((step) => run.sayAt(history, step))).toMatchInlineSnapshot(`
+    expect(line(history).map((step) => run.narrationAt(history, step))).toMatchInlineSnapshot(`
       [
         "The timer of n1 has run out. n1 is now candidate; n1 writes to its disk; n1 votes for itself in term 2.",
         "The writes of n1 are flushed to disk. “RequestVote, term 2” goes to n2 and n3.",
@@ -87,7 +87,7 @@ describe('Raft in the player', () => {
 
   test('a command is committed, applied by a majority, and read', () => {
     const { run, history, goals } = played(committed);
-    expect(run.sayAt(history)).toContain('or n1 everything up to 3 is committed');
+    expect(run.narrationAt(history)).toContain('or n1 everything up to 3 is committed');
     expect(goals).toEqual(['elect']);
     const read = played(applied);
     expect(read.goals).toEqual(['elect', 'commit']);
@@ -101,25 +101,25 @@ describe('Raft in the player', () => {
   test('three candidates split the vote, in ten events or not at all', () => {
     expect(played(split).goals).toEqual(['split']);
     const idle = ['cut n1>n2', 'heal n1>n2', 'cut n1>n2', 'heal n1>n2', 'cut n1>n2'];
-    expect(play([...idle, ...split.wishes]).goals).toEqual([]);
+    expect(play([...idle, ...split.commands]).goals).toEqual([]);
   });
 
   test('goals are still reachable after all nodes were down', () => {
     const all = ['n1', 'n2', 'n3'];
-    const wishes = [...all.map((id) => `crash ${id} 0`), ...all.map((id) => `restart ${id}`)];
-    expect(play([...wishes, 'timeout n1', 'quiet']).goals).toEqual(['elect']);
+    const commands = [...all.map((id) => `crash ${id} 0`), ...all.map((id) => `restart ${id}`)];
+    expect(play([...commands, 'timeout n1', 'quiet']).goals).toEqual(['elect']);
   });
 
   test('five nodes can split it in ten, too', () => {
     const all = ['n1', 'n2', 'n3', 'n4', 'n5'];
-    const wishes = [...all.map((id) => `timeout ${id}`), ...all.map((id) => `flushed ${id}`)];
-    expect(play(wishes, { variant: 'five' }).goals).toEqual(['split']);
+    const commands = [...all.map((id) => `timeout ${id}`), ...all.map((id) => `flushed ${id}`)];
+    expect(play(commands, { variant: 'five' }).goals).toEqual(['split']);
   });
 
   test('a log that diverged behind a partition is healed by the next leader', () => {
     const { goals, run, history } = played(healed);
     expect(goals).toEqual(['elect', 'heal']);
-    expect(run.sayAt(history)).toContain('n1 truncates its entries from 2 on');
+    expect(run.narrationAt(history)).toContain('n1 truncates its entries from 2 on');
   });
 
   test('every goal has a solution that reaches it, which the page lays out as it is played here', () => {
@@ -135,7 +135,7 @@ describe('Raft in the player', () => {
     const { run, history, stage } = played(snapshotInstalled);
     expect(stage.world.violation()).toBeNull();
     expect(statesOf(stage).get('n1')!.log.firstIndex).toBe(4);
-    expect(history.steps.map((_, step) => run.sayAt(history, step)).join()).toContain(
+    expect(history.steps.map((_, step) => run.narrationAt(history, step)).join()).toContain(
       'n1 has a snapshot up to entry 3',
     );
   });
@@ -172,13 +172,13 @@ describe('Raft in the player', () => {
   });
 
   test('the variant that speaks early loses a vote in a crash', () => {
-    expect(played(saidTooEarly).stage.world.violation()).toMatchObject({ invariant: 'Election Safety' });
+    expect(played(sentTooEarly).stage.world.violation()).toMatchObject({ invariant: 'Election Safety' });
   });
 
   test('Figure 8: the variant that counts old terms loses what it committed; the right one commits nothing there', () => {
     expect(played(oldTermsLost).stage.world.violation()).toMatchObject({ invariant: 'Leader Completeness' });
-    expect(play([...figure8Begun, ...figure8Ends]).stage.world.violation()).toBeNull();
-    expect(statesOf(play(figure8Begun).stage).get('n1')!.commitIndex).toBe(0);
+    expect(play([...figure8Start, ...figure8Ends]).stage.world.violation()).toBeNull();
+    expect(statesOf(play(figure8Start).stage).get('n1')!.commitIndex).toBe(0);
   });
 
   test('a disk that is lost breaks even the right one', () => {
@@ -209,7 +209,7 @@ describe('Raft in the player', () => {
       let stage = demo.start({ variant: 'three' });
       for (let i = 0; i < 250; i++) {
         const before = statesOf(stage);
-        const id = pick(random, wishes(stage, i));
+        const id = pick(random, commands(stage, i));
         stage = demo.step(stage, id);
         expect(stage.world.violation(), `seed ${seed}, event ${i + 1}, ${id}`).toBeNull();
         if (decisionsOf(stage).some(({ halves }) => halves.length > 1)) seen.joint++;
@@ -225,7 +225,7 @@ describe('Raft in the player', () => {
    * Mostly automatic events; occasionally a crash, which corrupts the disk if all others are intact; otherwise a
    * request.
    */
-  function wishes(stage: ReturnType<typeof demo.start>, i: number): readonly string[] {
+  function commands(stage: ReturnType<typeof demo.start>, i: number): readonly string[] {
     const can = choices(raftScene, stage).map(({ id }) => id);
     const ofType = (type: string): string[] => can.filter((id) => id.startsWith(`${type} `));
     if (i % 60 === 50) return ofType('crash');
@@ -233,7 +233,7 @@ describe('Raft in the player', () => {
     const rots = ofType('rot'); // None on a disk with nothing on it.
     if (i % 60 === 51 && isWhole && rots.length > 0) return rots;
     if (i % 60 === 52) return ofType('restart');
-    const next = nextByItself(stage);
+    const next = nextAutomaticEvent(stage);
     if (next !== null) return [next];
     const leader = leaderOf(stage);
     if (leader === null) return ofType('timeout');
@@ -318,7 +318,7 @@ describe('a damaged disk', () => {
   test('its node reports the corruption, does not vote, and is repaired by a leader', () => {
     const { run, history, goals, stage } = played(repaired);
     expect(goals).toContain('repair');
-    const said = history.steps.map((_, step) => run.sayAt(history, step)).join('\n');
+    const said = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
     expect(said).toContain('n2 is recovering, because its disk lost the entries after 1.');
     expect(said).toContain('“no vote, term 3” goes to n3');
     expect(said).toContain('n2 is repaired, and can vote again');
@@ -328,11 +328,11 @@ describe('a damaged disk', () => {
   test('a disk may rot record by record: its node is still shown, and can be started', () => {
     const served = ['timeout n1', 'quiet', ask('n1', { propose: 'a' }), 'quiet'];
     const freed = [ask('n1', 'snapshot'), 'applied n1', ask('n1', { propose: 'b' }), 'quiet', 'timeout n2', 'quiet'];
-    for (const [variant, wishes] of [
+    for (const [variant, commands] of [
       ['releases', served],
       ['three', [...served, ...freed]],
     ] as const) {
-      let { stage } = play([...wishes, 'crash n1 0'], { variant });
+      let { stage } = play([...commands, 'crash n1 0'], { variant });
       const rot = () => choices(raftScene, stage).find(({ type }) => type === 'rot');
       for (let next = rot(); next !== undefined; next = rot()) {
         stage = demo.step(stage, next.id);
@@ -345,10 +345,10 @@ describe('a damaged disk', () => {
   test('a crash during a flush may leave a partial write, which is narrated', () => {
     const { stage } = played({
       variant: 'three',
-      wishes: repaired.wishes.slice(0, repaired.wishes.indexOf('flushed n2')),
+      commands: repaired.commands.slice(0, repaired.commands.indexOf('flushed n2')),
     });
     const crashes = choices(raftScene, stage).filter((each) => each.type === 'crash' && each.node === 'n2');
-    expect(crashes.map(({ id }) => demo.say(stage, id, demo.step(stage, id)))).toEqual([
+    expect(crashes.map(({ id }) => demo.narrate(stage, id, demo.step(stage, id)))).toEqual([
       'n2 crashes and loses its unflushed writes.',
       'n2 crashes after 1 of its 4 pending records reached the disk.',
       'n2 crashes after 2 of its 4 pending records reached the disk.',
@@ -377,19 +377,19 @@ describe('two releases side by side', () => {
     );
     expect(releases(stage)).toEqual(['next release', 'next release', 'next release']);
     expect(stage.world.violation()).toBeNull();
-    const said = history.steps.map((_, step) => run.sayAt(history, step)).join('\n');
+    const said = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
     expect(said).toContain('n3 restarts as the next release');
     expect(said).toContain('· v2” goes to');
   });
 
   test('a disk that requires version 2 can’t start with this release until the version is rolled back', () => {
-    const restarts = (wishes: readonly string[]) =>
-      choices(raftScene, play(wishes, { variant: 'releases' }).stage)
+    const restarts = (commands: readonly string[]) =>
+      choices(raftScene, play(commands, { variant: 'releases' }).stage)
         .filter(({ type }) => type === 'restart')
         .map(({ id }) => id);
     expect(restarts(['crash n3 0'])).toEqual(['restart n3', 'restart n3 next']);
-    expect(restarts([...upgraded.wishes, 'crash n3 0'])).toEqual(['restart n3 next', 'restart n3 next-in-1']);
-    const { stage } = played(takenBack);
+    expect(restarts([...upgraded.commands, 'crash n3 0'])).toEqual(['restart n3 next', 'restart n3 next-in-1']);
+    const { stage } = played(rolledBack);
     expect(releases(stage)).toEqual(['next release', 'next release', 'this release']);
     expect(versions(stage)).toBe('1/1 1/1 1/1');
     expect(stage.world.violation()).toBeNull();
@@ -397,7 +397,7 @@ describe('two releases side by side', () => {
 });
 
 test('a failed attempt to lose a committed entry with the real core is explained', () => {
-  const { tries, goals } = played(keptForGood);
+  const { tries, goals } = played(committedSurvives);
   expect(goals).not.toContain('lose');
   expect(tries).toEqual([['lose', expect.stringContaining('n3 was elected after an entry had been committed')]]);
   expect(played(election).tries).toEqual([]);

@@ -28,7 +28,7 @@ export function play(actions: readonly Action[], options: Partial<Options> = {})
     history,
     replay,
     state: replay.stateAt(history),
-    sentence: replay.sayAt(history),
+    sentence: replay.narrationAt(history),
     reached: [...replay.reached(history).keys()].map(({ id }) => id),
   };
 }

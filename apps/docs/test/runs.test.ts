@@ -18,6 +18,6 @@ test.each(readdirSync(folder))('the run %s plays as it did when it was written d
   const fixture = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as Fixture;
   const run = decodeRun(fixture.link, demo);
   expect(digestOf(demo, run)).toBe(fixture.digest);
-  expect(new Replay(demo, run.options).sayAt(run.history)).toBe(fixture.sentence);
+  expect(new Replay(demo, run.options).narrationAt(run.history)).toBe(fixture.sentence);
   expect(encodeRun(run)).toBe(fixture.link);
 });

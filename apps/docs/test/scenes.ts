@@ -13,7 +13,7 @@ function walk(scene, begin, next) {
   for (let id = next(stage, null, 0); id !== null; ) {
     const before = stage;
     stage = demo.step(before, id);
-    said.push(demo.say(before, id, stage));
+    said.push(demo.narrate(before, id, stage));
     id = next(stage, before, said.length);
   }
   return { stage, said };
@@ -31,14 +31,14 @@ export function playOf(scene) {
 }
 
 /** A run in the words of `scenario.ts`. */
-export function wished(scene, wishes, begin = null) {
+export function wished(scene, commands, begin = null) {
   const demo = demoOf(scene);
-  const acts = actsOf(scene, begin ?? demo.start(demo.defaults), wishes, demo.step);
+  const acts = actsOf(scene, begin ?? demo.start(demo.defaults), commands, demo.step);
   return walk(scene, begin, (_stage, _before, count) => acts[count] ?? null);
 }
 
 /** The way that is laid out for this goal. */
-export const wayTo = (scene, goal) => wished(scene, scene.goals.find(({ id }) => id === goal).solution.wishes);
+export const wayTo = (scene, goal) => wished(scene, scene.goals.find(({ id }) => id === goal).solution.commands);
 
 /** A person who chooses at random, and now and then does harm. */
 export const atRandom = (scene, { seed, events }) =>

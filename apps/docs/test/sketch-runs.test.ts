@@ -31,6 +31,6 @@ test.each(readdirSync(folder))('the run %s plays as it did when it was written d
   const demo = DEMOS[fixture.demo] as Demo<unknown, unknown, unknown>;
   const run = decodeRun(fixture.link, demo);
   expect(digestOf(demo, run)).toBe(fixture.digest);
-  expect(new Replay(demo, run.options).sayAt(run.history)).toBe(fixture.sentence);
+  expect(new Replay(demo, run.options).narrationAt(run.history)).toBe(fixture.sentence);
   expect(encodeRun(run)).toBe(fixture.link);
 });

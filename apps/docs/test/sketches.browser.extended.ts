@@ -99,7 +99,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     expect(await sentence(page)).toContain('282 bytes became 12.3 kB');
     await page.fill('label:has-text("Or hexadecimal") input', '68 65 6c 6c 6f');
     await page.click('text=Read it');
-    expect(await textOf(page, '.kit-complaint')).toContain('It begins with 68 65 6c 6c.');
+    expect(await textOf(page, '.kit-error')).toContain('It begins with 68 65 6c 6c.');
     await close();
   });
 

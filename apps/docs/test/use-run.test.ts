@@ -29,8 +29,8 @@ const reread = <O, A, S>(demo: Demo<O, A, S>, { history, options }: RunInPage<O,
 extended('user blobs are stored in the link, and a blob that does not fit is not opened', async () => {
   const run: ExplainRun = await runOf(explainDemo);
   const { data } = SAMPLES.find(({ id }) => id === 'redis-dense')!;
-  for (let i = 0; run.complaint.value === ''; i++) run.act({ type: 'drop', name: `visitors ${i}`, data });
-  expect(run.complaint.value).toContain('fills its link');
+  for (let i = 0; run.errorMessage.value === ''; i++) run.act({ type: 'drop', name: `visitors ${i}`, data });
+  expect(run.errorMessage.value).toContain('fills its link');
   expect(run.history.value.steps.length).toBeGreaterThan(10);
   expect(reread(explainDemo, run).history).toEqual(run.history.value);
 });
@@ -38,7 +38,7 @@ extended('user blobs are stored in the link, and a blob that does not fit is not
 test('an action that a link cannot encode is not applied', async () => {
   const run: CheckRun = await runOf(checkDemo);
   run.act({ type: 'change', id: 0, operation: [0, 'write', null, 1, null, 'ok', 2, 1_000_000_000] });
-  expect(run.complaint.value).toBe('The time of an answer is a whole number from 0 to 240.');
+  expect(run.errorMessage.value).toBe('The time of an answer is a whole number from 0 to 240.');
   expect(reread(checkDemo, run).history.steps).toEqual([]);
 });
 

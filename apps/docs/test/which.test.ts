@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ANSWERS, FIRST, QUESTIONS, wayOf } from '../demos/which/choose.js';
+import { ANSWERS, FIRST, pathOf, QUESTIONS } from '../demos/which/choose.js';
 
 const root = new URL('../../../', import.meta.url);
 const at = (path: string) => new URL(path, root);
@@ -18,14 +18,14 @@ test('the questions lead to each answer in one way, by five questions at most', 
   expect(Math.max(...all.map((way) => way.length - 1))).toBe(5);
   for (const way of all) {
     const picks = Object.fromEntries(way.slice(0, -1).map((question, i) => [question, way[i + 1]!]));
-    expect(wayOf(picks)).toEqual({ asked: way.slice(0, -1), answer: way.at(-1) });
+    expect(pathOf(picks)).toEqual({ asked: way.slice(0, -1), answer: way.at(-1) });
   }
-  expect(wayOf({ share: 'trust', cut: 'value' })).toEqual({ asked: ['share', 'trust'], answer: null });
+  expect(pathOf({ share: 'trust', cut: 'value' })).toEqual({ asked: ['share', 'trust'], answer: null });
 });
 
 test('leader election and locks lead to @dsys/kv, and nothing offers single-decree Paxos for a leader', () => {
   for (const need of ['leader', 'lock']) {
-    const { answer } = wayOf({ share: 'coordinate', coordinate: need });
+    const { answer } = pathOf({ share: 'coordinate', coordinate: need });
     expect(ANSWERS[answer!]!.package).toBe('@dsys/kv');
   }
   const toPaxos = Object.values(QUESTIONS).flatMap(({ choices }) => choices.filter(({ leads }) => leads === 'once'));

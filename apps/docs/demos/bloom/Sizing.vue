@@ -6,7 +6,7 @@ import BandChart from '../kit/BandChart.vue';
 import { bytes, number, percent } from '../kit/format.js';
 import { useSlices } from '../kit/use-slices.js';
 import type { BloomRun } from './demo.js';
-import { MAX_SEED, RATES, WISHED_LAYOUTS, type Wish } from './state.js';
+import { LAYOUT_CHOICES, MAX_SEED, RATES, type Requirements } from './state.js';
 import { FILLS, ITEMS, planOf, predictedRate, TRIALS, trials } from './trials.js';
 
 const props = defineProps<{ run: BloomRun }>();
@@ -19,7 +19,7 @@ const measured = useSlices(() => JSON.stringify([wish.value.falsePositiveRate, w
 const top = computed(() => Math.max(...expected.value, ...(measured.value?.band.high ?? [])) * 1.05);
 const promised = computed(() => small.value.falsePositiveRate);
 const keeps = computed(() => measured.value !== undefined && Math.abs(measured.value.rate - promised.value) <= measured.value.margin + 0.02 * promised.value);
-const change = (part: Partial<Wish>): void => props.run.act({ type: 'wish', wish: { ...wish.value, ...part } });
+const change = (part: Partial<Requirements>): void => props.run.act({ type: 'wish', wish: { ...wish.value, ...part } });
 
 /** The number being typed. It is stored separately because running trials re-render the page. */
 const items = ref(wish.value.expected);
@@ -44,7 +44,7 @@ function onItems(): void {
         </fieldset>
         <fieldset class="kit-choices">
           <legend>Layout</legend>
-          <label v-for="layout in WISHED_LAYOUTS" :key="layout"><input type="radio" name="bloom-wish-layout" :checked="layout === wish.layout" @change="change({ layout })" />{{ layout }}</label>
+          <label v-for="layout in LAYOUT_CHOICES" :key="layout"><input type="radio" name="bloom-wish-layout" :checked="layout === wish.layout" @change="change({ layout })" />{{ layout }}</label>
         </fieldset>
         <p class="bloom-size"><strong>{{ bytes(plan.bitCount / 8) }}</strong> {{ plan.bitsPerItem.toFixed(2) }} bits per item, {{ plan.hashCount }} of them set, {{ plan.layout }}</p>
         <p class="kit-quiet">At twice the capacity: {{ percent(predictedRate(plan, 2 * wish.expected)) }} false positives. A filter never overflows, but its rate rises.</p>

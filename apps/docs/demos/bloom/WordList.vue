@@ -20,7 +20,7 @@ function act(type: 'add' | 'ask'): void {
   const word = text.value.trim();
   if (!isWord(word)) return;
   props.run.act({ type, word });
-  if (props.run.complaint.value === '') text.value = '';
+  if (props.run.errorMessage.value === '') text.value = '';
 }
 </script>
 

@@ -3,7 +3,7 @@ import type { Action, State } from './state.js';
 
 /** A program that reproduces what is shown. */
 export function codeFor(state: State, action: Action | undefined): string {
-  if (action?.type === 'wish' || action?.type === 'seed') return wishCode(state);
+  if (action?.type === 'wish' || action?.type === 'seed') return sizingCode(state);
   const { shape, words, asked } = state;
   const hashes = shape.layout === 'classic' ? `, hashCount: ${shape.hashCount}` : '';
   return [
@@ -20,7 +20,7 @@ export function codeFor(state: State, action: Action | undefined): string {
   ].join('\n');
 }
 
-function wishCode({ wish: { expected, falsePositiveRate, layout } }: State): string {
+function sizingCode({ wish: { expected, falsePositiveRate, layout } }: State): string {
   return [
     "import { BloomFilter, planBloomFilter } from '@dsys/bloom';",
     '',

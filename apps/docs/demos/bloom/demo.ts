@@ -28,8 +28,8 @@ export const bloomDemo: BloomDemo = {
   start,
   step,
   label,
-  say,
-  greet: ({ shape, words }) =>
+  narrate,
+  intro: ({ shape, words }) =>
     `${counted(words.length, 'word')} ${words.length === 1 ? 'has' : 'have'} set ${counted(bitsOf(filterOf(shape, words)).length, 'bit')} of ${number(shape.bitCount)}. The words themselves are nowhere in the filter.`,
   goals: goals(),
   digest,
@@ -56,17 +56,17 @@ function label(action: Action): string {
   }
 }
 
-function say(before: State, action: Action, after: State): string {
+function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'add':
-      return sayAdded(before, action.word);
+      return describeAdded(before, action.word);
     case 'more':
-      return `${counted(action.count, 'word')} more: ${sayFill(after)}`;
+      return `${counted(action.count, 'word')} more: ${describeFill(after)}`;
     case 'ask':
     case 'hunt':
-      return sayAnswer(after);
+      return describeAnswer(after);
     case 'shape':
-      return `The same ${counted(after.words.length, 'word')}, ${nameOf(after.shape)}: ${sayFill(after)}`;
+      return `The same ${counted(after.words.length, 'word')}, ${nameOf(after.shape)}: ${describeFill(after)}`;
     case 'wish': {
       const plan = planBloomFilter(after.wish);
       return `${number(after.wish.expected)} items at ${percent(after.wish.falsePositiveRate)} take ${plan.bitsPerItem.toFixed(2)} bits each, ${bytes(plan.bitCount / 8)} in all, as ${plan.layout}. The length of the items does not matter.`;
@@ -76,7 +76,7 @@ function say(before: State, action: Action, after: State): string {
   }
 }
 
-function sayAdded({ shape, words }: State, word: string): string {
+function describeAdded({ shape, words }: State, word: string): string {
   const set = new Set(bitsOf(filterOf(shape, words)));
   const bits = bitsOfWord(shape, word);
   const fresh = bits.filter((bit) => !set.has(bit)).length;
@@ -86,12 +86,12 @@ function sayAdded({ shape, words }: State, word: string): string {
   return `“${word}” set ${counted(fresh, 'bit')}${shared === 0 ? '' : `; ${shared} more of its bits had been set by others`}. ${number(set.size + fresh)} of ${number(shape.bitCount)} are set.`;
 }
 
-const sayFill = ({ shape, words }: State): string => {
+const describeFill = ({ shape, words }: State): string => {
   const filter = filterOf(shape, words);
   return `${number(bitsOf(filter).length)} of ${number(shape.bitCount)} bits are set, and the false positive rate is ${percent(filter.estimateFalsePositiveRate())}.`;
 };
 
-function sayAnswer({ shape, words, asked }: State): string {
+function describeAnswer({ shape, words, asked }: State): string {
   const answer = answerOf(shape, words, asked!);
   const { word, bits, unset } = answer;
   if (!answer.has)

@@ -13,7 +13,7 @@ export interface Shape {
 }
 
 /** The reader's question to the calculator. */
-export interface Wish {
+export interface Requirements {
   readonly expected: number;
   readonly falsePositiveRate: number;
   readonly layout: 'auto' | 'classic' | 'split-block';
@@ -25,7 +25,7 @@ export interface State {
   readonly words: readonly string[];
   /** The most recently queried word. */
   readonly asked: string | null;
-  readonly wish: Wish;
+  readonly wish: Requirements;
   /** The seed of the trials. */
   readonly seed: number;
 }
@@ -43,14 +43,14 @@ export type Action =
   /** Queries the first word that is a false positive. */
   | { readonly type: 'hunt' }
   | { readonly type: 'shape'; readonly shape: Shape }
-  | { readonly type: 'wish'; readonly wish: Wish }
+  | { readonly type: 'wish'; readonly wish: Requirements }
   | { readonly type: 'seed'; readonly seed: number };
 
 export const BIT_COUNTS: readonly number[] = [256, 512, 1024];
 export const HASH_COUNTS: readonly number[] = [1, 2, 3, 4, 5, 6, 8, 10, 12];
 export const RATES: readonly number[] = [0.1, 0.05, 0.02, 0.01, 0.001, 0.0001];
 export const LAYOUTS: readonly Shape['layout'][] = ['classic', 'split-block'];
-export const WISHED_LAYOUTS: readonly Wish['layout'][] = ['auto', 'classic', 'split-block'];
+export const LAYOUT_CHOICES: readonly Requirements['layout'][] = ['auto', 'classic', 'split-block'];
 export const MAX_WORDS = 400;
 export const MAX_WORD_LENGTH = 40;
 export const MAX_SEED = 9_999;
@@ -60,9 +60,15 @@ export const DEFAULTS: Options = {
   words: ['raft', 'paxos', 'gossip'],
 };
 
-const FIRST_WISH: Wish = { expected: 1_000_000, falsePositiveRate: 0.01, layout: 'auto' };
+const DEFAULT_REQUIREMENTS: Requirements = { expected: 1_000_000, falsePositiveRate: 0.01, layout: 'auto' };
 
-export const start = ({ shape, words }: Options): State => ({ shape, words, asked: null, wish: FIRST_WISH, seed: 1 });
+export const start = ({ shape, words }: Options): State => ({
+  shape,
+  words,
+  asked: null,
+  wish: DEFAULT_REQUIREMENTS,
+  seed: 1,
+});
 
 /** The state after `action`. Throws `RangeError` with a sentence when it can't be done. */
 export function step(state: State, action: Action): State {
@@ -113,7 +119,7 @@ export function readAction(value: unknown): Action {
     case 'shape':
       return { type, shape: readShape(shape) };
     case 'wish':
-      return { type, wish: readWish(wish) };
+      return { type, wish: readRequirements(wish) };
     case 'seed':
       return { type, seed: integerIn('A seed', seed, 1, MAX_SEED) };
     default:
@@ -141,12 +147,12 @@ function readShape(value: unknown): Shape {
   return shape;
 }
 
-function readWish(value: unknown): Wish {
+function readRequirements(value: unknown): Requirements {
   const { expected, falsePositiveRate, layout } = fieldsOf(value);
   return {
     expected: integerIn('The number of items', expected, 1, 1_000_000_000),
     falsePositiveRate: oneOf('The rate', falsePositiveRate, RATES),
-    layout: oneOf('The layout', layout, WISHED_LAYOUTS),
+    layout: oneOf('The layout', layout, LAYOUT_CHOICES),
   };
 }
 

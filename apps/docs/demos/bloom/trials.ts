@@ -6,7 +6,7 @@ import { type BloomPlan, classicRate, planBloomFilter, splitBlockRate } from '@d
 import { type Band, bandOf } from '../kit/band.js';
 import { countedKeys } from '../kit/counted-keys.js';
 import { emptyFilter } from './filter.js';
-import type { Wish } from './state.js';
+import type { Requirements } from './state.js';
 
 export const ITEMS = 1_000;
 export const TRIALS = 1_000;
@@ -28,7 +28,7 @@ export interface Measured {
 }
 
 /** The filter of the trials. */
-export const planOf = ({ falsePositiveRate, layout }: Wish): BloomPlan =>
+export const planOf = ({ falsePositiveRate, layout }: Requirements): BloomPlan =>
   planBloomFilter({ expected: ITEMS, falsePositiveRate, layout });
 
 /** The predicted false positive rate for the given number of items. */
@@ -40,7 +40,7 @@ export const predictedRate = ({ layout, bitCount, hashCount }: BloomPlan, items:
       : splitBlockRate((256 * items) / bitCount);
 
 /** Runs the trials, yielding partial results every few trials. */
-export function* trials(wish: Wish, seed: number): Generator<Measured, void> {
+export function* trials(wish: Requirements, seed: number): Generator<Measured, void> {
   const plan = planOf(wish);
   const rows: number[][] = FILLS.map(() => []);
   for (let trial = 0; trial < TRIALS; trial++) {

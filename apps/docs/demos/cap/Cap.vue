@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The page of CAP: wires the pure parts to the kit's frame. */
 import { shallowRef } from 'vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import MorePart from '../kit/MorePart.vue';
 import { useRun } from '../kit/use-run.js';
 import MessageList from '../replicas/MessageList.vue';
 import { useEagerPlay } from '../replicas/use-eager-play.js';
@@ -40,12 +40,12 @@ function move(name: 'r' | 'w', event: Event): void {
       <div>
         <Answers :state="run.state.value" />
         <GoalList :goals="capDemo.goals" :run="run" />
-        <MorePart class="cap-messages" title="Messages of this event">
+        <CollapsibleSection class="cap-messages" title="Messages of this event">
           <p><b>Quorum store</b></p>
           <MessageList :rounds="run.state.value.views.quorum.rounds" />
           <p><b>Raft</b>, without heartbeats</p>
           <MessageList :rounds="run.state.value.views.raft.rounds" />
-        </MorePart>
+        </CollapsibleSection>
       </div>
     </div>
   </DemoFrame>

@@ -5,7 +5,7 @@ import { stepsOf, useSteps } from '../widgets/use-steps.js';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import './cap.css';
 import Lane from './Lane.vue';
-import { say } from './narration.js';
+import { narrate } from './narration.js';
 import { type Action, start, step } from './state.js';
 
 const ACTIONS: readonly Action[] = [
@@ -21,7 +21,7 @@ const first = {
   state: step(start({ r: 1, w: 1 }), { type: 'write', node: 'n1' }),
   caption: 'Two stores each keep the number 1 on three nodes. They will get the same requests.',
 };
-const { index, last, current } = useSteps(() => stepsOf({ step, say }, first, (_, i) => ACTIONS[i]));
+const { index, last, current } = useSteps(() => stepsOf({ step, narrate }, first, (_, i) => ACTIONS[i]));
 </script>
 
 <template>

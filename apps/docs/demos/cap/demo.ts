@@ -3,7 +3,7 @@ import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
 import { EVENT_MS } from '../replicas/use-rounds.js';
-import { GREETING, say } from './narration.js';
+import { INTRO, narrate } from './narration.js';
 import {
   type Action,
   linesOf,
@@ -25,21 +25,21 @@ const TEST: readonly Action[] = [
   { type: 'read', node: 'n3' },
 ];
 
-const HASTY: Quorums = { r: 1, w: 1 };
+const WEAK_QUORUMS: Quorums = { r: 1, w: 1 };
 
 const goals: readonly Goal<Action, State>[] = [
   {
     id: 'old',
     title: 'Cause a stale read.',
     hint: 'Cut a node off, write on one side, and read on the other, with R = 1 and W = 1.',
-    solution: () => ({ options: HASTY, actions: TEST }),
+    solution: () => ({ options: WEAK_QUORUMS, actions: TEST }),
     reachedBy: (_before, _action, { quorum }) => quorum.contradiction !== null,
   },
   {
     id: 'quorums',
     title: 'Keep the requests and the partition, and change R and W until no read is stale.',
     hint: 'Every read quorum must overlap every write quorum.',
-    solution: () => ({ options: HASTY, actions: [...TEST, { type: 'quorums', r: 2, w: 2 }] }),
+    solution: () => ({ options: WEAK_QUORUMS, actions: [...TEST, { type: 'quorums', r: 2, w: 2 }] }),
     reachedBy: (before, { type }, { quorum }) =>
       type === 'quorums' && before.quorum.contradiction !== null && quorum.contradiction === null,
   },
@@ -48,7 +48,7 @@ const goals: readonly Goal<Action, State>[] = [
     title: 'During one partition, write on one side and read that value on the other, without a failed request.',
     hint: 'Try each R and W. How could n3 return a write that no message has brought to it?',
     reachedBy: (_before, _action, after) => refutesCap(after),
-    inVain: (_before, { type }, after) =>
+    explainFailure: (_before, { type }, after) =>
       type === 'quorums' && readsAcrossPartition(after.steps)
         ? 'None of the nine settings works. No message crosses the partition, so a node must either risk a stale answer or reject the request. That is the CAP theorem.'
         : null,
@@ -58,7 +58,7 @@ const goals: readonly Goal<Action, State>[] = [
 export const capDemo: Demo<Quorums, Action, State> = {
   name: 'cap',
   version: 1,
-  defaults: HASTY,
+  defaults: WEAK_QUORUMS,
   start,
   step,
   label(action) {
@@ -67,8 +67,8 @@ export const capDemo: Demo<Quorums, Action, State> = {
       ? 'partition healed'
       : `${action.node} ${action.type === 'cut' ? 'cut off' : `${action.type}s`}`;
   },
-  say,
-  greet: () => GREETING,
+  narrate,
+  intro: () => INTRO,
   goals,
   digest: ({ r, w, quorum, raft }) => digestOf([r, w, quorum, raft]),
   readOptions: readQuorums,
@@ -92,8 +92,8 @@ function nextOf(state: State): Action | null {
     if (line.type === 'request') return `${line.quorum.f} ${line.quorum.node}`;
     return line.type === 'cut' ? `cut ${line.node}` : 'heal';
   });
-  const told = STORY.map((action) => ('node' in action ? `${action.type} ${action.node}` : action.type));
-  return done.every((event, i) => event === told[i]) ? (STORY[done.length] ?? null) : null;
+  const expected = STORY.map((action) => ('node' in action ? `${action.type} ${action.node}` : action.type));
+  return done.every((event, i) => event === expected[i]) ? (STORY[done.length] ?? null) : null;
 }
 
 /** The first press plays up to the stale read, the second one the rest. */
@@ -101,5 +101,5 @@ export const rules: Rules<Action, State> = {
   next: nextOf,
   begin: () => null,
   isStop: (before, after) => !readsAcrossPartition(before.steps) && readsAcrossPartition(after.steps),
-  beatMs: EVENT_MS,
+  tickMs: EVENT_MS,
 };

@@ -2,9 +2,9 @@
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
 import { type Action, isStale, type State, unansweredIn } from './state.js';
 
-export const GREETING = 'Two stores each replicate one number on three nodes. Press Play, or write something.';
+export const INTRO = 'Two stores each replicate one number on three nodes. Press Play, or write something.';
 
-export function say(before: State, action: Action, after: State): string {
+export function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'write':
     case 'read':

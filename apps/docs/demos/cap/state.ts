@@ -35,7 +35,7 @@ export type Action =
 
 /** Long enough for replicas to compare their copies, and for a leader to come back. */
 const HEALED_MS = 20_000;
-const MOST_STEPS = 40;
+const MAX_STEPS = 40;
 
 export function start({ r, w }: Quorums): State {
   const [{ trial }, view] = [NO_TRACE, stillViewOf(NO_TRACE)];
@@ -52,7 +52,7 @@ export function step(state: State, action: Action): State {
   }
   const cut = action.type === 'cut' ? action.node : action.type === 'heal' ? null : state.cut;
   const steps = [...state.steps, ...stepsOf(action)];
-  if (steps.length > MOST_STEPS) throw new RangeError('The table is full. Press Reset to begin again.');
+  if (steps.length > MAX_STEPS) throw new RangeError('The table is full. Press Reset to begin again.');
   const [quorum, raft] = [traceQuorum(state, steps), traceRaft(steps)];
   const views = {
     quorum: viewOf(quorum, state.views.quorum, action, cut),

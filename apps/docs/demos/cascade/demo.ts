@@ -52,16 +52,17 @@ const goals: readonly Goal<Action, State>[] = [
 const summaryOf = ({ pointsPerNode }: Settings): string =>
   `Six nodes are up, with ${counted(pointsPerNode, 'point')} each.`;
 
-function say(before: State, action: Action, after: State): string {
+function narrate(before: State, action: Action, after: State): string {
   if (action.type === 'reset') return summaryOf(after);
   const failure = `${NAMES[after.failures.at(-1)!.slot]} ${action.type === 'crash' ? 'crashes' : 'fails under the load'}.`;
   if (after.ring === null)
     return `${failure} All nodes are down after ${crashesIn(after) === 1 ? 'one crash' : `${crashesIn(after)} crashes`}.`;
-  const heirs = NAMES.filter((_, slot) => after.loads[slot]! > before.loads[slot]!);
+  const successors = NAMES.filter((_, slot) => after.loads[slot]! > before.loads[slot]!);
   const overloaded = overloadedIn(after);
-  if (heirs.length === 1 && NAMES[overloaded ?? -1] === heirs[0])
-    return `${failure} ${heirs[0]} receives all its keys, and is overloaded.`;
-  const moved = heirs.length === 1 ? `${heirs[0]} receives all its keys` : `${heirs.length} nodes share its keys`;
+  if (successors.length === 1 && NAMES[overloaded ?? -1] === successors[0])
+    return `${failure} ${successors[0]} receives all its keys, and is overloaded.`;
+  const moved =
+    successors.length === 1 ? `${successors[0]} receives all its keys` : `${successors.length} nodes share its keys`;
   return `${failure} ${moved}, and ${overloaded === null ? 'no node' : NAMES[overloaded]} is overloaded.`;
 }
 
@@ -76,8 +77,8 @@ export const cascadeDemo: Demo<Settings, Action, State> = {
       return `${counted(action.pointsPerNode, 'point')}, capacity ${number(action.capacity)}`;
     return action.type === 'crash' ? `crash ${action.node}` : 'overload';
   },
-  say,
-  greet: (state) => `${summaryOf(state)} Press Play, or crash a node.`,
+  narrate,
+  intro: (state) => `${summaryOf(state)} Press Play, or crash a node.`,
   goals,
   digest: ({ pointsPerNode, capacity, loads, failures }) => digestOf([pointsPerNode, capacity, loads, failures]),
   readOptions: readSettings,
@@ -93,5 +94,5 @@ export const rules: Rules<Action, State> = {
   begin: ({ ring, pointsPerNode }) =>
     ring === null && pointsPerNode < VIRTUAL_NODES.pointsPerNode ? { type: 'reset', ...VIRTUAL_NODES } : null,
   isStop: () => false,
-  beatMs: 1_500,
+  tickMs: 1_500,
 };

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import type { CasTypes } from '@dsys/paxos';
-import NextThing from '../kit/NextThing.vue';
+import NextGoal from '../kit/NextGoal.vue';
 import { askedCount } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import { casPaxosScene } from './scene.js';
 
-const sumsHeard = ({ world }: Stage<CasTypes>): string[] =>
+const sumsReceived = ({ world }: Stage<CasTypes>): string[] =>
   world.history().flatMap(({ type, value }) => (type === 'ok' ? [String(value)] : []));
 </script>
 
@@ -14,11 +14,11 @@ const sumsHeard = ({ world }: Stage<CasTypes>): string[] =>
   <WorldPlayer :scene="casPaxosScene">
     <template #state="{ stage }">
       <p class="cas-sums">
-        Additions: <b>{{ askedCount(stage, 'add') }}</b>. Sums returned to clients: <b>{{ sumsHeard(stage).join(', ') || 'none' }}</b>.
+        Additions: <b>{{ askedCount(stage, 'add') }}</b>. Sums returned to clients: <b>{{ sumsReceived(stage).join(', ') || 'none' }}</b>.
       </p>
     </template>
     <template #picture="{ run, goals }">
-      <NextThing :goals="goals" :run="run">Now crash a second node: a single node is not a majority, so it cannot respond.</NextThing>
+      <NextGoal :goals="goals" :run="run">Now crash a second node: a single node is not a majority, so it cannot respond.</NextGoal>
     </template>
   </WorldPlayer>
 </template>

@@ -22,20 +22,20 @@ export const goals: readonly SceneGoal<CasTypes>[] = [
     title: 'Add 1 in a single round trip.',
     hint: 'Ask the node that made the last change.',
     reachedBy: decides(({ vote }) => isShort(vote)),
-    solution: { variant: 'three', wishes: [add('n1'), 'quiet', add('n1'), 'on'] },
+    solution: { variant: 'three', commands: [add('n1'), 'quiet', add('n1'), 'on'] },
   },
   {
     id: 'collide',
     title: 'Make two proposers conflict without losing an addition.',
     hint: 'Ask n1 and n2 before any message arrives, then press Play. The node that is refused tries again.',
     reachedBy: decides(({ proposer }) => proposer.work!.refusedCount > 0),
-    solution: { variant: 'three', wishes: [add('n1'), add('n2'), 'quiet', 'timeout n1', 'on'] },
+    solution: { variant: 'three', commands: [add('n1'), add('n2'), 'quiet', 'timeout n1', 'on'] },
   },
   {
     id: 'down',
     title: 'Add 1 while a node is down.',
     hint: 'Crash the node that made the last change, and ask another one. No election comes first.',
     reachedBy: decides(({ stage }) => [...stage.world.nodes.values()].some(({ isUp }) => !isUp)),
-    solution: { variant: 'three', wishes: [add('n1'), 'quiet', 'crash n1 0', add('n2'), 'on'] },
+    solution: { variant: 'three', commands: [add('n1'), 'quiet', 'crash n1 0', add('n2'), 'on'] },
   },
 ];

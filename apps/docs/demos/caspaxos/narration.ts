@@ -12,7 +12,7 @@ import {
 import type { SimNode } from '@dsys/sim';
 import { shortBallot } from '../paxos/labels.js';
 import type { Act } from '../player/acts.js';
-import { heardByClients } from '../player/clients.js';
+import { clientResponses } from '../player/clients.js';
 import type { NodeLook, Stage } from '../player/scene.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { KEY, numberIn } from './system.js';
@@ -45,8 +45,8 @@ export function decidedIn({ was, is }: RegisterStep): CasVote | null {
   if (vote === null) return null;
   // If more requests are pending, the node continues from the decided vote immediately.
   const next = is.attempt?.vote ?? null;
-  const goesOn = next !== null && isShort(next) && next.ballot.round === vote.ballot.round + 1;
-  return goesOn || (is.decided !== null && was.decided === null) ? vote : null;
+  const continues = next !== null && isShort(next) && next.ballot.round === vote.ballot.round + 1;
+  return continues || (is.decided !== null && was.decided === null) ? vote : null;
 }
 
 /** Whether the value that the node proposes had one of its additions already, from an earlier ballot. */
@@ -87,7 +87,7 @@ export function labelOfPart(part: CasPart): string {
 /** The reasons of what nodes do, and what clients hear. */
 export function changesOf(before: Stage<CasTypes>, after: Stage<CasTypes>, act: Act | null): string[] {
   const steps = act === null ? [] : stepsBy(before, after, registerIn, act);
-  return [...steps.flatMap((step) => reasonOf(step) ?? []), ...heardByClients(before, after)];
+  return [...steps.flatMap((step) => reasonOf(step) ?? []), ...clientResponses(before, after)];
 }
 
 function reasonOf(step: RegisterStep): string | null {

@@ -35,6 +35,6 @@ export const casPaxosScene: Scene<CasTypes> = {
   begin,
   playsThrough: true,
   isStop: (before, after) => historySince(before, after).some(({ type }) => type !== 'invoke'),
-  greeting: 'The register is empty, and no node leads. Press Play to add 1.',
+  intro: 'The register is empty, and no node leads. Press Play to add 1.',
   goals,
 };

@@ -20,10 +20,10 @@ const emit = defineEmits<{
 }>();
 
 const box = ref<HTMLElement>();
-const room = ref(900);
+const availableWidth = ref(900);
 let observer: ResizeObserver | undefined;
 onMounted(() => {
-  observer = new ResizeObserver(() => (room.value = box.value?.clientWidth ?? room.value));
+  observer = new ResizeObserver(() => (availableWidth.value = box.value?.clientWidth ?? availableWidth.value));
   observer.observe(box.value!);
 });
 onBeforeUnmount(() => {
@@ -38,7 +38,7 @@ const shown = computed(() =>
     ? props.timeLine
     : { ...props.timeLine, ...(frozen.value.lanes.length > props.timeLine.lanes.length && { lanes: frozen.value.lanes }), horizon: frozen.value.horizon },
 );
-const layout = computed(() => layOut(shown.value, room.value));
+const layout = computed(() => layOut(shown.value, availableWidth.value));
 const drawing = computed(() =>
   timeLineShape(shown.value, layout.value, { isLive: true, selected: props.selected === null ? null : String(props.selected) }),
 );
@@ -99,10 +99,10 @@ function onMove(event: PointerEvent): void {
 
 function shifted(original: Drawn, mode: 'move' | 'start' | 'end', by: number, up: number): Drawn {
   const { start, end } = original;
-  const most = frozen.value?.horizon ?? props.timeLine.horizon;
+  const max = frozen.value?.horizon ?? props.timeLine.horizon;
   if (mode === 'start') return { ...original, start: Math.max(0, Math.min(end - 1, start + by)) };
-  if (mode === 'end') return { ...original, end: Math.max(start + 1, Math.min(most, end + by)) };
-  const kept = Math.max(-start, Math.min(Math.max(most, end) - end, by));
+  if (mode === 'end') return { ...original, end: Math.max(start + 1, Math.min(max, end + by)) };
+  const kept = Math.max(-start, Math.min(Math.max(max, end) - end, by));
   const client = Math.max(0, Math.min(shown.value.lanes.length - 1, original.client + up));
   return { ...original, start: start + kept, end: end + kept, client };
 }

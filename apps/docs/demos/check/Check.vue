@@ -5,15 +5,15 @@ import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
 import { useRun } from '../kit/use-run.js';
 import Board from './Board.vue';
-import Bring from './Bring.vue';
+import ImportExport from './ImportExport.vue';
 import './check.css';
 import { testOf } from './code.js';
 import { checkDemo } from './demo.js';
 import Editor from './Editor.vue';
 import { EXAMPLES } from './examples.js';
-import { judge, linearSentence, lines, timeLineOf } from './judge.js';
 import { freshOperation, KINDS, kindOf } from './models.js';
 import { checkDrawn, type Drawn, MAX_CLIENTS, packed } from './operation.js';
+import { checkBoard, linearSentence, lines, timeLineOf } from './results.js';
 import Verdicts from './Verdicts.vue';
 
 const demo = shallowRef(checkDemo);
@@ -29,7 +29,7 @@ const board = computed(() => {
   return { ...state.value, drawn: state.value.drawn.map((each) => (each.id === changed.id ? changed : each)) };
 });
 const timeLine = computed(() => timeLineOf(board.value, MAX_CLIENTS));
-const verdict = computed(() => judge(board.value).linear.verdict);
+const verdict = computed(() => checkBoard(board.value).linear.verdict);
 const chosen = computed(() => board.value.drawn.find(({ id }) => id === selected.value));
 const code = computed(() => testOf(state.value));
 const boardBox = ref<InstanceType<typeof Board>>();
@@ -126,7 +126,7 @@ function load(example: string): void {
       beginning, <kbd>Enter</kbd> edits, <kbd>Delete</kbd> deletes. Bars that touch overlap.
     </p>
     <div class="check-below">
-      <Editor v-if="chosen" ref="editor" :kind="kind" :operation="chosen" @change="apply" @remove="remove(chosen.id)" @refuse="run.complaint.value = $event" />
+      <Editor v-if="chosen" ref="editor" :kind="kind" :operation="chosen" @change="apply" @remove="remove(chosen.id)" @refuse="run.errorMessage.value = $event" />
       <p v-else class="kit-quiet check-editor">Select a bar to edit its operation.</p>
       <button type="button" class="kit-button" @click="addSomewhere">Add an operation</button>
     </div>
@@ -138,6 +138,6 @@ function load(example: string): void {
       </section>
       <GoalList :goals="demo.goals" :run="run" />
     </div>
-    <Bring :run="run" />
+    <ImportExport :run="run" />
   </DemoFrame>
 </template>

@@ -1,14 +1,14 @@
 /** The history as a test that one can paste. */
 
 import type { State } from './demo.js';
-import { judge } from './judge.js';
 import { kindOf } from './models.js';
 import { eventsOf } from './operation.js';
+import { checkBoard } from './results.js';
 
 /** Generates a test that asserts the page's verdicts for this history. */
 export function testOf(state: State): string {
   const { exported } = kindOf(state.kind);
-  const { verdict } = judge(state).linear;
+  const { verdict } = checkBoard(state).linear;
   const lines = eventsOf(state.drawn).events.map(({ process, type, f, key, value }) => {
     const fields = [`process: ${process}`, `type: '${type}'`, `f: '${f}'`];
     if (key !== undefined) fields.push(`key: ${JSON.stringify(key)}`);

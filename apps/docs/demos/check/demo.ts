@@ -5,9 +5,9 @@ import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { EXAMPLES, exampleOf } from './examples.js';
-import { type Board, judge } from './judge.js';
 import { KINDS, kindOf, knowsAll } from './models.js';
 import { checkDrawn, type Drawn, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.js';
+import { type Board, checkBoard } from './results.js';
 
 export interface State extends Board {
   readonly nextId: number;
@@ -34,27 +34,27 @@ export const checkDemo: CheckDemo = {
   start: () => loaded(EXAMPLES[0]!.id),
   step,
   label,
-  say: (before, action, after) => `${did(before, action, after)} ${shortly(after)}`,
-  greet: (state) => `${exampleOf(state.example!).say} ${shortly(state)}`,
+  narrate: (before, action, after) => `${describeAction(before, action, after)} ${shortVerdict(after)}`,
+  intro: (state) => `${exampleOf(state.example!).description} ${shortVerdict(state)}`,
   goals: goals(),
   digest: ({ kind, drawn }) => digestOf([kind, drawn]),
   readOptions: () => ({}),
   readAction,
 };
 
-const shortly = (board: Board): string =>
+const shortVerdict = (board: Board): string =>
   ({
     ok: 'It is linearizable.',
     illegal: 'It is not linearizable.',
     unknown: 'Whether it is linearizable is undecided.',
-  })[judge(board).linear.verdict];
+  })[checkBoard(board).linear.verdict];
 
 function loaded(id: string): State {
   const { kind, operations } = exampleOf(id);
-  return brought(kind, operations, id);
+  return imported(kind, operations, id);
 }
 
-const brought = (kind: string, operations: readonly Packed[], example: string | null): State => ({
+const imported = (kind: string, operations: readonly Packed[], example: string | null): State => ({
   kind,
   drawn: operations.map((operation, id) => unpacked(id, operation)),
   nextId: operations.length,
@@ -66,7 +66,7 @@ function step(state: State, action: Action): State {
   checkDrawn(after.drawn);
   if (!knowsAll(kindOf(after.kind), after.drawn)) throw new RangeError('This object has no such operation.');
   try {
-    judge(after);
+    checkBoard(after);
   } catch (error) {
     throw new RangeError(error instanceof Error ? error.message : String(error));
   }
@@ -95,7 +95,7 @@ function stepTo(state: State, action: Action): State {
     case 'clear':
       return { ...state, drawn: [], example: null };
     case 'bring':
-      return brought(action.kind, action.operations, null);
+      return imported(action.kind, action.operations, null);
   }
 }
 
@@ -108,10 +108,10 @@ function found({ drawn }: State, id: number): Drawn {
 const calls = (each: Drawn): string =>
   `“${callText({ ...each, key: each.key ?? '', output: each.answer === 'ok' ? each.output : undefined, end: each.answer === 'ok' ? 1 : Number.POSITIVE_INFINITY })}”`;
 
-function did(before: State, action: Action, after: State): string {
+function describeAction(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'load':
-      return exampleOf(action.example).say;
+      return exampleOf(action.example).description;
     case 'kind':
       return kindOf(action.kind).is;
     case 'add': {
@@ -166,8 +166,8 @@ function label(action: Action): string {
   }
 }
 
-const isOk = (board: Board): boolean => judge(board).linear.verdict === 'ok';
-const isIllegal = (board: Board): boolean => judge(board).linear.verdict === 'illegal';
+const isOk = (board: Board): boolean => checkBoard(board).linear.verdict === 'ok';
+const isIllegal = (board: Board): boolean => checkBoard(board).linear.verdict === 'illegal';
 
 function goals(): readonly Goal<Action, State>[] {
   return [
@@ -199,7 +199,7 @@ function goals(): readonly Goal<Action, State>[] {
       hint: 'Remove the response of a write whose value was read.',
       reachedBy(_before, action, after) {
         if (action.type === 'load') return false;
-        const { linear, operations } = judge(after);
+        const { linear, operations } = checkBoard(after);
         if (linear.verdict !== 'ok') return false;
         return operations.some(({ operation, drawn }) => {
           if (drawn.answer !== 'info') return false;
@@ -219,7 +219,7 @@ function goals(): readonly Goal<Action, State>[] {
         action.type !== 'load' &&
         action.type !== 'kind' &&
         isIllegal(after) &&
-        judge(after).sequential.verdict === 'ok',
+        checkBoard(after).sequential.verdict === 'ok',
     },
   ];
 }

@@ -6,7 +6,7 @@ export interface Example {
   readonly title: string;
   readonly kind: string;
   /** The thing to look at, in one sentence. */
-  readonly say: string;
+  readonly description: string;
   readonly operations: readonly Packed[];
 }
 
@@ -36,28 +36,28 @@ export const EXAMPLES: readonly Example[] = [
     id: 'overlap',
     title: 'concurrent writes',
     kind: 'register',
-    say: 'Two writes overlap, and the reads show which came first.',
+    description: 'Two writes overlap, and the reads show which came first.',
     operations: [write(0, 1, 2, 9), write(1, 2, 5, 14), read(2, 1, 7, 11), read(2, 2, 13, 17), read(0, 2, 16, 21)],
   },
   {
     id: 'stale',
     title: 'stale read',
     kind: 'register',
-    say: 'Client 3 reads 1 and then null again: an observed write is gone.',
+    description: 'Client 3 reads 1 and then null again: an observed write is gone.',
     operations: [write(0, 1, 2, 10), read(1, 1, 5, 9), read(2, 1, 11, 15), read(2, null, 17, 22)],
   },
   {
     id: 'sequential',
     title: 'sequentially consistent only',
     kind: 'register',
-    say: 'The read starts after the write completed, but misses it. No single client can detect this.',
+    description: 'The read starts after the write completed, but misses it. No single client can detect this.',
     operations: [write(0, 1, 2, 8), read(1, null, 12, 17), read(1, 1, 19, 23)],
   },
   {
     id: 'lost-update',
     title: 'lost update',
     kind: 'cas-register',
-    say: 'Both clients succeeded in replacing 1, so one of the two updates is lost.',
+    description: 'Both clients succeeded in replacing 1, so one of the two updates is lost.',
     operations: [
       write(0, 1, 1, 5),
       [0, 'cas', null, [1, 2], true, 'ok', 8, 15],
@@ -69,14 +69,14 @@ export const EXAMPLES: readonly Example[] = [
     id: 'open',
     title: 'applied without a response',
     kind: 'register',
-    say: 'Client 1 never got an answer to its second write. Client 2 read what it wrote, so it did happen.',
+    description: 'Client 1 never got an answer to its second write. Client 2 read what it wrote, so it did happen.',
     operations: [write(0, 1, 1, 5), [0, 'write', null, 2, null, 'info', 8, 12], read(1, 1, 9, 13), read(1, 2, 16, 20)],
   },
   {
     id: 'keys',
     title: 'two keys',
     kind: 'kv',
-    say: 'Keys are independent: x is wrong even if y is correct.',
+    description: 'Keys are independent: x is wrong even if y is correct.',
     operations: [
       [0, 'put', 'x', 1, null, 'ok', 1, 6],
       [1, 'put', 'y', 1, null, 'ok', 2, 8],
@@ -88,7 +88,7 @@ export const EXAMPLES: readonly Example[] = [
     id: 'twice',
     title: 'one job, two workers',
     kind: 'queue',
-    say: 'Two clients were given the same job.',
+    description: 'Two clients were given the same job.',
     operations: [
       [0, 'enqueue', null, 'a', null, 'ok', 1, 5],
       [0, 'enqueue', null, 'b', null, 'ok', 7, 11],
@@ -100,7 +100,7 @@ export const EXAMPLES: readonly Example[] = [
     id: 'holders',
     title: 'two holders of a lock',
     kind: 'lock',
-    say: 'The second acquires before the first releases: a lease expired without its holder knowing.',
+    description: 'The second acquires before the first releases: a lease expired without its holder knowing.',
     operations: [
       [0, 'acquire', null, null, true, 'ok', 1, 5],
       [1, 'acquire', null, null, false, 'ok', 6, 10],

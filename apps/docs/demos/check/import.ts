@@ -15,7 +15,7 @@ import {
 } from './operation.js';
 
 /** The history that was read from a text. */
-export interface Brought {
+export interface ImportedHistory {
   readonly kind: string;
   readonly operations: readonly Packed[];
   /** A sentence on what is missing; '' when all of it is drawn. */
@@ -29,7 +29,7 @@ const STEPS = 3_000_000;
  * Reads a history. A history too long to be drawn is judged, and of a contradiction those operations are drawn that make it
  * up. Throws `RangeError` and `HistoryError` with sentences for the reader.
  */
-export function bring(text: string, preferred: Kind): Brought {
+export function importHistory(text: string, preferred: Kind): ImportedHistory {
   if (text.length > MAX_BYTES) throw new RangeError('More than 16 MB: let the command `dsys check` read it.');
   const events = parseHistory(text);
   const operations = operationsOf(events);
@@ -43,12 +43,12 @@ export function bring(text: string, preferred: Kind): Brought {
   return excerpt(events, operations, kind);
 }
 
-function excerpt(events: readonly HistoryEvent[], operations: readonly Operation[], kind: Kind): Brought {
+function excerpt(events: readonly HistoryEvent[], operations: readonly Operation[], kind: Kind): ImportedHistory {
   const verdict = linearizable(events, kind.model, { steps: STEPS });
   const size = counted(operations.length, 'operation');
   if (verdict.verdict !== 'illegal') {
-    const said = verdict.verdict === 'ok' ? 'linearizable' : `undecided after ${number(STEPS)} steps`;
-    throw new RangeError(`${size}: ${said}. The drawing limit is ${MAX_OPERATIONS}, so nothing is drawn.`);
+    const summary = verdict.verdict === 'ok' ? 'linearizable' : `undecided after ${number(STEPS)} steps`;
+    throw new RangeError(`${size}: ${summary}. The drawing limit is ${MAX_OPERATIONS}, so nothing is drawn.`);
   }
   const { witness } = verdict;
   if (witness.operations.length > MAX_OPERATIONS)

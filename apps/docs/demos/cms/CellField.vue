@@ -48,10 +48,10 @@ function draw(): void {
     context.fill();
     context.font = `600 ${13 * ratio}px ${style.fontFamily}`;
     const text = `${count}${count === props.least ? ' ← least' : ''}`;
-    const room = context.measureText(text).width + 8 * ratio;
-    const left = x + w + room < width ? x + w + 4 * ratio : x - room + 4 * ratio;
+    const neededWidth = context.measureText(text).width + 8 * ratio;
+    const left = x + w + neededWidth < width ? x + w + 4 * ratio : x - neededWidth + 4 * ratio;
     context.fillStyle = style.getPropertyValue('--page');
-    context.fillRect(left - 3 * ratio, top, room - 2 * ratio, 17 * ratio);
+    context.fillRect(left - 3 * ratio, top, neededWidth - 2 * ratio, 17 * ratio);
     context.fillStyle = count === props.least ? action! : ink!;
     context.fillText(text, left, top + 13 * ratio);
   }

@@ -31,8 +31,8 @@ export function cmsDemo(report: Report): CmsDemo {
     start,
     step,
     label,
-    say: (before, action, after) => say(report, before, action, after),
-    greet: (state) =>
+    narrate: (before, action, after) => narrate(report, before, action, after),
+    intro: (state) =>
       `${counted(state.lines, 'request')} were counted in ${number(state.width * state.depth)} counters, ${bytes(4 * state.width * state.depth)}. ${errorsOf(report, state)}`,
     goals: goals(report),
     digest: (state) => digest(report, state),
@@ -56,7 +56,7 @@ function label(action: Action): string {
   }
 }
 
-function say(report: Report, before: State, action: Action, after: State): string {
+function narrate(report: Report, before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'read':
       return `${number(after.lines)} of ${number(ALL_LINES)} requests are counted now. ${errorsOf(report, after)}`;

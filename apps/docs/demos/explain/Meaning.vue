@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
 import { bytes as size } from '../kit/format.js';
-import { type ExplainRun, explainedOf, sayCount } from './demo.js';
+import { describeCount, type ExplainRun, explainedOf } from './demo.js';
 import { bytesOf, MAX_KEY_LENGTH } from './state.js';
 
 const props = defineProps<{ run: ExplainRun }>();
@@ -17,9 +17,9 @@ function ask(): void {
 
 <template>
   <div class="kit-two explain-meaning">
-    <section aria-labelledby="explain-says">
-      <h2 id="explain-says" class="kit-h">Contents</h2>
-      <p class="explain-count"><strong>{{ sayCount(explained) }}</strong></p>
+    <section aria-labelledby="explain-meaning-title">
+      <h2 id="explain-meaning-title" class="kit-h">Contents</h2>
+      <p class="explain-count"><strong>{{ describeCount(explained) }}</strong></p>
       <dl class="explain-facts">
         <div v-for="[name, value] in explained.facts" :key="name"><dt>{{ name }}</dt><dd>{{ value }}</dd></div>
       </dl>

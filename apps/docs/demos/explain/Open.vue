@@ -15,7 +15,7 @@ function open(name: string, read: () => Uint8Array): void {
     const blob = blobIn({ name, bytes: read() });
     props.run.act(dropOf(blob.name, blob.bytes));
   } catch (error) {
-    props.run.complaint.value = error instanceof Error ? error.message : String(error);
+    props.run.errorMessage.value = error instanceof Error ? error.message : String(error);
   }
 }
 

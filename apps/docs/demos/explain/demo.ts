@@ -28,8 +28,8 @@ export const explainDemo: ExplainDemo = {
   start,
   step,
   label,
-  say,
-  greet: sayWhat,
+  narrate,
+  intro: describeInput,
   goals: goals(),
   digest: ({ data, asked }) => digestOf([data, asked]),
   readOptions,
@@ -52,25 +52,25 @@ function label(action: Action): string {
   }
 }
 
-function say(before: State, action: Action, after: State): string {
+function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'open':
     case 'drop':
-      return sayWhat(after);
+      return describeInput(after);
     case 'turn':
-      return `${size(bytesOf(before.data).length)} became ${size(bytesOf(after.data).length)}. ${sayWhat(after)}`;
+      return `${size(bytesOf(before.data).length)} became ${size(bytesOf(after.data).length)}. ${describeInput(after)}`;
     case 'ask':
       return explainedOf(after).ask(action.key);
   }
 }
 
-function sayWhat(state: State): string {
+function describeInput(state: State): string {
   const explained = explainedOf(state);
-  return `${explained.what} It has ${sayCount(explained)}.`;
+  return `${explained.what} It has ${describeCount(explained)}.`;
 }
 
 /** `2,000 items or so, between 1,968 and 2,034`. */
-export function sayCount({ count: { estimate, lower, upper } }: Explained): string {
+export function describeCount({ count: { estimate, lower, upper } }: Explained): string {
   const items = Math.round(estimate);
   if (!Number.isFinite(estimate)) return 'too many items to estimate';
   if (lower === undefined || upper === undefined) return `about ${number(items)} items, by the bits that are set`;

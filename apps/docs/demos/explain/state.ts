@@ -91,9 +91,9 @@ const readSample = (value: unknown): string =>
     SAMPLES.map(({ id }) => id),
   );
 
-function readText(what: string, value: unknown, most: number): string {
-  if (typeof value !== 'string' || value.length < 1 || value.length > most)
-    throw new RangeError(`${what} has 1 to ${most} characters.`);
+function readText(what: string, value: unknown, max: number): string {
+  if (typeof value !== 'string' || value.length < 1 || value.length > max)
+    throw new RangeError(`${what} has 1 to ${max} characters.`);
   return value;
 }
 

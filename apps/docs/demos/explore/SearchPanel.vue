@@ -16,12 +16,12 @@ const props = defineProps<{ run: RunInPage<SceneOptions, string, Stage<PlainWord
 const found = shallowRef<Found | null>(null);
 const failure = ref('');
 /** Where the search began; null when none did. */
-const begun = shallowRef<{ readonly step: number; readonly depth: number; readonly variant: string; readonly at: number } | null>(null);
+const searchStart = shallowRef<{ readonly step: number; readonly depth: number; readonly variant: string; readonly at: number } | null>(null);
 const isStopped = ref(false);
 const perSecond = ref(0);
 let worker: Worker | null = null;
 
-const isRunning = computed(() => begun.value !== null && !isStopped.value && failure.value === '' && found.value?.isDone !== true);
+const isRunning = computed(() => searchStart.value !== null && !isStopped.value && failure.value === '' && found.value?.isDone !== true);
 const depth = computed(() => pathTo(props.run.history.value).length);
 
 /** States that the reader has been in, on any branch. A search cuts no links, so those where some are cut are none of its. */
@@ -36,7 +36,7 @@ function search(step: number): void {
   found.value = null;
   failure.value = '';
   isStopped.value = false;
-  begun.value = { step, depth: actions.length, variant: options.value.variant, at: performance.now() };
+  searchStart.value = { step, depth: actions.length, variant: options.value.variant, at: performance.now() };
   worker ??= startWorker();
   worker.postMessage({ variant: options.value.variant, actions } satisfies Wanted);
 }
@@ -48,7 +48,7 @@ function startWorker(): Worker {
     if ('failure' in data) failure.value = data.failure;
     else {
       found.value = data.found;
-      perSecond.value = (data.found.states / Math.max(1, performance.now() - begun.value!.at)) * 1_000;
+      perSecond.value = (data.found.states / Math.max(1, performance.now() - searchStart.value!.at)) * 1_000;
     }
   };
   started.onerror = ({ message }) => {
@@ -63,9 +63,9 @@ function stop(): void {
 }
 
 /** Plays the way that was found as a branch of the run. */
-function goThere(): void {
+function playFoundTrace(): void {
   const path = found.value?.violation?.path ?? [];
-  props.run.goTo(begun.value!.step);
+  props.run.goTo(searchStart.value!.step);
   for (const action of path) props.run.act(action);
 }
 
@@ -73,22 +73,22 @@ function goThere(): void {
 watch(
   () => props.run.options.value.variant,
   () => {
-    if (begun.value?.variant === props.run.options.value.variant) return;
+    if (searchStart.value?.variant === props.run.options.value.variant) return;
     stop();
-    begun.value = null;
+    searchStart.value = null;
     found.value = null;
   },
 );
 onBeforeUnmount(() => worker?.terminate());
 
-const most = computed(() => Math.max(1, ...(found.value?.levels ?? [])));
-const place = computed(() => (begun.value?.depth === 0 ? 'from the start' : `from event ${begun.value?.depth}`));
-const here = computed(() => (begun.value === null ? -1 : depth.value - begun.value.depth));
+const max = computed(() => Math.max(1, ...(found.value?.levels ?? [])));
+const place = computed(() => (searchStart.value?.depth === 0 ? 'from the start' : `from event ${searchStart.value?.depth}`));
+const here = computed(() => (searchStart.value === null ? -1 : depth.value - searchStart.value.depth));
 
 const verdict = computed(() => {
   const now = found.value;
   if (failure.value !== '') return `The search failed: ${failure.value}`;
-  if (now === null) return begun.value === null ? '' : 'Searching …';
+  if (now === null) return searchStart.value === null ? '' : 'Searching …';
   const states = `${counted(now.states, 'state')} found`;
   if (now.violation !== null)
     return `Violated: ${describeInvariant(now.violation.invariant)}. The shortest path ${place.value} takes ${counted(now.violation.path.length, 'event')}; ${states}.`;
@@ -105,13 +105,13 @@ const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.
     <h2 id="explore-search" class="kit-h">Model checking</h2>
     <p>
       Here <strong>{{ counted(choices, 'event') }}</strong> can come next. You are {{ counted(depth, 'event') }} from the start, and have been in
-      {{ counted(visited, 'state') }}{{ found?.isComplete && begun?.depth === 0 ? ` of ${number(found.states)}` : '' }}.
+      {{ counted(visited, 'state') }}{{ found?.isComplete && searchStart?.depth === 0 ? ` of ${number(found.states)}` : '' }}.
     </p>
     <p class="explore-buttons">
       <button type="button" class="kit-button primary" :disabled="isRunning" @click="search(START)">Explore all states</button>
       <button type="button" class="kit-button" :disabled="isRunning || depth === 0" @click="search(run.history.value.at)">From here</button>
       <button type="button" class="kit-button" :disabled="!isRunning" @click="stop">Stop</button>
-      <button v-if="found?.violation" type="button" class="kit-button primary" @click="goThere">Load the counterexample</button>
+      <button v-if="found?.violation" type="button" class="kit-button primary" @click="playFoundTrace">Load the counterexample</button>
     </p>
     <p class="explore-verdict" :class="{ broken: found?.violation, holds: found?.isComplete }" role="status">{{ verdict }}</p>
     <div v-if="found" class="kit-scroll" tabindex="0" role="group" aria-label="New states by depth">
@@ -121,7 +121,7 @@ const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.
           <tr v-for="(count, level) in found.levels" :key="level" :class="{ shown: level === here }">
             <td>{{ level }}<span v-if="level === here"> (you)</span></td>
             <td class="figure">{{ number(count) }}</td>
-            <td><div class="explore-bar" :style="{ width: `${(100 * count) / most}%` }" /></td>
+            <td><div class="explore-bar" :style="{ width: `${(100 * count) / max}%` }" /></td>
           </tr>
         </tbody>
       </table>

@@ -51,7 +51,7 @@ export const twoPhaseScene: Scene<PlainWords> = {
   label: (message) => (message as Message).type,
   asks: () => [{ op: TX, title: `Commit ${TX}` }],
   budget: { timeouts: 1, crashes: 1, asks: [{ node: 'coordinator', client: 1, op: TX }] },
-  greeting:
+  intro:
     'Nothing has happened yet. A client may ask the coordinator to commit t1; one node may crash, and each may time out once.',
   goals: [
     {

@@ -3,13 +3,13 @@
 import StepButtons from '../widgets/StepButtons.vue';
 import { stepsOf, useSteps } from '../widgets/use-steps.js';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { DANCE, flpDemo } from './demo.js';
+import { flpDemo, LIVELOCK } from './demo.js';
 import './flp.css';
 import Picture from './Picture.vue';
 import { start } from './state.js';
 
 const first = { state: start(), caption: 'A wants tea and B wants coffee. A value is chosen once x and y both vote for it. The network picks the next message.' };
-const { index, last, current } = useSteps(() => stepsOf(flpDemo, first, (_, i) => DANCE[i]));
+const { index, last, current } = useSteps(() => stepsOf(flpDemo, first, (_, i) => LIVELOCK[i]));
 </script>
 
 <template>

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The four nodes. Each in-flight message is a button that delivers it. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { standingOf, wordsOf } from './narration.js';
+import { labelOf, statusOf } from './narration.js';
 import type { Action, State } from './state.js';
-import { ACCEPTORS, decisionIn, lettersIn, PROPOSERS, stateIn, WISHES } from './system.js';
+import { ACCEPTORS, decisionIn, messagesIn, PROPOSED_VALUES, PROPOSERS, stateIn } from './system.js';
 
 const props = defineProps<{
   state: State;
@@ -27,16 +27,16 @@ const middleOf = (a: string, b: string) => ({
 const nodes = computed(() =>
   [...PROPOSERS, ...ACCEPTORS].map((id) => {
     const { net } = props.state;
-    const tone = { proposes: id in WISHES, decided: stateIn(net, id).saved.chosen !== null };
-    return { id, ...PLACES[id]!, tone, wish: WISHES[id], standing: standingOf(net, id) };
+    const tone = { proposes: id in PROPOSED_VALUES, decided: stateIn(net, id).saved.chosen !== null };
+    return { id, ...PLACES[id]!, tone, wish: PROPOSED_VALUES[id], status: statusOf(net, id) };
   }),
 );
 const links = computed(() => {
-  const letters = lettersIn(props.state.net);
+  const messages = messagesIn(props.state.net);
   return PROPOSERS.flatMap((a) =>
     ACCEPTORS.map((b) => {
-      const letter = letters.find(({ from, to }) => (from === a && to === b) || (from === b && to === a));
-      return { name: `${a}${b}`, a: PLACES[a]!, b: PLACES[b]!, middle: middleOf(a, b), letter };
+      const inFlight = messages.find(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+      return { name: `${a}${b}`, a: PLACES[a]!, b: PLACES[b]!, middle: middleOf(a, b), inFlight };
     }),
   );
 });
@@ -69,13 +69,13 @@ watch(
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
       <line v-for="{ name, a, b } in links" :key="name" :x1="a.left" :y1="a.top" :x2="b.left" :y2="b.top" />
     </svg>
-    <div v-for="{ id, left, top, tone, wish, standing } in nodes" :key="id" :class="['flp-node', tone]" :style="{ left: `${left}%`, top: `${top}%` }">
-      <b>{{ id }}</b><template v-if="wish"> wants {{ wish }}</template> <span>{{ standing }}</span>
+    <div v-for="{ id, left, top, tone, wish, status } in nodes" :key="id" :class="['flp-node', tone]" :style="{ left: `${left}%`, top: `${top}%` }">
+      <b>{{ id }}</b><template v-if="wish"> wants {{ wish }}</template> <span>{{ status }}</span>
     </div>
-    <template v-for="{ name, middle, letter } in links" :key="name">
-      <button v-if="letter && decisionIn(state.net) === null" type="button" class="kit-button flp-link" :disabled="isChosenByCoin" :style="{ left: `${middle.left}%`, top: `${middle.top}%` }" @click="emit('deliver', letter.from, letter.to)">
-        <span :key="letter.action" :class="['flp-letter', { flying: isComing(letter.from, letter.to) }]" :style="wayTo(isComing(letter.from, letter.to) ? letter.to : letter.from, middle)">
-          <small>{{ letter.from }} <span aria-hidden="true">→</span><span class="visually-hidden">to</span> {{ letter.to }}</small> {{ wordsOf(letter) }}
+    <template v-for="{ name, middle, inFlight } in links" :key="name">
+      <button v-if="inFlight && decisionIn(state.net) === null" type="button" class="kit-button flp-link" :disabled="isChosenByCoin" :style="{ left: `${middle.left}%`, top: `${middle.top}%` }" @click="emit('deliver', inFlight.from, inFlight.to)">
+        <span :key="inFlight.action" :class="['flp-message', { flying: isComing(inFlight.from, inFlight.to) }]" :style="wayTo(isComing(inFlight.from, inFlight.to) ? inFlight.to : inFlight.from, middle)">
+          <small>{{ inFlight.from }} <span aria-hidden="true">→</span><span class="visually-hidden">to</span> {{ inFlight.to }}</small> {{ labelOf(inFlight) }}
         </span>
       </button>
     </template>

@@ -2,22 +2,22 @@
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
-import { say } from './narration.js';
-import { type Action, nextLetter, type Options, readAction, type State, start, step } from './state.js';
+import { narrate } from './narration.js';
+import { type Action, nextMessage, type Options, readAction, type State, start, step } from './state.js';
 import { decisionIn, sameBut } from './system.js';
 
 const deliveries = (links: string): Action[] =>
   links.split(' ').map((link) => ({ type: 'deliver', from: link[0]!, to: link[2]! }));
 
 /** Each proposer gets one promise; then A overtakes B, B overtakes A, and all is as before. */
-export const DANCE: readonly Action[] = deliveries('A>x B>y A>y x>A y>A A>x y>B B>x x>B B>y A>y x>A y>A A>x');
+export const LIVELOCK: readonly Action[] = deliveries('A>x B>y A>y x>A y>A A>x y>B B>x x>B B>y A>y x>A y>A A>x');
 
 const goals: readonly Goal<Action, State>[] = [
   {
     id: 'dance',
     title: 'Prevent a decision until the state repeats.',
     hint: 'Never let a proposer have both promises. Before its second message arrives, deliver a higher number to that acceptor.',
-    solution: () => ({ options: {}, actions: DANCE }),
+    solution: () => ({ options: {}, actions: LIVELOCK }),
     reachedBy: (_before, _action, after) => after.loop !== null,
   },
   {
@@ -27,7 +27,7 @@ const goals: readonly Goal<Action, State>[] = [
     solution: () => ({
       options: {},
       actions: [
-        ...DANCE,
+        ...LIVELOCK,
         { type: 'under', under: 'a pause' },
         ...deliveries('y>B B>x x>B A>y x>A y>A A>x A>y x>A y>A'),
       ],
@@ -43,8 +43,8 @@ export const flpDemo: Demo<Options, Action, State> = {
   start,
   step,
   label: (action) => (action.type === 'deliver' ? `${action.from} → ${action.to}` : `rely on ${action.under}`),
-  say,
-  greet: () =>
+  narrate,
+  intro: () =>
     'A wants tea and B wants coffee. One of them wins when x and y both agree. Deliver a message, or press Play.',
   goals,
   digest: ({ net, under, deliveries: count }) => digestOf([sameBut(net), under, count]),
@@ -54,8 +54,8 @@ export const flpDemo: Demo<Options, Action, State> = {
 
 export const rules: Rules<Action, State> = {
   next(state) {
-    const letter = nextLetter(state);
-    return letter === null ? null : { type: 'deliver', from: letter.from, to: letter.to };
+    const inFlight = nextMessage(state);
+    return inFlight === null ? null : { type: 'deliver', from: inFlight.from, to: inFlight.to };
   },
   begin: () => null,
   isStop: (_before, after) => decisionIn(after.net) !== null || after.loop !== null,

@@ -5,19 +5,19 @@ import {
   ACCEPTORS,
   decisionIn,
   type Escape,
-  type Letter,
-  lettersIn,
+  type InFlightMessage,
+  messagesIn,
   type Net,
   numberOf,
+  PROPOSED_VALUES,
   stateIn,
   textOf,
-  WISHES,
 } from './system.js';
 
 const otherOf = (acceptor: string): string => ACCEPTORS.find((id) => id !== acceptor)!;
 
 /** The message in two words. */
-export function wordsOf({ message }: Letter): string {
+export function labelOf({ message }: InFlightMessage): string {
   switch (message.type) {
     case 'prepare':
       return `prepare ${numberOf(message.ballot)}`;
@@ -35,7 +35,7 @@ export function wordsOf({ message }: Letter): string {
 }
 
 /** How a node stands. */
-export function standingOf(net: Net, id: string): string {
+export function statusOf(net: Net, id: string): string {
   const { attempt, saved } = stateIn(net, id);
   if (saved.chosen !== null) return `decided: ${textOf(saved.chosen)}`;
   if (attempt !== null) return `has ballot ${numberOf(attempt.ballot)}`;
@@ -52,7 +52,7 @@ const RELIES: Readonly<Record<Escape, string>> = {
   'a leader': 'A is now the leader, so B does not retry. Try to prevent a decision: you have at most 24 deliveries.',
 };
 
-export function say(before: State, action: Action, after: State): string {
+export function narrate(before: State, action: Action, after: State): string {
   if (action.type === 'under') return RELIES[action.under];
   const decision = decisionIn(after.net);
   if (decision !== null) {
@@ -62,11 +62,11 @@ export function say(before: State, action: Action, after: State): string {
   }
   if (after.loop !== null)
     return `The state is the same as ${after.loop} deliveries ago, except for higher ballot numbers. If you repeat this cycle, they never decide.`;
-  const letter = lettersIn(before.net).find(({ from, to }) => from === action.from && to === action.to)!;
-  return meaningOf(letter, stateIn(before.net, letter.to), after.net);
+  const inFlight = messagesIn(before.net).find(({ from, to }) => from === action.from && to === action.to)!;
+  return meaningOf(inFlight, stateIn(before.net, inFlight.to), after.net);
 }
 
-function meaningOf({ from, to, message }: Letter, was: PaxosState, net: Net): string {
+function meaningOf({ from, to, message }: InFlightMessage, was: PaxosState, net: Net): string {
   const is = stateIn(net, to);
   switch (message.type) {
     case 'prepare':
@@ -83,7 +83,7 @@ function meaningOf({ from, to, message }: Letter, was: PaxosState, net: Net): st
     case 'promise': {
       const { value } = is.attempt!;
       if (value === null) return `${to} has a promise from ${from}. It also needs one from ${otherOf(from)}.`;
-      const isOwn = textOf(value) === WISHES[to];
+      const isOwn = textOf(value) === PROPOSED_VALUES[to];
       return `${to} has both promises, and asks for ${textOf(value)}${isOwn ? '' : ', since an acceptor has voted for that'}. Stop that, or they decide.`;
     }
     case 'refused': {

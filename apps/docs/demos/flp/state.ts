@@ -9,8 +9,8 @@ import {
   decisionIn,
   ESCAPES,
   type Escape,
-  type Letter,
-  lettersIn,
+  type InFlightMessage,
+  messagesIn,
   type Net,
   PROPOSERS,
   SYSTEMS,
@@ -43,10 +43,10 @@ export const start = (): State => ({
 });
 
 /** The default next message: the oldest one, or a randomly chosen one. */
-export function nextLetter({ net, under, deliveries }: State): Letter | null {
+export function nextMessage({ net, under, deliveries }: State): InFlightMessage | null {
   if (decisionIn(net) !== null) return null;
-  const letters = lettersIn(net).sort((a, b) => a.number - b.number);
-  return letters[under === 'a coin' ? below(seededRandom(deliveries), letters.length) : 0]!;
+  const messages = messagesIn(net).sort((a, b) => a.number - b.number);
+  return messages[under === 'a coin' ? below(seededRandom(deliveries), messages.length) : 0]!;
 }
 
 /** The state after `action`. Throws `RangeError` with a sentence when it can't be done. */
@@ -54,14 +54,14 @@ export function step(state: State, action: Action): State {
   if (action.type === 'under') return { ...state, under: action.under, trail: [], loop: null };
   const { net, under, deliveries } = state;
   if (decisionIn(net) !== null) throw new RangeError('They have decided. Go back, or press Reset.');
-  const letter = lettersIn(net).find(({ from, to }) => from === action.from && to === action.to);
-  if (letter === undefined) throw new RangeError(`No message is in flight from ${action.from} to ${action.to}.`);
-  if (under === 'a coin' && letter.action !== nextLetter(state)!.action)
+  const inFlight = messagesIn(net).find(({ from, to }) => from === action.from && to === action.to);
+  if (inFlight === undefined) throw new RangeError(`No message is in flight from ${action.from} to ${action.to}.`);
+  if (under === 'a coin' && inFlight.action !== nextMessage(state)!.action)
     throw new RangeError('The coin has picked another message. Press Play.');
-  const after = [...SYSTEMS[under].next(net)].find((each) => each.action === letter.action)!.state;
-  const trail = [...state.trail, { net, text: sameBut(net), action: letter.action }];
-  const begun = PROPOSERS.filter((id) => stateIn(after, id).attempts > stateIn(net, id).attempts);
-  const steps = [...state.steps, `deliver ${action.from}>${action.to}`, ...begun.map((id) => `timeout ${id}`)];
+  const after = [...SYSTEMS[under].next(net)].find((each) => each.action === inFlight.action)!.state;
+  const trail = [...state.trail, { net, text: sameBut(net), action: inFlight.action }];
+  const started = PROPOSERS.filter((id) => stateIn(after, id).attempts > stateIn(net, id).attempts);
+  const steps = [...state.steps, `deliver ${action.from}>${action.to}`, ...started.map((id) => `timeout ${id}`)];
   return { net: after, under, deliveries: deliveries + 1, steps, trail, loop: loopTo(after, trail, under) };
 }
 

@@ -14,7 +14,7 @@ export type Net = World<PaxosTypes, string>;
 
 export const PROPOSERS: readonly string[] = ['A', 'B'];
 export const ACCEPTORS: readonly string[] = ['x', 'y'];
-export const WISHES: Readonly<Record<string, string>> = { A: 'tea', B: 'coffee' };
+export const PROPOSED_VALUES: Readonly<Record<string, string>> = { A: 'tea', B: 'coffee' };
 
 /** The things that the proposers can rely on. A coin takes the choice from the reader; the others change when a proposer begins again. */
 export const ESCAPES = ['nothing', 'a pause', 'a coin', 'a leader'] as const;
@@ -23,7 +23,7 @@ export type Escape = (typeof ESCAPES)[number];
 const protocol = paxos({ name: 'drink', proposers: PROPOSERS, acceptors: ACCEPTORS });
 
 /** An in-flight message. */
-export interface Letter {
+export interface InFlightMessage {
   /** The name of its delivery. */
   readonly action: string;
   readonly from: string;
@@ -33,7 +33,7 @@ export interface Letter {
   readonly number: number;
 }
 
-export const lettersIn = ({ network }: Net): Letter[] =>
+export const messagesIn = ({ network }: Net): InFlightMessage[] =>
   network.inOrder().map(({ id, from, to, bytes, number }) => ({
     ...{ action: `deliver ${id}`, from, to, number },
     message: protocol.decodeMessage(bytes),
@@ -55,13 +55,13 @@ export const decisionIn = (net: Net): string | null => decided(net).find((value)
 /** Ballots as plain numbers: A has the odd ones, B the even ones. */
 export const numberOf = ({ round, id }: Ballot): number => 2 * round - (id === 'A' ? 1 : 0);
 
-const isAnswered = (net: Net, id: string): boolean => !lettersIn(net).some(({ from, to }) => from === id || to === id);
+const isAnswered = (net: Net, id: string): boolean => !messagesIn(net).some(({ from, to }) => from === id || to === id);
 
 type System = ReturnType<typeof coreSystem<PaxosTypes>>;
 
 const systemWith = (more: Partial<CoreSystemOptions<PaxosTypes>>): System =>
   coreSystem(protocol, {
-    nodes: { ...WISHES, x: null, y: null },
+    nodes: { ...PROPOSED_VALUES, x: null, y: null },
     options: () => ({ retryMs: { min: 1, max: 1 } }),
     timeouts: Number.POSITIVE_INFINITY,
     ...more,
@@ -88,7 +88,7 @@ const systemWhere = (mayBegin: (net: Net, id: string) => boolean): System =>
 const atOnce = systemWhere(() => true);
 export const SYSTEMS: Readonly<Record<Escape, System>> = {
   nothing: atOnce,
-  'a pause': systemWhere((net) => lettersIn(net).length === 0),
+  'a pause': systemWhere((net) => messagesIn(net).length === 0),
   'a coin': atOnce,
   'a leader': systemWhere((_net, id) => id === 'A'),
 };
@@ -116,9 +116,9 @@ export function sameBut(net: Net): string {
     return [{ round }, attempt && [attempt.ballot, attempt.value, ...attempt.promises], own];
   });
   const acceptors = ACCEPTORS.map((id) => stateIn(net, id).saved);
-  const letters = lettersIn(net).map(({ from, to, message }) => [from, to, message]);
+  const messages = messagesIn(net).map(({ from, to, message }) => [from, to, message]);
   const rounds = new Set<number>();
-  const text = JSON.stringify([proposers, acceptors, letters, decided(net)], (key, value: unknown) => {
+  const text = JSON.stringify([proposers, acceptors, messages, decided(net)], (key, value: unknown) => {
     if (key === 'round') rounds.add(value as number);
     return value instanceof Uint8Array ? textOf(value) : value;
   });

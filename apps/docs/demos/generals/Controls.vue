@@ -6,7 +6,7 @@ import { MEANS, NODES, ORDERS, WITHSTANDS, wordOf } from './state.js';
 const props = defineProps<{ run: GeneralsRun }>();
 const state = computed(() => props.run.state.value);
 const generals = computed(() => Array.from({ length: state.value.nodes }, (_, general) => general));
-const hearers = (from: number): number[] => generals.value.filter((to) => to !== 0 && to !== from && !state.value.traitors.includes(to));
+const receivers = (from: number): number[] => generals.value.filter((to) => to !== 0 && to !== from && !state.value.traitors.includes(to));
 </script>
 
 <template>
@@ -17,8 +17,8 @@ const hearers = (from: number): number[] => generals.value.filter((to) => to !==
     </fieldset>
     <div v-for="from in state.traitors" :key="from" class="generals-words" role="group" :aria-label="`Messages from ${from}`">
       <span>{{ from }} tells</span>
-      <button v-for="to in hearers(from)" :key="to" type="button" class="kit-button small" @click="run.act({ type: 'tell', from, to })">{{ to }}: “{{ wordOf(state, from, to) }}”</button>
-      <span v-if="hearers(from).length === 0" class="kit-quiet">no loyal recipient</span>
+      <button v-for="to in receivers(from)" :key="to" type="button" class="kit-button small" @click="run.act({ type: 'tell', from, to })">{{ to }}: “{{ wordOf(state, from, to) }}”</button>
+      <span v-if="receivers(from).length === 0" class="kit-quiet">no loyal recipient</span>
     </div>
     <fieldset class="kit-choices">
       <legend>Number of generals</legend>

@@ -9,14 +9,14 @@ import Controls from './Controls.vue';
 import { codeFor } from './code.js';
 import { generalsDemo, rules } from './demo.js';
 import './generals.css';
-import Heard from './Heard.vue';
+import { executionOf } from './execution.js';
 import Picture from './Picture.vue';
+import ReceivedOrders from './ReceivedOrders.vue';
 import { roundsOf } from './state.js';
-import { warOf } from './war.js';
 
 const run = useRun(shallowRef(generalsDemo));
 const play = usePlay(run, rules);
-const war = computed(() => warOf(run.state.value));
+const execution = computed(() => executionOf(run.state.value));
 const coming = computed(() => {
   const next = run.state.value.round + 1;
   return play.coming.value?.type === 'round' && next <= roundsOf(run.state.value) ? next : null;
@@ -26,10 +26,10 @@ const coming = computed(() => {
 <template>
   <DemoFrame :demo="generalsDemo" :run="run" :play="play" :code="codeFor(run.state.value)">
     <div class="kit-two">
-      <Picture :state="run.state.value" :war="war" :coming="coming" @turn="run.act({ type: 'turn', general: $event })" />
+      <Picture :state="run.state.value" :execution="execution" :coming="coming" @turn="run.act({ type: 'turn', general: $event })" />
       <Controls :run="run" />
     </div>
-    <Heard :state="run.state.value" :war="war" />
+    <ReceivedOrders :state="run.state.value" :execution="execution" />
     <GoalList :goals="generalsDemo.goals" :run="run" />
   </DemoFrame>
 </template>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The generals on a circle, the messages of one round, and in the end what each of them does. */
 import { computed } from 'vue';
+import { type Arrow, arrowsOf, type OrderExecution } from './execution.js';
 import { type Order, roundsOf, type State } from './state.js';
-import { type Arrow, arrowsOf, type War } from './war.js';
 
 const props = defineProps<{
   state: State;
-  war: War;
+  execution: OrderExecution;
   /** The round whose messages are in flight, or null when idle. */
   coming: number | null;
 }>();
@@ -35,10 +35,10 @@ function lane({ from, to }: Arrow) {
   return { start: at(26), end: at(length - 28), label: at(Math.min(length * 0.66, length - 48)) };
 }
 /** With this many links, only the traitors' labels stay legible. All labels are shown while in flight. */
-const MOST_WORDS = 12;
+const MAX_LABELS = 12;
 const arrows = computed(() =>
-  arrowsOf(props.war, shown.value).map((arrow, _, all) => {
-    const isQuiet = all.length > MOST_WORDS && props.coming === null && !props.state.traitors.includes(arrow.from);
+  arrowsOf(props.execution, shown.value).map((arrow, _, all) => {
+    const isQuiet = all.length > MAX_LABELS && props.coming === null && !props.state.traitors.includes(arrow.from);
     const { start, end, label } = lane(arrow);
     const text = arrow.orders.map(letter).join('');
     const way = { '--dx': `${start.x - label.x}px`, '--dy': `${start.y - label.y}px` };
@@ -47,13 +47,13 @@ const arrows = computed(() =>
 );
 const roleOf = (general: number): string => {
   if (props.state.traitors.includes(general)) return 'traitor';
-  const order = props.war.decisions[general];
+  const order = props.execution.decisions[general];
   if (hasDecided.value && general !== 0) return `${order}s`;
   return general === 0 ? 'commands' : 'loyal';
 };
 const toneOf = (general: number): string => {
   if (props.state.traitors.includes(general)) return 'traitor';
-  return hasDecided.value && general !== 0 ? props.war.decisions[general]! : 'loyal';
+  return hasDecided.value && general !== 0 ? props.execution.decisions[general]! : 'loyal';
 };
 const summary = computed(() => places.value.map((_, general) => `${general} ${roleOf(general)}`).join(', '));
 </script>

@@ -7,9 +7,9 @@ import { stepsOf, useSteps } from '../widgets/use-steps.js';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import { generalsDemo, rules } from './demo.js';
 import './generals.css';
+import { executionOf } from './execution.js';
 import Picture from './Picture.vue';
 import { start } from './state.js';
-import { warOf } from './war.js';
 
 const caption = 'General 0 will order an attack (A). General 2 is a traitor, and will claim that the order was to retreat (R).';
 const nodes = ref(4);
@@ -18,7 +18,7 @@ const { index, last, current } = useSteps(() => stepsOf(generalsDemo, { state: {
 
 <template>
   <WidgetFrame :status="current.caption">
-    <Picture :state="current.state" :war="warOf(current.state)" :coming="null" style="height: 18rem; pointer-events: none" />
+    <Picture :state="current.state" :execution="executionOf(current.state)" :coming="null" style="height: 18rem; pointer-events: none" />
     <template #controls>
       <StepButtons v-model="index" :last="last" />
       <RadioGroup v-model="nodes" label="Number of generals" :values="[3, 4]" />

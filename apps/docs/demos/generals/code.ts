@@ -6,8 +6,8 @@ export function codeFor(state: State): string {
   const { nodes, order, traitors, means, withstands } = state;
   const protocol = means === 'spoken' ? 'oralMessages' : 'signedMessages';
   const words = traitors.map((from) => {
-    const told = Array.from({ length: nodes }, (_, to) => (to === 0 ? "''" : `'${wordOf(state, from, to)}'`));
-    return `  ${from}: [${told.join(', ')}],`;
+    const orders = Array.from({ length: nodes }, (_, to) => (to === 0 ? "''" : `'${wordOf(state, from, to)}'`));
+    return `  ${from}: [${orders.join(', ')}],`;
   });
   // With more generals and rounds `every` refuses, or takes a minute.
   const isCountable = withstands === 1 || nodes <= 5;

@@ -4,8 +4,8 @@ import { counted } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
 import type { RunInPage } from '../kit/use-run.js';
+import { executionOf, messagesUntil, verdictOf } from './execution.js';
 import { type Action, isOver, type Options, readAction, roundsOf, type State, start, step, wordOf } from './state.js';
-import { messagesUntil, verdictOf, warOf } from './war.js';
 
 export type GeneralsRun = RunInPage<Options, Action, State>;
 
@@ -20,7 +20,7 @@ const goals: readonly Goal<Action, State>[] = [
     title: 'Make a lieutenant disobey a loyal commander.',
     hint: 'With three generals, one traitor is enough: it relays a different order than it received.',
     solution: () => ({ options: {}, actions: [{ type: 'generals', nodes: 3 }, ...DECIDE] }),
-    reachedBy: (_before, _action, after) => isOver(after) && !warOf(after).validity,
+    reachedBy: (_before, _action, after) => isOver(after) && !executionOf(after).validity,
   },
   {
     id: 'split',
@@ -30,7 +30,7 @@ const goals: readonly Goal<Action, State>[] = [
       options: {},
       actions: [...TWO_TRAITORS, { type: 'tell', from: 3, to: 1 }, ...DECIDE],
     }),
-    reachedBy: (_before, _action, after) => isOver(after) && after.nodes === 4 && !warOf(after).agreement,
+    reachedBy: (_before, _action, after) => isOver(after) && after.nodes === 4 && !executionOf(after).agreement,
   },
   {
     id: 'sign',
@@ -45,7 +45,7 @@ const goals: readonly Goal<Action, State>[] = [
       after.nodes === 4 &&
       after.traitors.length === 2 &&
       after.traitors.includes(0) &&
-      warOf(after).agreement,
+      executionOf(after).agreement,
   },
 ];
 
@@ -56,10 +56,10 @@ export const generalsDemo: Demo<Options, Action, State> = {
   start,
   step,
   label,
-  say,
-  greet: () => 'General 0 will order an attack. General 2 is a traitor. Press Play, and see whether the others obey.',
+  narrate,
+  intro: () => 'General 0 will order an attack. General 2 is a traitor. Press Play, and see whether the others obey.',
   goals,
-  digest: (state) => digestOf([state, warOf(state).decisions]),
+  digest: (state) => digestOf([state, executionOf(state).decisions]),
   readOptions: () => ({}),
   readAction,
 };
@@ -89,10 +89,10 @@ function label(action: Action): string {
   }
 }
 
-function say(_before: State, action: Action, after: State): string {
+function narrate(_before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'round':
-      return saidInRound(after);
+      return describeRound(after);
     case 'generals':
       return `${after.nodes} generals now. Oral messages tolerate ${counted(Math.floor((after.nodes - 1) / 3), 'traitor')} among them.`;
     case 'order':
@@ -110,9 +110,9 @@ function say(_before: State, action: Action, after: State): string {
   }
 }
 
-function saidInRound(after: State): string {
-  const war = warOf(after);
-  if (isOver(after)) return verdictOf(war);
+function describeRound(after: State): string {
+  const execution = executionOf(after);
+  if (isOver(after)) return verdictOf(execution);
   if (after.round === 1)
     return after.traitors.includes(0)
       ? 'The commander is a traitor, and gives each lieutenant the order that suits him.'
@@ -121,5 +121,5 @@ function saidInRound(after: State): string {
     after.means === 'signed'
       ? 'passes on each order that is new to it, with its own signature'
       : 'relays the orders that it received';
-  return `Each lieutenant ${how}. ${messagesUntil(war, after.round)} messages so far.`;
+  return `Each lieutenant ${how}. ${messagesUntil(execution, after.round)} messages so far.`;
 }

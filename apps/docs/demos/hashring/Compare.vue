@@ -5,8 +5,8 @@ import { pathTo } from '../kit/history.js';
 import KeyField from '../kit/KeyField.vue';
 import { type Contender, contenders, lastChange } from './compare.js';
 import type { HashRingRun } from './demo.js';
+import { count, number, percent } from './narration.js';
 import { MAX_CELLS, type Measure } from './report.js';
-import { count, number, percent } from './sentences.js';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure }>();
 const change = computed(() => lastChange(props.run.history.value, props.run.stateAt));
@@ -25,7 +25,7 @@ const event = computed(() => (change.value ? pathTo(props.run.history.value, cha
     <template v-else>
       <p class="ring-change">Event {{ event }}: {{ change.what }}.</p>
       <div class="ring-cards">
-        <article v-for="{ name, title, rule, marked, movement, heir, note } in list" :key="name" class="ring-card" :data-contender="name">
+        <article v-for="{ name, title, rule, marked, movement, successor, note } in list" :key="name" class="ring-card" :data-contender="name">
           <h3>{{ title }} <small>{{ rule }}</small></h3>
           <KeyField :marked="marked" :columns="60" :label="`${title}: ${number(movement.moved)} of ${number(movement.total)} moved`" />
           <p class="ring-card-big">
@@ -36,7 +36,7 @@ const event = computed(() => (change.value ? pathTo(props.run.history.value, cha
               <span aria-hidden="true">{{ movement.needless > 0 ? '✕' : '✓' }}</span>
               {{ movement.needless > 0 ? `${count(movement.needless, change.after.unit)} moved between nodes that did not change` : 'nothing moved between the others' }}
             </li>
-            <li v-if="heir">{{ heir }}</li>
+            <li v-if="successor">{{ successor }}</li>
             <li v-if="note" class="kit-quiet">{{ note }}</li>
           </ul>
         </article>

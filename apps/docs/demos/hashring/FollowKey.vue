@@ -19,7 +19,7 @@ const owner = (when: 'before' | 'after'): string => {
   return strategyOf(strategy).place(nodes, pointsPerNode).ownerMany([key.value])[0]!.id;
 };
 /** Where the key goes when its owner fails, by the strategies that rank nodes. */
-const heirs = computed(() => {
+const successors = computed(() => {
   const { nodes, strategy, pointsPerNode } = state.value;
   return strategyOf(strategy).rank?.(nodes, pointsPerNode).owners(key.value, { n: 3 }).slice(1) ?? [];
 });
@@ -51,7 +51,7 @@ function next(by: number): void {
       <p v-else data-explanation>
         {{ strategyOf(state.strategy).title }} gives it to <strong>{{ owner('after') }}</strong>.
       </p>
-      <p v-if="heirs.length > 0">If that node fails: {{ heirs.map(({ id }) => id).join(', then ') }}.</p>
+      <p v-if="successors.length > 0">If that node fails: {{ successors.map(({ id }) => id).join(', then ') }}.</p>
       <p v-else-if="state.nodes.length > 1">{{ strategyOf(state.strategy).title }} names no node to take over.</p>
       <p v-if="run.action.value !== undefined">
         {{ owner('before') === owner('after') ? 'The last event did not move it.' : `The last event moved it here from ${owner('before')}.` }}

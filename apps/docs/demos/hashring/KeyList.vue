@@ -3,8 +3,8 @@
 import { computed, ref } from 'vue';
 import type { HashRingRun } from './demo.js';
 import type { Field } from './keys.js';
+import { number } from './narration.js';
 import type { Unit } from './report.js';
-import { number } from './sentences.js';
 import { KeySource } from './source.js';
 
 const props = defineProps<{ run: HashRingRun; source: KeySource }>();
@@ -13,7 +13,7 @@ const emit = defineEmits<{ use: [source: KeySource | undefined] }>();
 /** A larger file would block the page before it could show an error. */
 const MAX_FILE_BYTES = 64 * 2 ** 20;
 const text = ref('');
-const complaint = ref('');
+const errorMessage = ref('');
 const over = ref(false);
 const options = computed(() => props.run.options.value);
 const keySet = computed(() => props.source.keySet(options.value.field));
@@ -21,12 +21,12 @@ const FIELDS: Readonly<Record<Field, string>> = { path: 'Path', client: 'Client'
 const UNITS: Readonly<Record<Unit, string>> = { keys: 'Each key once', lines: 'Every request' };
 
 function use(content: string, title: string): void {
-  complaint.value = '';
+  errorMessage.value = '';
   try {
     emit('use', new KeySource(content, title, true));
     text.value = '';
   } catch (error) {
-    complaint.value = error instanceof Error ? error.message : String(error);
+    errorMessage.value = error instanceof Error ? error.message : String(error);
   }
 }
 
@@ -34,7 +34,7 @@ async function read(files: FileList | null | undefined): Promise<void> {
   over.value = false;
   const file = files?.[0];
   if (file === undefined) return;
-  if (file.size > MAX_FILE_BYTES) complaint.value = `${file.name} is larger than 64 MiB; take a part of it.`;
+  if (file.size > MAX_FILE_BYTES) errorMessage.value = `${file.name} is larger than 64 MiB; take a part of it.`;
   else use(await file.text(), file.name);
 }
 </script>
@@ -68,7 +68,7 @@ async function read(files: FileList | null | undefined): Promise<void> {
         <button type="button" class="kit-button" :disabled="text.trim() === ''" @click="use(text, 'Your list')">Use this list</button>
         <label class="kit-file">or choose a file, or drop one here <input type="file" @change="read(($event.target as HTMLInputElement).files)" /></label>
       </p>
-      <p v-if="complaint" class="kit-complaint" role="alert">{{ complaint }}</p>
+      <p v-if="errorMessage" class="kit-error" role="alert">{{ errorMessage }}</p>
     </details>
     <button v-if="source.own" type="button" class="kit-button" @click="emit('use', undefined)">Back to the bundled log</button>
   </section>

@@ -2,8 +2,8 @@
 /** Each node's weight and its actual and expected share. The bars show the effect of the last event. */
 import { computed, nextTick, ref } from 'vue';
 import type { HashRingRun } from './demo.js';
+import { number, percent } from './narration.js';
 import { type Measure } from './report.js';
-import { number, percent } from './sentences.js';
 import { MAX_DEMO_WEIGHT, refusal } from './state.js';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure; shown: string | undefined }>();
@@ -31,7 +31,7 @@ const off = (share: number, expected: number): string => {
   return `${ratio < 0 ? '−' : '+'}${(Math.abs(ratio) * 100).toFixed(1)} %`;
 };
 const why = (id: string, weight: number): string | undefined => refusal(state.value, { type: 'reweight', id, weight });
-const whyStay = (id: string): string | undefined => refusal(state.value, { type: 'remove', id });
+const removalError = (id: string): string | undefined => refusal(state.value, { type: 'remove', id });
 const table = ref<HTMLElement>();
 
 /** The row goes, and the button in it: the focus stays at its place in the list, so that the keyboard is not thrown back to the top. */
@@ -47,7 +47,7 @@ async function remove(id: string): Promise<void> {
 }
 
 /** If weights are unsupported or only one node can leave, show the reason once instead of on every button. */
-const reasons = computed(() => new Set(loads.value.flatMap(({ id }) => [whyStay(id), why(id, 2)]).filter((reason) => reason !== undefined)));
+const reasons = computed(() => new Set(loads.value.flatMap(({ id }) => [removalError(id), why(id, 2)]).filter((reason) => reason !== undefined)));
 </script>
 
 <template>
@@ -92,7 +92,7 @@ const reasons = computed(() => new Set(loads.value.flatMap(({ id }) => [whyStay(
           <td class="figure">{{ number(count) }}<small v-if="gained(id) > 0" class="moved"> +{{ number(gained(id)) }}</small></td>
           <td class="figure">{{ off(share, expected) }}</td>
           <td class="act">
-            <button type="button" class="kit-button small" :disabled="whyStay(id) !== undefined" :aria-label="`Remove ${id}`" @click="remove(id)">Remove</button>
+            <button type="button" class="kit-button small" :disabled="removalError(id) !== undefined" :aria-label="`Remove ${id}`" @click="remove(id)">Remove</button>
           </td>
         </tr>
         <tr v-for="{ id, slot, count } in gone" :key="`gone-${slot}`" class="gone">

@@ -6,10 +6,10 @@
 import { computed } from 'vue';
 import KeyField from '../kit/KeyField.vue';
 import type { HashRingRun } from './demo.js';
+import { count, number, percent, points } from './narration.js';
 import { type Arc, arcsOf, at, bandPath, movedArcs } from './picture.js';
 import { MAX_CELLS, type Measure } from './report.js';
 import { ringOf } from './rings.js';
-import { count, number, percent, points } from './sentences.js';
 import { strategyOf } from './strategies.js';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure; followed: string; shown: string | undefined }>();

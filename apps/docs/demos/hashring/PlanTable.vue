@@ -3,9 +3,9 @@
 import { diff } from '@dsys/hashring';
 import { computed, ref, watch } from 'vue';
 import type { HashRingRun } from './demo.js';
+import { number, percent } from './narration.js';
 import type { Measure } from './report.js';
 import { ringOf } from './rings.js';
-import { number, percent } from './sentences.js';
 import { strategyOf } from './strategies.js';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure }>();
@@ -18,7 +18,7 @@ const plan = computed(() => (lacking.value || props.run.action.value === undefin
 watch(plan, () => (all.value = false));
 
 const senders = computed(() => [...new Set(plan.value?.matrix.map(({ from }) => from))].sort(inOrder));
-const takers = computed(() => [...new Set(plan.value?.matrix.map(({ to }) => to))].sort(inOrder));
+const recipients = computed(() => [...new Set(plan.value?.matrix.map(({ to }) => to))].sort(inOrder));
 const share = (from: string, to: string): number | undefined => plan.value?.matrix.find((flow) => flow.from === from && flow.to === to)?.share;
 const ranges = computed(() => plan.value?.ranges.slice(0, all.value ? 400 : FIRST) ?? []);
 const hex = (position: number): string => position.toString(16).padStart(8, '0');
@@ -54,12 +54,12 @@ function download(): void {
         <div class="kit-scroll" tabindex="0" role="region" aria-label="Share that moves between each pair of nodes">
           <table class="kit-table ring-plan">
             <thead>
-              <tr><th scope="col">From, to</th><th v-for="to in takers" :key="to" scope="col" class="figure">{{ to }}</th></tr>
+              <tr><th scope="col">From, to</th><th v-for="to in recipients" :key="to" scope="col" class="figure">{{ to }}</th></tr>
             </thead>
             <tbody>
               <tr v-for="from in senders" :key="from">
                 <th scope="row">{{ from }}</th>
-                <td v-for="to in takers" :key="to" class="figure">{{ share(from, to) === undefined ? '–' : percent(share(from, to)!) }}</td>
+                <td v-for="to in recipients" :key="to" class="figure">{{ share(from, to) === undefined ? '–' : percent(share(from, to)!) }}</td>
               </tr>
             </tbody>
           </table>

@@ -1,7 +1,7 @@
 /** One change of the nodes, played under several rules. */
 import { type History, pathTo } from '../kit/history.js';
+import { percent, points } from './narration.js';
 import { MAX_CELLS, type Measure, type Movement } from './report.js';
-import { percent, points } from './sentences.js';
 import type { Action, State } from './state.js';
 import { strategyOf } from './strategies.js';
 
@@ -21,7 +21,7 @@ export interface Contender {
   /** For each of the first keys whether it moved. */
   readonly marked: Uint8Array;
   /** The node that took most of what another one left behind; '' when none left. */
-  readonly heir: string;
+  readonly successor: string;
   readonly note: string;
 }
 
@@ -60,7 +60,7 @@ export function contenders({ before, after, action }: Change, measure: Measure):
       rule: is.strategy === 'ring' ? `${points(is.pointsPerNode)} per node` : rule,
       movement,
       marked: measure.movedKeys(was, is).subarray(0, MAX_CELLS),
-      heir: action.type === 'remove' ? heirOf(movement, action.id) : '',
+      successor: action.type === 'remove' ? successorOf(movement, action.id) : '',
       note: is.strategy === 'modulo' && weighted ? 'It does not support weights.' : '',
     };
   };
@@ -73,7 +73,7 @@ export function contenders({ before, after, action }: Change, measure: Measure):
   return [yours, ...others.filter(({ title, rule }) => title !== yours.title || rule !== yours.rule).slice(0, 2)];
 }
 
-function heirOf({ flows }: Movement, id: string): string {
+function successorOf({ flows }: Movement, id: string): string {
   const own = flows.filter(({ from }) => from === id);
   const all = own.reduce((sum, { count }) => sum + count, 0);
   if (own[0] === undefined) return `${id} held nothing`;

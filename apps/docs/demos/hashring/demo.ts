@@ -3,8 +3,8 @@ import { Ring } from '@dsys/hashring';
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
+import { intro, narrate, points } from './narration.js';
 import type { Load, Movement } from './report.js';
-import { greet, points, say } from './sentences.js';
 import type { KeySource } from './source.js';
 import { type Action, DEFAULTS, type Options, readAction, readOptions, type State, start, step } from './state.js';
 import { strategyOf } from './strategies.js';
@@ -21,8 +21,8 @@ export function hashRingDemo(source: KeySource): HashRingDemo {
     start,
     step,
     label,
-    say: (before, action, after) => say(source.measure(after.field), before, action, after),
-    greet: (state) => greet(source.measure(state.field), state),
+    narrate: (before, action, after) => narrate(source.measure(after.field), before, action, after),
+    intro: (state) => intro(source.measure(state.field), state),
     goals: goals(source),
     digest,
     readOptions,

@@ -29,8 +29,8 @@ export const hllDemo: HllDemo = {
   start,
   step,
   label,
-  say,
-  greet: (state) =>
+  narrate,
+  intro: (state) =>
     `${counted(state.counts.a + state.counts.both, 'visitor')} came on the first day. ${number(2 ** state.precision)} registers each store the longest run of zeros in their hashes.`,
   goals: goals(),
   digest,
@@ -55,13 +55,13 @@ function label(action: Action): string {
   }
 }
 
-function say(before: State, action: Action, after: State): string {
+function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'add': {
       const day = action.part === 'b' ? 'b' : 'a';
       const rose = risen(sketchOf(before, day).registers(), sketchOf(after, day).registers());
       const row = rowOf(after, day);
-      return `${counted(action.count, 'new visitor')} (${PART_TITLES[action.part]}): ${rose === 0 ? 'no register' : counted(rose, 'register')} of ${day.toUpperCase()} rose. The estimate is ${sayRow(row)}.`;
+      return `${counted(action.count, 'new visitor')} (${PART_TITLES[action.part]}): ${rose === 0 ? 'no register' : counted(rose, 'register')} of ${day.toUpperCase()} rose. The estimate is ${describeRow(row)}.`;
     }
     case 'word': {
       const { index, rank } = landingOf(action.word, after.precision);
@@ -73,9 +73,9 @@ function say(before: State, action: Action, after: State): string {
     case 'again':
       return 'The same visitors came again: no register rose, and the estimate is unchanged. Duplicates and order have no effect.';
     case 'precision':
-      return `${number(2 ** after.precision)} registers, ${number(Math.ceil(0.75 * 2 ** after.precision))} bytes at most: a standard error of ${percent(1.04 / Math.sqrt(2 ** after.precision))}, ${percent(1.04 / Math.sqrt(2 ** before.precision))} before. The estimate is ${sayRow(rowOf(after, 'a'))}.`;
+      return `${number(2 ** after.precision)} registers, ${number(Math.ceil(0.75 * 2 ** after.precision))} bytes at most: a standard error of ${percent(1.04 / Math.sqrt(2 ** after.precision))}, ${percent(1.04 / Math.sqrt(2 ** before.precision))} before. The estimate is ${describeRow(rowOf(after, 'a'))}.`;
     case 'seed':
-      return `Other visitors, as many as before (seed ${after.seed}). The estimate is ${sayRow(rowOf(after, 'a'))}.`;
+      return `Other visitors, as many as before (seed ${after.seed}). The estimate is ${describeRow(rowOf(after, 'a'))}.`;
     case 'estimator':
       return after.estimator === 'best'
         ? 'The martingale estimator is updated at every register change. Its standard error is 0.83 / √m until the first merge.'
@@ -85,7 +85,7 @@ function say(before: State, action: Action, after: State): string {
 
 const rowOf = (state: State, name: string): Row => rowsOf(state).find((row) => row.name === name)!;
 
-function sayRow({ estimate, truth, lower, upper }: Row): string {
+function describeRow({ estimate, truth, lower, upper }: Row): string {
   const off = truth === 0 ? 0 : estimate / truth - 1;
   const band =
     Math.round(lower) === Math.round(upper)

@@ -22,10 +22,10 @@ export interface Measured {
 
 /** Item counts at which trials are sampled: 1, 2, 5, 10 … up to about 16 m. */
 export function pointsOf(precision: number): number[] {
-  const most = Math.min(16 * 2 ** precision, 65_536);
+  const max = Math.min(16 * 2 ** precision, 65_536);
   const points: number[] = [];
-  for (let power = 1; power <= most; power *= 10)
-    for (const factor of [1, 2, 5]) if (factor * power <= most) points.push(factor * power);
+  for (let power = 1; power <= max; power *= 10)
+    for (const factor of [1, 2, 5]) if (factor * power <= max) points.push(factor * power);
   return points;
 }
 

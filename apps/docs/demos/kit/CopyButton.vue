@@ -3,19 +3,19 @@
 import { onBeforeUnmount, ref } from 'vue';
 
 const props = defineProps<{ text: () => string; label: string }>();
-const said = ref('');
+const feedback = ref('');
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 async function copy(): Promise<void> {
   try {
     await navigator.clipboard.writeText(props.text());
-    said.value = 'Copied';
+    feedback.value = 'Copied';
   } catch {
     // No permission, or no secure context: the reader can still select it.
-    said.value = 'Not allowed here';
+    feedback.value = 'Not allowed here';
   }
   clearTimeout(timer);
-  timer = setTimeout(() => (said.value = ''), 2000);
+  timer = setTimeout(() => (feedback.value = ''), 2000);
 }
 
 onBeforeUnmount(() => clearTimeout(timer));
@@ -23,6 +23,6 @@ onBeforeUnmount(() => clearTimeout(timer));
 
 <template>
   <button type="button" class="kit-button" @click="copy">
-    <span aria-live="polite">{{ said || label }}</span>
+    <span aria-live="polite">{{ feedback || label }}</span>
   </button>
 </template>

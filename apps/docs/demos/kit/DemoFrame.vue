@@ -4,10 +4,10 @@
  * slot, and positions its goals itself.
  */
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
+import CollapsibleSection from './CollapsibleSection.vue';
 import CopyButton from './CopyButton.vue';
 import HistoryTree from './HistoryTree.vue';
 import { line, pathTo, START } from './history.js';
-import MorePart from './MorePart.vue';
 import type { Demo } from './run.js';
 import SpeedSelect from './SpeedSelect.vue';
 import type { Play } from './use-play.js';
@@ -33,7 +33,7 @@ const props = defineProps<{
 const event = computed(() => pathTo(props.run.history.value).length);
 const length = computed(() => line(props.run.history.value).length);
 const canGoBack = computed(() => props.run.history.value.at !== START);
-const canGoOn = computed(() => props.play?.canGoOn.value ?? event.value < length.value);
+const hasNext = computed(() => props.play?.hasNext.value ?? event.value < length.value);
 const forward = (): void => (props.play ?? props.run).forward();
 const back = (): void => (props.play ?? props.run).back();
 const counter = computed(() => {
@@ -75,7 +75,7 @@ onBeforeUnmount(() => away.abort());
 </script>
 
 <template>
-  <section ref="frame" class="kit" aria-label="Demo" :style="play && { '--beat': `${play.beatMs.value}ms` }">
+  <section ref="frame" class="kit" aria-label="Demo" :style="play && { '--beat': `${play.tickMs.value}ms` }">
     <div class="kit-now">
       <div class="kit-status">
         <p class="kit-event">{{ position ?? counter }}</p>
@@ -83,16 +83,16 @@ onBeforeUnmount(() => away.abort());
       </div>
       <div class="kit-now-text">
         <p class="kit-sentence" role="status">{{ isLaidOut ? `${length} events are loaded. Press Play.` : (caption ?? run.sentence.value) }}</p>
-        <p v-if="run.complaint.value" class="kit-complaint" role="alert">{{ run.complaint.value }}</p>
+        <p v-if="run.errorMessage.value" class="kit-error" role="alert">{{ run.errorMessage.value }}</p>
       </div>
       <div class="kit-time" role="group" aria-label="Time">
-        <button v-if="play" type="button" class="kit-button primary kit-play" :disabled="!canGoOn" @click="play.toggle()">
+        <button v-if="play" type="button" class="kit-button primary kit-play" :disabled="!hasNext" @click="play.toggle()">
           <span aria-hidden="true">{{ play.isPlaying.value ? '❚❚' : '▶' }}</span> {{ play.isPlaying.value ? 'Pause' : 'Play' }}
         </button>
         <button type="button" class="kit-button" :disabled="!canGoBack" @click="back">
           <span aria-hidden="true">←</span> <span class="kit-word">Back</span>
         </button>
-        <button type="button" class="kit-button" :disabled="!canGoOn" @click="forward">
+        <button type="button" class="kit-button" :disabled="!hasNext" @click="forward">
           <span class="kit-word">Forward</span> <span aria-hidden="true">→</span>
         </button>
         <button type="button" class="kit-button" :disabled="!canGoBack" @click="run.startOver()">Reset</button>
@@ -103,18 +103,18 @@ onBeforeUnmount(() => away.abort());
     <slot />
 
     <div class="kit-foot" :class="{ folded: play }">
-      <MorePart title="History" :is-open="play === undefined">
+      <CollapsibleSection title="History" :is-open="play === undefined">
         <HistoryTree :history="run.history.value" :label="demo.label" @go="run.goTo" />
         <p class="kit-share">
           <CopyButton :text="run.link" label="Copy the link to this run" />
           <span class="kit-quiet">The link replays your actions. State digest: <code>{{ run.digest.value }}</code>. {{ linkNote }}</span>
         </p>
-      </MorePart>
+      </CollapsibleSection>
 
-      <MorePart class="kit-code" :title="codeTitle ?? 'The same in code'" :is-open="play === undefined">
+      <CollapsibleSection class="kit-code" :title="codeTitle ?? 'The same in code'" :is-open="play === undefined">
         <pre tabindex="0" aria-label="Code"><code>{{ code }}</code></pre>
         <p><CopyButton :text="() => code" label="Copy the code" /></p>
-      </MorePart>
+      </CollapsibleSection>
     </div>
 
     <p class="kit-quiet kit-keys">

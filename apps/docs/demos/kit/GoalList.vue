@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="A, S">
 import { computed } from 'vue';
+import CollapsibleSection from './CollapsibleSection.vue';
 import { pathTo, START } from './history.js';
-import MorePart from './MorePart.vue';
 import type { Goal } from './run.js';
 import type { RunInPage } from './use-run.js';
 
@@ -13,7 +13,7 @@ const eventOf = (goal: Goal<A, S>): number => pathTo(props.run.history.value, re
 </script>
 
 <template>
-  <MorePart title="Goals" :note="`${reached.size} of ${goals.length} reached`" :is-open="!isFolded">
+  <CollapsibleSection title="Goals" :note="`${reached.size} of ${goals.length} reached`" :is-open="!isFolded">
     <ul class="kit-goals">
       <li v-for="goal in goals" :key="goal.id" :class="{ reached: reached.has(goal) }" :data-goal="goal.id">
         <span class="kit-mark" aria-hidden="true">{{ reached.has(goal) ? '✓' : '○' }}</span>
@@ -28,5 +28,5 @@ const eventOf = (goal: Goal<A, S>): number => pathTo(props.run.history.value, re
         </div>
       </li>
     </ul>
-  </MorePart>
+  </CollapsibleSection>
 </template>

@@ -18,11 +18,11 @@ export function bandOf(rows: readonly (readonly number[])[]): Band {
   };
 }
 
-/** Round numbers from 0 to `most`, at most about `count` of them. */
-export function ticks(most: number, count: number): number[] {
-  if (!(most > 0)) return [0];
-  const rough = most / count;
+/** Round numbers from 0 to `max`, at most about `count` of them. */
+export function ticks(max: number, count: number): number[] {
+  if (!(max > 0)) return [0];
+  const rough = max / count;
   const power = 10 ** Math.floor(Math.log10(rough));
   const step = [1, 2, 2.5, 5, 10].map((factor) => factor * power).find((size) => size >= rough)!;
-  return Array.from({ length: Math.floor(most / step + 1e-9) + 1 }, (_, i) => i * step);
+  return Array.from({ length: Math.floor(max / step + 1e-9) + 1 }, (_, i) => i * step);
 }

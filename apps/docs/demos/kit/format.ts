@@ -25,9 +25,9 @@ export function bytes(count: number): string {
   return unit === 0 ? counted(count, 'byte') : `${Number(value.toPrecision(3))} ${units[unit]}`;
 }
 
-/** `“a”, “b” and “c”`; after `most` of them, how many more. */
-export function quoted(words: readonly string[], most = 4): string {
-  const names = words.slice(0, most).map((word) => `“${word}”`);
-  if (words.length > most) names.push(`${words.length - most} more`);
+/** `“a”, “b” and “c”`; after `max` of them, how many more. */
+export function quoted(words: readonly string[], max = 4): string {
+  const names = words.slice(0, max).map((word) => `“${word}”`);
+  if (words.length > max) names.push(`${words.length - max} more`);
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

@@ -13,11 +13,9 @@ export function oneOf<T>(what: string, value: unknown, choices: readonly T[]): T
 }
 
 /** An integer in an inclusive range. */
-export function integerIn(what: string, value: unknown, least: number, most: number): number {
-  if (!Number.isInteger(value) || (value as number) < least || (value as number) > most)
-    throw new RangeError(
-      `${what} is a whole number from ${least.toLocaleString('en')} to ${most.toLocaleString('en')}.`,
-    );
+export function integerIn(what: string, value: unknown, min: number, max: number): number {
+  if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
+    throw new RangeError(`${what} is a whole number from ${min.toLocaleString('en')} to ${max.toLocaleString('en')}.`);
   return value as number;
 }
 

@@ -10,7 +10,7 @@ export class Replay<O, A, S> {
   readonly #reached = new Map<Goal<A, S>, number>();
   readonly #tries = new Map<Goal<A, S>, string>();
   /** Steps already checked against the goals. A history is append-only. */
-  #judged = 0;
+  #checkedCount = 0;
 
   constructor(demo: Demo<O, A, S>, options: O) {
     this.#demo = demo;
@@ -29,10 +29,10 @@ export class Replay<O, A, S> {
   }
 
   /** The narration of step `at`. */
-  sayAt(history: History<A>, at: number = history.at): string {
-    if (at === START) return this.#demo.greet(this.#start);
+  narrationAt(history: History<A>, at: number = history.at): string {
+    if (at === START) return this.#demo.intro(this.#start);
     const { action, parent } = history.steps[at]!;
-    return this.#demo.say(this.stateAt(history, parent), action, this.stateAt(history, at));
+    return this.#demo.narrate(this.stateAt(history, parent), action, this.stateAt(history, at));
   }
 
   /** For each goal the first step, on any branch, that reached it; absent when none did. */
@@ -48,14 +48,15 @@ export class Replay<O, A, S> {
   }
 
   #judge(history: History<A>): void {
-    for (; this.#judged < history.steps.length; this.#judged++) {
-      const { action, parent } = history.steps[this.#judged]!;
+    for (; this.#checkedCount < history.steps.length; this.#checkedCount++) {
+      const { action, parent } = history.steps[this.#checkedCount]!;
       const before = this.stateAt(history, parent);
-      const after = this.stateAt(history, this.#judged);
+      const after = this.stateAt(history, this.#checkedCount);
       for (const goal of this.#demo.goals) {
-        if (!this.#reached.has(goal) && goal.reachedBy(before, action, after)) this.#reached.set(goal, this.#judged);
-        const said = this.#tries.has(goal) ? null : (goal.inVain?.(before, action, after) ?? null);
-        if (said !== null) this.#tries.set(goal, said);
+        if (!this.#reached.has(goal) && goal.reachedBy(before, action, after))
+          this.#reached.set(goal, this.#checkedCount);
+        const explanation = this.#tries.has(goal) ? null : (goal.explainFailure?.(before, action, after) ?? null);
+        if (explanation !== null) this.#tries.set(goal, explanation);
       }
     }
   }

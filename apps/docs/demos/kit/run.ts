@@ -16,9 +16,9 @@ export interface Demo<Options, Action, State> {
   /** The action's name in the history: a word or two. */
   label(action: Action): string;
   /** One sentence that describes the last event in the paper's terms. */
-  say(before: State, action: Action, after: State): string;
+  narrate(before: State, action: Action, after: State): string;
   /** The sentence that is shown before anything was done. */
-  greet(state: State): string;
+  intro(state: State): string;
   readonly goals: readonly Goal<Action, State>[];
   /** Equal states have equal digests, in every process: a page and a test can compare what they got. */
   digest(state: State): string;
@@ -39,7 +39,7 @@ export interface Goal<Action, State> {
   /** Whether this step reaches it. */
   reachedBy(before: State, action: Action, after: State): boolean;
   /** For a goal that is not always reachable: explains why a plausible attempt failed. Null for other steps. */
-  inVain?(before: State, action: Action, after: State): string | null;
+  explainFailure?(before: State, action: Action, after: State): string | null;
 }
 
 /** Everything a link holds. `steps` are `[action]`, or `[action, parent]` when a step does not follow the one before it. */

@@ -7,7 +7,7 @@ import { followers } from './history.js';
 import type { RunInPage } from './use-run.js';
 
 /** Milliseconds between events at normal speed, which leaves time for the animation and for reading the narration. */
-export const BEAT_MS = 1_000;
+export const TICK_MS = 1_000;
 
 /** How a demo continues without user input. */
 export interface Rules<A, S> {
@@ -17,8 +17,8 @@ export interface Rules<A, S> {
   begin(state: S): A | null;
   /** Whether playback stops at this event. Recorded events play to their end. */
   isStop(before: S, after: S): boolean;
-  /** Milliseconds between events at normal speed. Default: `BEAT_MS`. */
-  readonly beatMs?: number;
+  /** Milliseconds between events at normal speed. Default: `TICK_MS`. */
+  readonly tickMs?: number;
 }
 
 /** Events that are animated together, such as the deliveries of one broadcast. */
@@ -42,13 +42,13 @@ export interface Play<A> {
   /** The upcoming event during playback, which the picture animates. */
   readonly coming: Readonly<Ref<A | null>>;
   /** All events of the upcoming move. Only a guide has more than one. */
-  readonly allComing: ComputedRef<readonly A[]>;
+  readonly allUpcoming: ComputedRef<readonly A[]>;
   /** Playback speed as a multiple of normal. A change applies from the next move. */
   readonly speed: Ref<number>;
   /** Duration of the current move at the chosen speed. `DemoFrame` exposes it to CSS as `--beat`. */
-  readonly beatMs: Readonly<Ref<number>>;
+  readonly tickMs: Readonly<Ref<number>>;
   /** Whether there is a next event. */
-  readonly canGoOn: ComputedRef<boolean>;
+  readonly hasNext: ComputedRef<boolean>;
   toggle(): void;
   /** Performs one move immediately. */
   forward(): void;
@@ -58,7 +58,7 @@ export interface Play<A> {
 export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>, guide?: Guide<A>): Play<A> {
   const move = shallowRef<Move<A> | null>(null);
   const speed = ref(1);
-  const beatMs = ref(rules.beatMs ?? BEAT_MS);
+  const tickMs = ref(rules.tickMs ?? TICK_MS);
   let timer: ReturnType<typeof setTimeout> | undefined;
   /** Playback just stopped automatically, so a press at this moment was meant to pause, not to resume. */
   let isSettling = false;
@@ -71,7 +71,7 @@ export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>, gu
     return step === undefined ? null : history.value.steps[step]!.action;
   }
   const single = (action: A | null): Move<A> | null =>
-    action === null ? null : { actions: [action], durationMs: rules.beatMs ?? BEAT_MS };
+    action === null ? null : { actions: [action], durationMs: rules.tickMs ?? TICK_MS };
   const guided = (): Move<A> | null => guide?.next() ?? null;
   const following = (): Move<A> | null => guided() ?? single(recorded() ?? rules.next(run.state.value));
   const upcoming = computed(() => following() ?? single(rules.begin(run.state.value)));
@@ -82,8 +82,8 @@ export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>, gu
     move.value = next;
     played = run.history.value;
     if (next === null) return;
-    beatMs.value = next.durationMs / speed.value;
-    timer = setTimeout(beat, beatMs.value);
+    tickMs.value = next.durationMs / speed.value;
+    timer = setTimeout(tick, tickMs.value);
   }
 
   /** Returns whether playback stops after this move. */
@@ -98,14 +98,14 @@ export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>, gu
     return wasRecorded ? recorded() === null : rules.isStop(before, run.state.value);
   }
 
-  function beat(): void {
+  function tick(): void {
     const next = move.value!;
     move.value = null;
     const isOver = perform(next);
-    prepare(isOver || run.complaint.value !== '' ? null : following());
+    prepare(isOver || run.errorMessage.value !== '' ? null : following());
     if (move.value !== null) return;
     isSettling = true;
-    timer = setTimeout(() => (isSettling = false), BEAT_MS / 2);
+    timer = setTimeout(() => (isSettling = false), TICK_MS / 2);
   }
 
   watch(run.history, (history) => {
@@ -116,10 +116,10 @@ export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>, gu
   return {
     isPlaying: computed(() => move.value !== null),
     coming: computed(() => move.value?.actions[0] ?? null),
-    allComing: computed(() => move.value?.actions ?? []),
+    allUpcoming: computed(() => move.value?.actions ?? []),
     speed,
-    beatMs,
-    canGoOn: computed(() => upcoming.value !== null),
+    tickMs,
+    hasNext: computed(() => upcoming.value !== null),
     toggle() {
       if (!isSettling) prepare(move.value === null ? upcoming.value : null);
     },

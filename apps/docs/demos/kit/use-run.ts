@@ -31,7 +31,7 @@ export interface RunInPage<O, A, S> {
   readonly chosenGoal: ShallowRef<Goal<A, S> | null>;
   readonly digest: ComputedRef<string>;
   /** Why the last action was rejected or a link could not be read, or '' if there is no error. */
-  readonly complaint: Ref<string>;
+  readonly errorMessage: Ref<string>;
   act(action: A): void;
   back(): void;
   forward(): void;
@@ -62,7 +62,7 @@ const ANOTHER = 'Open the page without its “#run=…” to begin another.';
 
 /** `demo` may change (its keys were loaded): the run is then played again on the new one. */
 export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O, A, S> {
-  const complaint = ref('');
+  const errorMessage = ref('');
   const history = shallowRef<History<A>>(emptyHistory());
   const options = shallowRef<O>(demo.value.defaults) as ShallowRef<O>;
   const chosenGoal = shallowRef<Goal<A, S> | null>(null);
@@ -78,7 +78,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   );
 
   function move(next: History<A>): void {
-    complaint.value = '';
+    errorMessage.value = '';
     history.value = next;
   }
 
@@ -90,7 +90,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     // Repeating an existing step does not create a branch.
     if (same !== undefined) return move(goTo(history.value, same));
     if (history.value.steps.length >= MAX_STEPS) {
-      complaint.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
+      errorMessage.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
       return;
     }
     const candidate = record(history.value, next);
@@ -100,7 +100,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       if (encoded(candidate).length > MAX_LINK_LENGTH) throw new RangeError(`This run fills its link. ${ANOTHER}`);
       replay.value.stateAt(candidate);
     } catch (error) {
-      complaint.value = messageOf(error);
+      errorMessage.value = messageOf(error);
       return;
     }
     move(candidate);
@@ -111,7 +111,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     const isOther = JSON.stringify(read) !== JSON.stringify(options.value);
     const before = isOther ? emptyHistory<A>() : history.value;
     if (before.steps.length + actions.length > MAX_STEPS) {
-      complaint.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
+      errorMessage.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
       return;
     }
     if (isOther) options.value = read;
@@ -127,7 +127,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   function readAddress(): void {
     if (location.hash.startsWith(GOAL)) {
       const goal = demo.value.goals.find(({ id }) => id === location.hash.slice(GOAL.length));
-      if (goal?.solution === undefined) complaint.value = 'This link names a goal that this demo does not have.';
+      if (goal?.solution === undefined) errorMessage.value = 'This link names a goal that this demo does not have.';
       else choose(goal);
       return;
     }
@@ -140,7 +140,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       chosenGoal.value = null;
       move(run.history);
     } catch (error) {
-      complaint.value = messageOf(error);
+      errorMessage.value = messageOf(error);
     }
   }
 
@@ -174,12 +174,12 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     state,
     before,
     action,
-    sentence: computed(() => replay.value.sayAt(history.value)),
+    sentence: computed(() => replay.value.narrationAt(history.value)),
     reached: computed(() => replay.value.reached(history.value)),
     tries: computed(() => replay.value.tries(history.value)),
     digest: computed(() => demo.value.digest(state.value)),
     chosenGoal,
-    complaint,
+    errorMessage,
     act,
     back: () => move(back(history.value)),
     forward: () => move(forward(history.value)),

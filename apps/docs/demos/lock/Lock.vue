@@ -31,7 +31,7 @@ const stale = computed(() => writes.value.findLast(isStale));
       <div class="kit-status"><p class="kit-event">{{ (snapshot.nowMs / 1_000).toFixed(1) }} s</p></div>
       <div class="kit-now-text">
         <p class="kit-sentence" role="status">{{ captionOf(events) }}</p>
-        <p v-if="failure" class="kit-complaint" role="alert">The demo has failed: {{ failure }} Press Reset to run it again.</p>
+        <p v-if="failure" class="kit-error" role="alert">The demo has failed: {{ failure }} Press Reset to run it again.</p>
       </div>
       <div class="kit-time" role="group" aria-label="Time">
         <button type="button" class="kit-button primary kit-play" @click="toggle">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import NextThing from '../kit/NextThing.vue';
+import NextGoal from '../kit/NextGoal.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import './multi-paxos.css';
 import Slots from './Slots.vue';
@@ -12,7 +12,7 @@ import { multiPaxosScene } from './scene.js';
       <Slots :stage="stage" />
     </template>
     <template #picture="{ run, goals }">
-      <NextThing :goals="goals" :run="run">Now restart the old leader and press Play: the new leader brings its slots up to date.</NextThing>
+      <NextGoal :goals="goals" :run="run">Now restart the old leader and press Play: the new leader brings its slots up to date.</NextGoal>
     </template>
   </WorldPlayer>
 </template>

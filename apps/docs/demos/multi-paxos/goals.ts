@@ -21,7 +21,7 @@ export const goals: readonly SceneGoal<MultiPaxosTypes>[] = [
     title: 'Have a second command chosen with no new promises.',
     hint: 'Press Play again after the first command, or ask the leader yourself.',
     reachedBy: chooses(({ index }, { leading }) => index >= leading!.recoveredIndex + 2),
-    solution: { variant: 'three', wishes: [...N1_LEADS, propose('A'), 'quiet', propose('B'), 'on'] },
+    solution: { variant: 'three', commands: [...N1_LEADS, propose('A'), 'quiet', propose('B'), 'on'] },
   },
   {
     id: 'recover',
@@ -30,7 +30,7 @@ export const goals: readonly SceneGoal<MultiPaxosTypes>[] = [
     reachedBy: chooses((entry) => entry.kind === 'command' && isRecovered(entry)),
     solution: {
       variant: 'three',
-      wishes: [
+      commands: [
         ...N1_LEADS,
         propose('A'),
         'deliver n1>n2 accept 1:A',
@@ -48,7 +48,7 @@ export const goals: readonly SceneGoal<MultiPaxosTypes>[] = [
     reachedBy: chooses(({ kind }) => kind === 'noop'),
     solution: {
       variant: 'three',
-      wishes: [
+      commands: [
         ...N1_LEADS,
         propose('A'),
         'drop n1>n2 accept 1:A',

@@ -10,7 +10,7 @@ import {
 import type { SimNode } from '@dsys/sim';
 import { shortBallot } from '../paxos/labels.js';
 import { type Act, listed } from '../player/acts.js';
-import { heardByClients } from '../player/clients.js';
+import { clientResponses } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { valueIn } from './system.js';
@@ -55,14 +55,14 @@ export function labelOfMessage(message: LogMessage): string {
 /** The reasons of what nodes do, and what clients hear. */
 export function changesOf(before: Stage<MultiPaxosTypes>, after: Stage<MultiPaxosTypes>, act: Act | null): string[] {
   const steps = stepsBy(before, after, stateIn, act);
-  const told = steps.flatMap((step) => {
+  const clauses = steps.flatMap((step) => {
     const chosen = chosenIn(step);
     if (chosen.length > 0)
       return [`a majority has accepted ${inSlots(chosen)}, so ${chosen.length === 1 ? 'it is' : 'they are'} chosen`];
     if (act === null) return [];
     return step.is.role === 'leader' ? ofLeader(step) : ofOthers(step);
   });
-  return [...told, ...heardByClients(before, after)];
+  return [...clauses, ...clientResponses(before, after)];
 }
 
 function ofLeader({ was, is, got, from }: LogStep): string[] {
@@ -100,10 +100,10 @@ function ofOthers({ was, is, got }: LogStep): string[] {
   }
   const voted = got.entries.filter(({ index }) => was.log.at(index) !== log.at(index));
   const hole = is.agreedIndex + 1;
-  const told = [
+  const clauses = [
     ...(voted.length === 0 ? [] : [`accepts ${inSlots(voted)}`]),
     ...(hole < log.lastIndex && log.at(hole) === null ? [`has a hole in slot ${hole}`] : []),
     ...(is.chosenIndex > was.chosenIndex ? [`learns that the log is chosen up to slot ${is.chosenIndex}`] : []),
   ];
-  return [`${id} ${listed(told) || `follows ${leader}`}`];
+  return [`${id} ${listed(clauses) || `follows ${leader}`}`];
 }

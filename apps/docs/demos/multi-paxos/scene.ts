@@ -53,7 +53,7 @@ export const multiPaxosScene: Scene<MultiPaxosTypes> = {
   begin,
   playsThrough: true,
   isStop: (before, after) => stepsBy(before, after, stateIn).some((step) => chosenIn(step).length > 0),
-  greeting: 'No node leads yet. Each ring is an election timer. Press Play.',
+  intro: 'No node leads yet. Each ring is an election timer. Press Play.',
   tour,
   goals,
 };

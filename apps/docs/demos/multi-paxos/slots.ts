@@ -18,11 +18,11 @@ export interface SlotTable {
 }
 
 /** The number of slots that fit on a phone. A longer log scrolls. */
-const LEAST_SLOTS = 3;
+const MIN_SLOTS = 3;
 
 export function slotTable(stage: Stage<MultiPaxosTypes>): SlotTable {
   const states = statesBy(stage, stateIn);
-  const length = Math.max(LEAST_SLOTS, ...[...states.values()].map(({ log }) => log.lastIndex));
+  const length = Math.max(MIN_SLOTS, ...[...states.values()].map(({ log }) => log.lastIndex));
   const slots = Array.from({ length }, (_, i) => i + 1);
   const rows = [...stage.world.nodes.keys()].map((id) => {
     const state = states.get(id);

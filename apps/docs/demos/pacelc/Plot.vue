@@ -8,8 +8,8 @@ const props = defineProps<{ state: State; shown: Setting | null }>();
 const [WIDTH, HEIGHT] = [360, 250];
 const BOX = { left: 40, right: 344, top: 16, bottom: 206 };
 /** The slowest setting takes six to seven messages. */
-const most = computed(() => 8 * props.state.delayMs);
-const x = (ms: number): number => BOX.left + 12 + ((BOX.right - BOX.left - 12) * Math.min(ms, most.value)) / most.value;
+const max = computed(() => 8 * props.state.delayMs);
+const x = (ms: number): number => BOX.left + 12 + ((BOX.right - BOX.left - 12) * Math.min(ms, max.value)) / max.value;
 const y = (share: number): number => BOX.bottom - 12 - (BOX.bottom - BOX.top - 24) * share;
 const points = computed(() =>
   ORDER.flatMap((setting, i) => {

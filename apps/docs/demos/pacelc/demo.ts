@@ -68,7 +68,7 @@ const goals: readonly Goal<Action, State>[] = [
 const oldIn = ({ old }: Point): string =>
   old === 0 ? 'no read misses the write before it' : `${percent(old)} of the reads miss the write before them`;
 
-function say(_before: State, action: Action, after: State): string {
+function narrate(_before: State, action: Action, after: State): string {
   if (action.type === 'network') {
     const where = `A message takes ${action.delayMs} ms now, and reads come ${action.afterMs === 0 ? 'right after writes' : `${action.afterMs} ms after writes`}.`;
     const best = quickest(after);
@@ -88,8 +88,8 @@ export const pacelcDemo: Demo<Network, Action, State> = {
     action.type === 'measure'
       ? SETTINGS[action.setting].name
       : `${action.delayMs} ms away, read after ${action.afterMs} ms`,
-  say,
-  greet: () =>
+  narrate,
+  intro: () =>
     'Three nodes, 10 ms apart, with no partition. Press Play to see the latency cost of avoiding stale reads.',
   goals,
   digest: ({ delayMs, afterMs, points }) =>

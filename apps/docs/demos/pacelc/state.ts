@@ -87,10 +87,10 @@ function measure(setting: Setting, network: Network): Point {
     setting === 'raft'
       ? runStoreScenario(raftStore(), steps, options)
       : runStoreScenario(SETTINGS[setting].store(), steps, options);
-  return { ...figuresOf(requests.slice(1)), letters: lettersOf(setting) };
+  return { ...statisticsOf(requests.slice(1)), letters: lettersOf(setting) };
 }
 
-export function figuresOf(requests: StoreTrial['requests']): Omit<Point, 'letters'> {
+export function statisticsOf(requests: StoreTrial['requests']): Omit<Point, 'letters'> {
   const meanOf = (f: 'read' | 'write'): number => {
     const took = requests.filter((request) => request.f === f).map(({ tookMs }) => tookMs);
     return took.reduce((sum, ms) => sum + ms, 0) / took.length;

@@ -7,7 +7,7 @@ import type { Stage } from '../player/scene.js';
 import { recovered } from '../player/states.js';
 import { colourOfValue } from './colours.js';
 import { shortBallot, textOf } from './labels.js';
-import { ballotInWords, stateIn } from './narration.js';
+import { describeBallot, stateIn } from './narration.js';
 
 const props = defineProps<{ stage: Stage<PaxosTypes> }>();
 const rows = computed(() =>
@@ -35,7 +35,7 @@ const rows = computed(() =>
         <th scope="row">{{ id }}<small v-if="!isUp"> down</small></th>
         <td>{{ promised === null ? '–' : shortBallot(promised) }}</td>
         <td v-if="vote === null">–</td>
-        <td v-else class="voted" :style="{ '--colour': colourOfValue(vote.value) }"><b>{{ textOf(vote.value) }}</b> in {{ ballotInWords(vote.ballot) }}</td>
+        <td v-else class="voted" :style="{ '--colour': colourOfValue(vote.value) }"><b>{{ textOf(vote.value) }}</b> in {{ describeBallot(vote.ballot) }}</td>
       </tr>
     </tbody>
   </NodeTable>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Messages and round trips per decision, compared with Raft. The protocols run on demand. */
 import { shallowRef } from 'vue';
-import MorePart from '../kit/MorePart.vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import type { Cost } from './cost.js';
 
 defineProps<{ arrived: number }>();
@@ -15,7 +15,7 @@ async function count(event: Event): Promise<void> {
 </script>
 
 <template>
-  <MorePart title="Cost of a decision" note="compared with Raft" @toggle="count">
+  <CollapsibleSection title="Cost of a decision" note="compared with Raft" @toggle="count">
     <p>{{ arrived === 0 ? 'No message has' : arrived === 1 ? 'One message has' : `${arrived} messages have` }} arrived in your run.</p>
     <p>With three nodes that each propose, vote and learn, until the client has a response:</p>
     <table class="kit-table paxos-costs">
@@ -32,5 +32,5 @@ async function count(event: Event): Promise<void> {
       Counted just now, by running <code>@dsys/paxos</code> and <code>@dsys/raft</code> in this page. Raft elects a leader once, which
       commits a no-op, and then saves a round trip per entry.
     </p>
-  </MorePart>
+  </CollapsibleSection>
 </template>

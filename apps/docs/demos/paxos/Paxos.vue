@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { type History, pathTo } from '../kit/history.js';
-import NextThing from '../kit/NextThing.vue';
+import NextGoal from '../kit/NextGoal.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import Acceptors from './Acceptors.vue';
 import Costs from './Costs.vue';
@@ -18,9 +18,9 @@ const arrivedIn = (history: History<string>): number =>
       <Acceptors :stage="stage" />
     </template>
     <template #picture="{ run, goals }">
-      <NextThing :goals="goals" :run="run">
+      <NextGoal :goals="goals" :run="run">
         Two values are chosen only if an acceptor loses its state. That is why it persists a promise before it sends it.
-      </NextThing>
+      </NextGoal>
     </template>
     <template #default="{ run }">
       <Costs :arrived="arrivedIn(run.history.value)" />

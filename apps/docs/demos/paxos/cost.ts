@@ -75,8 +75,8 @@ class Counted<V extends ProtocolTypes> {
 /** One row for each way to decide. */
 export function costs(): Cost[] {
   const voters = NODES.map((id) => ({ id, incarnation: 1, address: id }));
-  const founders = { bootstrap: { voters, outgoing: null, learners: [] }, preVote: false };
-  const led = () => new Counted(raft({ cluster: 'cost' }), founders).elect();
+  const initial = { bootstrap: { voters, outgoing: null, learners: [] }, preVote: false };
+  const led = () => new Counted(raft({ cluster: 'cost' }), initial).elect();
   return [
     new Counted(paxos({ name: 'cost', acceptors: NODES }), {}).decide('Paxos'),
     new Counted(paxos({ name: 'cost', acceptors: NODES, fast: true }), {}).decide('Paxos, fast round'),

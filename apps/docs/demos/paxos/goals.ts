@@ -20,7 +20,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
     reachedBy: (_before, _action, after) => isChosen(after) && statesOf(after).get('a3')?.saved.promised === null,
     solution: {
       variant: 'three',
-      wishes: [ask('p1', 'red'), ...prepares('p1', '1.p1'), ...accepts('p1', '1.p1', 'red')],
+      commands: [ask('p1', 'red'), ...prepares('p1', '1.p1'), ...accepts('p1', '1.p1', 'red')],
     },
   },
   {
@@ -33,7 +33,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
       ),
     solution: {
       variant: 'three',
-      wishes: [
+      commands: [
         ask('p1', 'red'),
         ...prepares('p1', '1.p1'),
         'deliver p1>a1 accept red, 1.p1',
@@ -48,14 +48,14 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
     title: 'Let two proposers begin four ballots, and have nothing chosen.',
     hint: 'Each prepares a higher ballot just before the other’s accept arrives. This can repeat forever.',
     reachedBy: (_before, _action, after) => ballots(after) >= 4 && !isChosen(after),
-    solution: { variant: 'three', wishes: duel },
+    solution: { variant: 'three', commands: duel },
   },
   {
     id: 'pause',
     title: 'End that duel.',
     hint: 'While one of them waits, the other one gets through. So proposers wait a random time, which grows.',
     reachedBy: (before, _action, after) => ballots(after) >= 4 && !isChosen(before) && isChosen(after),
-    solution: { variant: 'three', wishes: [...duel, 'quiet'] },
+    solution: { variant: 'three', commands: [...duel, 'quiet'] },
   },
   {
     id: 'collide',
@@ -69,7 +69,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
       ).size > 1,
     solution: {
       variant: 'fast',
-      wishes: [
+      commands: [
         ask('p1', 'red'),
         ask('p2', 'blue'),
         ...['a1', 'a2'].map((to) => `deliver p1>${to} accept red, fast`),
@@ -90,7 +90,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
     },
     solution: {
       variant: 'grid',
-      wishes: [ask('p1', 'red'), ...prepares('p1', '1.p1'), ...accepts('p1', '1.p1', 'red', ['a1', 'a3'])],
+      commands: [ask('p1', 'red'), ...prepares('p1', '1.p1'), ...accepts('p1', '1.p1', 'red', ['a1', 'a3'])],
     },
   },
   {
@@ -100,7 +100,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
     reachedBy: (_before, _action, after) => after.world.violation() !== null,
     solution: {
       variant: 'forgetful',
-      wishes: [
+      commands: [
         ask('p1', 'red'),
         ...prepares('p1', '1.p1'),
         ...accepts('p1', '1.p1', 'red'),

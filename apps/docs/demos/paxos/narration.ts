@@ -57,7 +57,7 @@ export function memoryOf({ id, saved, attempt, votes }: State): string {
   if (id.startsWith('a')) {
     const { promised, vote } = saved;
     if (promised === null) return 'no promise, no vote';
-    const voted = vote === null ? 'no vote' : `voted for ${textOf(vote.value)} in ${ballotInWords(vote.ballot)}`;
+    const voted = vote === null ? 'no vote' : `voted for ${textOf(vote.value)} in ${describeBallot(vote.ballot)}`;
     // A vote implies the promise for its ballot.
     return vote?.ballot === promised ? voted : `promised ${shortBallot(promised)}, ${voted}`;
   }
@@ -67,10 +67,10 @@ export function memoryOf({ id, saved, attempt, votes }: State): string {
   const voters = [...votes]
     .filter(([, vote]) => shortBallot(vote.ballot) === shortBallot(ballot))
     .map(([voter]) => voter);
-  return `${textOf(value)} in ${ballotInWords(ballot)}, accepted by ${listed(voters) || 'nobody'}`;
+  return `${textOf(value)} in ${describeBallot(ballot)}, accepted by ${listed(voters) || 'nobody'}`;
 }
 
-export const ballotInWords = (ballot: Ballot): string => (ballot.round === 0 ? 'the fast round' : shortBallot(ballot));
+export const describeBallot = (ballot: Ballot): string => (ballot.round === 0 ? 'the fast round' : shortBallot(ballot));
 
 export function toneOf({ saved, attempt }: State): NodeLook['tone'] {
   if (saved.chosen !== null) return 'leads';
@@ -79,16 +79,16 @@ export function toneOf({ saved, attempt }: State): NodeLook['tone'] {
 
 /** The reasons of what nodes do, and what clients hear. */
 export function changesOf(before: Stage<PaxosTypes>, after: Stage<PaxosTypes>, act: Act | null): string[] {
-  const told: string[] = [];
+  const clauses: string[] = [];
   const known = statesOf(before);
   for (const [id, is] of statesOf(after)) {
     const was = known.get(id);
     if (was === undefined) {
-      if (after.variant.fault !== null) told.push(`but ${id} has forgotten what it promised, and its vote`);
+      if (after.variant.fault !== null) clauses.push(`but ${id} has forgotten what it promised, and its vote`);
       continue;
     }
     if (was.attempt?.value === null && is.attempt !== null && is.attempt.value !== null)
-      told.push(
+      clauses.push(
         textOf(is.attempt.value) === textOf(is.own!)
           ? `${enough(is, 'phase1')} has promised and reports no vote, so ${id} may propose its own value`
           : `${enough(is, 'phase1')} has promised and reports a vote for ${textOf(is.attempt.value)}, so ${id} must propose that value`,
@@ -96,15 +96,15 @@ export function changesOf(before: Stage<PaxosTypes>, after: Stage<PaxosTypes>, a
     const { vote } = is.saved;
     // Its own ballot, which no promise had to open: it settles the collision of a fast round.
     if (vote !== null && vote !== was.saved.vote && vote.ballot.id === id)
-      told.push(
+      clauses.push(
         `the votes of the fast round collide, and ${id} resolves the collision by proposing ${textOf(vote.value)}`,
       );
   }
-  if (act?.type === 'deliver' || act?.type === 'repeat') told.push(...meaningOf(before, act.frame, after));
+  if (act?.type === 'deliver' || act?.type === 'repeat') clauses.push(...meaningOf(before, act.frame, after));
   for (const { type, value } of historySince(before, after))
-    if (type === 'ok') told.push(`the client receives: ${String(value)}`);
-    else if (type === 'info') told.push('the client gets no response, so the outcome is unknown');
-  return told;
+    if (type === 'ok') clauses.push(`the client receives: ${String(value)}`);
+    else if (type === 'info') clauses.push('the client gets no response, so the outcome is unknown');
+  return clauses;
 }
 
 /** The acceptors that had to agree, in words. */

@@ -102,7 +102,7 @@ export const paxosScene: Scene<PaxosTypes> = {
   isFused: true,
   begin,
   isStop: (before, after) => !ALL.every((id) => knows(before, id)) && ALL.every((id) => knows(after, id)),
-  greeting: 'Red or blue? Nodes take the colour of the value they hold. Press Play.',
+  intro: 'Red or blue? Nodes take the colour of the value they hold. Press Play.',
   tour,
   goals,
 };

@@ -1,27 +1,27 @@
 <script setup lang="ts">
 /** Votes of one kind at one receiver, with a cell per replica. An in-flight vote is a button that delivers it. */
-import { initialOf, type Letter } from './letters.js';
-import type { Cell, Row } from './seats.js';
+import { type InFlightMessage, initialOf } from './messages.js';
+import type { Cell, Row } from './vote-table.js';
 
 const props = defineProps<{
   row: Row;
   to: string;
   needs: number;
-  flying: readonly Letter[];
+  flying: readonly InFlightMessage[];
   /** The seats of several rows have their names below the last one. */
   hasNames: boolean;
 }>();
-const emit = defineEmits<{ deliver: [letter: Letter] }>();
+const emit = defineEmits<{ deliver: [message: InFlightMessage] }>();
 
-const isFlying = (letter: Letter | null): boolean =>
-  letter !== null &&
-  props.flying.some(({ kind, from, to, says }) => kind === letter.kind && from === letter.from && to === letter.to && says === letter.says);
+const isFlying = (message: InFlightMessage | null): boolean =>
+  message !== null &&
+  props.flying.some(({ kind, from, to, says }) => kind === message.kind && from === message.from && to === message.to && says === message.says);
 
 /** A buyer, or the number of a view. */
-const shortOf = ({ heard, letter }: Cell): string =>
-  letter?.kind === 'NEW-VIEW' ? 'new' : letter?.kind === 'SUSPECT' ? '?' : (heard ?? letter?.says ?? '').replace('view ', '');
-const meaningOf = (from: string, { heard, letter }: Cell): string =>
-  letter === null ? `${from}: ${heard ?? 'nothing'}` : `Deliver ${letter.kind} from ${from} to ${props.to}: ${letter.says}`;
+const shortOf = ({ received, message }: Cell): string =>
+  message?.kind === 'NEW-VIEW' ? 'new' : message?.kind === 'SUSPECT' ? '?' : (received ?? message?.says ?? '').replace('view ', '');
+const meaningOf = (from: string, { received, message }: Cell): string =>
+  message === null ? `${from}: ${received ?? 'nothing'}` : `Deliver ${message.kind} from ${from} to ${props.to}: ${message.says}`;
 </script>
 
 <template>
@@ -33,11 +33,11 @@ const meaningOf = (from: string, { heard, letter }: Cell): string =>
           v-for="(cell, i) in cells"
           :key="i"
           type="button"
-          :class="['pbft-vote', shortOf(cell).toLowerCase(), { heard: cell.heard, coming: cell.letter, flying: isFlying(cell.letter) }]"
-          :aria-disabled="cell.letter === null"
-          :tabindex="cell.letter === null ? -1 : 0"
+          :class="['pbft-vote', shortOf(cell).toLowerCase(), { heard: cell.received, coming: cell.message, flying: isFlying(cell.message) }]"
+          :aria-disabled="cell.message === null"
+          :tabindex="cell.message === null ? -1 : 0"
           :aria-label="meaningOf(from, cell)"
-          @click="cell.letter && emit('deliver', cell.letter)"
+          @click="cell.message && emit('deliver', cell.message)"
         >
           {{ shortOf(cell) }}
         </button>

@@ -2,11 +2,11 @@
 /** The four replicas with their ledgers, and below them whether these agree. */
 import { computed } from 'vue';
 import Certificate from './Certificate.vue';
-import { type Letter, ledgerOf, primaryIn, stateIn } from './letters.js';
-import { repliesTo, rowsOf } from './seats.js';
+import { type InFlightMessage, ledgerOf, primaryIn, stateIn } from './messages.js';
 import { type Action, differenceIn, hasClient, hasTimers, honestIn, nextRound, type State, timersIn } from './state.js';
 import { BUYERS, REPLICAS } from './system.js';
 import Traitor from './Traitor.vue';
+import { repliesTo, rowsOf } from './vote-table.js';
 
 const props = defineProps<{
   state: State;
@@ -15,11 +15,11 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ act: [action: Action] }>();
 
-const flying = computed((): readonly Letter[] => {
+const flying = computed((): readonly InFlightMessage[] => {
   if (props.coming?.type === 'round') return nextRound(props.state);
   return props.coming?.type === 'deliver' ? [props.coming] : [];
 });
-const deliver = ({ kind, from, to, says }: Letter): void => emit('act', { type: 'deliver', kind, from, to, says });
+const deliver = ({ kind, from, to, says }: InFlightMessage): void => emit('act', { type: 'deliver', kind, from, to, says });
 
 /** The length of a full bar. The timeout doubles with consecutive view changes. */
 const LONGEST_MS = 2_600;

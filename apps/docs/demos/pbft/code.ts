@@ -14,7 +14,7 @@ function lineOf(statement: Statement): string {
 
 /** A program with the signatures of this run. */
 export function codeFor({ accusations }: State): string {
-  const said = accusations.flatMap(({ statements }) => statements).filter(({ type }) => type !== 'viewChange');
+  const statements = accusations.flatMap(({ statements }) => statements).filter(({ type }) => type !== 'viewChange');
   return [
     "import { checkCluster, verifyEquivocation, findEquivocations } from '@dsys/pbft';",
     "import { verifyClaim } from '@dsys/pbft/keys';",
@@ -28,10 +28,10 @@ export function codeFor({ accusations }: State): string {
     '});',
     'const bytes = (hex) => Uint8Array.from(hex.match(/../g), (byte) => parseInt(byte, 16));',
     '',
-    said.length === 0
+    statements.length === 0
       ? '// No replica has equivocated yet. `node.statements()` returns a replica’s signed statements.'
       : '// Signed in this run:',
-    `const statements = [${said.length === 0 ? '' : '\n'}${said.map(lineOf).join('\n')}${said.length === 0 ? '' : '\n'}];`,
+    `const statements = [${statements.length === 0 ? '' : '\n'}${statements.map(lineOf).join('\n')}${statements.length === 0 ? '' : '\n'}];`,
     'for (const proof of findEquivocations(cluster, statements, verifyClaim))',
     '  console.log(proof.replica, verifyEquivocation(cluster, proof, verifyClaim));',
   ].join('\n');

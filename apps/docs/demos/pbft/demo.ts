@@ -2,8 +2,8 @@
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
-import { initialOf, type Kind, ledgerOf, stateIn } from './letters.js';
-import { greet, say } from './narration.js';
+import { initialOf, type Kind, ledgerOf, stateIn } from './messages.js';
+import { intro, narrate } from './narration.js';
 import {
   type Action,
   canWait,
@@ -38,7 +38,7 @@ const ROUND: Action = { type: 'round' };
 const TIME: Action = { type: 'time' };
 
 /** Delivers one version of the proposal to a replica, from the two Byzantine replicas only. */
-const fooled = (to: string, says: Buyer): Action[] => [
+const deliverVersion = (to: string, says: Buyer): Action[] => [
   ...deliveries('PRE-PREPARE', says, `a>${to}`),
   ...deliveries('PREPARE', says, `d>${to}`),
   ...deliveries('COMMIT', says, `a>${to} d>${to}`),
@@ -77,7 +77,7 @@ export const goals: readonly SceneGoal[] = [
     title: 'Have the house sold twice, with one traitor.',
     hint: 'Deliver the proposal for Ann to bolt first, and the proposal for Bob to the others. Then try other orders.',
     reachedBy: (_before, _action, after) => after.scene === 'one' && differenceIn(after) !== null,
-    inVain: (before, _action, after) =>
+    explainFailure: (before, _action, after) =>
       after.scene === 'one' && !isSoldEverywhere(before) && isSoldEverywhere(after)
         ? 'It is sold once, whatever you deliver. Any two quorums share an honest replica.'
         : null,
@@ -87,7 +87,10 @@ export const goals: readonly SceneGoal[] = [
     scene: 'two',
     title: 'Have the house sold twice, with two traitors and eight messages.',
     hint: 'Deliver acme’s and dune’s messages for Ann to bolt, and their messages for Bob to corn. Keep bolt and corn apart.',
-    solution: () => ({ options: { scene: 'two' }, actions: [ASK, ...fooled('b', 'Ann'), ...fooled('c', 'Bob')] }),
+    solution: () => ({
+      options: { scene: 'two' },
+      actions: [ASK, ...deliverVersion('b', 'Ann'), ...deliverVersion('c', 'Bob')],
+    }),
     reachedBy: (_before, _action, after) =>
       after.scene === 'two' && differenceIn(after) !== null && after.delivered <= 8,
   },
@@ -114,8 +117,8 @@ export const pbftDemo: Demo<Options, Action, State> = {
     if (action.type === 'deliver') return `${action.kind} ${initialOf(action.from)}→${initialOf(action.to)}`;
     return { ask: 'a request', round: 'next messages', time: 'time passes' }[action.type];
   },
-  say,
-  greet,
+  narrate,
+  intro,
   goals,
   digest: ({ net, replies }) => digestOf([net.digest(), replies]),
   readOptions,

@@ -2,8 +2,8 @@
  * The message-flow diagram of the newest request, as in Figure 1 of the PBFT paper: one lane for the client and for each
  * replica, and one column per phase.
  */
-import type { Kind } from './letters.js';
-import { type Action, differenceIn, hasClient, lettersIn, nextBuyer, nextRound, type State } from './state.js';
+import type { Kind } from './messages.js';
+import { type Action, differenceIn, hasClient, messagesIn, nextBuyer, nextRound, type State } from './state.js';
 import { BUYERS, REPLICAS } from './system.js';
 
 export type Phase = Kind | 'REQUEST';
@@ -49,7 +49,7 @@ export function flowOf(
         steps.findLastIndex(([, { type }]) => type === 'ask'),
       );
   const arriving = coming === null ? [] : deliveredBy(state, coming);
-  const waiting = isNewRequest || differenceIn(state) !== null ? [] : lettersIn(state);
+  const waiting = isNewRequest || differenceIn(state) !== null ? [] : messagesIn(state);
 
   // The expected phases are laid out from the start, so that the diagram keeps its shape while it fills.
   const normalCase = NORMAL_CASE.filter((phase) => phase !== 'REPLY' || hasClient(state));

@@ -1,16 +1,16 @@
 /** Captions: each event in the paper's terms, in at most 15 words. */
 import { listed } from '../player/acts.js';
-import { type Letter, ledgerOf, primaryIn, shownEntry, stateIn, suspectedBy } from './letters.js';
-import { rowsOf } from './seats.js';
+import { type InFlightMessage, ledgerOf, primaryIn, shownEntry, stateIn, suspectedBy } from './messages.js';
 import { type Action, differenceIn, honestIn, nextRound, type State, traitorsIn } from './state.js';
 import { buyerOf } from './system.js';
+import { rowsOf } from './vote-table.js';
 
 const each = (ids: readonly string[], one: string, many: string): string => (ids.length === 1 ? one : many);
 /** `bolt has`, `bolt and corn have`, `All four have`. */
 const have = (ids: readonly string[]): string =>
   `${ids.length === 4 ? 'All four' : listed(ids)} ${each(ids, 'has', 'have')}`;
 
-export function say(before: State, action: Action, after: State): string {
+export function narrate(before: State, action: Action, after: State): string {
   const difference = differenceIn(after);
   if (difference !== null) {
     const [a, b] = difference;
@@ -60,34 +60,34 @@ function waited(before: State, after: State): string {
     : `${timeout} and ${each(asking, 'sends', 'send')} SUSPECT, requesting view ${view}.`;
 }
 
-function received(before: State, letters: readonly Letter[], after: State): string {
-  const { kind } = letters[0]!;
+function received(before: State, messages: readonly InFlightMessage[], after: State): string {
+  const { kind } = messages[0]!;
   switch (kind) {
     case 'PRE-PREPARE':
-      return proposed(letters, after);
+      return proposed(messages, after);
     case 'PREPARE':
     case 'COMMIT':
-      return voted(before, letters, after);
+      return voted(before, messages, after);
     case 'REPLY':
-      return replied(letters, after);
+      return replied(messages, after);
     case 'NEW-VIEW': {
-      const ids = [...new Set(letters.map(({ to }) => to))];
-      return `${listed(ids)} ${each(ids, 'checks', 'check')} the signatures, and ${each(ids, 'follows', 'follow')} ${letters[0]!.from} into ${letters[0]!.says}.`;
+      const ids = [...new Set(messages.map(({ to }) => to))];
+      return `${listed(ids)} ${each(ids, 'checks', 'check')} the signatures, and ${each(ids, 'follows', 'follow')} ${messages[0]!.from} into ${messages[0]!.says}.`;
     }
     case 'SUSPECT':
     case 'VIEW-CHANGE':
-      return viewWanted(before, letters, after);
+      return viewWanted(before, messages, after);
   }
 }
 
-function proposed(letters: readonly Letter[], after: State): string {
-  const accepts = ({ to, says }: Letter): boolean => {
+function proposed(messages: readonly InFlightMessage[], after: State): string {
+  const accepts = ({ to, says }: InFlightMessage): boolean => {
     const { slots } = stateIn(after.net, to);
     const { proposal } = slots.get(entryOf(after, to)) ?? { proposal: null };
     return proposal !== null && buyerOf(proposal.digest) === says;
   };
-  const accepted = letters.filter(accepts);
-  const { from, to } = letters[0]!;
+  const accepted = messages.filter(accepts);
+  const { from, to } = messages[0]!;
   const entry = entryOf(after, to);
   if (accepted.length === 0) {
     const { proposal } = stateIn(after.net, to).slots.get(entry) ?? { proposal: null };
@@ -104,16 +104,16 @@ function proposed(letters: readonly Letter[], after: State): string {
     : `${first} ${buyers[0]}, but ${listed(others)} ${each(others, 'accepts', 'accept')} ${buyers[1]}. Each broadcasts PREPARE.`;
 }
 
-function voted(before: State, letters: readonly Letter[], after: State): string {
-  const isPrepare = letters[0]!.kind === 'PREPARE';
-  const entry = entryOf(before, letters[0]!.to);
+function voted(before: State, messages: readonly InFlightMessage[], after: State): string {
+  const isPrepare = messages[0]!.kind === 'PREPARE';
+  const entry = entryOf(before, messages[0]!.to);
   const certificateIn = ({ net }: State, id: string) => {
     const slot = stateIn(net, id).slots.get(entry);
     if (!isPrepare) return slot?.decided ?? null;
     return slot?.prepared?.view === slot?.proposal?.view ? (slot?.prepared ?? null) : null;
   };
   const done = newly(before, after, (state, id) => certificateIn(state, id) !== null);
-  if (done.length === 0) return counted(letters[0]!, after, certificateIn(before, letters[0]!.to) !== null);
+  if (done.length === 0) return counted(messages[0]!, after, certificateIn(before, messages[0]!.to) !== null);
   const buyers = [...new Set(done.map((id) => buyerOf(certificateIn(after, id)!.digest)))];
   const votes = buyers.map((buyer) => {
     const ids = done.filter((id) => buyerOf(certificateIn(after, id)!.digest) === buyer);
@@ -126,37 +126,37 @@ function voted(before: State, letters: readonly Letter[], after: State): string 
 }
 
 /** One vote that completes no certificate. */
-function counted({ kind, from, to, says }: Letter, after: State, hadQuorum: boolean): string {
+function counted({ kind, from, to, says }: InFlightMessage, after: State, hadQuorum: boolean): string {
   const vote = `${to} receives ${from}’s ${kind} for ${says}`;
   if (hadQuorum) return `${vote}, but already has a quorum.`;
   const { have: count, seats } = rowsOf(after, to).find(({ title }) => title === kind)!;
-  const matching = seats.filter(({ cells }) => cells.some((cell) => cell.heard === says)).length;
+  const matching = seats.filter(({ cells }) => cells.some((cell) => cell.received === says)).length;
   return matching < count
     ? `${vote}, but has more votes for another buyer.`
     : `${vote}, and has ${count} of the 3 votes needed.`;
 }
 
-function replied(letters: readonly Letter[], { replies }: State): string {
-  const { to, says } = letters[0]!;
+function replied(messages: readonly InFlightMessage[], { replies }: State): string {
+  const { to, says } = messages[0]!;
   const count = replies.filter((reply) => reply.endsWith(` ${to}`)).length;
   if (count < 2) return `${to} has one reply. It may be a lie, so ${to} waits for another.`;
   return `${to} has ${count} matching replies, and two suffice: the house is ${says === to ? '' : 'already '}${says}’s.`;
 }
 
-function viewWanted(before: State, letters: readonly Letter[], after: State): string {
-  const view = letters[0]!.says;
+function viewWanted(before: State, messages: readonly InFlightMessage[], after: State): string {
+  const view = messages[0]!.says;
   const begins = newly(before, after, ({ net }, id) => stateIn(net, id).isActive && stateIn(net, id).view > 0);
   if (begins.length > 0) return `${begins[0]} has a quorum of VIEW-CHANGEs, leads ${view}, and broadcasts NEW-VIEW.`;
   const joins = newly(before, after, ({ net }, id) => stateIn(net, id).view > 0);
   if (joins.length > 0)
     return `Two replicas want ${view}, so ${listed(joins)} ${each(joins, 'sends', 'send')} VIEW-CHANGE too.`;
-  const ids = [...new Set(letters.map(({ to }) => to))];
+  const ids = [...new Set(messages.map(({ to }) => to))];
   const isFirst = ids.every((id) => stateIn(after.net, id).view === 0);
-  return `${listed(ids)} ${each(ids, 'receives', 'receive')} ${letters[0]!.kind} for ${view}.${isFirst ? ' One request is not enough.' : ''}`;
+  return `${listed(ids)} ${each(ids, 'receives', 'receive')} ${messages[0]!.kind} for ${view}.${isFirst ? ' One request is not enough.' : ''}`;
 }
 
 /** The first thing to do in each scene. */
-export function greet({ scene }: Pick<State, 'scene'>): string {
+export function intro({ scene }: Pick<State, 'scene'>): string {
   const [first, second] = traitorsIn({ scene });
   switch (scene) {
     case 'none':

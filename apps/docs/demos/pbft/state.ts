@@ -3,17 +3,17 @@ import { checkCluster, type EquivocationProof, findEquivocations, type Statement
 import { named, World } from '@dsys/sim';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
 import {
+  type InFlightMessage,
   KINDS,
-  type Letter,
   ledgerOf,
-  lettersTo,
+  messagesTo,
   type Net,
   type Posted,
   primaryIn,
   settle,
   stateIn,
   suspectedBy,
-} from './letters.js';
+} from './messages.js';
 import { BUYERS, type Buyer, clusterOf, REPLICAS, SCENES, type Scene, systemOf } from './system.js';
 
 export interface State {
@@ -35,7 +35,7 @@ export interface Options {
 export type Action =
   /** The next buyer sends its request to all replicas. */
   | { readonly type: 'ask' }
-  | ({ readonly type: 'deliver' } & Letter)
+  | ({ readonly type: 'deliver' } & InFlightMessage)
   /** All messages of the next kind arrive. */
   | { readonly type: 'round' }
   /** Advances time, without deliveries, until the next timeout. */
@@ -69,7 +69,7 @@ export const start = ({ scene }: Options): State => ({
 });
 
 /** Replicas that have executed this buyer's request and replied. */
-const repliesFor = (state: State, buyer: Buyer): Letter[] =>
+const repliesFor = (state: State, buyer: Buyer): InFlightMessage[] =>
   honestIn(state)
     .filter((id) => ledgerOf(state.net, id).includes(buyer) && !state.replies.includes(`${id} ${buyer}`))
     .map((from) => ({ kind: 'REPLY', from, to: buyer, says: ledgerOf(state.net, from)[0]! }));
@@ -78,28 +78,28 @@ const repliesFor = (state: State, buyer: Buyer): Letter[] =>
 export const hasClient = ({ scene }: Options): boolean => scene === 'none' || scene === 'silent';
 export const hasTimers = ({ scene }: Options): boolean => scene === 'one' || scene === 'silent';
 
-export const repliesIn = (state: State): Letter[] =>
+export const repliesIn = (state: State): InFlightMessage[] =>
   hasClient(state) ? state.asked.flatMap((buyer) => repliesFor(state, buyer)) : [];
 
-const isPosted = (letter: Letter): letter is Posted => 'frame' in letter;
+const isPosted = (message: InFlightMessage): message is Posted => 'frame' in message;
 
 /**
  * The story that the traitors want a replica to hear. Two of them can split the honest ones if the network is on their side, and
  * keeps these apart.
  */
-function isPlanned(scene: Scene, { from, to, says, kind }: Letter): boolean {
+function isPlanned(scene: Scene, { from, to, says, kind }: InFlightMessage): boolean {
   if (scene === 'none' || scene === 'silent' || kind === 'VIEW-CHANGE' || kind === 'NEW-VIEW') return true;
   const isFromTraitor = SCENES[scene].some((id) => id === from);
   if (!isFromTraitor) return scene === 'one';
   return says === (to === 'bolt' ? 'Ann' : 'Bob');
 }
 
-/** The letters of the next round: all of one kind, without the stories that would spoil the traitors' plan. */
-export function nextRound(state: State): Letter[] {
-  const letters: Letter[] = honestIn(state).flatMap((id) => lettersTo(state.net, id));
-  const planned = [...letters, ...repliesIn(state)].filter((letter) => isPlanned(state.scene, letter));
-  const kind = KINDS.find((each) => planned.some((letter) => letter.kind === each));
-  return planned.filter((letter) => letter.kind === kind);
+/** The messages of the next round: all of one kind, without the versions that would spoil the traitors' plan. */
+export function nextRound(state: State): InFlightMessage[] {
+  const messages: InFlightMessage[] = honestIn(state).flatMap((id) => messagesTo(state.net, id));
+  const planned = [...messages, ...repliesIn(state)].filter((message) => isPlanned(state.scene, message));
+  const kind = KINDS.find((each) => planned.some((message) => message.kind === each));
+  return planned.filter((message) => message.kind === kind);
 }
 
 /** The replicas that are waiting for a request to execute, and their deadlines in ms. */
@@ -129,26 +129,26 @@ export function step(state: State, action: Action): State {
   const next = { ...state, net: state.net.fork() };
   switch (action.type) {
     case 'ask':
-      return judged(ask(next));
+      return checked(ask(next));
     case 'time':
-      return judged(passTime(next));
+      return checked(passTime(next));
     case 'round':
-      return judged(deliver(next, nextRound(state)));
+      return checked(deliver(next, nextRound(state)));
     case 'deliver': {
-      const letter = lettersIn(state).find((each) => isSame(each, action));
-      if (letter === undefined)
+      const message = messagesIn(state).find((each) => isSame(each, action));
+      if (message === undefined)
         throw new RangeError(`No ${action.kind} for ${action.says} is in flight from ${action.from} to ${action.to}.`);
-      return judged(deliver(next, [letter]));
+      return checked(deliver(next, [message]));
     }
   }
 }
 
-const isSame = (a: Letter, b: Letter): boolean =>
+const isSame = (a: InFlightMessage, b: InFlightMessage): boolean =>
   a.kind === b.kind && a.from === b.from && a.to === b.to && a.says === b.says;
 
 /** Everything that a reader can deliver. */
-export const lettersIn = (state: State): Letter[] => [
-  ...honestIn(state).flatMap((id) => lettersTo(state.net, id)),
+export const messagesIn = (state: State): InFlightMessage[] => [
+  ...honestIn(state).flatMap((id) => messagesTo(state.net, id)),
   ...repliesIn(state),
 ];
 
@@ -165,14 +165,14 @@ function ask(state: State): State {
   return { ...state, asked: [...state.asked, buyer] };
 }
 
-function deliver(state: State, letters: readonly Letter[]): State {
-  if (letters.length === 0) throw new RangeError('No message is in flight.');
+function deliver(state: State, messages: readonly InFlightMessage[]): State {
+  if (messages.length === 0) throw new RangeError('No message is in flight.');
   const { net } = state;
-  const replies = letters.filter(({ kind }) => kind === 'REPLY').map(({ from, to }) => `${from} ${to}`);
+  const replies = messages.filter(({ kind }) => kind === 'REPLY').map(({ from, to }) => `${from} ${to}`);
   let count = 0;
-  for (const letter of letters) {
-    if (!isPosted(letter) || differenceIn(state) !== null) continue;
-    net.perform(named({ type: 'deliver', frame: letter.frame.id }));
+  for (const message of messages) {
+    if (!isPosted(message) || differenceIn(state) !== null) continue;
+    net.perform(named({ type: 'deliver', frame: message.frame.id }));
     count++;
   }
   return { ...state, replies: [...state.replies, ...replies], delivered: state.delivered + count };
@@ -183,13 +183,13 @@ function passTime(state: State): State {
   if (!canWait(state)) throw new RangeError('No timer is running.');
   const { net } = state;
   const honest = honestIn(state);
-  const looks = (): string =>
+  const snapshot = (): string =>
     JSON.stringify([
       honest.map((id) => [stateIn(net, id).view, suspectedBy(net, id), ledgerOf(net, id)]),
-      new Set(lettersIn(state).map(({ kind, from, to, says }) => `${kind} ${from} ${to} ${says}`)).size,
+      new Set(messagesIn(state).map(({ kind, from, to, says }) => `${kind} ${from} ${to} ${says}`)).size,
     ]);
-  const before = looks();
-  for (let i = 0; i < MOST_REPEATS && looks() === before; i++) {
+  const before = snapshot();
+  for (let i = 0; i < MAX_REPEATS && snapshot() === before; i++) {
     const next = Math.min(...honest.map((id) => net.nodes.get(id)!.deadline()!));
     net.advance(Math.max(net.now, next * 1_000));
     for (const id of honest)
@@ -200,19 +200,20 @@ function passTime(state: State): State {
 }
 
 /** The timeout doubles at most six times, so this bound is never reached. */
-const MOST_REPEATS = 500;
+const MAX_REPEATS = 500;
 
 /** Performs the automatic deliveries, then compares the honest replicas' signed statements. */
-function judged(state: State): State {
+function checked(state: State): State {
   const { net, scene } = state;
   if (differenceIn(state) === null) settle(net, traitorsIn(state));
   const isOver = scene === 'silent' || state.accusations.length === traitorsIn(state).length;
   if (isOver) return state;
-  const said = new Map<string, Statement>();
+  const statements = new Map<string, Statement>();
   for (const id of honestIn(state))
     for (const statement of statementsOf(stateIn(net, id)))
-      if ('digest' in statement) said.set(`${statement.type} ${statement.replica} ${statement.digest}`, statement);
-  return { ...state, accusations: findEquivocations(CLUSTER, [...said.values()]) };
+      if ('digest' in statement)
+        statements.set(`${statement.type} ${statement.replica} ${statement.digest}`, statement);
+  return { ...state, accusations: findEquivocations(CLUSTER, [...statements.values()]) };
 }
 
 /** An action from a link. Throws `RangeError` on anything else. */

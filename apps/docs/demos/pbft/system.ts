@@ -51,7 +51,7 @@ export const buyerOf = (digest: string): string => BUYERS.find((buyer) => DIGEST
 
 /** Both stories about the first entry, as one traitor signs them. Those who hear them share the bytes. */
 const LIES = new Map<string, readonly Uint8Array[]>();
-function bothStories(replica: number): readonly Uint8Array[] {
+function conflictingProposals(replica: number): readonly Uint8Array[] {
   const known = LIES.get(`${replica}`);
   if (known !== undefined) return known;
   const messages = BUYERS.flatMap((buyer): PbftMessage[] => {
@@ -67,21 +67,21 @@ function bothStories(replica: number): readonly Uint8Array[] {
 }
 
 /** In view 0, a Byzantine replica sends both versions to all replicas, and immediately sends COMMIT for both. */
-const lie =
-  (liars: readonly string[]): Tamper =>
-  (from, said) => {
-    if (!liars.includes(from)) return [said];
-    const message = protocol.decodeMessage(said.bytes);
-    if (!('vote' in message) || message.vote.view > 0 || message.vote.sequence > 1) return [said];
+const equivocate =
+  (byzantine: readonly string[]): Tamper =>
+  (from, sent) => {
+    if (!byzantine.includes(from)) return [sent];
+    const message = protocol.decodeMessage(sent.bytes);
+    if (!('vote' in message) || message.vote.view > 0 || message.vote.sequence > 1) return [sent];
     if (message.type === 'commit') return [];
-    return bothStories(message.vote.replica).map((bytes): OutgoingFrame => ({ ...said, bytes }));
+    return conflictingProposals(message.vote.replica).map((bytes): OutgoingFrame => ({ ...sent, bytes }));
   };
 
 const TAMPERS: Readonly<Record<Scene, Tamper | null>> = {
   none: null,
-  one: lie(SCENES.one),
-  two: lie(SCENES.two),
-  silent: (from, said) => (from === 'acme' ? [] : [said]),
+  one: equivocate(SCENES.one),
+  two: equivocate(SCENES.two),
+  silent: (from, sent) => (from === 'acme' ? [] : [sent]),
 };
 
 /** The four replicas of a scene. */

@@ -11,16 +11,16 @@ const props = defineProps<{ nodes: readonly string[]; colours: readonly number[]
 const emit = defineEmits<{ go: [event: number] }>();
 
 /** Fill the available width. */
-const room = ref(760);
+const availableWidth = ref(760);
 const box = ref<HTMLElement>();
 let observer: ResizeObserver | undefined;
 onMounted(() => {
-  observer = new ResizeObserver(() => (room.value = box.value?.clientWidth ?? room.value));
+  observer = new ResizeObserver(() => (availableWidth.value = box.value?.clientWidth ?? availableWidth.value));
   observer.observe(box.value!);
 });
 onBeforeUnmount(() => observer?.disconnect());
 const drawing = computed(() =>
-  sequenceShape(props.diagram, { nodes: props.nodes, colours: props.colours, at: props.at, room: room.value, brokenAt: props.brokenAt ?? null }),
+  sequenceShape(props.diagram, { nodes: props.nodes, colours: props.colours, at: props.at, room: availableWidth.value, brokenAt: props.brokenAt ?? null }),
 );
 
 /** Keep the current event visible without scrolling the page. */

@@ -7,15 +7,15 @@
 import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed, nextTick, ref, watch } from 'vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
 import { line, pathTo } from '../kit/history.js';
-import MorePart from '../kit/MorePart.vue';
 import { usePlay } from '../kit/use-play.js';
 import { useRun } from '../kit/use-run.js';
 import { readAct, worldActions } from './acts.js';
+import { nextAutomaticEvent } from './automatic-events.js';
 import BrokenBanner from './BrokenBanner.vue';
-import { nextByItself } from './by-itself.js';
 import ClusterPicture from './ClusterPicture.vue';
 import CutMenu from './CutMenu.vue';
 import { captionOf } from './captions.js';
@@ -26,11 +26,11 @@ import InvariantVerdict from './InvariantVerdict.vue';
 import NodeCard from './NodeCard.vue';
 import './player.css';
 import './tour.css';
+import { consequence } from './narration.js';
 import { rulesOf } from './rules.js';
 import SequenceDiagram from './SequenceDiagram.vue';
 import { choices, colourOf, cssColourOf, demoOf, type Scene, shownNodes } from './scene.js';
-import { chosenBySeed, type Weather } from './seed.js';
-import { consequence } from './sentences.js';
+import { chosenBySeed, type FaultRate } from './seed.js';
 import TourChapters from './TourChapters.vue';
 import { useTour } from './use-tour.js';
 
@@ -78,11 +78,11 @@ const code = computed(() =>
 
 const MAX_SEED = 999_999;
 const seed = ref(1);
-const weather = ref<Weather>('some');
+const faultRate = ref<FaultRate>('some');
 function chooseBySeed(count: number): void {
   seed.value = Math.max(0, Math.min(MAX_SEED, Math.round(Number(seed.value))));
   for (let i = 0; i < count && violation.value === null; i++) {
-    const chosen = chosenBySeed(stage.value, enabled.value, weather.value, seed.value * 1_000 + path.value.length);
+    const chosen = chosenBySeed(stage.value, enabled.value, faultRate.value, seed.value * 1_000 + path.value.length);
     if (chosen === null) return;
     run.act(chosen);
   }
@@ -91,10 +91,10 @@ function chooseBySeed(count: number): void {
 /** The outcome of running ahead, shown while the user is at its last step. */
 const outcome = ref({ step: -2, text: '' });
 /** Record each event separately, so that the user can step back to any of them. */
-function goOn(): void {
+function advance(): void {
   const [begin, events] = [stage.value, path.value.length];
-  run.complaint.value = '';
-  for (let id = nextByItself(stage.value); id !== null && run.complaint.value === ''; id = nextByItself(stage.value))
+  run.errorMessage.value = '';
+  for (let id = nextAutomaticEvent(stage.value); id !== null && run.errorMessage.value === ''; id = nextAutomaticEvent(stage.value))
     run.act(id);
   const led = consequence(props.scene, begin, stage.value, null);
   const { at } = run.history.value;
@@ -108,7 +108,7 @@ const quietText = computed(() => {
     ? 'No event is pending. Trigger a timeout or a client request.'
     : `${props.scene.isFused === true ? 'Messages arrive' : 'Disks flush and messages arrive'}, one by one; no node times out.`;
 });
-const isQuiet = computed(() => nextByItself(stage.value) === null);
+const isQuiet = computed(() => nextAutomaticEvent(stage.value) === null);
 
 const ofNode = (id: string): readonly SimAction[] => enabled.value.filter((each) => 'node' in each && each.node === id);
 const toggleLink = (from: string, to: string): void => {
@@ -144,7 +144,7 @@ const choose = (variant: string): void => run.begin({ variant });
           :scene="scene"
           :stage="stage"
           :actions="enabled"
-          :coming="play.allComing.value"
+          :coming="play.allUpcoming.value"
           :is-plain="hasTour && !isControlling"
           @act="run.act($event)"
           @link="toggleLink"
@@ -162,7 +162,7 @@ const choose = (variant: string): void => run.begin({ variant });
           <slot name="state" :stage="stage" />
           <InvariantVerdict :violation="violation" />
         </template>
-        <component :is="hasTour ? MorePart : 'div'" v-bind="hasTour ? { title: 'Control the nodes', note: 'or click a node', isOpen: isControlling } : {}" class="player-controls" @toggle="isControlling = $event.target.open">
+        <component :is="hasTour ? CollapsibleSection : 'div'" v-bind="hasTour ? { title: 'Control the nodes', note: 'or click a node', isOpen: isControlling } : {}" class="player-controls" @toggle="isControlling = $event.target.open">
           <div class="player-nodes">
             <NodeCard
               v-for="node in nodes"
@@ -180,7 +180,7 @@ const choose = (variant: string): void => run.begin({ variant });
       </div>
     </div>
 
-    <MorePart title="The run, event by event" note="click a row to go there" :is-open="!hasTour">
+    <CollapsibleSection title="The run, event by event" note="click a row to go there" :is-open="!hasTour">
       <p v-if="scene.brief && path.length > 0" class="player-narration"><b>Event {{ path.length }}:</b> <span>{{ run.sentence.value }}</span></p>
       <SequenceDiagram
         :nodes="lanes"
@@ -191,14 +191,14 @@ const choose = (variant: string): void => run.begin({ variant });
         @go="run.goTo($event === 0 ? -1 : whole[$event - 1]!)"
       />
       <p class="player-on">
-        <button type="button" class="kit-button" :disabled="isQuiet" @click="goOn()">Run until idle</button>
+        <button type="button" class="kit-button" :disabled="isQuiet" @click="advance()">Run until idle</button>
         <span :class="{ 'kit-quiet': outcome.step !== run.history.value.at }" role="status">{{ quietText }}</span>
       </p>
-    </MorePart>
+    </CollapsibleSection>
 
     <GoalList :goals="demo.goals" :run="run" is-folded />
 
-    <MorePart v-if="scene.variants.length > 1" title="Other variants" :note="`current: ${stage.variant.title}`">
+    <CollapsibleSection v-if="scene.variants.length > 1" title="Other variants" :note="`current: ${stage.variant.title}`">
       <fieldset class="player-variants">
         <legend class="visually-hidden">Run</legend>
         <label v-for="variant in scene.variants" :key="variant.id">
@@ -206,22 +206,22 @@ const choose = (variant: string): void => run.begin({ variant });
           {{ variant.title }}
         </label>
       </fieldset>
-    </MorePart>
+    </CollapsibleSection>
 
     <slot :run="run" :stage="stage" :actions="enabled" />
 
-    <MorePart title="Network faults" :note="`${stage.world.network.inOrder().length} messages in flight`">
+    <CollapsibleSection title="Network faults" :note="`${stage.world.network.inOrder().length} messages in flight`">
       <CutMenu v-if="nodes.length > 1" :scene="scene" :stage="stage" @act="run.act($event)" />
       <FrameList :scene="scene" :stage="stage" :actions="enabled" @act="run.act($event)" />
-    </MorePart>
+    </CollapsibleSection>
 
-    <MorePart title="Random events from a seed">
+    <CollapsibleSection title="Random events from a seed">
       <p class="player-seed">
         <label>seed <input v-model.number="seed" type="number" min="0" :max="MAX_SEED" /></label>
-        <label>faults <select v-model="weather"><option value="none">none</option><option value="some">now and then</option><option value="many">many</option></select></label>
+        <label>faults <select v-model="faultRate"><option value="none">none</option><option value="some">now and then</option><option value="many">many</option></select></label>
         <button type="button" class="kit-button" :disabled="violation !== null" @click="chooseBySeed(1)">One event</button>
         <button type="button" class="kit-button" :disabled="violation !== null" @click="chooseBySeed(10)">Ten</button>
       </p>
-    </MorePart>
+    </CollapsibleSection>
   </DemoFrame>
 </template>

@@ -121,8 +121,9 @@ export function cutSentence(links: readonly Link[]): string {
   const near = all.filter((id) => id === first || !names.has(`${first}>${id}`));
   const far = all.filter((id) => !near.includes(id));
   if (covers(near, far, 'both')) return `A partition: ${listed(near)} on one side, ${listed(far)} on the other.`;
-  const [speakers, hearers] = [[...new Set(links.map(({ from }) => from))], [...new Set(links.map(({ to }) => to))]];
-  if (covers(speakers, hearers, 'out')) return `Nothing gets from ${listed(speakers)} to ${listed(hearers)} any more.`;
+  const [senders, receivers] = [[...new Set(links.map(({ from }) => from))], [...new Set(links.map(({ to }) => to))]];
+  if (covers(senders, receivers, 'out'))
+    return `Nothing gets from ${listed(senders)} to ${listed(receivers)} any more.`;
   return `Nothing gets through any more from ${listed(links.map(({ from, to }) => `${from} to ${to}`))}.`;
 }
 

@@ -1,10 +1,10 @@
-/** Captions: one idea per event, short enough to read while the run plays. `sentences.ts` has the full narration. */
+/** Captions: one idea per event, short enough to read while the run plays. `narration.ts` has the full narration. */
 import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant } from '@dsys/sim';
 import type { Act } from './acts.js';
 import { historySince } from './clients.js';
+import { what } from './narration.js';
 import type { Scene, Stage } from './scene.js';
-import { what } from './sentences.js';
 
 const MAX_CAPTION_WORDS = 15;
 
@@ -47,11 +47,11 @@ function summaryOf(act: Act): string {
   if (act.type === 'sever') return `${act.links.length} links are cut.`;
   if (act.type === 'rot') return `A record on the disk of ${act.node} is corrupted.`;
   if (act.type === 'ask') return `A client sends a request to ${act.node}.`;
-  if ('frame' in act) return `A message from ${act.frame.split(':')[0]!.replace('>', ' to ')} ${FATES[act.type]}.`;
+  if ('frame' in act) return `A message from ${act.frame.split(':')[0]!.replace('>', ' to ')} ${OUTCOMES[act.type]}.`;
   return 'node' in act ? `${act.node} ${act.type === 'restart' ? 'restarts' : 'crashes'}.` : 'The network changes.';
 }
 
-const FATES = {
+const OUTCOMES = {
   deliver: 'arrives',
   repeat: 'arrives, and a duplicate is still in flight',
   drop: 'is lost',

@@ -8,16 +8,16 @@ export const historySince = <V extends ProtocolTypes>(before: Stage<V>, after: S
   after.world.history().slice(before.world.history().length);
 
 /** The answers from one stage to a later one, as clauses. */
-export function heardByClients<V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): string[] {
+export function clientResponses<V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): string[] {
   const events = historySince(before, after);
-  const told = events.flatMap(({ type, value }) => {
+  const clauses = events.flatMap(({ type, value }) => {
     if (type === 'ok') return [`the client receives: ${String(value)}`];
     return type === 'fail' ? [`the client’s request fails: ${String(value ?? 'it was not applied')}`] : [];
   });
   const unanswered = events.filter(({ type }) => type === 'info').length;
-  if (unanswered === 1) told.push('the client gets no response, so the outcome is unknown');
-  if (unanswered > 1) told.push('the clients get no response, so the outcomes are unknown');
-  return told;
+  if (unanswered === 1) clauses.push('the client gets no response, so the outcome is unknown');
+  if (unanswered > 1) clauses.push('the clients get no response, so the outcomes are unknown');
+  return clauses;
 }
 
 /** How many requests of this kind were made. */

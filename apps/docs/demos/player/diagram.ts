@@ -5,8 +5,8 @@
 import type { ProtocolTypes } from '@dsys/core';
 import type { Arrow, Diagram, Down, Row } from '@dsys/drawing';
 import { type Act, readAct } from './acts.js';
+import { labelOf } from './narration.js';
 import type { Scene, Stage } from './scene.js';
-import { labelOf } from './sentences.js';
 
 /** The label next to an event's dot. */
 const MARKS: Partial<Record<Act['type'], string>> = {

@@ -1,7 +1,7 @@
 /** The playback rules of a scene. */
 import type { ProtocolTypes } from '@dsys/core';
 import type { Rules } from '../kit/use-play.js';
-import { nextByItself } from './by-itself.js';
+import { nextAutomaticEvent } from './automatic-events.js';
 import { choices, type Scene, type Stage, shownNodes } from './scene.js';
 import { firstToFire } from './timers.js';
 
@@ -12,7 +12,7 @@ export function rulesOf<V extends ProtocolTypes>(scene: Scene<V>): Rules<string,
   const begin = (stage: Stage<V>): string | null =>
     scene.begin === undefined ? beginning(scene, stage) : scene.begin(stage);
   return {
-    next: (stage) => nextByItself(stage) ?? (scene.playsThrough === true ? begin(stage) : null),
+    next: (stage) => nextAutomaticEvent(stage) ?? (scene.playsThrough === true ? begin(stage) : null),
     begin,
     isStop(before, after) {
       if (after.world.violation() !== null) return true;

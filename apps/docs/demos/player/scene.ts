@@ -8,9 +8,9 @@ import type { Demo, Goal } from '../kit/run.js';
 import { type Act, readAct, shortLabel, worldActions } from './acts.js';
 import type { Ask } from './ask.js';
 import type { Brief } from './captions.js';
+import { sentence } from './narration.js';
 import { type Restart, restartsOf } from './restarts.js';
 import { actsOf, type Scenario } from './scenario.js';
-import { sentence } from './sentences.js';
 import { type Timers, timersIn } from './timers.js';
 import type { Chapter } from './tour.js';
 
@@ -112,7 +112,7 @@ export interface Scene<V extends ProtocolTypes> {
    */
   readonly budget?: Budget;
   /** The first thing to do, in a sentence. */
-  readonly greeting?: string;
+  readonly intro?: string;
   /** Completes disk and state machine operations immediately, for demos that are not about durability. */
   readonly isFused?: boolean;
   /**
@@ -189,10 +189,10 @@ export function demoOf<V extends ProtocolTypes>(scene: Scene<V>): SceneDemo<V> {
     start: ({ variant }) => start(variant),
     step: stepped,
     label: (id) => shortLabel(readAct(id)),
-    say: (before, id, after) => sentence(scene, before, readAct(id), after),
-    greet: ({ variant }) =>
+    narrate: (before, id, after) => sentence(scene, before, readAct(id), after),
+    intro: ({ variant }) =>
       variant.fault === null
-        ? (scene.greeting ?? 'Nothing has happened yet. Let a node time out and see what it sends.')
+        ? (scene.intro ?? 'Nothing has happened yet. Let a node time out and see what it sends.')
         : 'This variant has a deliberate bug. Try to violate an invariant.',
     goals: scene.goals.map(({ solution, ...goal }) =>
       solution === undefined ? goal : { ...goal, solution: () => played(scene, start(solution.variant), solution) },
@@ -244,8 +244,8 @@ function heldAfter<V extends ProtocolTypes>(
 }
 
 /** A scenario as a run: its options, and the names of its acts. */
-function played<V extends ProtocolTypes>(scene: Scene<V>, begin: Stage<V>, { variant, wishes }: Scenario) {
-  return { options: { variant }, actions: actsOf(scene, begin, wishes, stepped) };
+function played<V extends ProtocolTypes>(scene: Scene<V>, begin: Stage<V>, { variant, commands }: Scenario) {
+  return { options: { variant }, actions: actsOf(scene, begin, commands, stepped) };
 }
 
 /** A node in one line: `n1: leader; term 2, votedFor n1, log to 2`. */

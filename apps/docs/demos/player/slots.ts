@@ -42,9 +42,9 @@ export function slotsAfter<V extends ProtocolTypes>(
       }
       case 'crash': {
         if (action.survivors === 0) return slot('crash', 'Crash', id);
-        const isWhole = action.survivors === flush;
-        const title = isWhole ? 'Crash, flush survives' : `Crash, ${action.survivors} of ${flush} records survive`;
-        return slot(`crash ${isWhole ? 'all' : action.survivors}`, title, id);
+        const isComplete = action.survivors === flush;
+        const title = isComplete ? 'Crash, flush survives' : `Crash, ${action.survivors} of ${flush} records survive`;
+        return slot(`crash ${isComplete ? 'all' : action.survivors}`, title, id);
       }
       case 'restart': {
         const as = restartedAs(scene, stage, action);

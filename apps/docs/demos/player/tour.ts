@@ -9,7 +9,7 @@
  */
 import type { ProtocolTypes } from '@dsys/core';
 import type { Move } from '../kit/use-play.js';
-import { nextLocalWork } from './by-itself.js';
+import { nextLocalWork } from './automatic-events.js';
 import { actOf } from './scenario.js';
 import { demoOf, type Scene, type Stage } from './scene.js';
 
@@ -44,15 +44,15 @@ export function movesOf<V extends ProtocolTypes>(scene: Scene<V>): TourMove<V>[]
   const demo = demoOf(scene);
   let stage = demo.start(demo.defaults);
 
-  function perform(wishes: readonly string[]): Pick<TourMove<V>, 'actions' | 'before' | 'after'> {
+  function perform(commands: readonly string[]): Pick<TourMove<V>, 'actions' | 'before' | 'after'> {
     const before = stage;
     const actions: string[] = [];
     const act = (id: string): void => {
       stage = demo.step(stage, id);
       actions.push(id);
     };
-    for (const wish of wishes) {
-      if (wish !== 'round') act(actOf(scene, stage, wish));
+    for (const command of commands) {
+      if (command !== 'round') act(actOf(scene, stage, command));
       else {
         const deliverable = new Set(stage.world.enabled().map(({ id }) => id));
         for (const { id } of stage.world.network.inOrder().toSorted((a, b) => a.number - b.number))
@@ -66,11 +66,11 @@ export function movesOf<V extends ProtocolTypes>(scene: Scene<V>): TourMove<V>[]
   const moves: TourMove<V>[] = [];
   let [step, durationMs] = [0, OPENING_MS];
   scene.tour.forEach(({ steps }, chapter) => {
-    for (const [caption, ...wishes] of steps) {
+    for (const [caption, ...commands] of steps) {
       step++;
       const groups: ReturnType<typeof perform>[] = [];
-      for (const wish of wishes)
-        if (wish !== 'rounds') groups.push(perform([wish].flat()));
+      for (const command of commands)
+        if (command !== 'rounds') groups.push(perform([command].flat()));
         else while (stage.world.network.inOrder().length > 0) groups.push(perform(['round']));
       for (const group of groups) {
         moves.push({ ...group, durationMs, events: group.after.events, chapter, step, caption });

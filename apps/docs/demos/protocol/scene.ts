@@ -5,18 +5,18 @@ import { stateOf } from '@dsys/examples/advanced/ping-counter/system.js';
 import type { Scene, Stage } from '../player/scene.js';
 import { forgetfulPings, hastyPings, pings } from './system.js';
 
-type Words = PingWords;
+type Types = PingWords;
 
 const saved = ({ term, votedFor, count }: { term: number; votedFor: string | null; count: number }): string =>
   `term ${term}, vote ${votedFor ?? '–'}, count ${count}`;
 
-const elected = ({ world }: Stage<Words>): string[] =>
+const elected = ({ world }: Stage<Types>): string[] =>
   [...world.nodes.values()]
     .filter((node) => node.isUp && stateOf(node.executor!.core).role === 'elected')
     .map(({ id }) => id);
-const counted = ({ world }: Stage<Words>): number => world.sometimes()['a ping is counted'] ?? 0;
+const counted = ({ world }: Stage<Types>): number => world.sometimes()['a ping is counted'] ?? 0;
 
-export const pingScene: Scene<Words> = {
+export const pingScene: Scene<Types> = {
   name: 'ping-counter',
   version: 1,
   from: '../demos/protocol/system.js',

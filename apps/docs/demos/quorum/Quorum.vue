@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The page of the quorum store demo. */
 import { computed, shallowRef } from 'vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import MorePart from '../kit/MorePart.vue';
 import { useRun } from '../kit/use-run.js';
 import MessageList from '../replicas/MessageList.vue';
 import { useEagerPlay } from '../replicas/use-eager-play.js';
@@ -45,9 +45,9 @@ const active = computed(() => (action.value !== undefined && 'client' in action.
       </div>
       <div>
         <GoalList :goals="goalsOf(state.topic)" :run="run" />
-        <MorePart title="Messages of this event" is-open>
+        <CollapsibleSection title="Messages of this event" is-open>
           <MessageList :rounds="state.cluster.rounds" />
-        </MorePart>
+        </CollapsibleSection>
       </div>
     </div>
   </DemoFrame>

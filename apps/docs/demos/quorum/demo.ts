@@ -4,7 +4,7 @@ import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
 import { EVENT_MS } from '../replicas/use-rounds.js';
 import { COORDINATOR, HANDOFF, REPAIR } from './cluster.js';
-import { INTROS, say } from './narration.js';
+import { INTROS, narrate } from './narration.js';
 import {
   type Action,
   type Client,
@@ -99,8 +99,8 @@ export const quorumDemo: Demo<Options, Action, State> = {
   start,
   step,
   label,
-  say,
-  greet: ({ topic }) => `${INTROS[topic]} Press Play.`,
+  narrate,
+  intro: ({ topic }) => `${INTROS[topic]} Press Play.`,
   goals,
   digest: ({ cluster, reads }) => digestOf([cluster.nodes, reads.Ada?.values, reads.Bob?.values]),
   readOptions,
@@ -117,5 +117,5 @@ export const rules: Rules<Action, State> = {
   },
   begin: () => null,
   isStop: () => false,
-  beatMs: EVENT_MS,
+  tickMs: EVENT_MS,
 };

@@ -10,7 +10,7 @@ export const INTROS: Readonly<Record<Topic, string>> = {
 
 const listed = (names: readonly string[]): string => names.join(' and ');
 
-export function say(before: State, action: Action, after: State): string {
+export function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'add':
       return `${action.client} adds ${nextItem(before)}. ${resultOfWrite(before, after)}`;

@@ -4,7 +4,7 @@ import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
 import { listed } from '../player/acts.js';
 import { colourOf, type Stage } from '../player/scene.js';
-import { decisionsOf } from './deciding.js';
+import { decisionsOf } from './pending-decisions.js';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const decisions = computed(() => decisionsOf(props.stage));
@@ -14,7 +14,7 @@ const decisions = computed(() => decisionsOf(props.stage));
   <section class="raft-decisions" aria-labelledby="raft-decisions">
     <h2 id="raft-decisions" class="kit-h">Required majorities</h2>
     <p v-if="decisions.length === 0" class="kit-quiet">No election or entry is pending. Both need a majority.</p>
-    <div v-for="{ node, question, halves, learners, doubtful } in decisions" :key="node" class="raft-decision">
+    <div v-for="{ node, question, halves, learners, recovering } in decisions" :key="node" class="raft-decision">
       <p>{{ question }}</p>
       <p v-for="({ voters, agreeing, needed }, i) in halves" :key="i" class="raft-half">
         <span v-if="halves.length > 1" class="raft-which">{{ i === 0 ? 'new' : 'old' }}</span>
@@ -30,7 +30,7 @@ const decisions = computed(() => decisionsOf(props.stage));
       </p>
       <p v-if="halves.length > 1" class="kit-quiet">The members are changing: both rows must have enough.</p>
       <p v-if="learners.length > 0" class="kit-quiet">{{ listed(learners) }} {{ learners.length === 1 ? 'learns' : 'learn' }}, and {{ learners.length === 1 ? 'is' : 'are' }} not asked.</p>
-      <p v-for="id in doubtful" :key="id" class="kit-quiet">{{ id }} is recovering: it does not vote or count toward a quorum.</p>
+      <p v-for="id in recovering" :key="id" class="kit-quiet">{{ id }} is recovering: it does not vote or count toward a quorum.</p>
     </div>
   </section>
 </template>

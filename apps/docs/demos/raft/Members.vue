@@ -2,10 +2,10 @@
 /** The requests to a leader: to change the members, and to hand on the lead. */
 import type { RaftTypes } from '@dsys/raft';
 import { computed, ref, watch } from 'vue';
-import MorePart from '../kit/MorePart.vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import type { Stage } from '../player/scene.js';
-import { leaderOf } from './deciding.js';
 import { configurationText, offersOf, type Target, targetOf } from './members.js';
+import { leaderOf } from './pending-decisions.js';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const emit = defineEmits<{ act: [id: string] }>();
@@ -40,7 +40,7 @@ const ask = (op: unknown): void => emit('act', `ask ${leader.value!.id} 1 ${JSON
 </script>
 
 <template>
-  <MorePart title="Membership" :note="leader === null ? 'elect a leader first' : configurationText(leader.configuration)">
+  <CollapsibleSection title="Membership" :note="leader === null ? 'elect a leader first' : configurationText(leader.configuration)">
     <template v-if="leader !== null">
       <p class="player-buttons">
         <span>Ask {{ leader.id }}, which leads:</span>
@@ -57,5 +57,5 @@ const ask = (op: unknown): void => emit('act', `ask ${leader.value!.id} 1 ${JSON
         </form>
       </details>
     </template>
-  </MorePart>
+  </CollapsibleSection>
 </template>

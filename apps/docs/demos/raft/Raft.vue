@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import MorePart from '../kit/MorePart.vue';
+import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import Decisions from './Decisions.vue';
 import LogTable from './LogTable.vue';
@@ -21,14 +21,14 @@ import { raftScene } from './scene.js';
     </template>
     <template #default="{ run, stage }">
       <Members :stage="stage" @act="run.act($event)" />
-      <MorePart title="Safety properties" note="checked after every event">
+      <CollapsibleSection title="Safety properties" note="checked after every event">
         <ul class="raft-properties">
           <li v-for="[name, statement] in STATEMENTS" :key="name" :class="{ broken: stage.world.violation()?.invariant === name }">
             <span aria-hidden="true">{{ stage.world.violation()?.invariant === name ? '✗' : '✓' }}</span>
             <span><b>{{ name }}</b>{{ stage.world.violation()?.invariant === name ? ' (broken)' : '' }}: {{ statement }}.</span>
           </li>
         </ul>
-      </MorePart>
+      </CollapsibleSection>
     </template>
   </WorldPlayer>
 </template>

@@ -44,7 +44,7 @@ export function forgetsItsVote(protocol: Protocol<RaftTypes>): Protocol<RaftType
 }
 
 /** A node that treats a write as durable once it is issued, and sends messages without waiting for the disk. */
-export function speaksEarly(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
+export function sendsEarly(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
   const early: Step = (inner, input, now) => {
     if (input.type === 'persisted') return [];
     return withEarly(inner, inner.step(input, now), now);
@@ -63,7 +63,7 @@ export function speaksEarly(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> 
 function withEarly(inner: RaftCore, outputs: readonly Output<RaftTypes>[], now: number): Output<RaftTypes>[] {
   const all = [...outputs];
   for (let done = 0; ; ) {
-    const last = all.reduce((most, output) => (output.type === 'persist' ? Math.max(most, output.id) : most), 0);
+    const last = all.reduce((max, output) => (output.type === 'persist' ? Math.max(max, output.id) : max), 0);
     if (last <= done) return all;
     done = last;
     all.push(...inner.step({ type: 'persisted', id: last, position: 0 }, now));

@@ -3,7 +3,7 @@ import type { RaftMessage, RaftState, RaftTypes } from '@dsys/raft';
 import type { Brief } from '../player/captions.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { stateOf } from './broken.js';
-import { firstFallen, labelOfMessage } from './narration.js';
+import { firstTruncated, labelOfMessage } from './narration.js';
 
 export const brief: Brief<RaftTypes> = {
   headline: (before, after, act) =>
@@ -32,7 +32,7 @@ function roleChange({ was, is }: RaftStep): string | null {
 
 function logChange({ was, is }: RaftStep): string | null {
   const { id, log, commitIndex, snapshot } = is;
-  const truncated = firstFallen(was, is);
+  const truncated = firstTruncated(was, is);
   if (truncated !== null) return `${id} discards its conflicting entries from index ${truncated} on.`;
   if (snapshot !== null && snapshot.index > (was.snapshot?.index ?? 0))
     return `${id} replaces its log up to entry ${snapshot.index} with a snapshot.`;

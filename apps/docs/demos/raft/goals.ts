@@ -3,8 +3,8 @@ import type { RaftTypes } from '@dsys/raft';
 import { cutLinks } from '../player/acts.js';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { OVERWRITTEN } from './figure8.js';
-import { isFounder } from './members.js';
-import { firstFallen, statesOf } from './narration.js';
+import { isInitialMember } from './members.js';
+import { firstTruncated, statesOf } from './narration.js';
 import { hasQuorum } from './quorum.js';
 import {
   applied,
@@ -53,8 +53,8 @@ const hasHealed = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean =
   const known = statesOf(before);
   return [...statesOf(after)].some(([id, is]) => {
     const was = known.get(id);
-    const fallen = was === undefined ? null : firstFallen(was, is);
-    return fallen !== null && fallen <= is.log.lastIndex;
+    const truncated = was === undefined ? null : firstTruncated(was, is);
+    return truncated !== null && truncated <= is.log.lastIndex;
   });
 };
 
@@ -64,11 +64,11 @@ const times = (world: Stage<RaftTypes>['world']): number => world.sometimes()[OV
  * The node elected after a commit was acknowledged to a client, while another node is down or partitioned. Null if
  * there is none.
  */
-function electedInSpite(before: Stage<RaftTypes>, after: Stage<RaftTypes>): string | null {
+function electedDespiteFaults(before: Stage<RaftTypes>, after: Stage<RaftTypes>): string | null {
   const { world } = after;
   const isCommitted = world.history().some(({ type, f }) => type === 'ok' && f === 'propose');
-  const isHurt = cutLinks(world).length > 0 || [...world.nodes.values()].some(({ isUp }) => !isUp);
-  if (!isCommitted || !isHurt) return null;
+  const hasFault = cutLinks(world).length > 0 || [...world.nodes.values()].some(({ isUp }) => !isUp);
+  if (!isCommitted || !hasFault) return null;
   const known = statesOf(before);
   const [id] =
     [...statesOf(after)].find(([node, { role }]) => role === 'leader' && known.get(node)?.role === 'candidate') ?? [];
@@ -83,7 +83,7 @@ function hasMoved({ world }: Stage<RaftTypes>): boolean {
   if (answered === -1) return false;
   const [voters] = seen[asked]!.value as readonly (readonly string[])[];
   const isServed = seen.slice(asked, answered).some(({ type, f }) => type === 'ok' && f === 'propose');
-  return isServed && voters!.every((id) => !isFounder(world.system, id));
+  return isServed && voters!.every((id) => !isInitialMember(world.system, id));
 }
 
 const isRepaired = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean => {
@@ -144,8 +144,8 @@ export const goals: readonly SceneGoal<RaftTypes>[] = [
     hint: 'Try it with the real core: crash, cut and delay whatever you like, only let each disk keep what it has. Then take the variant that counts old terms, and follow Figure 8.',
     solution: oldTermsLost,
     reachedBy: (_before, _action, after) => LOST.includes(after.world.violation()?.invariant ?? ''),
-    inVain(before, _action, after) {
-      const leader = after.variant.fault === null ? electedInSpite(before, after) : null;
+    explainFailure(before, _action, after) {
+      const leader = after.variant.fault === null ? electedDespiteFaults(before, after) : null;
       if (leader === null) return null;
       return `A good try: ${leader} was elected after an entry had been committed, and has that entry. It could not have won otherwise: a majority has the entry on disk, and none of them votes for a log that lacks it. Only the variant that counts old terms loses it.`;
     },

@@ -15,7 +15,7 @@ export interface Target {
 export const SPARES = 3;
 
 /** Whether this node is an initial member. */
-export const isFounder = ({ nodes }: Pick<System<RaftTypes>, 'nodes'>, id: string): boolean =>
+export const isInitialMember = ({ nodes }: Pick<System<RaftTypes>, 'nodes'>, id: string): boolean =>
   nodes.indexOf(id) < nodes.length - SPARES;
 
 const idsOf = (members: Configuration['voters']): string[] => members.map(({ id }) => id);
@@ -29,7 +29,7 @@ export const targetOf = ({ voters, learners }: Configuration): Target => ({
 /** The first members, and whom a client has named since. */
 export function isKnown({ world }: Stage<RaftTypes>, id: string): boolean {
   return (
-    isFounder(world.system, id) ||
+    isInitialMember(world.system, id) ||
     world
       .history()
       .some(({ type, f, value }) => type === 'invoke' && f === 'change' && (value as string[][]).flat().includes(id))

@@ -1,7 +1,7 @@
 /** Raft in a few words: its messages, and what changed in a step. */
 import type { RaftMessage, RaftState, RaftTypes, Role, Version } from '@dsys/raft';
 import type { Act } from '../player/acts.js';
-import { heardByClients } from '../player/clients.js';
+import { clientResponses } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { configurationText, isKnown } from './members.js';
@@ -16,9 +16,9 @@ export const ROLES: Readonly<Record<Role, string>> = {
 
 /** A message with the paper's name, its term, and what else matters; `v2` where it is in the next release's bytes. */
 export const labelOfMessage = (message: RaftMessage): string =>
-  message.version === undefined ? saidBy(message) : `${saidBy(message)} · v${message.version}`;
+  message.version === undefined ? labelOfMessageBody(message) : `${labelOfMessageBody(message)} · v${message.version}`;
 
-function saidBy(message: RaftMessage): string {
+function labelOfMessageBody(message: RaftMessage): string {
   const { term } = message;
   switch (message.type) {
     case 'preVote':
@@ -66,43 +66,44 @@ export const statesOf = (stage: Stage<RaftTypes>): ReadonlyMap<string, Readonly<
 
 /** Describes votes, terms, commits, log truncation, membership, corruption and client responses. */
 export function changesOf(before: Stage<RaftTypes>, after: Stage<RaftTypes>, act: Act | null): string[] {
-  const told: string[] = [];
+  const clauses: string[] = [];
   const known = statesOf(before);
   for (const [id, is] of statesOf(after)) {
     const was = known.get(id);
     if (was === undefined) {
       if (is.doubt !== null)
-        told.push(`${id} is recovering, because its disk lost the entries after ${is.doubt.keptIndex}`);
+        clauses.push(`${id} is recovering, because its disk lost the entries after ${is.doubt.keptIndex}`);
       continue;
     }
     if (is.votedFor !== null && (is.votedFor !== was.votedFor || is.term !== was.term))
-      told.push(`${id} votes for ${is.votedFor === id ? 'itself' : is.votedFor} in term ${is.term}`);
-    else if (is.term > was.term) told.push(`${id} enters term ${is.term}`);
-    const fallen = firstFallen(was, is);
-    if (fallen !== null) told.push(`${id} truncates its entries from ${fallen} on, which were never committed`);
-    if (act !== null) told.push(...learnedBy(id, was, is));
+      clauses.push(`${id} votes for ${is.votedFor === id ? 'itself' : is.votedFor} in term ${is.term}`);
+    else if (is.term > was.term) clauses.push(`${id} enters term ${is.term}`);
+    const truncated = firstTruncated(was, is);
+    if (truncated !== null)
+      clauses.push(`${id} truncates its entries from ${truncated} on, which were never committed`);
+    if (act !== null) clauses.push(...learnedBy(id, was, is));
     if (is.missedVersion > was.missedVersion)
-      told.push(`${id} cannot follow, because the next entries require the next release`);
-    if (is.doubt === null && was.doubt !== null) told.push(`${id} is repaired, and can vote again`);
+      clauses.push(`${id} cannot follow, because the next entries require the next release`);
+    if (is.doubt === null && was.doubt !== null) clauses.push(`${id} is repaired, and can vote again`);
   }
-  return [...told, ...heardByClients(before, after)];
+  return [...clauses, ...clientResponses(before, after)];
 }
 
 /** The news of one node: about the commit, of snapshots, members and the version. */
 function learnedBy(id: string, was: Readonly<RaftState>, is: Readonly<RaftState>): string[] {
-  const told: string[] = [];
+  const clauses: string[] = [];
   const { snapshot } = is;
   if (snapshot !== null && snapshot.index > (was.snapshot?.index ?? 0))
-    told.push(`${id} has a snapshot up to entry ${snapshot.index}, and compacts its log`);
-  if (is.commitIndex > was.commitIndex) told.push(`for ${id} everything up to ${is.commitIndex} is committed`);
+    clauses.push(`${id} has a snapshot up to entry ${snapshot.index}, and compacts its log`);
+  if (is.commitIndex > was.commitIndex) clauses.push(`for ${id} everything up to ${is.commitIndex} is committed`);
   if (is.configurations.at(-1)!.index !== was.configurations.at(-1)!.index)
-    told.push(`for ${id} from now on ${configurationText(is.configuration)}`);
-  if (is.version.index !== was.version.index) told.push(`for ${id} from now on ${versionText(is.version)}`);
-  return told;
+    clauses.push(`for ${id} from now on ${configurationText(is.configuration)}`);
+  if (is.version.index !== was.version.index) clauses.push(`for ${id} from now on ${versionText(is.version)}`);
+  return clauses;
 }
 
 /** The first index at which an entry is gone or another; null where the log only grew. */
-export function firstFallen({ log: was }: Readonly<RaftState>, { log: is }: Readonly<RaftState>): number | null {
+export function firstTruncated({ log: was }: Readonly<RaftState>, { log: is }: Readonly<RaftState>): number | null {
   for (let index = Math.max(was.firstIndex, is.firstIndex); index <= was.lastIndex; index++)
     if (index > is.lastIndex || is.termAt(index) !== was.termAt(index)) return index;
   return null;

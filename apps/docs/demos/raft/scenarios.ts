@@ -12,13 +12,13 @@ export const elect = (from: string, by: string, term: number): readonly string[]
 
 export const ask = (node: string, op: unknown): string => `ask ${node} 1 ${JSON.stringify(op)}`;
 
-export const election: Scenario = { variant: 'three', wishes: elect('n1', 'n2', 2) };
+export const election: Scenario = { variant: 'three', commands: elect('n1', 'n2', 2) };
 
 /** n1 leads, and knows that both entries are durable on n1 and n2. */
 export const committed: Scenario = {
   variant: 'three',
-  wishes: [
-    ...election.wishes,
+  commands: [
+    ...election.commands,
     'flushed n1',
     ask('n1', { propose: 'a' }),
     'flushed n1',
@@ -34,8 +34,8 @@ export const committed: Scenario = {
 /** Both state machines that make the majority have the word, and a client has read it. */
 export const applied: Scenario = {
   variant: 'three',
-  wishes: [
-    ...committed.wishes,
+  commands: [
+    ...committed.commands,
     'applied n1',
     'applied n1',
     ask('n1', 'read'),
@@ -49,14 +49,14 @@ export const applied: Scenario = {
 /** Three candidates, each with its own vote on its disk. */
 export const split: Scenario = {
   variant: 'three',
-  wishes: ['timeout n1', 'timeout n2', 'timeout n3', 'flushed n1', 'flushed n2', 'flushed n3'],
+  commands: ['timeout n1', 'timeout n2', 'timeout n3', 'flushed n1', 'flushed n2', 'flushed n3'],
 };
 
 /** n1 leads term 2 behind a partition, and has what n3's log then overwrites. */
 export const healed: Scenario = {
   variant: 'three',
-  wishes: [
-    ...election.wishes,
+  commands: [
+    ...election.commands,
     'flushed n1',
     'sever n1>n2,n2>n1,n1>n3,n3>n1',
     ask('n1', { propose: 'lost' }),
@@ -73,8 +73,8 @@ export const healed: Scenario = {
 };
 
 /** n1 leads term 2 with an unreplicated entry; n3 leads term 3 likewise; n1 leads term 4 and sends its old entry. */
-export const figure8Begun: readonly string[] = [
-  ...election.wishes,
+export const figure8Start: readonly string[] = [
+  ...election.commands,
   'flushed n1',
   'crash n1 0',
   'timeout n3',
@@ -113,8 +113,8 @@ export const figure8Ends: readonly string[] = [
 
 export const figure8: Scenario = {
   variant: 'three',
-  wishes: [
-    ...figure8Begun,
+  commands: [
+    ...figure8Start,
     ...figure8Ends,
     'flushed n3',
     'deliver n3>n2 Append 3, term 5',
@@ -124,11 +124,11 @@ export const figure8: Scenario = {
 };
 
 /** A leader that counts old terms has committed that entry, and n3 leads without it. */
-export const oldTermsLost: Scenario = { variant: 'old-terms', wishes: [...figure8Begun, ...figure8Ends] };
+export const oldTermsLost: Scenario = { variant: 'old-terms', commands: [...figure8Start, ...figure8Ends] };
 
 /** n2 votes for n1, crashes, and receives a vote request from n3 in the same term. */
 export const askedTwice: readonly string[] = [
-  ...election.wishes.slice(0, 4),
+  ...election.commands.slice(0, 4),
   'crash n2 0',
   'restart n2',
   'timeout n3',
@@ -138,13 +138,13 @@ export const askedTwice: readonly string[] = [
 
 export const votedTwice: Scenario = {
   variant: 'forgetful',
-  wishes: [...askedTwice, 'flushed n2', 'deliver n2>n1 vote, term 2', 'deliver n2>n3 vote, term 2'],
+  commands: [...askedTwice, 'flushed n2', 'deliver n2>n1 vote, term 2', 'deliver n2>n3 vote, term 2'],
 };
 
 /** The vote was sent before it was durable, and is lost. */
-export const saidTooEarly: Scenario = {
+export const sentTooEarly: Scenario = {
   variant: 'early',
-  wishes: [
+  commands: [
     'timeout n1',
     'deliver n1>n2 RequestVote, term 2',
     'crash n2 0',
@@ -159,8 +159,8 @@ export const saidTooEarly: Scenario = {
 /** Even the right one: a node that lost its disk has forgotten its promises. */
 export const diskLost: Scenario = {
   variant: 'three',
-  wishes: [
-    ...askedTwice.map((wish) => (wish === 'restart n2' ? 'wipe n2' : wish)),
+  commands: [
+    ...askedTwice.map((command) => (command === 'restart n2' ? 'wipe n2' : command)),
     'flushed n2',
     'flushed n2',
     'deliver n2>n1 vote, term 2',
@@ -171,8 +171,8 @@ export const diskLost: Scenario = {
 /** The leader lets go of its log, n3 has nothing of it, and gets the snapshot instead. */
 export const snapshotInstalled: Scenario = {
   variant: 'three',
-  wishes: [
-    ...applied.wishes,
+  commands: [
+    ...applied.commands,
     ask('n1', 'snapshot'),
     'applied n1',
     'snapshot n1',
@@ -188,7 +188,7 @@ const served: readonly string[] = ['timeout n1', 'quiet', ask('n1', { propose: '
  */
 export const moved: Scenario = {
   variant: 'three',
-  wishes: [
+  commands: [
     'timeout n1',
     'quiet',
     ask('n1', { voters: ['n4', 'n5', 'n6'], learners: [] }),
@@ -200,7 +200,7 @@ export const moved: Scenario = {
 /** Entries that n2 acknowledged are corrupted. It reports this, does not vote for n3, and is repaired by the leader. */
 export const repaired: Scenario = {
   variant: 'three',
-  wishes: [
+  commands: [
     ...served,
     'crash n2 0',
     'rot n2 4',
@@ -223,7 +223,7 @@ const heartbeats = (id: string, count: number): readonly string[] =>
 /** One node after the other is started as the next release, the leader last, which hands over before. Then the version rises. */
 export const upgraded: Scenario = {
   variant: 'releases',
-  wishes: [
+  commands: [
     ...heartbeats('n1', 1),
     ...restartAs('n3', ' next'),
     ...restartAs('n2', ' next'),
@@ -241,10 +241,10 @@ export const upgraded: Scenario = {
  * n3 announces version 1, so the cluster returns to it. Snapshots replace the newer records, and the older release can
  * run.
  */
-export const takenBack: Scenario = {
+export const rolledBack: Scenario = {
   variant: 'releases',
-  wishes: [
-    ...upgraded.wishes,
+  commands: [
+    ...upgraded.commands,
     ...restartAs('n3', ' next-in-1'),
     ...heartbeats('n2', 4),
     ask('n3', 'snapshot'),
@@ -255,7 +255,7 @@ export const takenBack: Scenario = {
 };
 
 /** n1 commits an entry and crashes. The next leader has the entry. */
-export const keptForGood: Scenario = {
+export const committedSurvives: Scenario = {
   variant: 'three',
-  wishes: [...served, 'crash n1 0', 'timeout n3', 'quiet'],
+  commands: [...served, 'crash n1 0', 'timeout n3', 'quiet'],
 };

@@ -12,7 +12,7 @@ import type { Op } from './system.js';
 import {
   fiveNodes,
   oldTermsCounted,
-  spokenEarly,
+  sendsBeforeDurable,
   threeNodes,
   twoReleases,
   voteForgotten,
@@ -84,7 +84,7 @@ export const raftScene: Scene<RaftTypes> = {
       fault: 'a node votes, requests votes and acknowledges entries before its writes are on disk.',
       conclusion:
         'a crash can undo a vote or an acknowledgement that other nodes rely on. Real Raft sends neither until it is on disk.',
-      system: spokenEarly,
+      system: sendsBeforeDurable,
       exported: 'spokenEarly',
     },
   ].map(opened),
@@ -144,7 +144,7 @@ export const raftScene: Scene<RaftTypes> = {
   restarts: restartsOf,
   timeoutTitle: ({ executor }) => (stateOf(executor!.core).role === 'leader' ? 'Heartbeat' : 'Time out'),
   budget: { crashes: 1_000, wipes: 1_000, drops: 1_000, repeats: 1_000 },
-  greeting: 'No node leads yet. Each ring is an election timer. Press Play.',
+  intro: 'No node leads yet. Each ring is an election timer. Press Play.',
   tour,
   goals,
 };

@@ -6,7 +6,7 @@ import type { Protocol } from '@dsys/core';
 import { type Member, type RaftOptions, type RaftTypes, raft } from '@dsys/raft';
 import type { System } from '@dsys/sim';
 import { listed } from '../player/acts.js';
-import { countsOldTerms, forgetsItsVote, speaksEarly } from './broken.js';
+import { countsOldTerms, forgetsItsVote, sendsEarly } from './broken.js';
 import { figure8 } from './figure8.js';
 import { SPARES } from './members.js';
 import { properties } from './properties.js';
@@ -41,20 +41,20 @@ const PAPER: Partial<RaftOptions> = {
   commitAnnounceMs: 86_400_000, // Heartbeats keep their rhythm, and shared links their timing.
 };
 
-/** Nodes n1, n2 and so on: `founderCount` of them begin the cluster. */
+/** Nodes n1, n2 and so on: `initialCount` of them begin the cluster. */
 export function raftSystem(
-  founderCount: number,
+  initialCount: number,
   options: Partial<RaftOptions> = {},
   protocol: Protocol<RaftTypes> = CORRECT,
 ): System<RaftTypes, Op> {
-  const nodes = Array.from({ length: founderCount + SPARES }, (_, i) => `n${i + 1}`);
-  const founders = nodes.slice(0, founderCount);
-  const bootstrap = { voters: founders.map(memberOf), outgoing: null, learners: [] };
+  const nodes = Array.from({ length: initialCount + SPARES }, (_, i) => `n${i + 1}`);
+  const initial = nodes.slice(0, initialCount);
+  const bootstrap = { voters: initial.map(memberOf), outgoing: null, learners: [] };
   return {
     name: 'raft',
     protocol,
     nodes,
-    options: (id) => ({ ...PAPER, bootstrap: founders.includes(id) ? bootstrap : null, ...options }),
+    options: (id) => ({ ...PAPER, bootstrap: initial.includes(id) ? bootstrap : null, ...options }),
     machine: () => wordList([]),
     monitors: [...properties, figure8],
     workload: {
@@ -110,4 +110,4 @@ export const twoReleases: System<RaftTypes, Op> = {
 };
 export const oldTermsCounted: System<RaftTypes, Op> = raftSystem(3, {}, countsOldTerms(CORRECT));
 export const voteForgotten: System<RaftTypes, Op> = raftSystem(3, {}, forgetsItsVote(CORRECT));
-export const spokenEarly: System<RaftTypes, Op> = raftSystem(3, {}, speaksEarly(CORRECT));
+export const sendsBeforeDurable: System<RaftTypes, Op> = raftSystem(3, {}, sendsEarly(CORRECT));

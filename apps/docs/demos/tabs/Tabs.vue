@@ -4,7 +4,7 @@ import { computed, onBeforeUnmount, onMounted, reactive, shallowRef } from 'vue'
 import CopyButton from '../kit/CopyButton.vue';
 import { Cluster, FREEZE_MS, type View } from './cluster.js';
 import { code } from './code.js';
-import { type Deed, NODES, WORKER } from './introducer.js';
+import { NODES, WORKER, type WorkerAction } from './introducer.js';
 import './tabs.css';
 
 const PLACES = [
@@ -84,7 +84,7 @@ async function count(): Promise<void> {
   if (view.value?.sentence.includes('is counted') && !hasWorker.value) reached.withoutWorker = true;
 }
 
-const act = (deed: Deed): void => cluster?.do(deed);
+const act = (deed: WorkerAction): void => cluster?.do(deed);
 </script>
 
 <template>
@@ -127,7 +127,7 @@ const act = (deed: Deed): void => cluster?.do(deed);
       </ul>
     </div>
 
-    <div class="tabs-deeds" role="group" aria-label="Cluster actions">
+    <div class="tabs-actions" role="group" aria-label="Cluster actions">
       <a v-if="!view?.isAlone" class="kit-button" href="" target="_blank" rel="noopener">Open a second tab</a>
       <button type="button" class="kit-button" :disabled="!hasWorker" @click="act('freeze')">Freeze the worker for {{ FREEZE_MS / 1000 }} s</button>
       <button type="button" class="kit-button" :disabled="!hasWorker" @click="act('kill')">Kill the worker</button>

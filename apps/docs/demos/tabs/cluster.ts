@@ -1,12 +1,12 @@
 /** This tab's part in the cluster: its seat, its node, perhaps the worker, and what it knows of the others. Without Vue. */
-import { type Deed, type FromTab, Introducer, type ToTab, WORKER } from './introducer.js';
+import { type FromTab, Introducer, type ToTab, WORKER, type WorkerAction } from './introducer.js';
 import { type Counted, Node, type Status } from './node.js';
 import type { ToWorker } from './node.worker.js';
 
 export const FREEZE_MS = 6000;
 /** A node is considered silent after this long without a status update. */
 const SILENT_MS = 2500;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
 /** How a node looks from here. */
 export interface Seen {
@@ -29,7 +29,7 @@ export class Cluster {
   private readonly onChange: (view: View) => void;
   private readonly introducer: MessagePort;
   private readonly isAlone: boolean;
-  private readonly heard = new Map<string, { status: Status; at: number }>();
+  private readonly statuses = new Map<string, { status: Status; at: number }>();
   private readonly timer: ReturnType<typeof setInterval>;
   private self: string | null = null;
   private isFull = false;
@@ -43,20 +43,20 @@ export class Cluster {
     this.onChange = onChange;
     this.isAlone = typeof SharedWorker !== 'function';
     this.introducer = this.isAlone ? introducerHere() : introducerOfAllTabs();
-    this.introducer.onmessage = ({ data }: MessageEvent<ToTab>) => void this.hear(data);
-    this.tell({ type: 'hello' });
-    this.timer = setInterval(() => this.changed(), LOOK_MS);
+    this.introducer.onmessage = ({ data }: MessageEvent<ToTab>) => void this.receive(data);
+    this.send({ type: 'hello' });
+    this.timer = setInterval(() => this.changed(), POLL_MS);
   }
 
   /** Has a ping counted. */
   async count(): Promise<void> {
     const counted: Counted = (await (await this.node)?.count()) ?? { number: null, why: 'this tab has no node' };
-    if (counted.number === null) this.say(`Not counted: ${counted.why}.`);
-    else this.say(`Ping ${counted.number} is counted by ${counted.by}: a majority has it on disk.`);
+    if (counted.number === null) this.narrate(`Not counted: ${counted.why}.`);
+    else this.narrate(`Ping ${counted.number} is counted by ${counted.by}: a majority has it on disk.`);
   }
 
-  do(deed: Deed): void {
-    this.tell({ type: 'deed', deed });
+  do(deed: WorkerAction): void {
+    this.send({ type: 'deed', deed });
   }
 
   /** Leaves the cluster and notifies the other nodes. */
@@ -64,19 +64,19 @@ export class Cluster {
     clearInterval(this.timer);
     this.worker?.terminate();
     void this.node?.then((node) => node.close());
-    this.tell({ type: 'bye' });
+    this.send({ type: 'bye' });
   }
 
-  private async hear(message: ToTab): Promise<void> {
+  private async receive(message: ToTab): Promise<void> {
     switch (message.type) {
       case 'seat':
         this.self = message.id;
         this.isFull = false;
         this.node = Node.start(message.id, message.disk, (status) => this.learn(status));
-        return this.say(`This is ${message.id}. It runs a node, and waits for the others.`);
+        return this.narrate(`This is ${message.id}. It runs a node, and waits for the others.`);
       case 'full':
         this.isFull = true;
-        return this.say('Two tabs have already joined. Close one of them, and this tab replaces it.');
+        return this.narrate('Two tabs have already joined. Close one of them, and this tab replaces it.');
       case 'host':
         this.hosts = true;
         return this.startWorker();
@@ -88,25 +88,25 @@ export class Cluster {
         else void this.node?.then((node) => node.connect(message.peer, message.port));
         return;
       case 'gone':
-        this.heard.delete(message.peer);
-        return this.say(`${capital(message.peer)} is gone. Its disk is kept.`);
+        this.statuses.delete(message.peer);
+        return this.narrate(`${capital(message.peer)} is gone. Its disk is kept.`);
       case 'deed':
-        return this.doHere(message.deed);
+        return this.performLocally(message.deed);
     }
   }
 
-  private doHere(deed: Deed): void {
+  private performLocally(deed: WorkerAction): void {
     if (deed === 'start' && this.worker === null) this.startWorker();
     if (deed === 'freeze') this.pass({ type: 'freeze', ms: FREEZE_MS });
     if (deed !== 'kill' || this.worker === null) return;
     this.worker.terminate();
     this.worker = null;
-    this.tell({ type: 'killed' });
+    this.send({ type: 'killed' });
   }
 
   private startWorker(): void {
     this.worker = new Worker(new URL('./node.worker.ts', import.meta.url), { type: 'module' });
-    this.tell({ type: 'started' });
+    this.send({ type: 'started' });
   }
 
   private pass(message: ToWorker, transfer: Transferable[] = []): void {
@@ -114,18 +114,18 @@ export class Cluster {
   }
 
   private learn(status: Status): void {
-    const isNew = !this.heard.has(status.id);
-    this.heard.set(status.id, { status, at: performance.now() });
+    const isNew = !this.statuses.has(status.id);
+    this.statuses.set(status.id, { status, at: performance.now() });
     const elected = status.role === 'elected' ? `${status.id} ${status.term}` : '';
     if (elected !== '' && elected !== this.elected) {
       this.elected = elected;
-      return this.say(`${capital(status.id)} is elected for term ${status.term}: a majority voted for it.`);
+      return this.narrate(`${capital(status.id)} is elected for term ${status.term}: a majority voted for it.`);
     }
-    if (isNew && status.id !== this.self) return this.say(`${capital(status.id)} is here.`);
+    if (isNew && status.id !== this.self) return this.narrate(`${capital(status.id)} is here.`);
     this.changed();
   }
 
-  private say(sentence: string): void {
+  private narrate(sentence: string): void {
     this.sentence = sentence;
     this.changed();
   }
@@ -134,12 +134,12 @@ export class Cluster {
     const { self, isFull, isAlone, sentence } = this;
     const now = performance.now();
     const nodes = new Map(
-      [...this.heard].map(([id, { status, at }]) => [id, { status, isSilent: now - at > SILENT_MS }]),
+      [...this.statuses].map(([id, { status, at }]) => [id, { status, isSilent: now - at > SILENT_MS }]),
     );
     this.onChange({ self, isFull, nodes, isAlone, hostsWorker: this.hosts, sentence });
   }
 
-  private tell(message: FromTab): void {
+  private send(message: FromTab): void {
     this.introducer.postMessage(message);
   }
 }

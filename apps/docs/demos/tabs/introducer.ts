@@ -15,7 +15,7 @@ export const WORKER = 'worker';
 export const NODES: readonly string[] = ['tab 1', WORKER, 'tab 2'];
 
 /** The things that either tab can do to the worker. */
-export type Deed = 'kill' | 'start' | 'freeze';
+export type WorkerAction = 'kill' | 'start' | 'freeze';
 
 /** The messages of a tab. */
 export type FromTab =
@@ -23,7 +23,7 @@ export type FromTab =
   /** It has ended the worker that it ran, or runs a new one. */
   | { readonly type: 'killed' }
   | { readonly type: 'started' }
-  | { readonly type: 'deed'; readonly deed: Deed }
+  | { readonly type: 'deed'; readonly deed: WorkerAction }
   | { readonly type: 'bye' };
 
 /** A place to write to, and what was written last. */
@@ -41,11 +41,11 @@ export type ToTab =
   | { readonly type: 'worker-disk'; readonly disk: Disk }
   | { readonly type: 'port'; readonly node: string; readonly peer: string; readonly port: MessagePort }
   | { readonly type: 'gone'; readonly peer: string }
-  | { readonly type: 'deed'; readonly deed: Deed };
+  | { readonly type: 'deed'; readonly deed: WorkerAction };
 
 export class Introducer {
   private readonly seats = new Map<string, MessagePort>();
-  private readonly standing: MessagePort[] = [];
+  private readonly waiting: MessagePort[] = [];
   private readonly disks = new Map<string, { saved: Uint8Array | null; port: MessagePort | null }>();
   /** The tab that runs the worker; `null` while none does. */
   private host: string | null = null;
@@ -53,28 +53,28 @@ export class Introducer {
 
   /** A tab has come. */
   join(port: MessagePort): void {
-    port.addEventListener('message', ({ data }: MessageEvent<FromTab>) => this.hear(port, data));
+    port.addEventListener('message', ({ data }: MessageEvent<FromTab>) => this.receive(port, data));
     port.start();
   }
 
   /** A tab has gone, with or without a word. */
   leave(port: MessagePort): void {
-    const at = this.standing.indexOf(port);
-    if (at >= 0) this.standing.splice(at, 1);
+    const at = this.waiting.indexOf(port);
+    if (at >= 0) this.waiting.splice(at, 1);
     const id = this.seatOf(port);
     if (id === undefined) return;
     this.seats.delete(id);
-    this.tellAll({ type: 'gone', peer: id });
+    this.broadcast({ type: 'gone', peer: id });
     if (this.host === id) {
       this.host = null;
       this.workerGone();
     }
-    const next = this.standing.shift();
+    const next = this.waiting.shift();
     if (next !== undefined) this.seat(next);
     this.chooseHost();
   }
 
-  private hear(port: MessagePort, message: FromTab): void {
+  private receive(port: MessagePort, message: FromTab): void {
     switch (message.type) {
       case 'hello':
         return this.seat(port);
@@ -86,7 +86,7 @@ export class Introducer {
         return this.introduceWorker();
       case 'deed': {
         const hosting = this.host === null ? undefined : this.seats.get(this.host);
-        if (hosting !== undefined) tell(hosting, message);
+        if (hosting !== undefined) send(hosting, message);
       }
     }
   }
@@ -94,13 +94,13 @@ export class Introducer {
   private seat(port: MessagePort): void {
     const id = SEATS.find((seat) => !this.seats.has(seat));
     if (id === undefined) {
-      this.standing.push(port);
-      return tell(port, { type: 'full' });
+      this.waiting.push(port);
+      return send(port, { type: 'full' });
     }
     const others = [...this.seats.keys()];
     this.seats.set(id, port);
     const disk = this.disk(id);
-    tell(port, { type: 'seat', id, disk }, [disk.port]);
+    send(port, { type: 'seat', id, disk }, [disk.port]);
     for (const other of others) this.connect(id, other);
     if (this.isWorkerUp) this.connect(id, WORKER);
     this.chooseHost();
@@ -110,7 +110,7 @@ export class Introducer {
     const [first] = this.seats;
     if (this.host !== null || first === undefined) return;
     this.host = first[0];
-    tell(first[1], { type: 'host' });
+    send(first[1], { type: 'host' });
   }
 
   private introduceWorker(): void {
@@ -118,13 +118,13 @@ export class Introducer {
     if (hosting === undefined) return;
     this.isWorkerUp = true;
     const disk = this.disk(WORKER);
-    tell(hosting, { type: 'worker-disk', disk }, [disk.port]);
+    send(hosting, { type: 'worker-disk', disk }, [disk.port]);
     for (const id of this.seats.keys()) this.connect(id, WORKER);
   }
 
   private workerGone(): void {
     this.isWorkerUp = false;
-    this.tellAll({ type: 'gone', peer: WORKER });
+    this.broadcast({ type: 'gone', peer: WORKER });
   }
 
   private connect(a: string, b: string): void {
@@ -134,7 +134,7 @@ export class Introducer {
       [b, a, port2],
     ] as const) {
       const tab = this.seats.get(node === WORKER ? this.host! : node);
-      if (tab !== undefined) tell(tab, { type: 'port', node, peer, port }, [port]);
+      if (tab !== undefined) send(tab, { type: 'port', node, peer, port }, [port]);
     }
   }
 
@@ -156,10 +156,10 @@ export class Introducer {
     return [...this.seats].find(([, other]) => other === port)?.[0];
   }
 
-  private tellAll(message: ToTab): void {
-    for (const port of this.seats.values()) tell(port, message);
+  private broadcast(message: ToTab): void {
+    for (const port of this.seats.values()) send(port, message);
   }
 }
 
-const tell = (port: MessagePort, message: ToTab, transfer: Transferable[] = []): void =>
+const send = (port: MessagePort, message: ToTab, transfer: Transferable[] = []): void =>
   port.postMessage(message, transfer);

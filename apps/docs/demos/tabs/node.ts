@@ -51,11 +51,11 @@ export class Node {
   static async start(id: string, disk: Disk, onStatus: (status: Status) => void): Promise<Node> {
     const transport = openMessagePorts({ self: id, clusterId: 'tabs' });
     const channels = multiplex(transport);
-    const says = channels.channel('status');
+    const statusChannel = channels.channel('status');
     const peers = new Set<string>();
     let node: Node | null = null;
     let isDue = false;
-    const tell = (): void => {
+    const send = (): void => {
       if (isDue || node === null) return;
       isDue = true;
       queueMicrotask(() => {
@@ -63,17 +63,17 @@ export class Node {
         const status = node!.status([...peers]);
         onStatus(status);
         const frame = new TextEncoder().encode(JSON.stringify(status));
-        for (const peer of peers) says.send(peer, frame);
+        for (const peer of peers) statusChannel.send(peer, frame);
       });
     };
-    says.receive((_from, frame) => onStatus(JSON.parse(new TextDecoder().decode(frame)) as Status));
+    statusChannel.receive((_from, frame) => onStatus(JSON.parse(new TextDecoder().decode(frame)) as Status));
     transport.on('up', ({ peer }) => {
       peers.add(peer);
-      tell();
+      send();
     });
     transport.on('down', ({ peer }) => {
       peers.delete(peer);
-      tell();
+      send();
     });
 
     const storage = await openDisk(disk);
@@ -89,7 +89,7 @@ export class Node {
         async *snapshot() {},
         async restore() {},
       },
-      trace: tell,
+      trace: send,
     });
     const calls = requestReply(channels.channel('ask'), {
       boot: Date.now(),
@@ -97,9 +97,9 @@ export class Node {
       onRequest: async () => new TextEncoder().encode(JSON.stringify(await node!.countHere())),
     });
     node = new Node(id, transport, driver, calls);
-    const timer = setInterval(tell, REPEAT_MS);
+    const timer = setInterval(send, REPEAT_MS);
     node.stops.push(() => clearInterval(timer));
-    tell();
+    send();
     return node;
   }
 

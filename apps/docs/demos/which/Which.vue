@@ -2,11 +2,11 @@
 /** The questions one after the other, then the package with its settings and the experiment that supports them. */
 import { withBase } from 'vitepress';
 import { computed, ref } from 'vue';
-import { ANSWERS, type Picks, QUESTIONS, wayOf } from './choose.js';
+import { ANSWERS, type Picks, pathOf, QUESTIONS } from './choose.js';
 
 const picks = ref<Picks>({});
-const way = computed(() => wayOf(picks.value));
-const answer = computed(() => (way.value.answer === null ? null : ANSWERS[way.value.answer]!));
+const path = computed(() => pathOf(picks.value));
+const answer = computed(() => (path.value.answer === null ? null : ANSWERS[path.value.answer]!));
 const pick = (question: string, leads: string): void => {
   picks.value = { ...picks.value, [question]: leads };
 };
@@ -16,7 +16,7 @@ const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0
 <template>
   <div class="kit which">
     <ol>
-      <li v-for="id in way.asked" :key="id">
+      <li v-for="id in path.asked" :key="id">
         <fieldset class="kit-choices">
           <legend>{{ QUESTIONS[id]!.title }}</legend>
           <label v-for="{ title, leads } in QUESTIONS[id]!.choices" :key="leads"><input type="radio" :name="`which-${id}`" :checked="picks[id] === leads" @change="pick(id, leads)" />{{ title }}</label>

@@ -199,7 +199,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
 export type Picks = Readonly<Record<string, string>>;
 
 /** The questions up to the first that is open, and the answer once there is none. */
-export function wayOf(picks: Picks): { readonly asked: readonly string[]; readonly answer: string | null } {
+export function pathOf(picks: Picks): { readonly asked: readonly string[]; readonly answer: string | null } {
   const asked: string[] = [];
   let at = FIRST;
   while (at in QUESTIONS) {

@@ -31,7 +31,7 @@ interface DemoStep<Action, State> {
 
 /** Runs a demo from `first` until `next` returns no action, and returns each state with the demo's narration. */
 export function stepsOf<Action, State>(
-  demo: Pick<Demo<unknown, Action, State>, 'step' | 'say'>,
+  demo: Pick<Demo<unknown, Action, State>, 'step' | 'narrate'>,
   first: DemoStep<Action, State>,
   next: (state: State, index: number) => Action | null | undefined,
 ): DemoStep<Action, State>[] {
@@ -41,6 +41,6 @@ export function stepsOf<Action, State>(
     const action = next(before, steps.length - 1);
     if (action === null || action === undefined) return steps;
     const state = demo.step(before, action);
-    steps.push({ state, action, caption: demo.say(before, action, state) });
+    steps.push({ state, action, caption: demo.narrate(before, action, state) });
   }
 }

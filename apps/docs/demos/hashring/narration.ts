@@ -3,13 +3,13 @@ import { due, type Measure, type Movement, maxOverExpected, type Unit } from './
 import type { Action, State } from './state.js';
 import { strategyOf } from './strategies.js';
 
-export function greet(measure: Measure, state: State): string {
+export function intro(measure: Measure, state: State): string {
   const { unit } = state;
   const load = Math.max(...measure.loads(state, unit).map(({ count }) => count));
   return `${state.nodes.length} nodes share ${count(measure.total(unit), unit)}; the fullest holds ${number(load)}. Add or remove a node, and see which keys move.`;
 }
 
-export function say(measure: Measure, before: State, action: Action, after: State): string {
+export function narrate(measure: Measure, before: State, action: Action, after: State): string {
   const { unit } = after;
   const movement = measure.movement(before, after, unit);
   const moved = `${count(movement.moved, unit)} of ${number(movement.total)} moved (${percent(movement.share)})`;
@@ -17,7 +17,7 @@ export function say(measure: Measure, before: State, action: Action, after: Stat
     case 'add':
       return `${action.id} joined${action.weight === 1 ? '' : ` with weight ${action.weight}`}: ${moved}; its fair share is ${dueOf(before, after)}. ${others(movement, unit)}`;
     case 'remove':
-      return `${action.id} left: ${moved}; its fair share was ${dueOf(before, after)}. ${movement.needless > 0 ? others(movement, unit) : heirs(movement, action.id)}`;
+      return `${action.id} left: ${moved}; its fair share was ${dueOf(before, after)}. ${movement.needless > 0 ? others(movement, unit) : successors(movement, action.id)}`;
     case 'reweight':
       return `${action.id} has weight ${action.weight} now: ${moved}; ${percent(movement.required)} had to. ${others(movement, unit)}`;
     case 'strategy':
@@ -43,7 +43,7 @@ function others(movement: Movement, unit: Unit): string {
 }
 
 /** The nodes that received the keys of a removed node. */
-function heirs(movement: Movement, id: string): string {
+function successors(movement: Movement, id: string): string {
   const flows = movement.flows.filter(({ from }) => from === id);
   if (flows.length === 0) return 'It held nothing.';
   if (flows.length === 1) return `All of its load fell on one node: ${flows[0]!.to}.`;

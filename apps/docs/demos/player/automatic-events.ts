@@ -7,7 +7,7 @@ export const nextLocalWork = <V extends ProtocolTypes>({ world }: Stage<V>): str
   world.enabled().find(({ type }) => type === 'flushed' || type === 'applied' || type === 'snapshot')?.id ?? null;
 
 /** The name of the next automatic event, or null when idle. Delayed messages are skipped. */
-export function nextByItself<V extends ProtocolTypes>(stage: Stage<V>): string | null {
+export function nextAutomaticEvent<V extends ProtocolTypes>(stage: Stage<V>): string | null {
   const { world, held } = stage;
   const work = nextLocalWork(stage);
   if (work !== null) return work;

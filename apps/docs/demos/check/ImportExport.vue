@@ -3,7 +3,7 @@
 import { ref } from 'vue';
 import CopyButton from '../kit/CopyButton.vue';
 import type { CheckRun } from './demo.js';
-import { bring, MAX_BYTES } from './import.js';
+import { importHistory, MAX_BYTES } from './import.js';
 import { kindOf } from './models.js';
 import { ndjsonOf } from './operation.js';
 
@@ -15,12 +15,12 @@ const over = ref(false);
 function open(history: string): void {
   note.value = '';
   try {
-    const brought = bring(history, kindOf(props.run.state.value.kind));
-    props.run.act({ type: 'bring', kind: brought.kind, operations: brought.operations });
-    note.value = brought.note;
+    const imported = importHistory(history, kindOf(props.run.state.value.kind));
+    props.run.act({ type: 'bring', kind: imported.kind, operations: imported.operations });
+    note.value = imported.note;
     text.value = '';
   } catch (error) {
-    props.run.complaint.value = error instanceof Error ? error.message : String(error);
+    props.run.errorMessage.value = error instanceof Error ? error.message : String(error);
   }
 }
 
@@ -28,7 +28,7 @@ async function openFile(file: File | undefined): Promise<void> {
   over.value = false;
   if (!file) return;
   if (file.size > MAX_BYTES) {
-    props.run.complaint.value = 'More than 16 MB: let the command dsys check read it.';
+    props.run.errorMessage.value = 'More than 16 MB: let the command dsys check read it.';
     return;
   }
   open(await file.text());

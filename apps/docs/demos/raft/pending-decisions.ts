@@ -16,13 +16,13 @@ export interface Decision {
   /** They are sent everything, and are not asked. */
   readonly learners: readonly string[];
   /** Nodes that are recovering from log corruption, and do not count toward a quorum. */
-  readonly doubtful: readonly string[];
+  readonly recovering: readonly string[];
 }
 
 /** All pending decisions, newest term first. */
 export function decisionsOf(stage: Stage<RaftTypes>): Decision[] {
   const states = [...statesOf(stage).values()];
-  const inDoubt = states.filter(({ doubt }) => doubt !== null).map(({ id }) => id);
+  const allRecovering = states.filter(({ doubt }) => doubt !== null).map(({ id }) => id);
   return states
     .filter(({ role }) => role !== 'follower')
     .sort((a, b) => b.term - a.term)
@@ -30,8 +30,10 @@ export function decisionsOf(stage: Stage<RaftTypes>): Decision[] {
       const { question, agrees } = askedBy(state);
       const halves = halvesOf(state.configuration, agrees);
       const learners = state.configuration.learners.map(({ id }) => id);
-      const doubtful = inDoubt.filter((id) => halves.some(({ voters }) => voters.some((voter) => voter.id === id)));
-      return { node: state.id, question, halves, learners, doubtful };
+      const recovering = allRecovering.filter((id) =>
+        halves.some(({ voters }) => voters.some((voter) => voter.id === id)),
+      );
+      return { node: state.id, question, halves, learners, recovering };
     });
 }
 

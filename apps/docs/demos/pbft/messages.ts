@@ -13,7 +13,7 @@ export type Net = World<PbftTypes, string>;
 export const KINDS = ['NEW-VIEW', 'PRE-PREPARE', 'PREPARE', 'COMMIT', 'REPLY', 'SUSPECT', 'VIEW-CHANGE'] as const;
 export type Kind = (typeof KINDS)[number];
 
-export interface Letter {
+export interface InFlightMessage {
   readonly kind: Kind;
   readonly from: string;
   readonly to: string;
@@ -22,7 +22,7 @@ export interface Letter {
 }
 
 /** A message that a replica sent, with its simulated frame. */
-export interface Posted extends Letter {
+export interface Posted extends InFlightMessage {
   readonly frame: Frame;
   readonly message: PbftMessage;
 }
@@ -40,7 +40,7 @@ export const stateIn = (net: Net, id: string): Readonly<PbftState> =>
   (net.nodes.get(id)!.executor!.core as PbftCore).state;
 
 /** A message's kind and label, or null for a catch-up message. */
-function readingOf(message: PbftMessage): Pick<Letter, 'kind' | 'says'> | null {
+function readingOf(message: PbftMessage): Pick<InFlightMessage, 'kind' | 'says'> | null {
   switch (message.type) {
     case 'prePrepare':
       return { kind: 'PRE-PREPARE', says: buyerOf(message.vote.digest) };
@@ -62,8 +62,9 @@ function readingOf(message: PbftMessage): Pick<Letter, 'kind' | 'says'> | null {
 /** A replica's current entry: the first unexecuted one, provided that a message refers to it. */
 export function shownEntry(net: Net, id: string): number {
   const { handed, slots } = stateIn(net, id);
-  const isBegun = slots.has(handed + 1) || postedTo(net, id).some(({ message }) => sequenceOf(message) === handed + 1);
-  return isBegun ? handed + 1 : Math.max(1, handed);
+  const isStarted =
+    slots.has(handed + 1) || postedTo(net, id).some(({ message }) => sequenceOf(message) === handed + 1);
+  return isStarted ? handed + 1 : Math.max(1, handed);
 }
 
 const sequenceOf = (message: PbftMessage): number | null => ('vote' in message ? message.vote.sequence : null);
@@ -79,8 +80,8 @@ function postedTo(net: Net, id: string): Posted[] {
   return posted.sort((a, b) => a.frame.number - b.frame.number);
 }
 
-/** The letters that can be delivered to a replica: those about its entry, and about views. */
-export function lettersTo(net: Net, id: string): Posted[] {
+/** The messages that can be delivered to a replica: those about its entry, and about views. */
+export function messagesTo(net: Net, id: string): Posted[] {
   const entry = shownEntry(net, id);
   return postedTo(net, id).filter(({ message }) => (sequenceOf(message) ?? entry) === entry);
 }

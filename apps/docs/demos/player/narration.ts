@@ -25,9 +25,9 @@ export function what<V extends ProtocolTypes>(scene: Scene<V>, before: Stage<V>,
     case 'repeat':
     case 'drop': {
       const frame = before.world.network.get(action.frame)!;
-      const said = `“${labelOf(scene, before, frame)}” from ${frame.from}`;
-      if (action.type === 'drop') return `${said} to ${frame.to} is lost.`;
-      return `${frame.to} gets ${said}${action.type === 'repeat' ? ', and a duplicate is still in flight' : ''}.`;
+      const subject = `“${labelOf(scene, before, frame)}” from ${frame.from}`;
+      if (action.type === 'drop') return `${subject} to ${frame.to} is lost.`;
+      return `${frame.to} gets ${subject}${action.type === 'repeat' ? ', and a duplicate is still in flight' : ''}.`;
     }
     case 'garble':
       return `The message from ${action.frame.split(':')[0]!.replace('>', ' to ')} is altered in transit.`;
@@ -64,8 +64,8 @@ export function what<V extends ProtocolTypes>(scene: Scene<V>, before: Stage<V>,
     case 'hold':
     case 'release': {
       const frame = before.world.network.get(action.frame)!;
-      const said = `“${labelOf(scene, before, frame)}” from ${frame.from} to ${frame.to}`;
-      return action.type === 'hold' ? `${said} is delayed.` : `${said} is no longer delayed.`;
+      const subject = `“${labelOf(scene, before, frame)}” from ${frame.from} to ${frame.to}`;
+      return action.type === 'hold' ? `${subject} is delayed.` : `${subject} is no longer delayed.`;
     }
     case 'cut':
       return `Nothing gets from ${action.from} to ${action.to} any more.`;
@@ -86,26 +86,26 @@ export function consequence<V extends ProtocolTypes>(
   after: Stage<V>,
   act: Act | null,
 ): string {
-  const told: string[] = [];
+  const clauses: string[] = [];
   for (const [id, node] of after.world.nodes) {
     const old = before.world.nodes.get(id)!;
     if (!node.isUp || !old.isUp) continue;
     const [was, is] = [scene.look(old), scene.look(node)];
-    if (was.role !== is.role) told.push(`${id} is now ${is.role}`);
-    if (old.flush === null && node.flush !== null) told.push(`${id} writes to its disk`);
+    if (was.role !== is.role) clauses.push(`${id} is now ${is.role}`);
+    if (old.flush === null && node.flush !== null) clauses.push(`${id} writes to its disk`);
   }
-  told.push(...(scene.changes?.(before, after, act) ?? []));
+  clauses.push(...(scene.changes?.(before, after, act) ?? []));
   const known = new Set(before.world.network.inOrder().map(({ id }) => id));
   const sent = after.world.network.inOrder().filter(({ id }) => !known.has(id));
   const kinds = [...new Set(sent.map((frame) => `“${labelOf(scene, after, frame)}”`))];
   if (sent.length > 0)
-    told.push(
+    clauses.push(
       `${listed(kinds)} ${kinds.length === 1 ? 'goes' : 'go'} to ${listed([...new Set(sent.map(({ to }) => to))])}`,
     );
-  const [first = ''] = told;
+  const [first = ''] = clauses;
   // Node names stay lowercase.
   const isNamed = [...after.world.nodes.keys()].some((id) => first.startsWith(`${id} `));
-  return told.length === 0 ? '' : ` ${isNamed ? told.join('; ') : capital(told.join('; '))}.`;
+  return clauses.length === 0 ? '' : ` ${isNamed ? clauses.join('; ') : capital(clauses.join('; '))}.`;
 }
 
 /** A frame's message in a word or two. */

@@ -19,7 +19,7 @@ export interface Board {
   readonly drawn: readonly Drawn[];
 }
 
-export interface Judgement {
+export interface CheckResult {
   readonly linear: Verdict;
   readonly sequential: SequentialVerdict;
   /** Null where what is read are no versions. */
@@ -32,18 +32,18 @@ export interface Judgement {
 const LINEAR_STEPS = 400_000;
 const SEQUENTIAL_STEPS = 100_000;
 
-const known = new WeakMap<readonly Drawn[], Map<string, Judgement>>();
+const known = new WeakMap<readonly Drawn[], Map<string, CheckResult>>();
 
 /** Judged once for each board. */
-export function judge({ kind, drawn }: Board): Judgement {
-  const judged = known.get(drawn) ?? new Map<string, Judgement>();
-  known.set(drawn, judged);
-  const found = judged.get(kind) ?? judgeAnew({ kind, drawn });
-  judged.set(kind, found);
+export function checkBoard({ kind, drawn }: Board): CheckResult {
+  const results = known.get(drawn) ?? new Map<string, CheckResult>();
+  known.set(drawn, results);
+  const found = results.get(kind) ?? runChecks({ kind, drawn });
+  results.set(kind, found);
   return found;
 }
 
-function judgeAnew({ kind, drawn }: Board): Judgement {
+function runChecks({ kind, drawn }: Board): CheckResult {
   const { model, hasVersions } = kindOf(kind);
   const { events, ids } = eventsOf(drawn);
   const byId = new Map(drawn.map((each) => [each.id, each]));
@@ -73,14 +73,14 @@ function writesVersions(drawn: readonly Drawn[]): boolean {
 }
 
 /** Room to the right of what is last. */
-const ROOM = 4;
-const LEAST = 26;
+const RIGHT_MARGIN = 4;
+const MIN_TIME = 26;
 
 /** The picture of a board. There is always a free lane to draw in. */
-export function timeLineOf(board: Board, mostClients: number): TimeLine {
-  const { linear, operations } = judge(board);
+export function timeLineOf(board: Board, maxClients: number): TimeLine {
+  const { linear, operations } = checkBoard(board);
   const last = Math.max(0, ...board.drawn.map(({ start, end, answer }) => (answer === 'info' ? start + 4 : end)));
-  const clients = Math.min(mostClients, Math.max(2, ...board.drawn.map(({ client }) => client + 1)) + 1);
+  const clients = Math.min(maxClients, Math.max(2, ...board.drawn.map(({ client }) => client + 1)) + 1);
   const lanes = Array.from({ length: clients }, (_, i) => `client ${i + 1}`);
   const timeLine = pictureOf({
     placed: operations.map(({ operation, drawn }) => ({
@@ -91,7 +91,7 @@ export function timeLineOf(board: Board, mostClients: number): TimeLine {
       to: drawn.answer === 'info' ? null : drawn.end,
     })),
     lanes,
-    horizon: Math.max(LEAST, last + ROOM),
+    horizon: Math.max(MIN_TIME, last + RIGHT_MARGIN),
     verdict: linear,
     model: kindOf(board.kind).model,
   });
@@ -121,9 +121,9 @@ function failedBar({ id, client, f, key, input, start, end }: Drawn, who: string
 const who = (process: string | number): string => `client ${process}`;
 
 export const linearSentence = (board: Board): string =>
-  verdictSentence(judge(board).linear, kindOf(board.kind).model, who);
+  verdictSentence(checkBoard(board).linear, kindOf(board.kind).model, who);
 
-const said = (operation: Operation): string => `“${callText(operation)}”`;
+const quoted = (operation: Operation): string => `“${callText(operation)}”`;
 
 /** One line of the table of verdicts. */
 export interface Line {
@@ -136,7 +136,7 @@ export interface Line {
 
 /** All verdicts, the strongest first. */
 export function lines(board: Board): Line[] {
-  const { linear, sequential, breaches } = judge(board);
+  const { linear, sequential, breaches } = checkBoard(board);
   const session = (guarantee: SessionViolation['guarantee'], name: string, fine: string): Line => {
     if (breaches === null)
       return {
@@ -152,7 +152,7 @@ export function lines(board: Board): Line[] {
       id: guarantee,
       name,
       holds: false,
-      sentence: `${capital(who(later.process))} had ${said(earlier)}, and then ${said(later)}.`,
+      sentence: `${capital(who(later.process))} had ${quoted(earlier)}, and then ${quoted(later)}.`,
     };
   };
   return [
@@ -188,7 +188,7 @@ function sequentialSentence(verdict: SequentialVerdict): string {
   switch (verdict.verdict) {
     case 'ok': {
       if (verdict.order.length === 0) return 'Nothing was done.';
-      const shown = verdict.order.slice(0, 7).map(said);
+      const shown = verdict.order.slice(0, 7).map(quoted);
       const more = verdict.order.length - shown.length;
       return `This order preserves each client’s own order: ${listed(more > 0 ? [...shown, `${more} more`] : shown)}.`;
     }

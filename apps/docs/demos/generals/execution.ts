@@ -1,4 +1,4 @@
-/** The whole war behind a state of the demo, run by the package, and what can be read off it. */
+/** The protocol execution for a state of the demo, and the views derived from it. */
 import {
   type AdversaryView,
   type Execution,
@@ -14,10 +14,10 @@ interface Ordered {
   readonly order: Order;
 }
 
-export type War = Execution<Ordered, Order>;
+export type OrderExecution = Execution<Ordered, Order>;
 
 /** Runs the protocol with these traitors, which send the orders that the user chose. */
-export function warOf({ nodes, order, traitors, turned, means, withstands }: State): War {
+export function executionOf({ nodes, order, traitors, turned, means, withstands }: State): OrderExecution {
   const strategy = <M extends Ordered>({ choices, from, to }: AdversaryView<M, Order>): M[] =>
     choices.flatMap((versions) => versions.filter((each): each is M => each?.order === wordOf({ turned }, from, to)));
   const options = { nodes, input: order, traitors, strategy };
@@ -33,7 +33,7 @@ export interface Arrow {
   readonly count: number;
 }
 
-export function arrowsOf({ said }: War, round: number): Arrow[] {
+export function arrowsOf({ said }: OrderExecution, round: number): Arrow[] {
   const arrows = new Map<string, SentMessage<Ordered>[]>();
   for (const each of said)
     if (each.round === round) {
@@ -46,11 +46,11 @@ export function arrowsOf({ said }: War, round: number): Arrow[] {
   });
 }
 
-export const messagesUntil = ({ said }: War, round: number): number =>
+export const messagesUntil = ({ said }: OrderExecution, round: number): number =>
   said.filter((each) => each.round <= round).length;
 
 /** `attack`; `attack, retreat`; `3 × attack, 1 × retreat`; `nothing`. */
-export function heardBy({ said }: War, general: number, round: number): string {
+export function receivedBy({ said }: OrderExecution, general: number, round: number): string {
   const orders = said.filter((each) => each.to === general && each.round === round).map(({ message }) => message.order);
   const kinds = [...new Set(orders)].sort();
   if (kinds.length === 0) return 'nothing';
@@ -59,7 +59,7 @@ export function heardBy({ said }: War, general: number, round: number): string {
 }
 
 /** The verdict in a sentence. */
-export function verdictOf({ agreement, validity, decisions, traitors }: War): string {
+export function verdictOf({ agreement, validity, decisions, traitors }: OrderExecution): string {
   const loyal = decisions.flatMap((order, general) => (order === null || general === 0 ? [] : [{ order, general }]));
   if (loyal.length === 0) return 'No lieutenant is loyal, so agreement is trivial.';
   if (!agreement) {

@@ -5,15 +5,15 @@
  *                         Ann  Ann  ···       ··· is in flight: a click delivers it
  */
 import type { Vote } from '@dsys/pbft';
-import { type Kind, type Letter, ledgerOf, lettersTo, primaryIn, shownEntry, stateIn } from './letters.js';
+import { type InFlightMessage, type Kind, ledgerOf, messagesTo, primaryIn, shownEntry, stateIn } from './messages.js';
 import { hasTimers, repliesIn, type State, traitorsIn } from './state.js';
 import { BUYERS, type Buyer, buyerOf, REPLICAS } from './system.js';
 
 /** One vote: received, in flight, or neither. */
 export interface Cell {
   /** The buyer or view in the received vote, or null before it arrives. */
-  readonly heard: string | null;
-  readonly letter: Letter | null;
+  readonly received: string | null;
+  readonly message: InFlightMessage | null;
 }
 
 export interface Seat {
@@ -31,44 +31,43 @@ export interface Row {
   readonly done: string | null;
 }
 
-type Said = string | null;
+type VoteLabel = string | null;
 
-const nameOf = (vote: Vote | null | undefined): Said => (vote ? buyerOf(vote.digest) : null);
+const nameOf = (vote: Vote | null | undefined): VoteLabel => (vote ? buyerOf(vote.digest) : null);
 
 /** The largest number of matching votes. */
-function agreeing(said: readonly Said[]): number {
-  return Math.max(...said.map((one) => (one === null ? 0 : said.filter((other) => other === one).length)));
+function agreeing(votes: readonly VoteLabel[]): number {
+  return Math.max(...votes.map((one) => (one === null ? 0 : votes.filter((other) => other === one).length)));
 }
 
-const tellsTwoStories = (state: State, id: string): boolean =>
-  state.scene !== 'silent' && traitorsIn(state).includes(id);
+const equivocates = (state: State, id: string): boolean => state.scene !== 'silent' && traitorsIn(state).includes(id);
 
 /** The certificates of an honest replica for the entry that it is about. */
 export function rowsOf(state: State, id: string): Row[] {
   const { net } = state;
   const { slots, handed, view, isActive, viewChanges } = stateIn(net, id);
-  const letters = lettersTo(net, id);
+  const messages = messagesTo(net, id);
   const entry = shownEntry(net, id);
   const slot = slots.get(entry);
   // In a new view an entry that is not final is voted on again.
   const of = isActive && !slot?.decided ? view : (slot?.proposal?.view ?? view);
-  const prepares = REPLICAS.map((from, i): Said => {
+  const prepares = REPLICAS.map((from, i): VoteLabel => {
     const vote = from === primaryIn(of) ? slot?.proposal : slot?.prepares[i];
     return vote?.view === of ? nameOf(vote) : null;
   });
-  const commits = REPLICAS.map((from, i): Said => {
+  const commits = REPLICAS.map((from, i): VoteLabel => {
     if (slot?.decided?.signatures.some(({ replica }) => replica === i)) return buyerOf(slot.decided.digest);
-    const heard = slot?.commits[i] ?? null;
+    const received = slot?.commits[i] ?? null;
     // A replica discards COMMITs for executed entries, so one that was sent and is no longer in flight counts as
     // received.
-    const isLate = heard === null && handed >= entry && !traitorsIn(state).includes(from);
-    return nameOf(isLate ? stateIn(net, from).slots.get(entry)?.commits[i] : heard);
+    const isLate = received === null && handed >= entry && !traitorsIn(state).includes(from);
+    return nameOf(isLate ? stateIn(net, from).slots.get(entry)?.commits[i] : received);
   });
-  const row = (title: Row['title'], kinds: readonly Kind[], said: readonly Said[], done: string | null): Row => ({
-    ...{ title, done, have: agreeing(said) },
+  const row = (title: Row['title'], kinds: readonly Kind[], votes: readonly VoteLabel[], done: string | null): Row => ({
+    ...{ title, done, have: agreeing(votes) },
     seats: REPLICAS.map((from, i) => {
-      const coming = letters.filter((letter) => letter.from === from && kinds.includes(letter.kind));
-      return { from, cells: cellsOf(said[i]!, coming, title !== 'VIEW-CHANGE' && tellsTwoStories(state, from)) };
+      const coming = messages.filter((message) => message.from === from && kinds.includes(message.kind));
+      return { from, cells: cellsOf(votes[i]!, coming, title !== 'VIEW-CHANGE' && equivocates(state, from)) };
     }),
   });
   const rows = [
@@ -86,14 +85,16 @@ export function rowsOf(state: State, id: string): Row[] {
 /** The replies that a buyer has received. Each names the owner of the house. */
 export function repliesTo(state: State, buyer: Buyer): Row {
   const coming = repliesIn(state).filter(({ to }) => to === buyer);
-  const heard = REPLICAS.map((id) => (state.replies.includes(`${id} ${buyer}`) ? ledgerOf(state.net, id)[0]! : null));
-  const have = agreeing(heard);
+  const received = REPLICAS.map((id) =>
+    state.replies.includes(`${id} ${buyer}`) ? ledgerOf(state.net, id)[0]! : null,
+  );
+  const have = agreeing(received);
   const seats = REPLICAS.map((from, i) => {
     return {
       from,
       cells: cellsOf(
-        heard[i]!,
-        coming.filter((letter) => letter.from === from),
+        received[i]!,
+        coming.filter((message) => message.from === from),
         false,
       ),
     };
@@ -104,15 +105,15 @@ export function repliesTo(state: State, buyer: Buyer): Row {
 /**
  * An in-flight vote takes precedence so that it can be delivered even if the cell holds a vote from an earlier view.
  */
-function cellsOf(said: Said, coming: readonly Letter[], isTraitor: boolean): Cell[] {
-  const cellOf = (heard: Said, letter: Letter | null = null): Cell => ({
-    heard: letter === null ? heard : null,
-    letter,
+function cellsOf(vote: VoteLabel, coming: readonly InFlightMessage[], isTraitor: boolean): Cell[] {
+  const cellOf = (received: VoteLabel, message: InFlightMessage | null = null): Cell => ({
+    received: message === null ? received : null,
+    message,
   });
-  if (!isTraitor) return [cellOf(said, coming[0])];
+  if (!isTraitor) return [cellOf(vote, coming[0])];
   return BUYERS.map((buyer) =>
     cellOf(
-      said === buyer ? said : null,
+      vote === buyer ? vote : null,
       coming.find(({ says }) => says === buyer),
     ),
   );
