@@ -77,3 +77,14 @@ export function isConnectionError(error: unknown): boolean {
   }
   return false;
 }
+
+/** Returns whether an error is a timeout of the pool, or the reason of `AbortSignal.timeout`. */
+export function isTimeout(error: unknown): boolean {
+  if (error instanceof PoolError) return error.code === 'timeout';
+  return (error as Error | undefined)?.name === 'TimeoutError';
+}
+
+/** Returns the text of an error, for a status or a message. */
+export function describeError(error: unknown): string {
+  return String(error);
+}
