@@ -1,10 +1,13 @@
-/** Runs callbacks under a timeout. Each attempt ends exactly once, and a later result is ignored. */
+/**
+ * Runs callbacks under a timeout. Each attempt ends exactly once, and a later result is ignored. It is also *released*
+ * exactly once: when it ends or, if it has returned with holds, when the last hold is released.
+ */
 import { PoolError } from './errors.js';
 import type { PoolClock } from './options.js';
 
 export type Ending = 'returned' | 'threw' | 'timeout' | 'aborted';
 /** Receives the callback's value if it `returned`, and otherwise an error. */
-type OnEnd = (ending: Ending, result: unknown) => void;
+export type OnEnd = (ending: Ending, result: unknown) => void;
 
 interface Limits {
   readonly timeoutMs: number;
@@ -40,6 +43,9 @@ class Attempt<N> {
   private onEnd: OnEnd | undefined;
   private controller: InstanceType<typeof AbortController> | undefined;
   private abandoned: { readonly reason: unknown } | undefined;
+  private abort: ((abandoned: { readonly reason: unknown }) => void) | undefined;
+  private holds = 0;
+  private hasReturned = false;
   private readonly batch: Batch;
   private readonly unwatch: (() => void) | undefined;
 
@@ -52,9 +58,34 @@ class Attempt<N> {
 
   /** Created on demand, because a signal costs more than the rest of a call's bookkeeping. */
   get signal(): AbortSignal {
-    this.controller ??= new AbortController();
+    if (this.controller === undefined) {
+      const controller = new AbortController();
+      this.controller = controller;
+      // A shared timer has another call's async context. Through a promise, the listeners get that of this call.
+      const abandoned = new Promise<{ readonly reason: unknown }>((resolve) => {
+        this.abort = resolve;
+      });
+      void abandoned.then(({ reason }) => controller.abort(reason));
+    }
     if (this.abandoned) this.controller.abort(this.abandoned.reason);
     return this.controller.signal;
+  }
+
+  /** A getter, so that callbacks can destructure their context. */
+  get hold(): () => () => void {
+    const { owner } = this.batch;
+    return () => {
+      if (this.hasReturned && !owner.held.has(this))
+        throw new TypeError('hold() was called after its call had ended; call it before the callback returns');
+      let isReleased = false;
+      this.holds++;
+      return () => {
+        if (isReleased) return;
+        isReleased = true;
+        this.holds--;
+        if (this.holds === 0) owner.release(this);
+      };
+    };
   }
 
   run<A>(callback: (argument: A, context: this) => unknown, argument: A): void {
@@ -75,11 +106,18 @@ class Attempt<N> {
     this.onEnd = undefined;
     this.batch.remove(this);
     this.unwatch?.();
-    if (ending === 'timeout' || ending === 'aborted') {
-      this.abandoned = { reason: result };
-      this.controller?.abort(result);
-    }
+    if (ending === 'timeout' || ending === 'aborted') this.abandon(result);
+    this.hasReturned = ending === 'returned';
+    const { owner } = this.batch;
+    if (this.hasReturned && this.holds > 0) owner.held.add(this);
+    else owner.onRelease?.();
     onEnd(ending, result);
+  }
+
+  /** Aborts the attempt's signal. */
+  abandon(reason: unknown): void {
+    this.abandoned = { reason };
+    this.abort?.(this.abandoned);
   }
 }
 
@@ -115,7 +153,6 @@ class Batch {
     attempt.previous = this.last;
     if (this.last) this.last.next = attempt;
     this.last = attempt;
-    this.owner.size++;
     return attempt;
   }
 
@@ -126,7 +163,6 @@ class Batch {
     else this.last = previous;
     attempt.previous = undefined;
     attempt.next = undefined;
-    this.owner.size--;
     if (!this.isOpen) this.stopIfEmpty();
   }
 
@@ -150,17 +186,20 @@ class Batch {
   }
 }
 
-/** A set of pending attempts. */
+/** A set of pending or held attempts. */
 export class Attempts {
-  size = 0;
   /** Number of callbacks that have returned a value, even after their timeout. */
   responses = 0;
   readonly batches: Set<Batch> = new Set();
+  /** Attempts that have returned, but still have holds. */
+  readonly held: Set<Attempt<unknown>> = new Set();
+  readonly onRelease: (() => void) | undefined;
   private readonly clock: PoolClock;
   private shared: Batch | undefined;
 
-  constructor(clock: PoolClock) {
+  constructor(clock: PoolClock, onRelease?: () => void) {
     this.clock = clock;
+    this.onRelease = onRelease;
   }
 
   /** Starts an attempt with its own timer. `subject` names the attempt in the timeout's message. */
@@ -192,7 +231,17 @@ export class Attempts {
     });
   }
 
+  /** Releases an attempt if it is held. */
+  release(attempt: Attempt<unknown>): void {
+    if (this.held.delete(attempt)) this.onRelease?.();
+  }
+
+  /** Ends the pending attempts, and abandons the held ones. */
   endAll(ending: Ending, result?: unknown): void {
     for (const batch of [...this.batches]) batch.endAll(ending, result);
+    for (const attempt of this.held) {
+      attempt.abandon(result);
+      this.release(attempt);
+    }
   }
 }

@@ -1,261 +1,356 @@
 /**
- * One node's client and health.
+ * One node's health.
  *
  *     opening ─► up ◄─► resetting          any state ─► draining
  *        │       ▲▼        │
  *        └───► ejected ◄───┘
  *
- * Every client is closed once: `open` either stores it, and `drain` closes it, or has timed out and closes it on
- * arrival. Each change of state starts a new epoch, and results from an earlier epoch do not affect the node's health.
+ * Bad rounds of calls (`rounds.ts`) or failed probes eject a node. Good probes readmit it. If no probe has noticed the
+ * fault, probes cannot show that it is over either, so a *trial call* or a `reset` must succeed too.
+ *
+ * Each change of state starts a new epoch, and results from an earlier epoch do not affect the node's health. Within an
+ * epoch, at most one check is scheduled or running: an `open`, a `probe`, a `reset` or a trial call.
  */
+
 import { idOf, type RingNode } from '../node.js';
+import type { Key } from '../ring/dialect.js';
 import { Attempts, type Ending } from './attempts.js';
-import { PoolError } from './errors.js';
+import { Clients } from './clients.js';
+import { describeError, isTimeout, PoolError } from './errors.js';
 import type { RunSettings, Settings } from './options.js';
-import type { CallContext, NodeState, NodeStatus, PoolEvents } from './types.js';
+import { Rounds } from './rounds.js';
+import type { NodeState, NodeStatus, PoolEvents, RunContext } from './types.js';
 
-export type Emit<N extends RingNode> = <E extends keyof PoolEvents>(event: E, payload: PoolEvents<N>[E]) => void;
+/** The pool, as its endpoints see it. */
+export interface Host<N extends RingNode, C> {
+  readonly settings: Settings<N, C>;
+  emit<E extends keyof PoolEvents>(event: E, payload: PoolEvents<N>[E]): void;
+  /** Runs a task in a microtask, in the async context of `openPool`. */
+  defer(task: () => void): void;
+  /** Returns whether at most half of the nodes are ejected, counting this one as ejected. */
+  canSpare(endpoint: Endpoint<N, C>): boolean;
+}
 
-/** The next step of a call. After `retry` it must avoid this node. After `reroute` it has only waited. */
-export type Verdict = 'resolve' | 'reject' | 'retry' | 'reroute';
-export type OnVerdict = (verdict: Verdict, result: unknown) => void;
+/** The end of an attempt. After `retry` the call must avoid this node. After `reroute` it has only waited. */
+export interface Outcome {
+  readonly verdict: 'resolve' | 'reject' | 'retry' | 'reroute';
+  readonly result: unknown;
+}
 
 const MAX_BACKOFF_DOUBLINGS = 4;
+/** Long enough for a client to reconnect, so that one lost connection does not fail several rounds. */
+const MAX_ROUND_MS = 200;
+const MIN_ROUNDS_PER_PROBE = 5;
 
 export class Endpoint<N extends RingNode, C> {
   node: N;
+  readonly name: string;
   state: NodeState = 'opening';
   lastError: unknown;
-  private readonly name: string;
+  /** Whether a call has ever succeeded, or a probe has admitted the node. */
+  hasWorked = false;
+  private readonly host: Host<N, C>;
   private readonly settings: Settings<N, C>;
-  private readonly emit: Emit<N>;
-  private readonly calls: Attempts;
-  /** Calls that wait for `open` or `reset`. */
+  private readonly clients: Clients<N, C>;
+  private readonly rounds: Rounds;
+  private readonly roundMs: number;
+  /** Calls that wait while the node is `opening` or `resetting`. */
   private readonly waiting: Attempts;
   /** The running `probe` or `reset`. */
   private readonly checks: Attempts;
-  private opened: { readonly client: C } | undefined;
-  private opening: Promise<unknown> | undefined;
-  private epoch = 0;
-  private streaks = { failedCalls: 0, failedProbes: 0, goodProbes: 0, backoffs: 0 };
   private readonly totals = { calls: 0, failures: 0 };
-  private needsReset = false;
+  private readonly resets = { required: 0, done: 0 };
+  private epoch = 0;
+  /** Consecutive results in this epoch. */
+  private streaks = { failedProbes: 0, goodProbes: 0, timeouts: 0 };
+  private responsesAtLastTimeout = 0;
+  private backoffs = 0;
+  /** Whether calls have ejected the node, and no probe has failed. */
+  private needsTrial = false;
   private isTrialDue = false;
-  private cancelTimer: (() => void) | undefined;
-  private onIdle: (() => void) | undefined;
+  private cancelCheck: (() => void) | undefined;
+  private cancelBackoffExpiry: (() => void) | undefined;
 
-  constructor(node: N, settings: Settings<N, C>, emit: Emit<N>) {
+  constructor(node: N, host: Host<N, C>) {
+    const { settings } = host;
     this.node = node;
     this.name = `node ${JSON.stringify(idOf(node))}`;
+    this.host = host;
     this.settings = settings;
-    this.emit = emit;
-    this.calls = new Attempts(settings.clock);
+    this.clients = new Clients(this, settings, (error) => this.report('close', error));
+    this.rounds = new Rounds(settings, (hasManyKeys) => this.judgeBadRounds(hasManyKeys));
+    this.roundMs = Math.min(MAX_ROUND_MS, Math.ceil(settings.probeIntervalMs / MIN_ROUNDS_PER_PROBE));
     this.waiting = new Attempts(settings.clock);
     this.checks = new Attempts(settings.clock);
-    void this.prepare();
+    void this.open();
   }
 
   get inFlight(): number {
-    return this.calls.size;
+    return this.clients.inFlight;
   }
 
   get acceptsCalls(): boolean {
     return this.state !== 'ejected' || this.isTrialDue;
   }
 
-  status(): NodeStatus {
-    const { state, inFlight } = this;
-    return { id: idOf(this.node), state, inFlight, ...this.totals, lastError: this.lastError?.toString() };
+  get needsReset(): boolean {
+    return this.resets.done < this.resets.required;
   }
 
-  /** Makes one attempt of a call, or waits until the node is ready for it. */
-  send(call: (client: C, context: CallContext<N>) => unknown, options: RunSettings, done: OnVerdict): void {
+  status(): NodeStatus {
+    const { state, inFlight } = this;
+    const lastError = this.lastError === undefined ? undefined : describeError(this.lastError);
+    return { id: idOf(this.node), state, inFlight, ...this.totals, lastError };
+  }
+
+  /**
+   * Makes one attempt of a call, or waits until the node is ready for it.
+   *
+   * @param key - Undefined if the call has failed on another node. It may fail everywhere, so its failure is no evidence.
+   */
+  send(
+    call: (client: C, context: RunContext<N>) => unknown,
+    options: RunSettings,
+    key: Key | undefined,
+    done: (outcome: Outcome) => void,
+  ): void {
     if (this.state === 'opening' || this.state === 'resetting') {
       this.wait(options, done);
       return;
     }
-    const { epoch } = this;
-    const { responses } = this.calls;
+    const { epoch, clients } = this;
+    const { responses } = clients;
     this.isTrialDue = false;
     this.totals.calls++;
-    const attempt = this.calls.startShared(this.name, this.node, options, (ending, result) => {
-      if (this.calls.size === 0) this.onIdle?.();
-      // A server that answered other calls meanwhile is working off a burst. Its probes decide whether it is too slow.
-      const isBusy = ending === 'timeout' && this.settings.probe && this.calls.responses !== responses;
-      if (ending === 'returned' || ending === 'aborted') {
-        this.recordResponse(epoch, ending);
-        done(ending === 'returned' ? 'resolve' : 'reject', result);
-      } else if (isBusy) {
-        this.totals.failures++;
-        done(options.idempotent ? 'retry' : 'reject', result);
-      } else done(...this.classify(epoch, ending, result, options.idempotent));
+    clients.send(call, options, (ending, result) => {
+      const outcome = this.classify(ending, result, options.idempotent);
+      if (outcome.isFailure) this.totals.failures++;
+      done(outcome);
+      if (epoch !== this.epoch) return;
+      if (outcome.isFailure) this.lastError = result;
+      if (ending === 'returned') this.recordSuccess();
+      else if (outcome.isFailure && key !== undefined) this.recordFailure(key, result, clients.responses !== responses);
+      // A trial call without evidence is repeated.
+      else this.isTrialDue = this.state === 'ejected';
     });
-    attempt.run(call, this.opened!.client);
   }
 
   /** Holds back calls until a `reset` that starts after this moment has succeeded. */
   requireReset(): void {
-    this.needsReset = true;
+    this.resets.required++;
     if (this.state !== 'up') return;
     this.enter('resetting');
-    void this.prepare();
+    void this.resetAndAdmit();
   }
 
-  /** Closes the client when its calls have ended, or at the deadline. */
-  async drain(): Promise<void> {
-    const { clock, drainTimeoutMs } = this.settings;
+  /** Stops the checks, and closes the clients when their calls have ended, or at the deadline. */
+  drain(): Promise<void> {
     this.enter('draining');
-    await this.opening?.catch(() => undefined);
-    if (this.calls.size > 0) {
-      const message = `a call to ${this.name} exceeded drainTimeoutMs (${drainTimeoutMs})`;
-      const cancel = clock.wakeAfter(drainTimeoutMs, () =>
-        this.calls.endAll('timeout', new PoolError('timeout', message)),
-      );
-      await new Promise<void>((resolve) => {
-        this.onIdle = resolve;
-      });
-      cancel();
-    }
-    this.calls.endAll('aborted'); // Only the shared timer is left.
-    if (this.opened) await this.close(this.opened.client);
+    return this.clients.drain();
   }
 
-  private wait(options: RunSettings, done: OnVerdict): void {
+  private wait(options: RunSettings, done: (outcome: Outcome) => void): void {
     this.waiting.start(this.name, this.node, options, (ending, result) => {
-      if (ending !== 'timeout') done(ending === 'aborted' ? 'reject' : 'reroute', result);
-      else
-        done('retry', new PoolError('node-down', `${this.name} is still ${this.state} after ${options.timeoutMs} ms`));
+      if (ending === 'timeout') {
+        const message = `${this.name} is still ${this.state} after ${options.timeoutMs} ms`;
+        done({ verdict: 'retry', result: new PoolError('node-down', message, this.lastError) });
+      } else done({ verdict: 'reroute', result });
     });
   }
 
-  /** Records a call's error or timeout, and decides whether the call may be retried. */
-  private classify(epoch: number, ending: Ending, error: unknown, isIdempotent: boolean): [Verdict, unknown] {
-    const { isFailure, isUnsent } = this.settings;
+  /** Decides whether a call may be retried, and whether it has ended with a failure of the node. */
+  private classify(ending: Ending, result: unknown, isIdempotent: boolean): Outcome & { readonly isFailure: boolean } {
+    if (ending === 'returned') return { verdict: 'resolve', result, isFailure: false };
+    // If the callers' deadlines did not count, short ones would hide a node that hangs.
+    if (ending === 'aborted') return { verdict: 'reject', result, isFailure: isTimeout(result) };
+    const { isFailure: isNodeFailure, isUnsent } = this.settings;
     try {
-      const hasFailed = ending === 'timeout' || isFailure(error);
-      const mayRetry = hasFailed && (isIdempotent || (ending === 'threw' && isUnsent?.(error)));
-      if (hasFailed) this.recordFailure(epoch, error);
-      else this.recordResponse(epoch, ending);
-      return [mayRetry ? 'retry' : 'reject', error];
+      const isFailure = ending === 'timeout' || isNodeFailure(result);
+      const mayRetry = isFailure && (isIdempotent || (ending === 'threw' && isUnsent?.(result)));
+      return { verdict: mayRetry ? 'retry' : 'reject', result, isFailure };
     } catch (predicateError) {
-      this.recordResponse(epoch, 'aborted');
-      return ['reject', predicateError];
+      return { verdict: 'reject', result: predicateError, isFailure: false };
     }
   }
 
-  private recordFailure(epoch: number, error: unknown): void {
-    this.totals.failures++;
-    if (epoch !== this.epoch) return;
-    this.lastError = error;
-    this.streaks.failedCalls++;
-    if (this.state === 'ejected' || this.streaks.failedCalls >= this.settings.unhealthyThreshold) this.eject(error);
+  private recordSuccess(): void {
+    this.hasWorked = true;
+    if (this.state === 'ejected') this.admit();
+    else this.rounds.recordSuccess();
   }
 
-  /** An application's error also shows that the server responds. An aborted call shows nothing. */
-  private recordResponse(epoch: number, ending: Ending): void {
-    if (epoch !== this.epoch) return;
-    const wasTrial = this.state === 'ejected';
-    if (ending === 'aborted') this.isTrialDue = wasTrial;
-    else if (wasTrial) this.admit();
-    else this.streaks.failedCalls = 0;
+  private recordFailure(key: Key, error: unknown, hasAnsweredOthers: boolean): void {
+    if (this.state === 'ejected') {
+      this.countTimeout(error);
+      this.backOff();
+      return;
+    }
+    // A server that answered other calls meanwhile, even late, may be working off a burst, which takes longer.
+    const isBusy = hasAnsweredOthers && isTimeout(error);
+    this.rounds.recordFailure(key, isBusy ? this.settings.timeoutMs : this.roundMs);
+  }
+
+  private judgeBadRounds(hasManyKeys: boolean): void {
+    const hasProbeFailed = this.streaks.failedProbes > 0;
+    // If the probe passes, the calls may be at fault: those for a few keys, or those that fail on every node.
+    if (this.settings.probe && !hasProbeFailed && !(hasManyKeys && this.host.canSpare(this))) return;
+    this.eject();
+    this.needsTrial = !hasProbeFailed;
+  }
+
+  private countTimeout(error: unknown): void {
+    this.streaks.timeouts = isTimeout(error) ? this.streaks.timeouts + 1 : 0;
+    this.responsesAtLastTimeout = this.clients.responses;
   }
 
   private enter(state: NodeState): void {
     this.state = state;
     this.epoch++;
-    this.streaks = { failedCalls: 0, failedProbes: 0, goodProbes: 0, backoffs: 0 };
-    this.cancelTimer?.();
+    this.streaks = { failedProbes: 0, goodProbes: 0, timeouts: 0 };
+    this.needsTrial = false;
+    this.rounds.clear();
+    this.cancelCheck?.();
+    this.cancelBackoffExpiry?.();
     this.checks.endAll('aborted');
-    // Waiting calls run the user's code, which must not see a list change that is half applied.
-    queueMicrotask(() => this.waiting.endAll('returned'));
+    this.waiting.endAll('returned');
   }
 
   private admit(): void {
-    if (this.state === 'ejected') this.emit('readmit', { node: this.node });
+    const { clock, failover, probe, probeIntervalMs } = this.settings;
+    if (this.state === 'ejected') this.host.emit('readmit', { node: this.node });
     this.enter('up');
-    if (this.settings.probe) this.scheduleCheck();
+    // With failover, a node that soon fails again stays out for longer. Without it, nothing would serve its keys.
+    if (!failover) this.backoffs = 0;
+    if (this.backoffs > 0)
+      this.cancelBackoffExpiry = clock.wakeAfter(probeIntervalMs * 2 ** MAX_BACKOFF_DOUBLINGS, () => {
+        this.backoffs = 0;
+      });
+    if (!probe) return;
+    this.hasWorked = true;
+    this.scheduleCheck(probeIntervalMs);
   }
 
-  private eject(error: unknown): void {
-    this.lastError = error;
-    this.needsReset = true;
+  /** Ejects the node because of `lastError`, or keeps it ejected after a failed check. */
+  private eject(): void {
+    const { probe, probeIntervalMs } = this.settings;
     if (this.state !== 'ejected') {
       this.enter('ejected');
-      this.emit('eject', { node: this.node, error });
-    }
-    this.scheduleCheck();
+      this.resets.required++;
+      this.host.emit('eject', { node: this.node, error: this.lastError });
+      this.backOff();
+    } else if (probe) this.scheduleCheck(probeIntervalMs);
+    else this.backOff();
   }
 
-  private scheduleCheck(): void {
-    const { clock, probe, reset, probeIntervalMs } = this.settings;
-    const doublings = probe ? 0 : Math.min(this.streaks.backoffs, MAX_BACKOFF_DOUBLINGS);
-    this.streaks.backoffs++;
-    this.cancelTimer = clock.wakeAfter(probeIntervalMs * 2 ** doublings, () => {
-      if (this.opened && probe) void this.probe();
-      // A reset replaces the trial call, which could otherwise read a stale value.
-      else if (!this.opened || reset) void this.prepare();
-      else this.isTrialDue = true;
-    });
+  /** Schedules the next check. With a probe, a longer wait helps only if other nodes serve meanwhile. */
+  private backOff(): void {
+    const { probe, failover, probeIntervalMs } = this.settings;
+    if (probe && !(failover && this.host.canSpare(this))) {
+      this.scheduleCheck(probeIntervalMs);
+      return;
+    }
+    this.scheduleCheck(probeIntervalMs * 2 ** Math.min(this.backoffs, MAX_BACKOFF_DOUBLINGS));
+    this.backoffs++;
+  }
+
+  private scheduleCheck(delayMs: number): void {
+    const { epoch } = this;
+    const check = (): void => {
+      if (epoch === this.epoch) void (this.needsClient() ? this.open() : this.test());
+    };
+    // The timer has the async context of the call that failed, which the hooks must not see.
+    this.cancelCheck = this.settings.clock.wakeAfter(delayMs, () => this.host.defer(check));
+  }
+
+  /** A client does not notice a half-open connection for minutes. A late response shows that it is only slow. */
+  private needsClient(): boolean {
+    if (this.clients.current === undefined) return true;
+    const hasTimedOut = this.state === 'ejected' && this.streaks.timeouts >= this.settings.unhealthyThreshold;
+    return hasTimedOut && this.clients.responses === this.responsesAtLastTimeout;
+  }
+
+  private async open(): Promise<void> {
+    const { epoch } = this;
+    // Trial calls can be 16 s apart, so each further one that times out is followed by a new client.
+    if (!this.needsTrial) this.streaks.timeouts = 0;
+    try {
+      await this.clients.open();
+    } catch (error) {
+      if (epoch === this.epoch) this.fail('open', error);
+      return;
+    }
+    if (epoch === this.epoch) await this.test();
+  }
+
+  private test(): Promise<void> {
+    return this.settings.probe ? this.probe() : this.tryAdmission();
   }
 
   private async probe(): Promise<void> {
-    const { epoch, streaks, settings } = this;
-    try {
-      if ((await this.check('probe')) === false) throw new Error(`the probe of ${this.name} returned false`);
-      streaks.goodProbes++;
-      streaks.failedProbes = 0;
-    } catch (error) {
-      if (epoch === this.epoch) this.lastError = error;
+    const { epoch, streaks } = this;
+    const { unhealthyThreshold, healthyThreshold, probeIntervalMs } = this.settings;
+    const failure = await this.runHook('probe').then(
+      (result) => (result === false ? { error: new Error(`the probe of ${this.name} returned false`) } : undefined),
+      (error: unknown) => ({ error }),
+    );
+    if (epoch !== this.epoch) return;
+    // Calls wait for a new node, so one good probe admits it, one timeout ejects it, and other failures are retried soon.
+    const isNew = this.state === 'opening';
+    if (failure) {
+      this.lastError = failure.error;
+      this.needsTrial = false;
+      this.countTimeout(failure.error);
       streaks.failedProbes++;
       streaks.goodProbes = 0;
+      if (streaks.failedProbes >= unhealthyThreshold || (isNew && isTimeout(failure.error))) this.eject();
+      else this.scheduleCheck(isNew ? this.roundMs : probeIntervalMs);
+      return;
     }
-    if (epoch !== this.epoch) return;
-    if (streaks.failedProbes >= settings.unhealthyThreshold) this.eject(this.lastError);
-    else if (this.state === 'ejected' && streaks.goodProbes >= settings.healthyThreshold) await this.prepare();
-    else this.scheduleCheck();
+    // If only calls time out, the probe may be using another connection.
+    if (!this.needsTrial) streaks.timeouts = 0;
+    streaks.goodProbes++;
+    streaks.failedProbes = 0;
+    if (isNew || (this.state === 'ejected' && streaks.goodProbes >= healthyThreshold)) await this.tryAdmission();
+    else this.scheduleCheck(probeIntervalMs);
   }
 
-  /** Opens and resets the client as far as necessary, and admits the node. */
-  private async prepare(): Promise<void> {
-    const { epoch, settings } = this;
+  /** A reset replaces the trial call, which could otherwise read a stale value. */
+  private async tryAdmission(): Promise<void> {
+    if (this.needsTrial && !this.settings.reset) this.isTrialDue = true;
+    else await this.resetAndAdmit();
+  }
+
+  private async resetAndAdmit(): Promise<void> {
+    const { epoch, resets } = this;
     try {
-      if (!this.opened) {
-        this.opening = this.open();
-        await this.opening;
-        if (this.state === 'ejected' && settings.probe) return this.scheduleCheck();
+      while (epoch === this.epoch && this.settings.reset && this.needsReset) {
+        const { required } = resets;
+        await this.runHook('reset');
+        resets.done = required;
       }
-      while (epoch === this.epoch && settings.reset && this.needsReset) {
-        this.needsReset = false;
-        await this.check('reset');
-      }
-      if (epoch === this.epoch) this.admit();
     } catch (error) {
       if (epoch !== this.epoch) return;
-      this.emit('error', { during: this.opened ? 'reset' : 'open', node: this.node, error });
-      this.eject(error);
+      this.countTimeout(error);
+      this.fail('reset', error);
+      return;
     }
+    if (epoch === this.epoch) this.admit();
   }
 
-  private check(hook: 'probe' | 'reset'): Promise<unknown> {
+  private runHook(hook: 'probe' | 'reset'): Promise<unknown> {
     const { node, settings } = this;
     return this.checks.run(`the ${hook} of ${this.name}`, node, settings, (context) =>
-      settings[hook]!(this.opened!.client, context),
+      settings[hook]!(this.clients.current!.client, context),
     );
   }
 
-  private open(): Promise<void> {
-    const { node, settings } = this;
-    return new Attempts(settings.clock).run(`opening ${this.name}`, node, settings, async (context) => {
-      const client = await settings.open(node, context);
-      if (context.signal.aborted) await this.close(client);
-      else this.opened = { client };
-    });
+  private fail(hook: 'open' | 'reset', error: unknown): void {
+    this.lastError = error;
+    this.report(hook, error);
+    this.eject();
   }
 
-  private async close(client: C): Promise<void> {
-    const { node, settings } = this;
-    await new Attempts(settings.clock)
-      .run(`closing ${this.name}`, node, settings, () => settings.close?.(client))
-      .catch((error: unknown) => this.emit('error', { during: 'close', node, error }));
+  private report(during: 'open' | 'reset' | 'close', error: unknown): void {
+    this.host.emit('error', { during, node: this.node, error });
   }
 }

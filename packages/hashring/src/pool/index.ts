@@ -7,4 +7,13 @@
 export { isConnectionError, PoolError, type PoolErrorCode } from './errors.js';
 export type { NodeSource, PoolClock, PoolOptions, RunOptions } from './options.js';
 export { openPool } from './pool.js';
-export type { CallContext, GroupResult, NodeState, NodeStatus, Pool, PoolEvents, PoolStatus } from './types.js';
+export type {
+  CallContext,
+  GroupResult,
+  NodeState,
+  NodeStatus,
+  Pool,
+  PoolEvents,
+  PoolStatus,
+  RunContext,
+} from './types.js';

@@ -10,8 +10,13 @@ import type { NodeSource, Settings } from './options.js';
 interface Subscriber<N> {
   onList(nodes: Iterable<N>): void;
   onError(error: unknown): void;
-  onEnd(): void;
+  /** Called when calls should no longer wait for the first list. */
+  onGiveUp(): void;
+  hasNodes(): boolean;
 }
+
+const FIRST_RETRY_MS = 100;
+const MAX_POLLS_BEFORE_READY = 5;
 
 /** Delivers the source's lists until the returned function is called. Throws if a fixed list is invalid. */
 export function follow<N extends RingNode, C>(settings: Settings<N, C>, subscriber: Subscriber<N>): () => void {
@@ -25,15 +30,21 @@ export function follow<N extends RingNode, C>(settings: Settings<N, C>, subscrib
 function poll<N extends RingNode, C>(
   load: Extract<NodeSource<N>, (context: never) => unknown>,
   { clock, pollIntervalMs, timeoutMs }: Settings<N, C>,
-  { onList, onError }: Subscriber<N>,
+  { onList, onError, onGiveUp, hasNodes }: Subscriber<N>,
 ): () => void {
   const polls = new Attempts(clock);
   const limits = { timeoutMs: Math.max(timeoutMs, pollIntervalMs) };
+  let pollsWithoutNodes = 0;
   let isStopped = false;
   let cancelTimer: (() => void) | undefined;
   const next = async (): Promise<void> => {
     await polls.run('polling the node list', undefined, limits, load).then(onList).catch(onError);
-    if (!isStopped) cancelTimer = clock.wakeAfter(pollIntervalMs, () => void next());
+    if (isStopped) return;
+    pollsWithoutNodes = hasNodes() ? 0 : pollsWithoutNodes + 1;
+    if (pollsWithoutNodes === MAX_POLLS_BEFORE_READY) onGiveUp();
+    // A pool without nodes can serve nothing, so it retries sooner.
+    const retryMs = pollsWithoutNodes === 0 ? Infinity : FIRST_RETRY_MS * 2 ** (pollsWithoutNodes - 1);
+    cancelTimer = clock.wakeAfter(Math.min(retryMs, pollIntervalMs), () => void next());
   };
   void next();
   return () => {
@@ -43,7 +54,7 @@ function poll<N extends RingNode, C>(
   };
 }
 
-function iterate<N>(lists: AsyncIterable<Iterable<N>>, { onList, onError, onEnd }: Subscriber<N>): () => void {
+function iterate<N>(lists: AsyncIterable<Iterable<N>>, { onList, onError, onGiveUp }: Subscriber<N>): () => void {
   const iterator = lists[Symbol.asyncIterator]();
   let isStopped = false;
   const read = async (): Promise<void> => {
@@ -52,10 +63,11 @@ function iterate<N>(lists: AsyncIterable<Iterable<N>>, { onList, onError, onEnd 
         onList(next.value);
       } catch (error) {
         onError(error);
+        onGiveUp();
       }
     }
   };
-  read().then(onEnd, onError);
+  void read().catch(onError).then(onGiveUp);
   return () => {
     isStopped = true;
     // Not awaited, because a generator handles `return` only at its next `yield`.

@@ -23,7 +23,10 @@ export interface PoolClock {
 export interface PoolOptions<N extends RingNode, C> {
   /** The nodes, or their source. If the source fails or delivers an invalid list, the pool keeps the last list. */
   readonly nodes: NodeSource<N>;
-  /** Creates a node's client, which must reconnect by itself. If it fails, the node is ejected and it is retried. */
+  /**
+   * Creates a node's client, which must reconnect by itself. If it fails, the node is ejected and it is retried. It is
+   * also called to replace the client of an ejected node that keeps timing out.
+   */
   readonly open: (node: N, context: CallContext<N>) => C | PromiseLike<C>;
   /**
    * Closes a client, once. Its calls have ended or were abandoned, so it need not wait for the server.
@@ -32,14 +35,15 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly close?: ((client: C) => unknown) | undefined;
   /**
-   * Health check. It fails if it throws, times out or returns `false`.
+   * Health check. It fails if it throws, times out or returns `false`. A new node gets no calls until it has passed.
    *
    * @defaultValue None. An ejected node gets one trial call after a backoff.
    */
   readonly probe?: ((client: C, context: CallContext<N>) => unknown) | undefined;
   /**
-   * Clears a cache server before it is readmitted or gains keys from a list change, but never for the first list. If it
-   * fails, the node is ejected until a retry succeeds. Every process with a pool runs its own resets.
+   * Clears a cache server before it is readmitted or gains keys from a list change, but never for the first list. The list
+   * after an empty one is compared with the last list that had nodes. If the reset fails, the node is ejected until a
+   * retry succeeds. Every process with a pool runs its own resets.
    *
    * @defaultValue None.
    */
@@ -64,7 +68,7 @@ export interface PoolOptions<N extends RingNode, C> {
   readonly hashTag?: string | undefined;
   /**
    * Whether the next node in a key's preference list serves when the owner fails. Failover is suspended while more than
-   * half of the nodes are ejected, so that the rest are not overloaded.
+   * half of the nodes are ejected, so that the rest are not overloaded. Nodes that have never worked do not count.
    *
    * @defaultValue `false`, or `true` with `bounded`
    */
@@ -103,7 +107,11 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly maxAttempts?: number | undefined;
   /**
-   * Number of consecutive failed calls, or consecutive failed probes, that eject a node.
+   * Number of consecutive bad rounds of calls, or consecutive failed probes, that eject a node. A failed call starts a
+   * round of 200 ms, or of a fifth of `probeIntervalMs` if that is shorter. The round is bad if no call succeeded or,
+   * with `failover`, if a third failed. While the probe passes, this many different keys must fail.
+   *
+   * It is also the number of consecutive timeouts after which an ejected node gets a new client.
    *
    * @defaultValue 3
    */
@@ -115,19 +123,20 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly healthyThreshold?: number | undefined;
   /**
-   * Pause between probes, in milliseconds. Without `probe`, it is the first backoff, which doubles up to four times.
+   * Pause between probes, in milliseconds. It is also an ejected node's first backoff, which doubles up to four times.
    *
    * @defaultValue 1,000
    */
   readonly probeIntervalMs?: number | undefined;
   /**
    * Pause between polls if `nodes` is a function, in milliseconds. A poll may take this long, or `timeoutMs` if longer.
+   * While the pool has no nodes, the pause starts at 100 ms and doubles.
    *
    * @defaultValue 5,000
    */
   readonly pollIntervalMs?: number | undefined;
   /**
-   * Maximum time that a removed node's calls may delay closing its client, in milliseconds.
+   * Maximum time that a removed node's calls and held streams may delay closing its client, in milliseconds.
    *
    * @defaultValue 10,000
    */
@@ -161,7 +170,8 @@ export interface RunOptions {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * Signal that rejects the call with its reason. An abort does not count against the node.
+   * Signal that rejects the call with its reason. An abort counts against the node only if the reason is a timeout, as
+   * that of `AbortSignal.timeout` is.
    *
    * @defaultValue None.
    */

@@ -3,6 +3,9 @@
  *
  * A call that is not idempotent is sent at most once. It is dispatched again only after the verdicts `reroute` and
  * `retry`, and an endpoint gives it those only if its callback has not run, or `isUnsent` accepts the error.
+ *
+ * Every attempt runs in its caller's async context: it starts synchronously, or after an `await` of the previous one.
+ * It must never start from the timer or the event that ended the previous one, which may belong to another caller.
  */
 
 import { wrongType } from '../errors.js';
@@ -10,9 +13,10 @@ import { idOf, type RingNode, weightOf } from '../node.js';
 import type { Placement } from '../placement.js';
 import type { Key } from '../ring/dialect.js';
 import { listed, Roster } from '../roster.js';
+import { captureAsyncContext } from './async-context.js';
 import { Attempts } from './attempts.js';
-import { type Emit, Endpoint, type OnVerdict, type Verdict } from './endpoint.js';
-import { PoolError } from './errors.js';
+import { Endpoint, type Host, type Outcome } from './endpoint.js';
+import { describeError, PoolError } from './errors.js';
 import { addressFields, follow, gainingNodes } from './node-list.js';
 import {
   checkFunction,
@@ -24,7 +28,7 @@ import {
   settingsOf,
 } from './options.js';
 import { checkRanked, Router } from './router.js';
-import type { CallContext, GroupResult, Pool, PoolEvents, PoolStatus } from './types.js';
+import type { GroupResult, Pool, PoolEvents, PoolStatus, RunContext } from './types.js';
 
 declare const console: { warn(message: string): void };
 
@@ -71,11 +75,17 @@ const NO_ATTEMPTS = { tried: [] } as const;
 
 function extended<N extends RingNode, C>(
   history: History<N, C>,
-  verdict: Verdict,
   endpoint: Endpoint<N, C> | undefined,
-  error: unknown,
+  { verdict, result }: Outcome,
 ): History<N, C> {
-  return verdict === 'retry' ? { tried: [...history.tried, endpoint!], error } : history;
+  return verdict === 'retry' ? { tried: [...history.tried, endpoint!], error: result } : history;
+}
+
+/** A list of at least one node, by ID. */
+interface NodeList<N extends RingNode, C> {
+  readonly placement: Placement<N>;
+  readonly endpoints: ReadonlyMap<string, Endpoint<N, C>>;
+  readonly addresses: ReadonlyMap<string, unknown[]>;
 }
 
 class ClientPool<N extends RingNode, C> implements Pool<N, C> {
@@ -87,22 +97,30 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     readmit: new Set(),
     error: new Set(),
   };
+  private readonly defer = captureAsyncContext();
+  private readonly host: Host<N, C>;
   private readonly stopSource: () => void;
   /** Calls that wait for the first list. */
   private readonly waiting: Attempts;
   /** Undefined once `ready` has resolved. */
   private resolveReady: (() => void) | undefined;
   private endpoints = new Map<string, Endpoint<N, C>>();
-  private addresses = new Map<string, unknown[]>();
+  /** An empty list does not replace this, because it moves no keys. It may be a file that is being rewritten. */
+  private lastList: NodeList<N, C> | undefined;
   private readonly draining = new Map<Endpoint<N, C>, Promise<unknown>>();
   /** Undefined while the pool has no nodes. */
   private router: Router<N, C> | undefined;
-  private hasHadNodes = false;
   private sourceError: unknown;
   private isClosed = false;
 
   constructor(settings: Settings<N, C>) {
     this.settings = settings;
+    this.host = {
+      settings,
+      emit: (event, payload) => this.emit(event, payload),
+      defer: this.defer,
+      canSpare: (endpoint) => !this.router?.areMostEjected(endpoint),
+    };
     this.waiting = new Attempts(settings.clock);
     this.ready = new Promise((resolve) => {
       this.resolveReady = resolve;
@@ -110,21 +128,27 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     this.stopSource = follow(settings, {
       onList: (nodes) => this.setNodes(nodes),
       onError: (error) => this.reportSourceError(error),
-      onEnd: () => this.becomeReady(),
+      onGiveUp: () => this.becomeReady(),
+      hasNodes: () => this.router !== undefined,
     });
   }
 
-  run<T>(key: Key, call: (client: C, context: CallContext<N>) => T, options?: RunOptions): Promise<Awaited<T>> {
-    // Callbacks instead of `await`, so that a call costs only one additional promise.
-    return new Promise((resolve, reject) => {
-      checkFunction('call', call);
-      this.dispatch(key, call, runSettingsOf(this.settings, options), NO_ATTEMPTS, resolve, reject);
-    });
+  async run<T>(key: Key, call: (client: C, context: RunContext<N>) => T, options?: RunOptions): Promise<Awaited<T>> {
+    checkFunction('call', call);
+    const settings = runSettingsOf(this.settings, options);
+    let history: History<N, C> = NO_ATTEMPTS;
+    for (;;) {
+      const endpoint = this.choose(key, settings, history);
+      const outcome = await this.attempt(endpoint, key, call, settings, history);
+      if (outcome.verdict === 'resolve') return outcome.result as Awaited<T>;
+      if (outcome.verdict === 'reject') throw outcome.result;
+      history = extended(history, endpoint, outcome);
+    }
   }
 
   async runMany<K extends Key, T>(
     keys: Iterable<K>,
-    call: (client: C, keys: K[], context: CallContext<N>) => T,
+    call: (client: C, keys: K[], context: RunContext<N>) => T,
     options?: RunOptions,
   ): Promise<GroupResult<N, K, Awaited<T>>[]> {
     type Results = Promise<GroupResult<N, K, Awaited<T>>[]>;
@@ -132,13 +156,12 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     const settings = runSettingsOf(this.settings, options);
     const dispatch = async (pending: K[], history: History<N, C>): Results => {
       const groups = this.group(pending, settings, history).map(async ({ endpoint, node, keys }): Results => {
-        const callGroup = (client: C, context: CallContext<N>): T => call(client, [...keys], context);
-        const [verdict, result] = await new Promise<[Verdict, unknown]>((resolve) =>
-          this.attempt(endpoint, keys[0]!, callGroup, settings, history, (...outcome) => resolve(outcome)),
-        );
+        const callGroup = (client: C, context: RunContext<N>): T => call(client, [...keys], context);
+        const outcome = await this.attempt(endpoint, keys[0]!, callGroup, settings, history);
+        const { verdict, result } = outcome;
         if (verdict === 'resolve') return [{ node, keys, status: 'fulfilled', value: result as Awaited<T> }];
         if (verdict === 'reject') return [{ node, keys, status: 'rejected', reason: result }];
-        return dispatch(keys, extended(history, verdict, endpoint, result));
+        return dispatch(keys, extended(history, endpoint, outcome));
       });
       return (await Promise.all(groups)).flat();
     };
@@ -155,30 +178,34 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   setNodes(list: Iterable<N>): void {
     if (this.isClosed) throw new PoolError('closed', 'the pool is closed');
     // Everything that can throw comes before the first change.
-    const { settings, router, endpoints: before } = this;
+    const { settings, lastList, endpoints: before } = this;
     const nodes = listed('nodes', list, (node) => node);
     const placement = nodes.length === 0 ? undefined : this.place(nodes);
     const addresses = new Map(
       nodes.map((node) => [idOf(node), settings.addressOf ? [settings.addressOf(node)] : addressFields(node)]),
     );
-    const gaining = new Set(settings.reset && router && placement ? gainingNodes(router.placement, placement) : []);
+    const gaining = new Set(settings.reset && lastList && placement ? gainingNodes(lastList.placement, placement) : []);
 
     const added: N[] = [];
     let isReweighted = false;
     this.endpoints = new Map();
     for (const node of nodes) {
       const id = idOf(node);
-      const kept = isSameList(this.addresses.get(id), addresses.get(id)!) ? before.get(id) : undefined;
-      const endpoint = kept ?? new Endpoint(node, settings, this.emit);
+      const known = isSameList(lastList?.addresses.get(id), addresses.get(id)!)
+        ? lastList!.endpoints.get(id)
+        : undefined;
+      const kept = known && before.get(id);
+      const endpoint = kept ?? new Endpoint(node, this.host);
       if (!kept) added.push(node);
       isReweighted ||= weightOf(endpoint.node) !== weightOf(node);
       endpoint.node = node;
-      if (kept ? gaining.has(id) : this.hasHadNodes) endpoint.requireReset();
+      // After an empty list, a known node has a new endpoint, which takes over a reset that was still due.
+      const mayBeStale = known ? gaining.has(id) || (!kept && known.needsReset) : lastList !== undefined;
+      if (mayBeStale) endpoint.requireReset();
       this.endpoints.set(id, endpoint);
     }
-    this.addresses = addresses;
+    if (placement) this.lastList = { placement, endpoints: this.endpoints, addresses };
     this.router = placement && new Router(placement, this.endpoints, settings);
-    this.hasHadNodes ||= nodes.length > 0;
     this.sourceError = undefined;
 
     const removed = [...before].filter(([id, endpoint]) => this.endpoints.get(id) !== endpoint).map(([, each]) => each);
@@ -190,7 +217,8 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
 
   status(): PoolStatus {
     const nodes = [...this.endpoints.values(), ...this.draining.keys()].map((endpoint) => endpoint.status());
-    return { up: nodes.filter(({ state }) => state === 'up').length, nodes, sourceError: this.sourceError?.toString() };
+    const sourceError = this.sourceError === undefined ? undefined : describeError(this.sourceError);
+    return { up: nodes.filter(({ state }) => state === 'up').length, nodes, sourceError };
   }
 
   on<E extends keyof PoolEvents>(event: E, listener: (payload: PoolEvents<N>[E]) => void): () => void {
@@ -217,26 +245,6 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     return this.close();
   }
 
-  private dispatch<T>(
-    key: Key,
-    call: (client: C, context: CallContext<N>) => unknown,
-    settings: RunSettings,
-    history: History<N, C>,
-    resolve: (value: T) => void,
-    reject: (error: unknown) => void,
-  ): void {
-    try {
-      const endpoint = this.choose(key, settings, history);
-      this.attempt(endpoint, key, call, settings, history, (verdict, result) => {
-        if (verdict === 'resolve') resolve(result as T);
-        else if (verdict === 'reject') reject(result);
-        else this.dispatch(key, call, settings, extended(history, verdict, endpoint, result), resolve, reject);
-      });
-    } catch (error) {
-      reject(error);
-    }
-  }
-
   private choose(key: Key, { failover }: RunSettings, { tried }: History<N, C>): Endpoint<N, C> | undefined {
     return tried.length < this.settings.maxAttempts ? this.router?.choose(key, failover, tried) : undefined;
   }
@@ -257,29 +265,35 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   private attempt(
     endpoint: Endpoint<N, C> | undefined,
     key: Key,
-    call: (client: C, context: CallContext<N>) => unknown,
+    call: (client: C, context: RunContext<N>) => unknown,
     settings: RunSettings,
     history: History<N, C>,
-    done: OnVerdict,
-  ): void {
-    if (settings.signal?.aborted) done('reject', settings.signal.reason);
-    else if (endpoint) endpoint.send(call, settings, done);
-    else if (history.tried.length > 0) done('reject', history.error);
-    else if (this.resolveReady) this.waitForList(settings, done);
-    else done('reject', this.router?.refusal(key, settings.failover) ?? this.noNodesError());
+  ): Promise<Outcome> {
+    const { signal, failover } = settings;
+    const isRetry = history.tried.length > 0;
+    if (signal?.aborted) return rejection(signal.reason);
+    if (endpoint) return new Promise((done) => endpoint.send(call, settings, isRetry ? undefined : key, done));
+    if (isRetry) return rejection(history.error);
+    if (this.resolveReady) return this.waitForList(settings);
+    return rejection(this.router?.refusal(key, failover) ?? this.noNodesError());
   }
 
-  private waitForList(settings: RunSettings, done: OnVerdict): void {
-    this.waiting.start('the node source', undefined, settings, (ending, result) => {
-      if (ending !== 'timeout') done('reroute', result);
-      else done('reject', new PoolError('no-node-up', 'the node list has not arrived yet; await pool.ready first'));
+  private waitForList(settings: RunSettings): Promise<Outcome> {
+    return new Promise((done) => {
+      this.waiting.start('the node source', undefined, settings, (ending, result) => {
+        if (ending === 'timeout') {
+          const message = 'the node list has not arrived yet; await pool.ready first';
+          done({ verdict: 'reject', result: new PoolError('no-node-up', message, this.sourceError) });
+        } else done({ verdict: 'reroute', result });
+      });
     });
   }
 
   private noNodesError(): PoolError {
     const { isClosed, sourceError } = this;
     if (isClosed) return new PoolError('closed', 'the pool is closed');
-    const message = sourceError === undefined ? 'the node list is empty' : `the node source failed (${sourceError})`;
+    const message =
+      sourceError === undefined ? 'the node list is empty' : `the node source failed (${describeError(sourceError)})`;
     return new PoolError('no-node-up', message, sourceError);
   }
 
@@ -306,18 +320,20 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   private reportSourceError(error: unknown): void {
     if (this.isClosed) return;
     if (this.sourceError === undefined && this.listeners.error.size === 0)
-      console.warn(`openPool: the node source failed, so the pool keeps its last list (${error})`);
+      console.warn(`openPool: the node source failed, so the pool keeps its last list (${describeError(error)})`);
     this.sourceError = error;
     this.emit('error', { during: 'nodes', error });
-    this.becomeReady();
   }
 
   /** Listeners run later, so that one that throws or changes the pool cannot interrupt a change of state. */
-  private readonly emit: Emit<N> = (event, payload) =>
-    queueMicrotask(() => {
+  private emit<E extends keyof PoolEvents>(event: E, payload: PoolEvents<N>[E]): void {
+    this.defer(() => {
       for (const listener of [...this.listeners[event]]) listener(payload);
     });
+  }
 }
+
+const rejection = async (result: unknown): Promise<Outcome> => ({ verdict: 'reject', result });
 
 const isSameList = (a: unknown[] | undefined, b: unknown[]): boolean =>
   a?.length === b.length && a.every((value, i) => Object.is(value, b[i]));

@@ -7,7 +7,7 @@ import type { Placement, Ranked } from '../placement.js';
 import type { Key } from '../ring/dialect.js';
 import { boundedCapacity } from '../strategies/bounded.js';
 import type { Endpoint } from './endpoint.js';
-import { PoolError } from './errors.js';
+import { describeError, PoolError } from './errors.js';
 import type { Settings } from './options.js';
 
 export function checkRanked({ capabilities }: Placement): void {
@@ -15,14 +15,22 @@ export function checkRanked({ capabilities }: Placement): void {
     throw outOfRange('placement', 'a strategy with owners(), such as Ring, to use failover', capabilities.strategy);
 }
 
+const isUsable = <N extends RingNode, C>(endpoint: Endpoint<N, C>, tried: readonly Endpoint<N, C>[]): boolean =>
+  endpoint.acceptsCalls && (tried.length === 0 || !tried.includes(endpoint));
+
 export class Router<N extends RingNode, C> {
   readonly placement: Placement<N>;
   private readonly endpoints: ReadonlyMap<string, Endpoint<N, C>>;
+  /** The endpoints and their weights as arrays, because bounded loads visit all of them for a call. */
+  private readonly list: readonly Endpoint<N, C>[];
+  private readonly weights: readonly number[];
   private readonly settings: Settings<N, C>;
 
   constructor(placement: Placement<N>, endpoints: ReadonlyMap<string, Endpoint<N, C>>, settings: Settings<N, C>) {
     this.placement = placement;
     this.endpoints = endpoints;
+    this.list = [...endpoints.values()];
+    this.weights = this.list.map(({ node }) => weightOf(node));
     this.settings = settings;
   }
 
@@ -33,50 +41,61 @@ export class Router<N extends RingNode, C> {
   /** Returns the endpoint for a key's next attempt, or undefined if none may serve it. */
   choose(key: Key, failover: boolean, tried: readonly Endpoint<N, C>[]): Endpoint<N, C> | undefined {
     const owner = this.owner(key);
-    const usableOwner = owner.acceptsCalls && !tried.includes(owner) ? owner : undefined;
+    const usableOwner = isUsable(owner, tried) ? owner : undefined;
     if (!failover) return usableOwner;
     checkRanked(this.placement);
-    if ((usableOwner && !this.settings.bounded) || this.isFailoverSuspended()) return usableOwner;
-
-    const usable = [...this.endpoints.values()].filter((each) => each.acceptsCalls && !tried.includes(each));
+    const { bounded } = this.settings;
+    // An idle node always has spare capacity.
+    if (usableOwner && (!bounded || owner.inFlight === 0)) return owner;
+    const hasRoom = bounded && this.capacityTest(bounded.epsilon, tried);
+    if (hasRoom?.(owner)) return owner;
+    if (this.areMostEjected()) return usableOwner;
     // The nodes with spare capacity may all be unreachable, because some dialects give light nodes no points.
-    return this.firstOf(key, this.withSpareCapacity(usable)) ?? this.firstOf(key, usable);
+    return (hasRoom && this.firstOf(key, hasRoom)) ?? this.firstOf(key, (each) => isUsable(each, tried));
   }
 
   /** Explains why `choose` found no endpoint for a first attempt. */
   refusal(key: Key, failover: boolean): PoolError {
-    const { node, lastError } = this.owner(key);
-    if (this.countEjected() === this.endpoints.size)
-      return new PoolError('no-node-up', `every node is ejected (${lastError})`, lastError);
+    const { name, lastError } = this.owner(key);
+    const cause = describeError(lastError);
+    if (this.list.every(({ state }) => state === 'ejected'))
+      return new PoolError('no-node-up', `every node is ejected (${cause})`, lastError);
     const reason = failover ? 'suspended while most nodes are ejected' : 'off';
-    const message = `node ${JSON.stringify(idOf(node))} is ejected (${lastError}), and failover is ${reason}`;
-    return new PoolError('node-down', message, lastError);
+    return new PoolError('node-down', `${name} is ejected (${cause}), and failover is ${reason}`, lastError);
   }
 
-  private withSpareCapacity(usable: Endpoint<N, C>[]): Endpoint<N, C>[] {
-    const { bounded } = this.settings;
-    if (!bounded) return usable;
-    const load = usable.reduce((sum, { inFlight }) => sum + inFlight, 0);
-    const weight = usable.reduce((sum, { node }) => sum + weightOf(node), 0);
-    return usable.filter(
-      ({ node, inFlight }) => inFlight < boundedCapacity(bounded.epsilon, load, weightOf(node), weight),
-    );
+  /**
+   * Returns whether more than half of the nodes are ejected, or would be with `candidate`. Ejected nodes that have never
+   * worked are left out, because the others carried the load without them.
+   */
+  areMostEjected(candidate?: Endpoint<N, C>): boolean {
+    let ejected = 0;
+    let serving = 0;
+    for (const each of this.list) {
+      if (each.state !== 'ejected' && each !== candidate) serving++;
+      else if (each.hasWorked) ejected++;
+    }
+    return ejected > serving;
   }
 
-  private firstOf(key: Key, candidates: readonly Endpoint<N, C>[]): Endpoint<N, C> | undefined {
-    const skip = (node: N): boolean => !candidates.includes(this.endpointOf(node));
+  /** Returns a test of whether an endpoint is usable, and below its bound on calls in flight. */
+  private capacityTest(epsilon: number, tried: readonly Endpoint<N, C>[]): (endpoint: Endpoint<N, C>) => boolean {
+    const { list, weights } = this;
+    let load = 0;
+    let weight = 0;
+    for (let i = 0; i < list.length; i++) {
+      if (!isUsable(list[i]!, tried)) continue;
+      load += list[i]!.inFlight;
+      weight += weights[i]!;
+    }
+    return (each) =>
+      isUsable(each, tried) && each.inFlight < boundedCapacity(epsilon, load, weightOf(each.node), weight);
+  }
+
+  private firstOf(key: Key, accepts: (endpoint: Endpoint<N, C>) => boolean): Endpoint<N, C> | undefined {
+    const skip = (node: N): boolean => !accepts(this.endpointOf(node));
     const [node] = (this.placement as Ranked<N>).owners(this.hashedPart(key), { n: 1, skip });
     return node === undefined ? undefined : this.endpointOf(node);
-  }
-
-  private isFailoverSuspended(): boolean {
-    return 2 * this.countEjected() > this.endpoints.size;
-  }
-
-  private countEjected(): number {
-    let count = 0;
-    for (const { state } of this.endpoints.values()) if (state === 'ejected') count++;
-    return count;
   }
 
   private endpointOf(node: N): Endpoint<N, C> {

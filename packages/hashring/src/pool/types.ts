@@ -2,12 +2,37 @@ import type { RingNode } from '../node.js';
 import type { Key } from '../ring/dialect.js';
 import type { RunOptions } from './options.js';
 
-/** The last argument of a call, and of `open`, `probe` and `reset`. */
+/** The last argument of `open`, `probe` and `reset`. A call gets a {@link RunContext}. */
 export interface CallContext<N extends RingNode = RingNode> {
   /** The node that this attempt uses. */
   readonly node: N;
   /** Aborts when the pool abandons the attempt. It is created on first use, so read it only if your client takes one. */
   readonly signal: AbortSignal;
+}
+
+/** The last argument of a call. */
+export interface RunContext<N extends RingNode = RingNode> extends CallContext<N> {
+  /**
+   * Keeps the call in flight after its callback has returned, for a stream or a WebSocket. Call the returned function
+   * when the stream has ended. Until then, the call counts for bounded loads, and its client stays open.
+   *
+   * The timeout and the caller's signal apply only until the callback returns, and a call that fails is released. If
+   * the node is removed or the pool is closed, the stream has `drainTimeoutMs` to finish, and then `signal` aborts.
+   *
+   * @throws TypeError if the callback has already returned without a hold.
+   * @example
+   * ```ts
+   * import { openPool } from '@dsys/hashring/pool';
+   *
+   * const pool = openPool({ nodes: ['http://10.0.0.1:8080', 'http://10.0.0.2:8080'], open: (origin) => origin });
+   * const { response, release } = await pool.run('video:42', async (origin, { signal, hold }) => ({
+   *   response: await fetch(`${origin}/videos/42`, { signal }),
+   *   release: hold(),
+   * }));
+   * const video = await response.blob().finally(release);
+   * ```
+   */
+  readonly hold: () => () => void;
 }
 
 /** The outcome of {@link Pool.runMany} for one node's keys, in the form of `Promise.allSettled`. */
@@ -18,7 +43,10 @@ export type GroupResult<N extends RingNode, K extends Key, T> = PromiseSettledRe
   readonly keys: readonly K[];
 };
 
-/** A node's state. Calls wait while it is `opening` or `resetting`. A `draining` node has left the list. */
+/**
+ * A node's state. Calls wait while it is `opening`, which lasts until its first good probe, or `resetting`. A `draining`
+ * node has left the list.
+ */
 export type NodeState = 'opening' | 'up' | 'resetting' | 'ejected' | 'draining';
 
 /** The state and counters of a node's client. */
@@ -27,7 +55,7 @@ export interface NodeStatus {
   readonly id: string;
   /** The node's state. */
   readonly state: NodeState;
-  /** Number of calls in flight. */
+  /** Number of calls in flight, including held ones. */
   readonly inFlight: number;
   /** Number of calls sent. */
   readonly calls: number;
@@ -61,15 +89,19 @@ export interface PoolEvents<N extends RingNode = RingNode> {
 
 /** One client of type `C` per node, with calls routed by key. Create it with {@link openPool}. */
 export interface Pool<N extends RingNode, C> {
-  /** Resolves when the first list has arrived, or the source has failed or ended. Calls made earlier wait for it. */
+  /**
+   * Resolves when the first list has arrived. Calls made earlier wait for it. It also resolves if five polls have
+   * failed, or an iterable has failed or ended; {@link PoolStatus.sourceError} then has the error.
+   */
   readonly ready: Promise<void>;
   /**
-   * Calls `call` with the client of the key's node, and resolves with its result.
+   * Calls `call` with the client of the key's node, and resolves with its result. Every attempt runs in the caller's
+   * async context, so `call` can read an `AsyncLocalStorage`.
    *
    * @param call - Should use only this client, because its duration and connection errors count against the node.
    * @throws PoolError if the call timed out or could not be sent. Otherwise, the error of the last attempt.
    */
-  run<T>(key: Key, call: (client: C, context: CallContext<N>) => T, options?: RunOptions): Promise<Awaited<T>>;
+  run<T>(key: Key, call: (client: C, context: RunContext<N>) => T, options?: RunOptions): Promise<Awaited<T>>;
   /**
    * Groups keys by node, and calls `call` for all groups concurrently. A group that fails over is regrouped.
    *
@@ -77,7 +109,7 @@ export interface Pool<N extends RingNode, C> {
    */
   runMany<K extends Key, T>(
     keys: Iterable<K>,
-    call: (client: C, keys: K[], context: CallContext<N>) => T,
+    call: (client: C, keys: K[], context: RunContext<N>) => T,
     options?: RunOptions,
   ): Promise<GroupResult<N, K, Awaited<T>>[]>;
   /** Returns the key's owner regardless of its health, or undefined if the pool has no nodes. */
@@ -91,7 +123,11 @@ export interface Pool<N extends RingNode, C> {
   setNodes(nodes: Iterable<N>): void;
   /** Returns the state and counters of every node. */
   status(): PoolStatus;
-  /** Adds a listener, which is called in a microtask after each event. Returns a function that removes it. */
+  /**
+   * Adds a listener, which is called in a microtask after each event, in the async context of `openPool`.
+   *
+   * @returns A function that removes the listener.
+   */
   on<E extends keyof PoolEvents>(event: E, listener: (payload: PoolEvents<N>[E]) => void): () => void;
   /** Rejects new calls, stops the node source, and drains and closes every client. It never rejects. */
   close(): Promise<void>;

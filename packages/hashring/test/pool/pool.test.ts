@@ -2,149 +2,8 @@ import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { libmemcachedWeighted } from '../../src/compat/index.js';
 import { Jump, Maglev, Rendezvous, Ring, type RingNode } from '../../src/index.js';
-import { idOf } from '../../src/node.js';
-import { isConnectionError, openPool, PoolError, type PoolOptions, type RunOptions } from '../../src/pool/index.js';
 import { errorWith, never, TestClock } from './clock.js';
-
-const IDS = ['a', 'b', 'c'];
-const KEYS = Array.from({ length: 60 }, (_, i) => `user:${i}`);
-const ring = Ring.of(IDS);
-/** A key whose preference list is a, b, c. */
-const KEY = KEYS.find((key) => ring.owners(key, { n: 3 }).join() === 'a,b,c')!;
-const codeOf = (error: { code: string }): string => error.code;
-const fail = (): Promise<never> => Promise.reject(errorWith('ECONNRESET'));
-
-/** Opens a pool whose clients are the node IDs. */
-async function setUp(options: Partial<PoolOptions<RingNode, string>> = {}) {
-  const clock = new TestClock();
-  const down = new Set<string>();
-  const log: string[] = [];
-  const ping = async (id: string): Promise<string> => (down.has(id) ? fail() : id);
-  const pool = openPool<RingNode, string>({
-    nodes: IDS,
-    open: idOf,
-    close: (id) => log.push(`close ${id}`),
-    probe: ping,
-    clock,
-    ...options,
-  });
-  for (const event of ['eject', 'readmit'] as const) pool.on(event, ({ node }) => log.push(`${event} ${idOf(node)}`));
-  pool.on('error', ({ during }) => log.push(`error in ${during}`));
-  await clock.advance();
-  const get = (callOptions?: RunOptions) => pool.run(KEY, ping, callOptions).catch(codeOf);
-  async function failCalls(count: number): Promise<void> {
-    for (let i = 0; i < count; i++) await pool.run(KEY, fail).catch(codeOf);
-  }
-  return { pool, clock, down, log, ping, get, failCalls };
-}
-
-describe('health', () => {
-  test('three consecutive failures eject a node, and two consecutive good probes readmit it', async () => {
-    const { pool, clock, down, log, get, failCalls } = await setUp();
-    for (const [failures, result] of [
-      [2, 'a'],
-      [2, 'a'],
-      [3, 'node-down'],
-    ] as const) {
-      await failCalls(failures);
-      expect(await get()).toBe(result);
-    }
-    expect(pool.status().up).toBe(2);
-    expect(pool.status().nodes[0]).toMatchObject({ state: 'ejected', calls: 9, failures: 7, inFlight: 0 });
-    await clock.advance(1_000);
-    down.add('a');
-    await clock.advance(1_000);
-    down.clear();
-    await clock.advance(1_000);
-    expect(await get()).toBe('node-down');
-    await clock.advance(1_000);
-    expect(await get()).toBe('a');
-    expect(log).toEqual(['eject a', 'readmit a']);
-  });
-
-  test('three probes that return false eject a node even if its calls succeed', async () => {
-    const { clock, log, get } = await setUp({ probe: (id) => id !== 'a' });
-    for (let i = 0; i < 3; i++) {
-      expect(await get()).toBe('a');
-      await clock.advance(1_000);
-    }
-    await clock.advance(5_000);
-    expect(log).toEqual(['eject a']);
-  });
-
-  test.each([
-    [undefined, []],
-    [(error: unknown) => error instanceof SyntaxError, ['eject a']],
-  ])("an application's error ejects only if isFailure accepts it (%#)", async (isFailure, events) => {
-    const { pool, log } = await setUp({ isFailure });
-    for (let i = 0; i < 3; i++) await expect(pool.run(KEY, () => JSON.parse('{'))).rejects.toThrow(SyntaxError);
-    expect(log).toEqual(events);
-  });
-
-  test('without a probe, one trial call follows each backoff, and an aborted trial is repeated', async () => {
-    const { pool, clock, get, failCalls } = await setUp({ probe: undefined });
-    await failCalls(3);
-    await clock.advance(1_000);
-    await failCalls(1);
-    await clock.advance(1_999);
-    expect(await get()).toBe('node-down');
-    await clock.advance(1);
-    const caller = new AbortController();
-    await expect(pool.run(KEY, () => caller.abort('stop'), { signal: caller.signal })).rejects.toBe('stop');
-    expect(await Promise.all([get(), get()])).toEqual(['a', 'node-down']);
-    expect(await Promise.all([get(), get()])).toEqual(['a', 'a']);
-  });
-
-  test('results of calls from before an ejection neither readmit the node nor eject it again', async () => {
-    const { pool, clock, log, failCalls } = await setUp({ timeoutMs: 5_000 });
-    void pool.run(KEY, () => clock.sleep(10));
-    for (let i = 0; i < 3; i++) void pool.run(KEY, never).catch(codeOf);
-    await failCalls(3);
-    await clock.advance(10);
-    expect(log).toEqual(['eject a']);
-    await clock.advance(6_000);
-    expect(log).toEqual(['eject a', 'readmit a']);
-  });
-
-  test('a probe that an ejection interrupts does not replace the reason for the ejection', async () => {
-    const { pool, clock, failCalls } = await setUp({ probe: never });
-    await clock.advance(1_000);
-    await failCalls(3);
-    await clock.advance(500);
-    expect(pool.status().nodes[0]!.lastError).toContain('ECONNRESET');
-    await clock.advance(2_500);
-    expect(pool.status().nodes[0]!.lastError).toContain('the probe of node "a" exceeded');
-  });
-
-  test.each([
-    [1_000, []],
-    [9_000, ['eject a']],
-  ])('if a burst times out and the server answers every %d ms, the events are %j', async (stepMs, events) => {
-    const { pool, clock, log } = await setUp();
-    const calls = KEYS.map((_, i) => pool.run(KEY, () => clock.sleep((i + 1) * stepMs)).catch(codeOf));
-    await clock.advance(2_100);
-    expect([await calls.at(-1), log]).toEqual(['timeout', events]);
-  });
-
-  test('a node whose open failed is opened again, and serves after two probes', async () => {
-    let opens = 0;
-    const { clock, log, get } = await setUp({ nodes: ['a'], open: () => (opens++ === 0 ? fail() : 'a') });
-    await clock.advance(2_999);
-    expect(await get()).toBe('no-node-up');
-    await clock.advance(1);
-    expect(log).toEqual(['error in open', 'eject a', 'readmit a']);
-  });
-
-  test.each([
-    [new TypeError('fetch failed', { cause: errorWith('UND_ERR_SOCKET') }), true],
-    [new Error('Connection is closed.'), true],
-    [new PoolError('node-down', 'from another pool', errorWith('ECONNRESET')), false],
-    [errorWith('ENOENT'), false],
-    [null, false],
-  ])('isConnectionError(%s) is %s', (error, expected) => {
-    expect(isConnectionError(error)).toBe(expected);
-  });
-});
+import { codeOf, fail, IDS, KEY, KEYS, ring, setUp } from './harness.js';
 
 describe('calls', () => {
   test('failover retries only idempotent calls, up to maxAttempts, and a call can opt out', async () => {
@@ -170,12 +29,14 @@ describe('calls', () => {
 
   test('failover works with half of the nodes up, and is suspended with fewer', async () => {
     const { pool, clock, down, get } = await setUp({ nodes: ['a', 'b'], failover: true });
-    down.add('a').add('c');
+    down.add('a');
     await clock.advance(3_000);
     expect([await get(), pool.owner(KEY)]).toEqual(['b', 'a']);
     pool.setNodes(IDS);
+    await clock.advance();
+    down.add('c');
     await clock.advance(3_000);
-    expect(await get()).toBe('node-down');
+    await expect(pool.run(KEY, never)).rejects.toThrow('failover is suspended');
   });
 
   test('a timeout aborts the signal, but a response that arrived during a stall is accepted', async () => {
@@ -331,6 +192,48 @@ describe('node lists', () => {
     expect(log).toEqual(['error in nodes', 'error in nodes']);
   });
 
+  test('after a failed first poll, ready and the calls wait for a quick retry', async () => {
+    const polls = [fail, () => IDS];
+    const { pool, clock, get } = await setUp({ nodes: () => polls.shift()!() });
+    const calls = [get(), pool.ready.then(() => get())];
+    await clock.advance(100);
+    expect(await Promise.all(calls)).toEqual(['a', 'a']);
+  });
+
+  test('while every poll fails, the pause doubles, and ready resolves after five polls', async () => {
+    const clock = new TestClock();
+    const times: unknown[] = [];
+    const { pool } = await setUp({ nodes: () => times.push(clock.nowMs) && fail(), clock });
+    void pool.ready.then(() => times.push('ready'));
+    await clock.advance(16_300);
+    expect(times).toEqual([0, 100, 300, 700, 1_500, 'ready', 3_100, 6_300, 11_300, 16_300]);
+    expect(pool.status().sourceError).toContain('ECONNRESET');
+    await expect(pool.run(KEY, never)).rejects.toThrow('the node source failed');
+  });
+
+  test('after an empty list, the next poll comes after 100 ms', async () => {
+    const polls = [IDS, [], IDS, []];
+    const { pool, clock, get } = await setUp({ nodes: () => polls.shift()! });
+    await clock.advance(5_100);
+    expect(await get()).toBe('a');
+    await clock.advance(4_999);
+    expect(pool.status()).toMatchObject({ up: 3, sourceError: undefined });
+  });
+
+  test.each(['ends', 'throws', 'yields an invalid list'])('ready resolves if an iterable %s at once', async (end) => {
+    const source = new TestClock();
+    async function* lists() {
+      await source.sleep(1);
+      if (end === 'ends') return;
+      yield end === 'throws' ? await fail() : ['a', 'a'];
+      await never();
+    }
+    const { pool, get } = await setUp({ nodes: lists() });
+    await source.advance(1);
+    await pool.ready;
+    expect(await get()).toBe('no-node-up');
+  });
+
   test('a function is polled again after a failure, an empty list gives no-node-up, and close stops it', async () => {
     const polls = [() => IDS, fail, () => [], never];
     const { pool, clock, get } = await setUp({ nodes: () => polls.shift()!() });
@@ -371,6 +274,42 @@ describe('reset', () => {
     expect(resets.sort().join('')).toBe(expected);
   });
 
+  test.each([
+    ['abc', ''],
+    ['abcd', 'd'],
+    ['ab', 'ab'],
+  ])('when abc becomes empty and then %s, it resets "%s"', async (ids, expected) => {
+    const resets: string[] = [];
+    const { pool, clock, get } = await setUp({ reset: (id) => resets.push(id) });
+    for (const list of [[], [], [...ids]]) {
+      pool.setNodes(list);
+      await clock.advance();
+    }
+    expect([resets.sort().join(''), await get({ failover: true })]).toEqual([expected, pool.owner(KEY)]);
+  });
+
+  test('a node that was ejected before an empty list is reset after it', async () => {
+    const resets: string[] = [];
+    const { pool, clock, failRounds } = await setUp({ reset: (id) => resets.push(id) });
+    await failRounds(3);
+    pool.setNodes([]);
+    pool.setNodes(IDS);
+    await clock.advance();
+    expect(resets).toEqual(['a']);
+  });
+
+  test('a reset that an empty list interrupts is repeated, and an unchanged list repeats none', async () => {
+    const server = new TestClock();
+    const resets: string[] = [];
+    const { pool } = await setUp({ reset: (id) => resets.push(id) && server.sleep(10) });
+    for (const list of [['a'], [], ['a'], ['a']]) {
+      pool.setNodes(list);
+      await server.advance(1);
+    }
+    await server.advance(30);
+    expect([resets, pool.status().up]).toEqual([['a', 'a'], 1]);
+  });
+
   test('calls wait for a reset that started after the latest list change', async () => {
     const server = new TestClock();
     const { pool, get } = await setUp({ reset: () => server.sleep(10) });
@@ -385,8 +324,8 @@ describe('reset', () => {
 
   test.each([{}, { probe: undefined }])('a failed reset keeps the node ejected until a retry (%o)', async (options) => {
     const resets = [fail, () => {}];
-    const { clock, log, get, failCalls } = await setUp({ ...options, reset: () => resets.shift()!() });
-    await failCalls(3);
+    const { clock, log, get, failRounds } = await setUp({ ...options, reset: () => resets.shift()!() });
+    await failRounds(3);
     await clock.advance(2_999);
     expect(await get()).toBe('node-down');
     await clock.advance(1);
