@@ -1,0 +1,250 @@
+/**
+ * The health rules against an imperfect user, in virtual time and with default options. Three servers get 100 calls a
+ * second for a minute, half of them idempotent. A fault lasts from 10 s to 40 s. Each scenario bounds three counts:
+ *
+ * - *lost*: calls that failed, although a server that they may use would have answered in time.
+ * - *wrong*: ejections of healthy servers.
+ * - *slow*: calls that took over a second. Without this bound, a pool could pass by never ejecting.
+ *
+ * `DSYS_SEED` selects the traffic. The bounds leave a margin above the worst of the first ten seeds.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { describe, expect, test } from 'vitest';
+import { openPool, type PoolClock } from '../../src/pool/index.js';
+import { errorWith, never } from './clock.js';
+
+const SEED = Number(process.env['DSYS_SEED'] ?? 1);
+const REPLAY = `replay: DSYS_SEED=${SEED} DSYS_SCALE=1 DSYS_PART=extended npx vitest run test/pool/scenarios.extended.ts`;
+const TICK_MS = 10;
+const [FAULT_START_MS, FAULT_END_MS, TRAFFIC_END_MS, END_MS] = [10_000, 40_000, 60_000, 67_000];
+const MODES = [
+  { hasProbe: true, failover: true },
+  { hasProbe: true, failover: false },
+  { hasProbe: false, failover: true },
+  { hasProbe: false, failover: false },
+];
+
+/** A server's delay in milliseconds, or a failure. */
+type Reply = number | 'reset' | 'hang';
+type Random = (below: number) => number;
+/** One number for each of the modes, in their order. */
+type Bounds = readonly [number, number, number, number];
+
+interface Client {
+  readonly id: string;
+  readonly openedMs: number;
+}
+
+interface Request extends Client {
+  readonly nowMs: number;
+  /** Undefined for a probe. */
+  readonly key: string | undefined;
+  /** True for a random half of the calls. */
+  readonly isUnlucky: boolean;
+}
+
+interface Scenario {
+  /** The IDs of the servers that may be ejected. */
+  readonly faulty?: string;
+  /** Returns the reply, or undefined for a healthy one. */
+  reply(request: Request): Reply | undefined;
+  /** Returns the keys of additional calls during the fault. */
+  extraKeys?(nowMs: number, random: Random): string[];
+  /** The IDs of servers that are listed when the fault starts. */
+  readonly added?: string;
+  readonly callGapMs?: number;
+  readonly hasOneKey?: boolean;
+  /** Whether each server answers its calls and probes one at a time, 200 a second. */
+  readonly hasQueue?: boolean;
+  /** The callers' own timeout. */
+  readonly deadlineMs?: number;
+}
+
+const isFaultTime = (nowMs: number): boolean => nowMs >= FAULT_START_MS && nowMs < FAULT_END_MS;
+const faultOf = (faulty: string, reply: Scenario['reply']): Scenario => ({
+  faulty,
+  reply: (request) => (faulty.includes(request.id) && isFaultTime(request.nowMs) ? reply(request) : undefined),
+});
+const killed = faultOf('a', () => 'reset');
+const hanging = faultOf('a', ({ key }) => (key ? 'hang' : undefined));
+/** Keys that fail on every server. A user requests each three times, every two seconds. */
+const badKeys = (count: number, reply: Reply): Scenario => ({
+  reply: ({ key }) => (key?.startsWith('bad') ? reply : undefined),
+  extraKeys: (nowMs) => Array.from({ length: nowMs % 2_000 === 0 ? 3 * count : 0 }, (_, i) => `bad-${i % count}`),
+});
+
+const SCENARIOS = {
+  'a server is killed': killed,
+  'a server is paused': faultOf('a', ({ nowMs }) => FAULT_END_MS - nowMs),
+  'a server answers calls too late': faultOf('a', ({ key }) => (key ? 2_500 : undefined)),
+  'a server hangs on calls': hanging,
+  'a server hangs, and callers wait 500 ms': { ...hanging, deadlineMs: 500 },
+  'a server fails half of its calls': faultOf('a', ({ isUnlucky }) => (isUnlucky ? 'reset' : undefined)),
+  'a server flaps every 3 s': faultOf('a', ({ nowMs }) =>
+    (nowMs - FAULT_START_MS) % 6_000 < 3_000 ? 'reset' : undefined,
+  ),
+  'a connection becomes half-open': {
+    faulty: 'a',
+    reply: ({ id, openedMs, nowMs }) =>
+      id === 'a' && openedMs < FAULT_START_MS && nowMs >= FAULT_START_MS ? 'hang' : undefined,
+  },
+  'a client reconnects for 150 ms': {
+    reply: ({ id, nowMs }) => (id === 'a' && isFaultTime(nowMs) && nowMs < FAULT_START_MS + 150 ? 'reset' : undefined),
+  },
+  'four new servers start slowly': { ...faultOf('defg', () => 'reset'), added: 'defg' },
+  'all servers are killed': faultOf('abc', () => 'reset'),
+  'all servers answer calls too late': faultOf('abc', ({ key }) => (key ? 2_500 : undefined)),
+  'one key fails': badKeys(1, 'reset'),
+  'ten keys fail': badKeys(10, 'reset'),
+  'ten keys hang': badKeys(10, 'hang'),
+  'ten keys fail in 5 % of the calls': {
+    ...badKeys(10, 'reset'),
+    extraKeys: (_, random) => (random(19) === 0 ? [`bad-${random(10)}`] : []),
+  },
+  'a burst queues 4 s of work': {
+    hasQueue: true,
+    reply: () => undefined,
+    extraKeys: (nowMs) => Array.from({ length: nowMs === FAULT_START_MS ? 2_400 : 0 }, (_, i) => `burst-${i}`),
+  },
+  'a server is killed at one call a second': { ...killed, callGapMs: 1_000 },
+  'one key fails at one call a second': { ...badKeys(1, 'reset'), callGapMs: 1_000 },
+  'the owner of the only key is killed': { ...killed, hasOneKey: true },
+} satisfies Record<string, Scenario>;
+
+/** A count without bounds must be 0. */
+const BOUNDS: Record<keyof typeof SCENARIOS, { lost?: Bounds; wrong?: Bounds; slow?: Bounds }> = {
+  'a server is killed': { lost: [30, 110, 40, 90] },
+  'a server is paused': { lost: [70, 170, 80, 530], slow: [120, 120, 130, 130] },
+  'a server answers calls too late': { lost: [200, 170, 200, 650], slow: [360, 360, 360, 360] },
+  'a server hangs on calls': { lost: [70, 210, 80, 450], slow: [130, 130, 130, 130] },
+  'a server hangs, and callers wait 500 ms': { lost: [70, 70, 70, 190] },
+  'a server fails half of its calls': { lost: [60, 0, 50, 0] },
+  'a server flaps every 3 s': { lost: [80, 350, 70, 170] },
+  'a connection becomes half-open': { lost: [70, 500, 80, 850], slow: [120, 120, 130, 130] },
+  'a client reconnects for 150 ms': { lost: [7, 0, 7, 0] },
+  'four new servers start slowly': { lost: [0, 130, 60, 170] },
+  'all servers are killed': { lost: [280, 250, 230, 230] },
+  'all servers answer calls too late': { lost: [0, 200, 1500, 1500], slow: [3150, 2410, 640, 580] },
+  'one key fails': {},
+  'ten keys fail': {},
+  'ten keys hang': { slow: [480, 480, 480, 480] },
+  'ten keys fail in 5 % of the calls': {},
+  'a burst queues 4 s of work': { lost: [60, 0, 60, 0], slow: [2600, 2280, 2600, 2280] },
+  'a server is killed at one call a second': { lost: [4, 3, 8, 10] },
+  'one key fails at one call a second': { lost: [0, 0, 6, 10], wrong: [0, 0, 7, 6] },
+  'the owner of the only key is killed': { lost: [60, 210, 50, 180] },
+};
+
+/** Rounds timers up to ticks, because `TestClock` is too slow for thousands of them. */
+class TickClock implements PoolClock {
+  nowMs = 0;
+  private readonly due = new Map<number, Set<{ wake(): void }>>();
+
+  wakeAfter(delayMs: number, wake: () => void): () => void {
+    const atMs = this.nowMs + Math.max(1, Math.ceil(delayMs / TICK_MS)) * TICK_MS;
+    const timer = { wake };
+    const timers = this.due.get(atMs) ?? new Set();
+    this.due.set(atMs, timers.add(timer));
+    return () => void timers.delete(timer);
+  }
+
+  async tick(): Promise<void> {
+    await nextTurn();
+    this.nowMs += TICK_MS;
+    for (const { wake } of this.due.get(this.nowMs) ?? []) wake();
+    this.due.delete(this.nowMs);
+  }
+}
+
+async function simulate(scenario: Scenario, { hasProbe, failover }: (typeof MODES)[number]) {
+  const { faulty = '', added = '', callGapMs = TICK_MS, deadlineMs } = scenario;
+  let state = SEED;
+  const random: Random = (below) => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * below);
+  };
+  const clock = new TickClock();
+  const reset = errorWith('ECONNRESET');
+  const busyUntilMs = new Map<string, number>();
+  const counts = { lost: 0, wrong: 0, slow: 0 };
+  const violations = new Set<string>();
+  let ids = ['a', 'b', 'c'];
+  let unsettled = 0;
+
+  function replyOf({ id, openedMs }: Client, key?: string, isUnlucky = false): Reply {
+    const { nowMs } = clock;
+    return (
+      scenario.reply({ id, openedMs, nowMs, key, isUnlucky }) ?? 5 + Math.max(0, (busyUntilMs.get(id) ?? 0) - nowMs)
+    );
+  }
+  function serve(client: Client, key?: string, isUnlucky = false): Promise<void> {
+    const reply = replyOf(client, key, isUnlucky);
+    if (reply === 'hang') return never();
+    if (reply === 'reset') return new Promise((_, reject) => clock.wakeAfter(5, () => reject(reset)));
+    if (scenario.hasQueue) busyUntilMs.set(client.id, clock.nowMs + reply);
+    return new Promise((resolve) => clock.wakeAfter(reply, resolve));
+  }
+  const pool = openPool({
+    nodes: ids,
+    open: (id): Client => ({ id, openedMs: clock.nowMs }),
+    probe: hasProbe ? (client) => serve(client) : undefined,
+    failover,
+    clock,
+  });
+  pool.on('eject', ({ node }) => {
+    if (!faulty.includes(node)) counts.wrong++;
+  });
+
+  async function call(key: string): Promise<void> {
+    const [startMs, owner, idempotent, isUnlucky] = [clock.nowMs, pool.owner(key)!, random(2) === 0, random(2) === 0];
+    const couldBeServed = (failover ? ids : [owner])
+      .map((id) => replyOf({ id, openedMs: startMs }, key, isUnlucky))
+      .some((reply) => typeof reply === 'number' && reply < 2_000);
+    const caller = deadlineMs === undefined ? undefined : new AbortController();
+    const cancel = caller && clock.wakeAfter(deadlineMs!, () => caller.abort(new DOMException('late', 'TimeoutError')));
+    let sends = 0;
+    function send(client: Client): Promise<void> {
+      sends++;
+      if (sends > 1 && !idempotent) violations.add('a call that is not idempotent was sent twice');
+      if (!failover && client.id !== pool.owner(key)) violations.add('a call left its owner');
+      return serve(client, key, isUnlucky);
+    }
+    unsettled++;
+    try {
+      await pool.run(key, send, { idempotent, signal: caller?.signal });
+    } catch {
+      if (couldBeServed) counts.lost++;
+    }
+    unsettled--;
+    cancel?.();
+    if (clock.nowMs - startMs > 1_000) counts.slow++;
+  }
+
+  const keys = Array.from({ length: 3_000 }, (_, i) => `key-${i}`);
+  const owners = keys.map((key) => pool.owner(key));
+  while (clock.nowMs < END_MS) {
+    await clock.tick();
+    const { nowMs } = clock;
+    if (added && nowMs === FAULT_START_MS) {
+      ids = [...ids, ...added];
+      pool.setNodes(ids);
+    }
+    if (nowMs <= TRAFFIC_END_MS && nowMs % callGapMs === 0) {
+      const i = scenario.hasOneKey ? owners.indexOf('a') : random(keys.length);
+      if (!added && pool.owner(keys[i]!) !== owners[i]) violations.add("health changed a key's owner");
+      void call(keys[i]!);
+    }
+    if (isFaultTime(nowMs)) for (const key of scenario.extraKeys?.(nowMs, random) ?? []) void call(key);
+  }
+  if (unsettled > 0) violations.add('a call never ended');
+  return { counts, violations: [...violations] };
+}
+
+describe.each(Object.keys(SCENARIOS) as (keyof typeof SCENARIOS)[])('if %s', (name) => {
+  test.each(MODES)('the counts stay in bounds (probe: $hasProbe, failover: $failover)', async (mode) => {
+    const { counts, violations } = await simulate(SCENARIOS[name], mode);
+    expect(violations, REPLAY).toEqual([]);
+    for (const count of ['lost', 'wrong', 'slow'] as const)
+      expect(counts[count], `${count}; ${REPLAY}`).toBeLessThanOrEqual(BOUNDS[name][count]?.[MODES.indexOf(mode)] ?? 0);
+  });
+});
