@@ -1,0 +1,145 @@
+/** The example's proxy in front of real HTTP and WebSocket servers. */
+import { once } from 'node:events';
+import { createServer, get, type IncomingMessage, request, type Server, type ServerResponse } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openPool } from '@dsys/hashring/pool';
+import { Pool as Connections } from 'undici';
+import { expect, onTestFinished, test } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
+import { createProxy } from '../hash-ring/load-balancer/proxy.js';
+import { openRouter } from '../hash-ring/load-balancer/router.js';
+import { openWebSocket } from '../hash-ring/load-balancer/websocket.js';
+
+const SESSIONS = Array.from({ length: 40 }, (_, i) => `session-${i}`);
+const EVENTUALLY = { timeout: 20_000 };
+
+async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return (server.address() as AddressInfo).port;
+}
+
+/** `/events` stays open for the test to write, `/late` does not even get headers, and WebSockets echo. */
+async function startBackend(id: string) {
+  const responses: ServerResponse[] = [];
+  const server = createServer(async (request, response) => {
+    if (request.url === '/events') response.flushHeaders();
+    if (request.url === '/events' || request.url === '/late') responses.push(response);
+    else response.end(`${id} ${await text(request)}`);
+  });
+  const sockets = new WebSocketServer({ server, verifyClient: ({ req }) => req.url !== '/private' });
+  sockets.on('connection', (socket) => socket.on('message', (message) => socket.send(`${id} ${message}`)));
+  return { node: { id, url: `http://127.0.0.1:${await listen(server)}` }, responses, sockets };
+}
+
+async function setUp() {
+  const [a, b] = [await startBackend('a'), await startBackend('b')];
+  const router = openRouter([a.node, b.node]);
+  const { pool } = router;
+  onTestFinished(() => pool.close());
+  const port = await listen(createProxy(router));
+  const url = `http://127.0.0.1:${port}`;
+  const cookie = `session=${SESSIONS.find((session) => pool.owner(session) === a.node)}`;
+  const statusOfA = () => pool.status().nodes.find(({ id }) => id === 'a');
+  const open = async (path: string): Promise<IncomingMessage> =>
+    (await once(get(url + path, { headers: { cookie }, agent: false }), 'response'))[0];
+  async function openSocket(): Promise<WebSocket> {
+    const socket = new WebSocket(url, { headers: { cookie } });
+    await once(socket, 'open');
+    return socket;
+  }
+  const released = () => expect.poll(statusOfA, EVENTUALLY).toMatchObject({ state: 'up', inFlight: 0, failures: 0 });
+  return { a, b, pool, port, url, cookie, statusOfA, open, openSocket, released };
+}
+
+async function echo(socket: WebSocket, message: string): Promise<string> {
+  socket.send(message);
+  return String((await once(socket, 'message'))[0]);
+}
+
+test('a removed backend finishes its streamed response and its WebSocket, long after the timeout', async () => {
+  const { a, b, pool, statusOfA, open, openSocket } = await setUp();
+  const events = await open('/events');
+  const socket = await openSocket();
+  a.responses[0]!.write('first');
+  expect(String((await once(events, 'data'))[0])).toBe('first');
+  events.pause();
+
+  pool.setNodes([b.node]);
+  await sleep(2_500);
+  expect(await text(await open('/'))).toBe('b ');
+  expect(statusOfA()).toMatchObject({ state: 'draining', inFlight: 2 });
+  expect(await echo(socket, 'still there')).toBe('a still there');
+  a.responses[0]!.end('last');
+  expect(await text(events)).toBe('last');
+  socket.close(1000);
+  expect((await once(socket, 'close'))[0]).toBe(1000);
+  await expect.poll(statusOfA, EVENTUALLY).toBeUndefined();
+});
+
+test('a WebSocket that outlasts drainTimeoutMs is closed', async () => {
+  const { node, sockets } = await startBackend('a');
+  const pool = openPool({ nodes: [node], open: ({ url }) => new Connections(url), drainTimeoutMs: 10 });
+  const headers = { 'sec-websocket-version': '13', 'sec-websocket-key': Buffer.alloc(16).toString('base64') };
+  const { status } = await pool.run('key', (http, context) => openWebSocket(http, { path: '/', headers }, context));
+  expect([status, sockets.clients.size]).toEqual([101, 1]);
+  await pool.close();
+  await expect.poll(() => sockets.clients.size, EVENTUALLY).toBe(0);
+});
+
+test('a browser that leaves ends its stream and its WebSocket at the backend', async () => {
+  const { a, open, openSocket, released } = await setUp();
+  const [events, socket] = [await open('/events'), await openSocket()];
+  events.destroy();
+  socket.terminate();
+  await released();
+  await expect.poll(() => [a.responses[0]!.closed, a.sockets.clients.size], EVENTUALLY).toEqual([true, 0]);
+});
+
+test('a browser that leaves before the headers arrive does not leave a stream open', async () => {
+  const { a, port, cookie, released } = await setUp();
+  const browser = connect(port, '127.0.0.1');
+  browser.write(`GET /late HTTP/1.1\r\nhost: proxy\r\ncookie: ${cookie}\r\n\r\n`);
+  await expect.poll(() => a.responses.length, EVENTUALLY).toBe(1);
+  await once(browser.end().resume(), 'close');
+  a.responses[0]!.flushHeaders();
+  await released();
+});
+
+test('if the backend breaks off, the browser sees an incomplete response and a closed WebSocket', async () => {
+  const { a, open, openSocket, released } = await setUp();
+  const [events, socket] = [await open('/events'), await openSocket()];
+  a.responses[0]!.destroy();
+  await expect(text(events)).rejects.toThrow('aborted');
+  for (const client of a.sockets.clients) client.terminate();
+  expect((await once(socket, 'close'))[0]).toBe(1006);
+  await released();
+});
+
+test('a rejected WebSocket handshake is forwarded, and is no failure of the backend', async () => {
+  const { url, cookie, released } = await setUp();
+  const [error] = await once(new WebSocket(`${url}/private`, { headers: { cookie } }), 'error');
+  expect(error.message).toContain('401');
+  await released();
+});
+
+test('a WebSocket handshake gets 503 if there is no backend', async () => {
+  const { pool, openSocket } = await setUp();
+  pool.setNodes([]);
+  await expect(openSocket()).rejects.toThrow('503');
+});
+
+test('a request that offers an upgrade to HTTP/2 is served with its body', async () => {
+  const { url, cookie } = await setUp();
+  const headers = { cookie, connection: 'upgrade', upgrade: 'h2c' };
+  const [response] = await once(request(url, { method: 'POST', headers, agent: false }).end('order'), 'response');
+  expect(await text(response)).toBe('a order');
+});
+
+test.each(['HEAD', 'GET'])('a %s response releases its call', async (method) => {
+  const { url, cookie, released } = await setUp();
+  expect((await fetch(url, { method, headers: { cookie } })).status).toBe(200);
+  await released();
+});
