@@ -1,6 +1,7 @@
 import { wrongType } from '@dsys/codec';
 import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import { bindContext } from './async-context.js';
 import type { NodeFailed } from './failure.js';
 import type { FrameFault } from './frames.js';
 import { callSafely } from './observe.js';
@@ -47,7 +48,7 @@ export class EventListeners<V extends ProtocolTypes> {
     const those = this.listeners[name];
     if (those === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
-    const entry = { call: listener };
+    const entry = { call: bindContext(listener) };
     those.add(entry);
     return () => {
       those.delete(entry);

@@ -12,6 +12,7 @@ import type { Executor } from '../executor/executor.js';
 import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.js';
 import type { Command, Input } from '../protocol/input.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import { bindContext } from './async-context.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
 import { SuspendDetector } from './suspend-detector.js';
@@ -68,6 +69,8 @@ export class Loop<V extends ProtocolTypes> {
   private isInTurn = false;
   private isStopped = false;
   private lastNow = 0;
+  /** A turn serves many callers, so it runs in the async context in which the node was started. */
+  private readonly runTurn = bindContext(() => this.turn());
 
   constructor(options: LoopOptions<V>) {
     this.options = options;
@@ -127,7 +130,7 @@ export class Loop<V extends ProtocolTypes> {
 
   private schedule(): void {
     if (this.cancelTurn !== null || this.isInTurn || this.isStopped || this.executor === null) return;
-    this.cancelTurn = this.options.clock.nextTurn(() => this.turn());
+    this.cancelTurn = this.options.clock.nextTurn(this.runTurn);
   }
 
   private turn(): void {

@@ -19,7 +19,7 @@ import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';
 import { type Backend, type Context, retry } from './context.js';
-import { LightScope, wakeAt } from './scope.js';
+import { LightScope, Scope, wakeAt } from './scope.js';
 
 /** The timing of a lease, including the lease behind a lock or registration. */
 export interface LeaseTiming {
@@ -202,7 +202,7 @@ export async function grantPipelined(
 export class HeldLease implements Lease {
   readonly #context: Context;
   readonly #maxClockDrift: number;
-  readonly #controller = new AbortController();
+  readonly #controller = new Scope();
   /** Aborts with `signal`, except while the holder of a lock is stopping, or a revocation waits for earlier writes. */
   readonly #renewing = new LightScope();
   /** Aborts when `revoke` is called. */

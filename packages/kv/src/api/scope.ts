@@ -27,8 +27,10 @@ export class Scope {
     this.#controller.abort(reason);
   }
 
+  /** The application's listeners run in the async context that created the scope, whichever request aborts it. */
   protected newController(): Controller {
-    return new AbortController();
+    const controller = new AbortController();
+    return { signal: controller.signal, abort: shared.bindContext((reason) => controller.abort(reason)) };
   }
 }
 

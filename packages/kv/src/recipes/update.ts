@@ -161,8 +161,10 @@ export function update<T extends string | null>(
   const keyBytes = keyOf('key', key);
   checkFunction('change', change);
   const ownKey = typeof key === 'string' ? key : keyBytes;
+  // A batch runs the functions of many callers.
+  const ownChange = shared.bindContext(change);
   const updated = inSteps(context, options, keyBytes.length, (timeoutMs) =>
-    enqueue(context, ownKey, change, { ...options, timeoutMs }),
+    enqueue(context, ownKey, ownChange, { ...options, timeoutMs }),
   );
   return updated.then(textIn) as Promise<T>;
 }

@@ -7,6 +7,7 @@
  * Under lasting overload, the oldest call is always about to time out. Starting it would spend the whole capacity on
  * results that come too late, so a call is dropped if it has less time left than calls have recently needed.
  */
+import { bindContext } from '../../driver/async-context.js';
 import type { Clock } from '../../driver/clock.js';
 import type { NotApplied } from '../../replicated/errors.js';
 import { type Deadline, type Interruption, interrupted, interruptionOf } from '../deadline.js';
@@ -85,7 +86,7 @@ export class CallQueue {
   }
 
   /**
-   * Calls `start` once the window has capacity, and settles as its result does.
+   * Calls `start` in the caller's async context once the window has capacity, and settles as its result does.
    *
    * @param start - Sends the call. It must reject instead of throwing, and observe the deadline from then on.
    * @param bytes - The memory that the call retains, including `CALL_BYTES`.
@@ -100,7 +101,7 @@ export class CallQueue {
     const mayEndEarly = deadline.signal !== undefined || deadline.atMs < this.latestDeadlineMs;
     return new Promise((resolve, reject) =>
       this.append({
-        start,
+        start: bindContext(start),
         deadline,
         bytes,
         calls,

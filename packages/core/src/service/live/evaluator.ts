@@ -7,6 +7,7 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import { bindContext } from '../../driver/async-context.js';
 import type { Clock } from '../../driver/clock.js';
 import { onAbort, pause } from '../deadline.js';
 
@@ -43,6 +44,8 @@ export class LiveEvaluator {
   private stateVersion = 0;
   private hasWork = false;
   private isRunning = false;
+  /** Subscribers share evaluations, so these run in the member's async context. */
+  private readonly startWork = bindContext(() => this.work());
 
   /** @param mustWait - Whether the state is unavailable to queries for the moment. */
   constructor(clock: Clock, stopped: AbortSignal, mustWait: () => boolean = () => false) {
@@ -88,7 +91,7 @@ export class LiveEvaluator {
     this.hasWork = true;
     if (this.isRunning) return;
     this.isRunning = true;
-    void Promise.resolve().then(() => this.work());
+    void Promise.resolve().then(this.startWork);
   }
 
   private async work(): Promise<void> {

@@ -4,6 +4,7 @@
  *
  * Concurrent reads wait in batches. A batch is complete before it requests its barrier, so every read is linearizable.
  */
+import { bindContext } from '../../driver/async-context.js';
 import type { Clock } from '../../driver/clock.js';
 import { MAX_BATCH_BYTES } from '../../replicated/batch-format.js';
 import { type Admission, CALL_BYTES, refuse } from '../client/admission.js';
@@ -38,6 +39,8 @@ export class QueryScheduler {
   private readonly runnable: CallQueue;
   private batch: Batch | null = null;
   private spentMs = 0;
+  /** A batch serves many callers, so it runs in the member's async context. */
+  private readonly runBatch = bindContext((reads: readonly Read[]) => this.runInSlices(reads));
 
   /** @param mustWait - Whether the state is unavailable to queries for the moment. */
   constructor(admission: Admission, log: Pick<LogAccess, 'barrier'>, mustWait: () => boolean) {
@@ -83,7 +86,7 @@ export class QueryScheduler {
     const { reads, isStale, bytes } = this.batch;
     this.batch = null;
     const { deadline } = reads.at(-1)!;
-    const start = (): Promise<unknown> => this.log.barrier(deadline, isStale).then(() => this.runInSlices(reads));
+    const start = (): Promise<unknown> => this.log.barrier(deadline, isStale).then(() => this.runBatch(reads));
     (isStale ? this.stale : this.linearizable).run(start, deadline, bytes, reads.length).catch((error: unknown) => {
       for (const { reject } of reads) reject(ownCopy(error));
     });

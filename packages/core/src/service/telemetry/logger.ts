@@ -1,5 +1,6 @@
 /** Turns the `log` option of a member or client into one kind of callback. */
 import { wrongType } from '@dsys/codec';
+import { bindContext } from '../../driver/async-context.js';
 import { callSafely, type Log, type LogLevel } from '../../driver/observe.js';
 
 /** A pino or winston logger, or `console`. */
@@ -12,7 +13,7 @@ const RESERVED_FIELD = /^(?:level|message|msg|name|time|pid|hostname)$/;
 
 /** Validates the option. If the user's logger throws, the error is rethrown in a separate microtask. */
 export function logOf(given: Log | Logger = logToConsole): Log {
-  const log = typeof given === 'function' ? given : adapt(given);
+  const log = bindContext(typeof given === 'function' ? given : adapt(given));
   return (level, message, fields) => callSafely(() => log(level, message, fields));
 }
 
