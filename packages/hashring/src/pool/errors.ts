@@ -33,58 +33,26 @@ export class PoolError extends BrandedError {
   }
 }
 
-/** Node.js system errors, and those in `lib/core/errors.js` of undici 7, which also implements `fetch`. */
-const CODES =
-  /^(ECONN(REFUSED|RESET|ABORTED)|E(HOST|NET)(UNREACH|DOWN)|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
-/** These clients' errors have no code. */
-const MESSAGE_PREFIXES = [
-  // ioredis 5: `Redis.js`, `Command.js` and `errors/MaxRetriesPerRequestError.js`.
-  'Connection is closed',
-  "Stream isn't writeable",
-  'Reached the max retries per request limit',
-  'Command timed out',
-  'Socket timeout',
-  // node-redis 6: `lib/errors.js`.
-  'Socket closed unexpectedly',
-  'Connection timeout',
-  'The client is offline',
-  'The client is closed',
-  // memjs 1: `lib/memjs/server.js`.
-  'socket timed out',
-];
-const MAX_CAUSES = 4;
+const MAX_DESCRIBED_ERRORS = 8;
 
-/**
- * Returns whether an error, or its `cause`, is a connection error or socket timeout of Node.js, `fetch`, undici,
- * ioredis, node-redis or memjs. This is the default of {@link PoolOptions.isFailure}.
- *
- * @example
- * ```ts
- * import { isConnectionError } from '@dsys/hashring/pool';
- *
- * const isFailure = (error: unknown) => isConnectionError(error) || String(error).includes('LOADING');
- * ```
- */
-export function isConnectionError(error: unknown): boolean {
-  let current = error;
-  for (let depth = 0; depth <= MAX_CAUSES && typeof current === 'object' && current !== null; depth++) {
-    // A call that uses a second pool must not eject its own node for that pool's failure.
-    if (current instanceof PoolError) return false;
-    const { code, message, cause } = current as Record<string, unknown>;
-    if (typeof code === 'string' && CODES.test(code)) return true;
-    if (typeof message === 'string' && MESSAGE_PREFIXES.some((prefix) => message.startsWith(prefix))) return true;
-    current = cause;
-  }
-  return false;
-}
-
-/** Returns whether an error is a timeout of the pool, or the reason of `AbortSignal.timeout`. */
-export function isTimeout(error: unknown): boolean {
-  if (error instanceof PoolError) return error.code === 'timeout';
-  return (error as Error | undefined)?.name === 'TimeoutError';
-}
-
-/** Returns the text of an error, for a status or a message. */
+/** Returns the text of an error, followed by those of its causes. The outer message is often just "fetch failed". */
 export function describeError(error: unknown): string {
-  return String(error);
+  const errors = [error];
+  let text = '';
+  for (let i = 0; i < Math.min(errors.length, MAX_DESCRIBED_ERRORS); i++) {
+    const { message, cause, errors: aggregated } = Object(errors[i]) as Record<string, unknown>;
+    const own = typeof message === 'string' && (i > 0 || !(error instanceof Error)) ? message : textOf(errors[i]);
+    if (!text.includes(own)) text = text === '' ? own : `${text}: ${own}`;
+    if (Array.isArray(aggregated)) errors.push(...aggregated.slice(0, MAX_DESCRIBED_ERRORS));
+    if (cause !== undefined) errors.push(cause);
+  }
+  return text;
+}
+
+function textOf(value: unknown): string {
+  try {
+    return String(value);
+  } catch {
+    return 'a value that cannot be converted to a string';
+  }
 }

@@ -4,7 +4,8 @@
  *
  * @module
  */
-export { isConnectionError, PoolError, type PoolErrorCode } from './errors.js';
+export { isConnectionError } from './connection-errors.js';
+export { PoolError, type PoolErrorCode } from './errors.js';
 export type { NodeSource, PoolClock, PoolOptions, RunOptions } from './options.js';
 export { openPool } from './pool.js';
 export type {

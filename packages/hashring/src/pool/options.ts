@@ -4,7 +4,7 @@ import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import { Ring } from '../ring/ring.js';
 import { type BoundedOptions, epsilonOf } from '../strategies/bounded.js';
-import { isConnectionError } from './errors.js';
+import { isConnectionError } from './connection-errors.js';
 import type { CallContext } from './types.js';
 
 /** A list of nodes, an async iterable of lists such as `kv.discover(name)`, or a function that the pool polls. */
