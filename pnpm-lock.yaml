@@ -141,6 +141,9 @@ catalogs:
     publint:
       specifier: 0.3.25
       version: 0.3.25
+    redis:
+      specifier: 6.4.0
+      version: 6.4.0
     reflect-metadata:
       specifier: ^0.2.2
       version: 0.2.2
@@ -511,7 +514,7 @@ importers:
         version: link:../packages/wal
       bullmq:
         specifier: 'catalog:'
-        version: 6.9.0(ioredis@5.11.1(supports-color@7.2.0))(pg@8.23.1)
+        version: 6.9.0(ioredis@5.11.1(supports-color@7.2.0))(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.9.1))
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
@@ -524,6 +527,9 @@ importers:
       pg:
         specifier: 'catalog:'
         version: 8.23.1
+      redis:
+        specifier: 'catalog:'
+        version: 6.4.0(@opentelemetry/api@1.9.1)
       undici:
         specifier: 'catalog:'
         version: 7.30.5
@@ -1127,15 +1133,6 @@ importers:
         specifier: 'catalog:'
         version: 3.5.6
 
-  tests/kits/bench-kit:
-    dependencies:
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../machine-kit
-      iovalkey:
-        specifier: 'catalog:'
-        version: 0.4.0(supports-color@7.2.0)
-
   tests/cluster:
     devDependencies:
       '@dsys/bench-kit':
@@ -1214,32 +1211,20 @@ importers:
         specifier: workspace:^
         version: link:../../packages/wal
 
+  tests/kits/bench-kit:
+    dependencies:
+      '@dsys/machine-kit':
+        specifier: workspace:^
+        version: link:../machine-kit
+      iovalkey:
+        specifier: 'catalog:'
+        version: 0.4.0(supports-color@7.2.0)
+
   tests/kits/kernel-kit:
     dependencies:
       assemblyscript:
         specifier: 'catalog:'
         version: 0.28.20
-
-  tests/live:
-    devDependencies:
-      '@dsys/bloom':
-        specifier: workspace:^
-        version: link:../../packages/bloom
-      '@dsys/chaos':
-        specifier: workspace:^
-        version: link:../../packages/chaos
-      '@dsys/hll':
-        specifier: workspace:^
-        version: link:../../packages/hll
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../kits/machine-kit
-      '@duckdb/node-api':
-        specifier: 'catalog:'
-        version: 1.5.6-r.1
-      iovalkey:
-        specifier: 'catalog:'
-        version: 0.4.0(supports-color@7.2.0)
 
   tests/kits/machine-kit:
     dependencies:
@@ -1261,6 +1246,82 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(patch_hash=d16d86b4408a40ace5cb55ce66864ad8d10529178664a05769413b84c7854d8e)(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
+
+  tests/kits/scenario-kit:
+    dependencies:
+      '@dsys/codec':
+        specifier: workspace:^
+        version: link:../../../packages/codec
+      '@dsys/core':
+        specifier: workspace:^
+        version: link:../../../packages/core
+      '@dsys/sim':
+        specifier: workspace:^
+        version: link:../../../packages/sim
+      '@dsys/wal':
+        specifier: workspace:^
+        version: link:../../../packages/wal
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(patch_hash=d16d86b4408a40ace5cb55ce66864ad8d10529178664a05769413b84c7854d8e)(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
+
+  tests/kits/sim-kit:
+    dependencies:
+      '@dsys/sim':
+        specifier: workspace:^
+        version: link:../../../packages/sim
+      cli-progress:
+        specifier: 'catalog:'
+        version: 3.12.0
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+    devDependencies:
+      '@dsys/machine-kit':
+        specifier: workspace:^
+        version: link:../machine-kit
+      '@types/cli-progress':
+        specifier: 'catalog:'
+        version: 3.11.6
+
+  tests/live:
+    devDependencies:
+      '@dsys/bloom':
+        specifier: workspace:^
+        version: link:../../packages/bloom
+      '@dsys/chaos':
+        specifier: workspace:^
+        version: link:../../packages/chaos
+      '@dsys/hashring':
+        specifier: workspace:^
+        version: link:../../packages/hashring
+      '@dsys/hll':
+        specifier: workspace:^
+        version: link:../../packages/hll
+      '@dsys/machine-kit':
+        specifier: workspace:^
+        version: link:../kits/machine-kit
+      '@duckdb/node-api':
+        specifier: 'catalog:'
+        version: 1.5.6-r.1
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
+      ioredis:
+        specifier: 'catalog:'
+        version: 5.11.1(supports-color@7.2.0)
+      iovalkey:
+        specifier: 'catalog:'
+        version: 0.4.0(supports-color@7.2.0)
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
+      undici:
+        specifier: 'catalog:'
+        version: 7.30.5
 
   tests/packed:
     devDependencies:
@@ -1412,24 +1473,6 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
 
-  tests/kits/scenario-kit:
-    dependencies:
-      '@dsys/codec':
-        specifier: workspace:^
-        version: link:../../../packages/codec
-      '@dsys/core':
-        specifier: workspace:^
-        version: link:../../../packages/core
-      '@dsys/sim':
-        specifier: workspace:^
-        version: link:../../../packages/sim
-      '@dsys/wal':
-        specifier: workspace:^
-        version: link:../../../packages/wal
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(patch_hash=d16d86b4408a40ace5cb55ce66864ad8d10529178664a05769413b84c7854d8e)(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
-
   tests/service:
     devDependencies:
       '@dsys/bloom':
@@ -1465,28 +1508,6 @@ importers:
       '@dsys/wal':
         specifier: workspace:^
         version: link:../../packages/wal
-
-  tests/kits/sim-kit:
-    dependencies:
-      '@dsys/sim':
-        specifier: workspace:^
-        version: link:../../../packages/sim
-      cli-progress:
-        specifier: 'catalog:'
-        version: 3.12.0
-      commander:
-        specifier: 'catalog:'
-        version: 14.0.3
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
-    devDependencies:
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../machine-kit
-      '@types/cli-progress':
-        specifier: 'catalog:'
-        version: 3.11.6
 
   tests/tooling: {}
 
@@ -2836,6 +2857,42 @@ packages:
   '@publint/pack@0.1.7':
     resolution: {integrity: sha512-4EDEmvxWtgsCnnVeBvtFIFZtUhPPt1+bA9JrSwU4Sa//6oKtzCSlGGXYJr44OD9aGISymbieJ4mCKHUygUDU+g==}
     engines: {node: '>=18'}
+
+  '@redis/bloom@6.4.0':
+    resolution: {integrity: sha512-haBv1OKeJoKxoAxwKEHPDKdoZaLIuWAKNr4VFRF2C3Rjjn7Ese5fijEW6295rMBIyddZfuIOcvH1aZ/yKzy8vQ==}
+    engines: {node: '>= 20.0.0'}
+    peerDependencies:
+      '@redis/client': ^6.4.0
+
+  '@redis/client@6.4.0':
+    resolution: {integrity: sha512-XEFSX0W1BUVFwtWC41vk5P/U5CqvacBWypFbmYHdF1gJeIYWWmEzsM2R5mPb+65SdODFQk7xuuMPFP6s1t9nhw==}
+    engines: {node: '>= 20.0.0'}
+    peerDependencies:
+      '@node-rs/xxhash': ^1.1.0
+      '@opentelemetry/api': '>=1 <2'
+    peerDependenciesMeta:
+      '@node-rs/xxhash':
+        optional: true
+      '@opentelemetry/api':
+        optional: true
+
+  '@redis/json@6.4.0':
+    resolution: {integrity: sha512-Dtxn3c2u5H5r3MA6kMrFI6iSOo4BIwibwkep94BMBD5ba1Eik1UYIwInX9lZ10RdUT4+BD7ZS9lAoORBvXUEYg==}
+    engines: {node: '>= 20.0.0'}
+    peerDependencies:
+      '@redis/client': ^6.4.0
+
+  '@redis/search@6.4.0':
+    resolution: {integrity: sha512-B4L2OD5BMwbOYewQ9KGJfukLUkRQz1gc91TEOxz76KLeJsLbHB0XXa7sKMNoB3JURPWvhuY0PE04fHQVYZPZKg==}
+    engines: {node: '>= 20.0.0'}
+    peerDependencies:
+      '@redis/client': ^6.4.0
+
+  '@redis/time-series@6.4.0':
+    resolution: {integrity: sha512-5QpeIlX/r0h0//JfJ8h4/Il9i0SGHhnOkdcocOhFDp0pb8VgVCEkxeCkUx8IR3g3rlq+uiPIf4NCueveHS9Vbw==}
+    engines: {node: '>= 20.0.0'}
+    peerDependencies:
+      '@redis/client': ^6.4.0
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     resolution: {integrity: sha512-e+Ebe0WT+9tbXmNKPIiC8YrWAHYwug3m6i4p3rZGGulfZri1jtI4HslT+OZnFf/OIHowWF71DTlHwXBP2SiA7A==}
@@ -4751,6 +4808,10 @@ packages:
     resolution: {integrity: sha512-sut641rygTg8iGzABA4tObZB1d5Cl1w1pGuHptkfU2nBqsjvlvMHqQJxSGkXfbtYihwEVRLjVZAt8HdOcDit9g==}
     engines: {node: '>=0.10.0'}
 
+  redis@6.4.0:
+    resolution: {integrity: sha512-8Xk9zRovBNDzIO3xRi036QFgijIZKeIPjQJ5VhgxV8nxkxDP5GlE5se71G1I4TnUTojbCtmfKzXpioxlDhHJvg==}
+    engines: {node: '>= 20.0.0'}
+
   reflect-metadata@0.1.14:
     resolution: {integrity: sha512-ZhYeb6nRaXCfhnndflDK8qI6ZQ/YcWZCISRAWICW9XYqMUwjZM9Z0DveWX/ABN01oxSHwVxKQmxeYZSsm0jh5A==}
 
@@ -6449,6 +6510,26 @@ snapshots:
     dependencies:
       tinyexec: 1.3.1
 
+  '@redis/bloom@6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))':
+    dependencies:
+      '@redis/client': 6.4.0(@opentelemetry/api@1.9.1)
+
+  '@redis/client@6.4.0(@opentelemetry/api@1.9.1)':
+    optionalDependencies:
+      '@opentelemetry/api': 1.9.1
+
+  '@redis/json@6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))':
+    dependencies:
+      '@redis/client': 6.4.0(@opentelemetry/api@1.9.1)
+
+  '@redis/search@6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))':
+    dependencies:
+      '@redis/client': 6.4.0(@opentelemetry/api@1.9.1)
+
+  '@redis/time-series@6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))':
+    dependencies:
+      '@redis/client': 6.4.0(@opentelemetry/api@1.9.1)
+
   '@rolldown/binding-android-arm-eabi@1.2.19':
     optional: true
 
@@ -7126,7 +7207,7 @@ snapshots:
     dependencies:
       fill-range: 7.1.1
 
-  bullmq@6.9.0(ioredis@5.11.1(supports-color@7.2.0))(pg@8.23.1):
+  bullmq@6.9.0(ioredis@5.11.1(supports-color@7.2.0))(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.9.1)):
     dependencies:
       cron-parser: 5.10.7
       msgpackr: 2.1.4
@@ -7136,6 +7217,7 @@ snapshots:
     optionalDependencies:
       ioredis: 5.11.1(supports-color@7.2.0)
       pg: 8.23.1
+      redis: 6.4.0(@opentelemetry/api@1.9.1)
 
   bundle-require@5.1.0(esbuild@0.27.7):
     dependencies:
@@ -8281,6 +8363,17 @@ snapshots:
       double-ended-queue: 2.1.0-0
       redis-commands: 1.7.0
       redis-parser: 2.6.0
+
+  redis@6.4.0(@opentelemetry/api@1.9.1):
+    dependencies:
+      '@redis/bloom': 6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))
+      '@redis/client': 6.4.0(@opentelemetry/api@1.9.1)
+      '@redis/json': 6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))
+      '@redis/search': 6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))
+      '@redis/time-series': 6.4.0(@redis/client@6.4.0(@opentelemetry/api@1.9.1))
+    transitivePeerDependencies:
+      - '@node-rs/xxhash'
+      - '@opentelemetry/api'
 
   reflect-metadata@0.1.14: {}
 

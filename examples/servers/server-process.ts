@@ -57,14 +57,15 @@ export class ServerProcess {
   }
 }
 
-export function startRedis(): Promise<ServerProcess> {
+/** @param options - Further arguments of `redis-server`. */
+export function startRedis(...options: string[]): Promise<ServerProcess> {
   if (spawnSync('redis-server', ['--version']).error) {
     console.error(
       'This example needs redis-server. Install it with `apt install redis-server` or `brew install redis`.',
     );
     process.exit(1);
   }
-  return ServerProcess.start('redis', ['redis-server', '--bind', '127.0.0.1', '--save', '', '--port']);
+  return ServerProcess.start('redis', ['redis-server', '--bind', '127.0.0.1', '--save', '', ...options, '--port']);
 }
 
 function isListening(port: number): Promise<boolean> {

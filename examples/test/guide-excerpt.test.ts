@@ -14,6 +14,7 @@ test('the protocol guide’s excerpt of the ping counter matches its source', ()
 
 test.each([
   ['shard-a-cache', 'hash-ring/shard-a-cache/cache.ts'],
+  ['shard-a-cache', 'hash-ring/shard-a-cache/node-redis.ts'],
   ['load-balancer', 'hash-ring/load-balancer/router.ts'],
   ['sketches', 'sketches/shared-sketches/shared-sketch.ts'],
 ])('the %s guide shows the code that its example runs', (name, file) => {

@@ -2,10 +2,18 @@
 import { type NodeSource, openPool } from '@dsys/hashring/pool';
 import { Redis } from 'ioredis';
 
-// The pool retries and reports failures, so ioredis must neither resend commands nor hold them until it reconnects.
-const REDIS_OPTIONS = { maxRetriesPerRequest: 0, autoResendUnfulfilledCommands: false, disconnectTimeout: 0 };
+// The pool retries on another server, so ioredis must neither resend commands nor hold them while one is down or loading.
+const REDIS_OPTIONS = {
+  maxRetriesPerRequest: 0,
+  autoResendUnfulfilledCommands: false,
+  enableReadyCheck: false,
+  disconnectTimeout: 0,
+};
 
-export function openCache(nodes: NodeSource<{ id: string; url: string }>, { failover = true } = {}) {
+export function openCache(
+  nodes: NodeSource<{ id: string; url: string }>,
+  { failover = true, onWriteError = (error: unknown) => console.warn(`not cached: ${error}`) } = {},
+) {
   const pool = openPool({
     nodes,
     open: ({ url }) => new Redis(url, REDIS_OPTIONS).on('error', () => {}),
@@ -19,7 +27,8 @@ export function openCache(nodes: NodeSource<{ id: string; url: string }>, { fail
     const cached = await pool.run(key, (redis) => redis.get(name), { idempotent: true });
     if (cached !== null) return cached;
     const value = await load();
-    await pool.run(key, (redis) => redis.set(name, value, 'EX', 300), { idempotent: true });
+    // A server that is full or read-only rejects the write, which must not fail the read.
+    await pool.run(key, (redis) => redis.set(name, value, 'EX', 300), { idempotent: true }).catch(onWriteError);
     return value;
   }
   return { pool, get };

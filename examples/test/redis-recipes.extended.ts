@@ -1,0 +1,106 @@
+/** The Redis recipes against servers that are reachable, but cannot serve every command. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Pool } from '@dsys/hashring/pool';
+import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
+import { Redis } from 'ioredis';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { openCache } from '../hash-ring/shard-a-cache/cache.js';
+import { openRedisPool } from '../hash-ring/shard-a-cache/node-redis.js';
+import { startRedis } from '../servers/server-process.js';
+
+type Node = { id: string; url: string };
+type RedisPool = Pool<Node, { get(key: string): Promise<string | null> }>;
+
+const PATIENCE = { timeout: 30_000 };
+/** With these, a server takes 100 s to load 10,000 keys, and answers between two keys. */
+const SLOW_LOADING = ['--key-load-delay', '10000', '--loading-process-events-interval-bytes', '1024'];
+
+async function start(id: string, ...options: string[]) {
+  const server = await startRedis('--dir', newFolder('redis-'), '--enable-debug-command', 'local', ...options);
+  const admin = new Redis(server.url, { enableReadyCheck: false }).on('error', () => {});
+  onTestFinished(() => {
+    admin.disconnect();
+    return server.kill();
+  });
+  return { server, admin, node: { id, url: server.url } };
+}
+
+const statusOf = (pool: RedisPool, id: string) => pool.status().nodes.find((node) => node.id === id)!;
+const keyOwnedBy = (pool: RedisPool, id: string) =>
+  Array.from({ length: 100 }, (_, i) => `user:${i}`).find((key) => pool.owner(key)!.id === id)!;
+const withPassword = ({ id, url }: Node, password: string) => ({ id, url: url.replace('//', `//:${password}@`) });
+
+describeWith([REDIS], 'the Redis recipes', () => {
+  test.each([
+    ['OOM', ['CONFIG', 'SET', 'maxmemory', '1']],
+    ['READONLY', ['REPLICAOF', '127.0.0.1', 'primary']],
+  ])('if a write gets %s, the cache returns the loaded value and reports the error', async (code, [name, ...args]) => {
+    const [{ node, admin }, primary] = [await start('a'), await start('primary')];
+    const errors: unknown[] = [];
+    const { pool, get } = openCache([node], { onWriteError: (error) => void errors.push(error) });
+    onTestFinished(() => pool.close());
+    await admin.call(name!, ...args.map((each) => (each === 'primary' ? new URL(primary.node.url).port : each)));
+    expect(await get('key', 1, async () => 'loaded')).toBe('loaded');
+    expect([String(errors), statusOf(pool, 'a').state]).toEqual([expect.stringContaining(code), 'up']);
+  });
+
+  test('a blocking command on its own connection does not hold up the cache', async () => {
+    const { node, admin } = await start('a');
+    const { pool, get } = openCache([node]);
+    const own = new Redis(pool.owner('jobs')!.url);
+    onTestFinished(() => pool.close().then(() => own.disconnect()));
+    const job = own.blpop('jobs', 0);
+    await expect.poll(() => admin.info('clients'), PATIENCE).toContain('blocked_clients:1');
+    expect(await get('key', 1, async () => 'loaded')).toBe('loaded');
+    await admin.lpush('jobs', 'first');
+    expect(await job).toEqual(['jobs', 'first']);
+  });
+
+  describe.each<[string, (nodes: Node[]) => RedisPool]>([
+    ['ioredis', (nodes) => openCache(nodes).pool],
+    ['node-redis', openRedisPool],
+  ])('with %s', (_, openRecipe) => {
+    function open(nodes: Node[]) {
+      const pool = openRecipe(nodes);
+      onTestFinished(() => pool.close());
+      return { pool, get: (key: string) => pool.run(key, (redis) => redis.get(key), { idempotent: true }) };
+    }
+
+    test.each(['reloads its data', 'restarts'])('while a server %s, its calls fail over', async (event) => {
+      const [a, b] = [await start('a', ...SLOW_LOADING, '--rdbcompression', 'no'), await start('b')];
+      const { pool, get } = open([a.node, b.node]);
+      const key = keyOwnedBy(pool, 'a');
+      await Promise.all([a.admin.call('DEBUG', 'POPULATE', 10_000, 'filler', 1_024), b.admin.set(key, 'from b')]);
+      await a.admin.save();
+      await expect.poll(() => pool.status().up, PATIENCE).toBe(2);
+      if (event === 'restarts') await a.server.restart();
+      else a.admin.call('DEBUG', 'RELOAD', 'NOSAVE').catch(() => undefined);
+      while ((await get(key)) === null) await sleep(10);
+      const isEjectedAsLoading = () => {
+        const { state, lastError } = statusOf(pool, 'a');
+        return state === 'ejected' && lastError!.includes('LOADING');
+      };
+      await expect.poll(async () => [await get(key), isEjectedAsLoading()], PATIENCE).toEqual(['from b', true]);
+    });
+
+    test('a wrong password is named in the error, and the right one then works', async () => {
+      const { node, admin } = await start('a');
+      await admin.config('SET', 'requirepass', 'right');
+      const { pool, get } = open([withPassword(node, 'wrong')]);
+      await expect.poll(() => get('key').catch(String), PATIENCE).toMatch(/ejected.*WRONGPASS/);
+      pool.setNodes([withPassword(node, 'right')]);
+      await expect.poll(() => get('key').catch(String), PATIENCE).toBe(null);
+    });
+
+    test('a password that changes while the pool runs is named in lastError', async () => {
+      const { node, admin } = await start('a');
+      await admin.config('SET', 'requirepass', 'old');
+      const { pool } = open([withPassword(node, 'old')]);
+      await expect.poll(() => pool.status().up, PATIENCE).toBe(1);
+      await admin.config('SET', 'requirepass', 'new');
+      await admin.client('KILL', 'TYPE', 'normal');
+      const ejected = { state: 'ejected', lastError: expect.stringContaining('WRONGPASS') };
+      await expect.poll(() => statusOf(pool, 'a'), PATIENCE).toMatchObject(ejected);
+    });
+  });
+});
