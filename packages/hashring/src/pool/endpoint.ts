@@ -234,9 +234,10 @@ export class Endpoint<N extends RingNode, C> {
   /** Ejects the node because of `lastError`, or keeps it ejected after a failed check. */
   private eject(): void {
     const { probe, probeIntervalMs } = this.settings;
+    // A new client may fail its first probes only because it is still connecting, which must not clear a cache.
+    if (this.state !== 'opening') this.resets.required++;
     if (this.state !== 'ejected') {
       this.enter('ejected');
-      this.resets.required++;
       this.host.emit('eject', { node: this.node, error: this.lastError });
       this.backOff();
     } else if (probe) this.scheduleCheck(probeIntervalMs);
@@ -257,7 +258,7 @@ export class Endpoint<N extends RingNode, C> {
   private scheduleCheck(delayMs: number): void {
     const { epoch } = this;
     const check = (): void => {
-      if (epoch === this.epoch) void (this.needsClient() ? this.open() : this.test());
+      if (epoch === this.epoch) void (this.needsClient() ? this.open() : this.probeOrAdmit());
     };
     // The timer has the async context of the call that failed, which the hooks must not see.
     this.cancelCheck = this.settings.clock.wakeAfter(delayMs, () => this.host.defer(check));
@@ -266,7 +267,7 @@ export class Endpoint<N extends RingNode, C> {
   /** A client does not notice a half-open connection for minutes. A late response shows that it is only slow. */
   private needsClient(): boolean {
     if (this.clients.current === undefined) return true;
-    const hasTimedOut = this.state === 'ejected' && this.streaks.timeouts >= this.settings.unhealthyThreshold;
+    const hasTimedOut = this.streaks.timeouts >= this.settings.unhealthyThreshold;
     return hasTimedOut && this.clients.responses === this.responsesAtLastTimeout;
   }
 
@@ -280,10 +281,10 @@ export class Endpoint<N extends RingNode, C> {
       if (epoch === this.epoch) this.fail('open', error);
       return;
     }
-    if (epoch === this.epoch) await this.test();
+    if (epoch === this.epoch) await this.probeOrAdmit();
   }
 
-  private test(): Promise<void> {
+  private probeOrAdmit(): Promise<void> {
     return this.settings.probe ? this.probe() : this.tryAdmission();
   }
 
@@ -347,6 +348,7 @@ export class Endpoint<N extends RingNode, C> {
 
   private fail(hook: 'open' | 'reset', error: unknown): void {
     this.lastError = error;
+    this.resets.required++;
     this.report(hook, error);
     this.eject();
   }

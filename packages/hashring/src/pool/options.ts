@@ -41,9 +41,9 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly probe?: ((client: C, context: CallContext<N>) => unknown) | undefined;
   /**
-   * Clears a cache server before it is readmitted or gains keys from a list change, but never for the first list. The list
-   * after an empty one is compared with the last list that had nodes. If the reset fails, the node is ejected until a
-   * retry succeeds. Every process with a pool runs its own resets.
+   * Clears a cache server before it is readmitted or gains keys from a list change, but not for the first list, even if
+   * the first probes fail while the client connects. The list after an empty one is compared with the last list that
+   * had nodes. If the reset fails, the node is ejected until a retry succeeds. Every process runs its own resets.
    *
    * @defaultValue None.
    */

@@ -111,11 +111,15 @@ describe('ejection by calls', () => {
   });
 
   test("an application's error does not excuse a round", async () => {
-    const { pool, clock, log, failCall } = await setUp({ unhealthyThreshold: 1 });
+    const { pool, clock, log, get, failCall } = await setUp({ unhealthyThreshold: 1 });
     await failCall();
     await pool.run(KEY, () => JSON.parse('{')).catch(codeOf);
     await clock.advance(200);
-    expect(log).toEqual(['eject a']);
+    expect([log, await get()]).toEqual([['eject a'], 'node-down']);
+    await expect(pool.run(KEY, never)).rejects.toMatchObject({
+      message: expect.stringContaining('failover is off'),
+      cause: { code: 'ECONNRESET' },
+    });
   });
 
   test.each([
@@ -286,6 +290,13 @@ describe('readmission', () => {
       await clock.advance(2_000);
       expect(pool.status().up).toBe(1);
     }
+  });
+
+  test('a pool without a probe has no timers while its nodes are healthy', async () => {
+    const { clock, get } = await setUp({ ...NO_PROBE, failover: true });
+    await get();
+    await clock.advance(100);
+    expect(clock.timers.size).toBe(0);
   });
 
   test('failed probes do not lengthen the backoff', async () => {

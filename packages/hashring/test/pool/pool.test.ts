@@ -1,7 +1,8 @@
 import { getEventListeners } from 'node:events';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { libmemcachedWeighted } from '../../src/compat/index.js';
 import { Jump, Maglev, Rendezvous, Ring, type RingNode } from '../../src/index.js';
+import { openPool } from '../../src/pool/index.js';
 import { errorWith, never, TestClock } from './clock.js';
 import { codeOf, fail, IDS, KEY, KEYS, ring, setUp } from './harness.js';
 
@@ -64,6 +65,11 @@ describe('calls', () => {
     expect(ratios.filter((ratio) => ratio >= 1 && ratio <= 1.05)).toHaveLength(5);
   });
 
+  test('a call always gets the same signal', async () => {
+    const { pool } = await setUp();
+    expect(new Set(await pool.run(KEY, (_, context) => [context.signal, context.signal])).size).toBe(1);
+  });
+
   test('a signal that is first read after the timeout is already aborted', async () => {
     const { pool, clock } = await setUp();
     const reasons: string[] = [];
@@ -74,7 +80,7 @@ describe('calls', () => {
     expect(reasons).toEqual(['timeout']);
   });
 
-  test('calls that share a signal add one listener, and their abort ejects no node', async () => {
+  test('calls that share a signal add one listener, and their abort is no failure', async () => {
     const { pool, get } = await setUp({ isFailure: () => true });
     const caller = new AbortController();
     const { signal } = caller;
@@ -83,7 +89,8 @@ describe('calls', () => {
     expect(getEventListeners(signal, 'abort')).toHaveLength(1);
     caller.abort(errorWith('stop'));
     expect(new Set(await Promise.all([...calls, get({ signal })]))).toEqual(new Set(['stop']));
-    expect([getEventListeners(signal, 'abort').length, pool.status().up]).toEqual([0, 3]);
+    expect(getEventListeners(signal, 'abort')).toHaveLength(0);
+    expect(pool.status().nodes.map(({ failures }) => failures)).toEqual([0, 0, 0]);
   });
 
   test('runMany reports a failed group, or spreads it over the next owners with failover', async () => {
@@ -114,6 +121,14 @@ describe('calls', () => {
     for (let i = 0; i < 40; i++) void pool.run('/live', never);
     // The bounds are ⌈1.25 · 40 / 4⌉ = 13 at weight 1, and 25 at weight 2.
     expect(pool.status().nodes.map(({ inFlight }) => inFlight)).toEqual([13, 2, 25]);
+  });
+
+  test('bounded loads share the calls among the nodes that are not ejected', async () => {
+    const { pool, clock, down } = await setUp({ bounded: { epsilon: 0.25 } });
+    down.add('c');
+    await clock.advance(3_000);
+    for (let i = 0; i < 40; i++) void pool.run(KEY, never);
+    expect(pool.status().nodes.map(({ inFlight }) => inFlight)).toEqual([25, 15, 0]);
   });
 });
 
@@ -154,6 +169,54 @@ describe('node lists', () => {
     pool.setNodes([]);
     await server.advance(1);
     expect([log, resets, clock.timers.size]).toEqual([[], [], 0]);
+  });
+
+  test('a probe whose timer has just fired does not start after its node is removed', async () => {
+    let probes = 0;
+    const { pool, clock } = await setUp({ nodes: ['a'], probe: () => ++probes });
+    for (const { wake } of [...clock.timers]) wake();
+    pool.setNodes([]);
+    await clock.advance(5_000);
+    expect(probes).toBe(1);
+  });
+
+  test.each([1, 2])('a node that is removed as a reset ends is not reset or probed again (%d due)', async (due) => {
+    for (let microtasks = 0; microtasks < 8; microtasks++) {
+      const endings: (() => void)[] = [];
+      const { pool, clock } = await setUp({ reset: () => new Promise<void>((resolve) => endings.push(resolve)) });
+      if (due === 2) pool.setNodes(['a', 'b']);
+      pool.setNodes(['a']);
+      endings[0]!();
+      for (let i = 0; i < microtasks; i++) await undefined;
+      pool.setNodes([]);
+      const resets = endings.length;
+      await clock.advance();
+      expect([endings.length, clock.timers.size]).toEqual([resets, 0]);
+    }
+  });
+
+  test('a list that only adds a node is a change', async () => {
+    const { pool, clock } = await setUp({ nodes: ['a'] });
+    const changes: unknown[] = [];
+    pool.on('change', ({ added }) => changes.push(added));
+    for (let i = 0; i < 2; i++) pool.setNodes(['a', 'b']);
+    await clock.advance();
+    expect(changes).toEqual([['b']]);
+  });
+
+  test('a failing source warns once if nothing listens for errors, and not after close', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    try {
+      const clock = new TestClock();
+      await openPool({ nodes: never, open: String, clock }).close();
+      await setUp({ nodes: fail });
+      expect(warn).toHaveBeenCalledTimes(0);
+      openPool({ nodes: fail, open: String, clock });
+      await clock.advance(1_000);
+      expect(warn).toHaveBeenCalledTimes(1);
+    } finally {
+      warn.mockRestore();
+    }
   });
 
   test('a new address replaces the client, even if changed in place, and a new weight does not', async () => {
@@ -231,7 +294,7 @@ describe('node lists', () => {
     const { pool, get } = await setUp({ nodes: lists() });
     await source.advance(1);
     await pool.ready;
-    expect(await get()).toBe('no-node-up');
+    expect([await get(), pool.status().sourceError === undefined]).toEqual(['no-node-up', end === 'ends']);
   });
 
   test('a function is polled again after a failure, an empty list gives no-node-up, and close stops it', async () => {
@@ -308,6 +371,21 @@ describe('reset', () => {
     }
     await server.advance(30);
     expect([resets, pool.status().up]).toEqual([['a', 'a'], 1]);
+  });
+
+  test.each([
+    ['probe', 3, 0],
+    ['probe', 6, 1],
+    ['open', 1, 1],
+  ])('if %s fails %d times at start-up, the node is reset %d times', async (hook, failures, expected) => {
+    let [calls, resets] = [0, 0];
+    const { clock, log } = await setUp({
+      nodes: ['a'],
+      [hook]: () => (calls++ < failures ? fail() : 'a'),
+      reset: () => resets++,
+    });
+    await clock.advance(6_000);
+    expect([log.at(-1), resets]).toEqual(['readmit a', expected]);
   });
 
   test('calls wait for a reset that started after the latest list change', async () => {
