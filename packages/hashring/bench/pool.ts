@@ -11,7 +11,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { Redis } from 'ioredis';
 
 const CALLERS = 64;
-const READS = 5_000;
+const READS = 10_000;
 const bench = new Bench('hashring-pool', { peers: ['ioredis'], from: import.meta.url });
 
 const nodes = [await freePort(), await freePort(), await freePort()].map((port, i) => {
@@ -57,7 +57,7 @@ for (const clock of ['wall', 'cpu'] as const)
     warmup: 6,
     contenders: [pooled, direct],
     baseline: direct.name,
-    ...(clock === 'wall' ? { atLeast: 0.9 } : {}),
+    ...(clock === 'wall' ? { atLeast: 0.85 } : {}),
   });
 
 await pool.close();

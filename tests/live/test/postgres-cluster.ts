@@ -48,6 +48,18 @@ export class PostgresCluster {
     return cluster;
   }
 
+  get socketPath(): string {
+    return join(this.#folder, '.s.PGSQL.5432');
+  }
+
+  /** Signals the server, and the process of each connection. */
+  signal(name: NodeJS.Signals): void {
+    this.#process.kill(name);
+    const { stdout } = spawnSync('ps', ['-o', 'pid=', '--ppid', String(this.#process.pid)], { encoding: 'utf8' });
+    // Unlike `process.kill`, the command goes on if one of them has exited meanwhile.
+    spawnSync('kill', ['-s', name, ...(stdout.match(/\d+/g) ?? [])]);
+  }
+
   /** Runs SQL and returns one line per row, with fields separated by `|`. */
   query(sql: string): string[] {
     const { status, stdout, stderr } = this.#psql(sql);

@@ -41,6 +41,14 @@ export class RedisServer {
     return new RedisServer(folder, child, socket);
   }
 
+  get socketPath(): string {
+    return join(this.#folder, 'socket');
+  }
+
+  signal(name: NodeJS.Signals): void {
+    this.#process.kill(name);
+  }
+
   /** Sends one command. Rejects on an error reply. */
   call(...words: (string | Uint8Array)[]): Promise<Reply> {
     const parts = words.flatMap((word) => {

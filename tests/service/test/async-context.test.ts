@@ -11,7 +11,7 @@ afterAll(() => tenant.disable());
 
 const TENANTS = ['ada', 'bob', 'eve'];
 const current = () => tenant.getStore() ?? 'none';
-const asEach = <T>(call: (name: string) => T) => TENANTS.map((name) => tenant.run(name, call, name));
+const asEach = <T>(call: () => T) => TENANTS.map((name) => tenant.run(name, call));
 
 /** Like real timers, those of this clock inherit the context of the code that set them. */
 const inheriting = (clock: ManualClock): Clock => ({
@@ -55,8 +55,7 @@ describe.each(PROTOCOLS)('a service on %s', (_, testCluster) => {
 
   test("commands, queries, live queries and the log run in the member's context, not in a caller's", async () => {
     const { db, seen, run } = await start();
-    const subscriptions = asEach(() => db.subscribe.count());
-    await run(Promise.all(asEach((name) => subscriptions[TENANTS.indexOf(name)]!.next())));
+    await run(Promise.all(asEach(() => db.subscribe.count().next())));
     await run(Promise.all(asEach(() => db.call.add())));
     await run(Promise.all(asEach(() => db.query.count())));
     await run(tenant.run('operator', () => db.snapshot()));

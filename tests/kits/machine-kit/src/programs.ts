@@ -30,6 +30,7 @@ export const JAVA: Program = command('java', 'default-jre-headless');
 export const JAVAC: Program = command('javac', 'default-jdk-headless');
 export const GUAVA: Program = file('guava.jar', 'libguava-java', '/usr/share/java/guava.jar');
 export const CURL: Program = command('curl', 'curl');
+export const PS: Program = command('ps', 'procps');
 export const OPENSSL: Program = command('openssl', 'openssl');
 /** Builds the shim of `disk.ts`, which only Linux preloads. */
 export const GCC: Program =
