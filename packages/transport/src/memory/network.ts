@@ -21,8 +21,6 @@ export interface MemoryNetworkOptions extends TransportLimits {
   readonly delivery?: 'microtask' | 'manual' | ((turn: () => void) => void);
 }
 
-const OPTION_NAMES: OptionNames<MemoryNetworkOptions> = { ...LIMIT_NAMES, delivery: true };
-
 /** A frame that has been sent but not yet delivered. */
 export interface WaitingFrame {
   /** The sender. */
@@ -102,7 +100,8 @@ export class MemoryNetwork {
   private isLost: ((frame: WaitingFrame) => boolean) | null = null;
 
   constructor(options: MemoryNetworkOptions = {}) {
-    const { delivery = 'microtask', ...limits } = resolveOptions('memoryNetwork', options, OPTION_NAMES);
+    const names: OptionNames<MemoryNetworkOptions> = { ...LIMIT_NAMES, delivery: true };
+    const { delivery = 'microtask', ...limits } = resolveOptions('memoryNetwork', options, names);
     if (typeof delivery !== 'function' && delivery !== 'microtask' && delivery !== 'manual')
       throw outOfRange('delivery', "'microtask', 'manual' or a function", delivery);
     this.limits = checkedLimits(limits);
