@@ -2,6 +2,7 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { type Clock, ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
+import * as pbft from '@dsys/pbft/service-testing';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { shardedBank } from './sharded-cluster.js';
 import { PROTOCOLS, virtualTime } from './virtual-cluster.js';
@@ -74,6 +75,19 @@ describe.each(PROTOCOLS)('a service on %s', (_, testCluster) => {
     const events = [...seen].filter((each) => !/^(log|command)/.test(each));
     expect(events.sort()).toEqual(['applied as listener', 'closed as listener', 'closing as listener']);
   });
+});
+
+test("on PBFT, commands and accept run in the member's context, not in a caller's", async () => {
+  const clock = new ManualClock(1_000_000);
+  const { run } = virtualTime(clock, []);
+  const seen = new Set<string>();
+  const note = () => Boolean(seen.add(current()));
+  const options = { state: {}, commands: { note }, accept: note, clock: inheriting(clock) };
+  const cluster = await run(tenant.run('start-up', () => pbft.testCluster(options)));
+  onTestFinished(() => run(cluster.close()));
+  const db = await run(Promise.resolve(cluster.connect()));
+  await run(Promise.all(asEach(() => db.call.note())));
+  expect([...seen]).toEqual(['start-up']);
 });
 
 test("transactions that wait for one key take their steps in their own caller's context", async () => {
