@@ -104,6 +104,13 @@ test('escapes control characters in column names', async () => {
   expect(out).toContain('\\u{1b}[, row group 0');
 });
 
+test('a rotating Bloom filter shows its newest period, if it has one', async () => {
+  const filter = RotatingBloomFilter.forItems({ expected: 100, falsePositiveRate: 0.01 });
+  expect((await explained(file('counted', filter.toBytes())))['facts']).not.toHaveProperty('newest period');
+  filter.advanceTo(29_000_000);
+  expect((await explained(file('timed', filter.toBytes())))['facts']).toMatchObject({ 'newest period': 29_000_000 });
+});
+
 test('everything that @dsys stores', async () => {
   const options = { expected: 100, falsePositiveRate: 0.01 };
   const [bloom, counting, scalable, rotating] = [

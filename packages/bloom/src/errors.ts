@@ -7,7 +7,9 @@ export type BloomErrorCode =
   /** The filter's buffer was transferred to another thread. */
   | 'filter-moved'
   /** The filter is full and is not allowed to grow. */
-  | 'filter-full';
+  | 'filter-full'
+  /** The period is before a rotating filter's newest one, or a merged filter is more than one period ahead. */
+  | 'outside-window';
 
 /**
  * Thrown when an operation on a filter is not possible.

@@ -37,6 +37,7 @@ export function sealSketch(
   kind: string,
   byteCount: number,
   write: (writer: ByteWriter) => void,
+  version = 1,
 ): Uint8Array<ArrayBuffer> {
   const payloadBytes = HEAD_BYTES + byteCount;
   const writer = new ByteWriter({ chunkBytes: payloadBytes, maxBytes: payloadBytes });
@@ -44,12 +45,12 @@ export function sealSketch(
   writeU64Number(writer, SEED);
   writeU8(writer, KEYS_OF_HASH);
   write(writer);
-  return sealEnvelope({ kind, version: 1 } satisfies EnvelopeKind, writer.view());
+  return sealEnvelope({ kind, version } satisfies EnvelopeKind, writer.view());
 }
 
 /** Validates the envelope and header, and returns a reader positioned after them. Throws `DecodeError`. */
-export function openSketch(bytes: Uint8Array, kind: string, maxBytes: number): ByteReader {
-  const { payload } = openEnvelope(bytes, { kind, versions: [1], maxBytes: HEAD_BYTES + maxBytes });
+export function openSketch(bytes: Uint8Array, kind: string, maxBytes: number, versions = [1]): ByteReader {
+  const { payload } = openEnvelope(bytes, { kind, versions, maxBytes: HEAD_BYTES + maxBytes });
   const reader = new ByteReader(payload);
   const expect = (field: string, expected: number, found: number): void => {
     if (found !== expected) throw reader.invalid(field, `${expected}`, found);

@@ -41,7 +41,9 @@ describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes,
     expect(() => fromBytes(sealEnvelope({ kind: 'ring', version: 1 }, payload))).toThrow(
       `kind at byte 4: expected ${kind}, found ring`,
     );
-    expect(() => fromBytes(sealEnvelope({ kind, version: 2 }, payload))).toThrow(/by a newer release/);
+    expect(() => fromBytes(sealEnvelope({ kind, version: kind === 'bloom-r' ? 3 : 2 }, payload))).toThrow(
+      /by a newer release/,
+    );
     expect(() => fromBytes(Buffer.from('neither'))).toThrow(DecodeError);
   });
 });

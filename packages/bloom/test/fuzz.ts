@@ -7,7 +7,7 @@ import { Random } from '@dsys/codec/testing';
 import { GuavaBloomFilter } from '../src/guava/index.js';
 import { findParquetBloomFilters, readParquetBloomFilter } from '../src/parquet/index.js';
 import { RedisBloomFilter } from '../src/redisbloom/index.js';
-import { kinds } from './samples.js';
+import { kinds, withPeriods } from './samples.js';
 import { fileOf } from './support.js';
 
 interface Target {
@@ -41,6 +41,12 @@ const targets: readonly Target[] = [
       samples: Object.values(samples).map((sample) => sample.toBytes()),
     }),
   ),
+  {
+    name: 'bloom-r, version 2',
+    read: kinds['bloom-r']!.fromBytes,
+    samples: [openEnvelope(withPeriods().toBytes(), { kind: 'bloom-r', versions: [2], maxBytes: 1e6 }).payload],
+    seal: (payload) => sealEnvelope({ kind: 'bloom-r', version: 2 }, payload),
+  },
   {
     name: 'parquet filter',
     read: readParquetBloomFilter,

@@ -25,6 +25,16 @@ function filled<F extends { addMany(keys: string[]): unknown }>(filter: F, count
   return filter;
 }
 
+/** A rotating filter with periods (format version 2). `key:i` was added in the period 29,000,000 + ⌊i / 4⌋. */
+export function withPeriods(): RotatingBloomFilter {
+  const filter = RotatingBloomFilter.forItems({ expected: 12, falsePositiveRate: 0.001, generations: 3 });
+  for (const [i, key] of keysOf(12).entries()) {
+    filter.advanceTo(29_000_000 + Math.floor(i / 4));
+    filter.add(key);
+  }
+  return filter;
+}
+
 /** By the kind in the envelope. */
 export const kinds: Readonly<Record<string, Kind>> = {
   bloom: {

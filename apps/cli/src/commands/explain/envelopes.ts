@@ -46,6 +46,7 @@ const KINDS: Readonly<Record<string, (bytes: Uint8Array) => Explanation>> = {
       format: 'a Bloom filter that forgets, of @dsys/bloom',
       facts: {
         generations: filter.generations,
+        ...(filter.newest === undefined ? {} : { 'newest period': filter.newest }),
         bits: filter.bitCount,
         'false positives': percent(filter.estimateFalsePositiveRate()),
       },
