@@ -1,4 +1,5 @@
 import { BloomFilter } from '@dsys/bloom';
+import { CountMinTopK, SpaceSaving } from '@dsys/cms';
 import { DataSketchesCountMin } from '@dsys/cms/datasketches';
 import { ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
@@ -50,6 +51,28 @@ test.each(PROTOCOL_NAMES)('on %s, sketches survive a snapshot, a replay, an empt
   await s.run(s.start('n1', options));
   expect(await stateOf('n1')).toEqual(expected);
   expect(s.logs.filter((line) => line.includes('states differ'))).toEqual([]);
+});
+
+test('both top-k lists are registered by their class, and continue from a snapshot', async () => {
+  const ranking = defineService({
+    types: { spaceSaving: SpaceSaving, countMin: CountMinTopK },
+    state: { lists: [SpaceSaving.create({ capacity: 2 }), CountMinTopK.create({ k: 2, width: 16, depth: 2 })] },
+    commands: {
+      view({ lists }, pages: string[]) {
+        for (const list of lists) list.addMany(pages);
+      },
+    },
+    queries: { lists: ({ lists }) => lists },
+  });
+  const s = await scenario('Raft', { ...ranking, ...LEVEL_5, ids: ['n1'] });
+  await s.run(s.member('n1').as(ranking).call.view(['/a', '/a', '/a', '/a', '/b']));
+  await s.run(s.member('n1').snapshot());
+  await s.run(s.start('n1'));
+  const client = (await s.connect()).as(ranking);
+  await s.run(client.call.view(['/c', '/c']));
+  const lists = await s.run(client.query.lists());
+  expect(lists).toEqual([expect.any(SpaceSaving), expect.any(CountMinTopK)]);
+  for (const list of lists) expect(list.top().map(({ key }) => key)).toEqual(['/a', '/c']);
 });
 
 describe.each(['member', 'client'])('the calls of a %s', (caller) => {

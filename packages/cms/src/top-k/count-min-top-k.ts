@@ -1,4 +1,4 @@
-import { type BytesJson, toBytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import { type ErrorOptions, type ShapeOptions, tableFor } from '../base.js';
 import { checkSame, resolveOptions } from '../errors.js';
@@ -8,7 +8,7 @@ import { addPlain, clearTable, copyTable, leastOf, mergeTable, type Table } from
 import { BaseTopK } from './base.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
 import { storedKey } from './stored-key.js';
-import { encodeTopK } from './top-k-bytes.js';
+import { decodeTopK, encodeTopK } from './top-k-bytes.js';
 
 /** The number of keys to keep. */
 export interface KOption {
@@ -59,6 +59,17 @@ export class CountMinTopK extends BaseTopK {
   static create(options: ShapeOptions & KOption): CountMinTopK {
     checkCapacity('k', resolveOptions('CountMinTopK.create', options, { ...SHAPE_OPTIONS, k: true }).k);
     return new CountMinTopK(new Candidates(options.k), tableFor(options));
+  }
+
+  /** Restores a list from the output of `toBytes`. Throws `DecodeError` for invalid bytes, or those of a `SpaceSaving`. */
+  static fromBytes(bytes: Uint8Array): CountMinTopK {
+    const { candidates, table } = decodeTopK(bytes, 'count-min');
+    return new CountMinTopK(candidates, table!);
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): CountMinTopK {
+    return CountMinTopK.fromBytes(fromBytesJson('dsys-top-k', json));
   }
 
   get total(): number {
@@ -143,7 +154,7 @@ export class CountMinTopK extends BaseTopK {
     return this.clone();
   }
 
-  /** Serializes the list for `TopK.fromBytes`. The format is stable. */
+  /** Serializes the list for `fromBytes`. The format is stable. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeTopK(this);
   }
@@ -154,7 +165,7 @@ export class CountMinTopK extends BaseTopK {
     clearTable(this.table);
   }
 
-  /** Returns plain data for `JSON.stringify`, which `TopK.fromJSON` restores without loss. */
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
   toJSON(): BytesJson {
     return toBytesJson('dsys-top-k', this.toBytes());
   }

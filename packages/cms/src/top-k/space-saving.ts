@@ -1,11 +1,11 @@
-import { type BytesJson, toBytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import { checkSame, resolveOptions } from '../errors.js';
 import type { Count } from '../shape.js';
 import { BaseTopK, checkTotal } from './base.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
 import { storedKey } from './stored-key.js';
-import { encodeTopK } from './top-k-bytes.js';
+import { decodeTopK, encodeTopK } from './top-k-bytes.js';
 
 /** Options for `create`. */
 export interface SpaceSavingOptions {
@@ -58,6 +58,17 @@ export class SpaceSaving extends BaseTopK {
     );
     checkCapacity('capacity', capacity);
     return new SpaceSaving(new Candidates(capacity), 0);
+  }
+
+  /** Restores a list from the output of `toBytes`. Throws `DecodeError` for invalid bytes, or those of a `CountMinTopK`. */
+  static fromBytes(bytes: Uint8Array): SpaceSaving {
+    const { candidates, total } = decodeTopK(bytes, 'space-saving');
+    return new SpaceSaving(candidates, total);
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): SpaceSaving {
+    return SpaceSaving.fromBytes(fromBytesJson('dsys-top-k', json));
   }
 
   get total(): number {
@@ -131,7 +142,7 @@ export class SpaceSaving extends BaseTopK {
     return this.clone();
   }
 
-  /** Serializes the list for `TopK.fromBytes`. The format is stable. */
+  /** Serializes the list for `fromBytes`. The format is stable. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeTopK(this);
   }
@@ -142,7 +153,7 @@ export class SpaceSaving extends BaseTopK {
     this.#total = 0;
   }
 
-  /** Returns plain data for `JSON.stringify`, which `TopK.fromJSON` restores without loss. */
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
   toJSON(): BytesJson {
     return toBytesJson('dsys-top-k', this.toBytes());
   }

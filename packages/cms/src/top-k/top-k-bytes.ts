@@ -54,11 +54,14 @@ export interface StoredTopK {
   readonly table: Table | null;
 }
 
-/** Decodes either kind of top-k list. Throws `DecodeError` for invalid bytes. */
-export function decodeTopK(bytes: Uint8Array): StoredTopK {
+/** Decodes a top-k list, of either algorithm unless one is `expected`. Throws `DecodeError` for invalid bytes. */
+export function decodeTopK(bytes: Uint8Array, expected?: (SpaceSaving | CountMinTopK)['algorithm']): StoredTopK {
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: 2 ** 32 - 1 });
   const reader = new ByteReader(payload);
   const { own, counterBits } = readParameters(reader, 'algorithm', 1);
+  const algorithm = own === COUNT_MIN ? 'count-min' : 'space-saving';
+  if (expected !== undefined && algorithm !== expected)
+    throw reader.invalid('algorithm', `${expected} (TopK.fromBytes reads both kinds)`, algorithm, 'decode-other-kind');
   const capacity = readU32(reader, 'capacity');
   if (capacity < 1 || capacity > MAX_CAPACITY) throw reader.invalid('capacity', `1..${MAX_CAPACITY}`, capacity);
   if (own === COUNT_MIN) {
