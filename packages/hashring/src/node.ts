@@ -59,6 +59,8 @@ export function checkedWeight(weight: number, option = 'weight'): number {
 function checkedName(option: string, name: unknown, minBytes: number): string {
   // UTF-8 encodes every lone surrogate as U+FFFD, so two distinct IDs could otherwise have identical points and bytes.
   if (typeof name !== 'string' || /\p{Cs}/u.test(name)) throw wrongType(option, 'a well-formed string', name);
+  // Encoding is slow, and a UTF-16 unit takes one to three bytes.
+  if (name.length >= minBytes && 3 * name.length <= MAX_ID_BYTES) return name;
   const bytes = new TextEncoder().encode(name).length;
   if (bytes >= minBytes && bytes <= MAX_ID_BYTES) return name;
   throw outOfRange(`length of ${option}`, `${minBytes}..${MAX_ID_BYTES} bytes`, bytes);

@@ -19,6 +19,9 @@ export interface RosterChange<N extends RingNode> {
   readonly fresh: readonly number[];
 }
 
+/** Called with each new node before the next is read. It throws to refuse a list that is too long. */
+export type Admit = (member: Member) => void;
+
 /** The validated, non-empty list of a strategy's distinct nodes. It is sorted by ID unless the listed order matters. */
 export class Roster<N extends RingNode> {
   readonly nodes: readonly N[];
@@ -50,8 +53,8 @@ export class Roster<N extends RingNode> {
     this.#indexes = indexes;
   }
 
-  static of<N extends RingNode>(nodes: Iterable<N>, byId = true): Roster<N> {
-    return new Roster(entriesOf('nodes', nodes), byId);
+  static of<N extends RingNode>(nodes: Iterable<N>, byId = true, admit?: Admit): Roster<N> {
+    return new Roster(entriesOf('nodes', nodes, admit), byId);
   }
 
   /** Returns the index of the node with this id. Throws `RingError` unknown-node. */
@@ -66,7 +69,7 @@ export class Roster<N extends RingNode> {
     return this.#indexes.get(id) ?? -1;
   }
 
-  changed<M extends RingNode>(change: RingChange<M>): RosterChange<N | M> {
+  changed<M extends RingNode>(change: RingChange<M>, admit?: Admit): RosterChange<N | M> {
     const { remove = [], reweight = {}, add = [] } = requireOptions(change);
     const removed = new Set(listed('remove', remove, (id) => this.at(id)));
     const weights = new Map(
@@ -80,7 +83,7 @@ export class Roster<N extends RingNode> {
         entries.push(weight === undefined ? { node, member, from } : { node, member: { ...member, weight }, from: -1 });
       else if (weight !== undefined) throw unknownNode(member.id);
     }
-    entries.push(...entriesOf('add', add));
+    for (const entry of entriesOf('add', add, admit)) entries.push(entry);
 
     const roster = new Roster(entries, this.#byId);
     const renumbered = new Int32Array(this.nodes.length).fill(-1);
@@ -97,8 +100,12 @@ export class Roster<N extends RingNode> {
 const unknownNode = (id: string): RingError =>
   new RingError('unknown-node', `no node has the id ${typeof id === 'string' ? JSON.stringify(id) : String(id)}`);
 
-const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>): Entry<N>[] =>
-  listed(option, nodes, (node) => ({ node, member: memberOf(node), from: -1 }));
+const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>, admit?: Admit): Entry<N>[] =>
+  listed(option, nodes, (node) => {
+    const member = memberOf(node);
+    admit?.(member);
+    return { node, member, from: -1 };
+  });
 
 /** Maps the items of an iterable. Rejects a string, which is iterable but almost certainly passed by mistake. */
 export function listed<T, R>(option: string, list: Iterable<T>, read: (item: T) => R): R[] {

@@ -110,7 +110,7 @@ describe('options of a ring', () => {
 
   test('reject too many points before computing any', () => {
     const heavy = [{ id: 'a', weight: 1e6 }];
-    expect(() => Ring.of(heavy)).toThrow('at most 8388608 (for large weights, set weightUnit), got 512000000');
+    expect(() => Ring.of(heavy)).toThrow('for large weights, set weightUnit), got 512000000');
     expect(() => ring.with({ id: 'd', weight: 1e6 })).toThrow(RangeError);
   });
 

@@ -28,7 +28,7 @@ function refusing<T>(read: () => T): T {
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
 
-describe.each([own, listed])('the codec of the bytes, in the dialect $name', (dialect) => {
+describe.each([light, listed])('the codec of the bytes, in the dialect $name', (dialect) => {
   const samples = [
     [{ id: 'a' }],
     [

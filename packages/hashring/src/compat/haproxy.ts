@@ -1,6 +1,7 @@
 import { crc32, djb2, haproxyAvalanche, sdbm, wt6, xxh64 } from '@dsys/hash';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import type { Key } from '../ring/dialect.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The functions of `hash-type consistent FUNCTION`. */
@@ -76,8 +77,11 @@ export function haproxy(options: HaproxyOptions = {}): CompatDialect {
     pointsPerNode: fixedPoints(16),
     weight: { min: 1, max: 256, integer: true },
     position: avalanche ? (key) => haproxyAvalanche(keyHash(key)) : keyHash,
-    points: (members) =>
-      members.map(({ id, weight }, i) => pointsOf(ids === 'listed' ? i + 1 : numberOf(id, ids), 16 * weight)),
+    points: withMinPoints(
+      (weight) => 16 * weight,
+      (members) =>
+        members.map(({ id, weight }, i) => pointsOf(ids === 'listed' ? i + 1 : numberOf(id, ids), 16 * weight)),
+    ),
     rules: {
       program: 'HAProxy 2.6.12, hash-type consistent',
       keyHash: `${hash === 'crc32' ? 'CRC-32' : hash}${avalanche ? ' and avalanche' : ''}`,

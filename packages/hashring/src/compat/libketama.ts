@@ -1,5 +1,6 @@
+import { withMinPoints } from '../ring/point-limit.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { libketamaDigests, sharesOf } from './point-count.js';
+import { libketamaDigests, minKetamaPoints, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /**
@@ -37,7 +38,9 @@ export function libketama(): CompatDialect {
     pointsPerNode: fixedPoints(160),
     weight: INTEGER_WEIGHTS,
     position: md5Position,
-    points: (members) => sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, libketamaDigests(share))),
+    points: withMinPoints(minKetamaPoints, (members) =>
+      sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, libketamaDigests(share))),
+    ),
     rules: { program: 'RJ/ketama libketama 18cf9a7', keyHash: MD5_KEY, pointHash: MD5_POINTS, labelOf: (id) => id },
   };
 }

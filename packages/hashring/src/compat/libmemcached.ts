@@ -1,10 +1,11 @@
 import type { ByteSign } from '@dsys/hash';
 import { resolveOptions } from '../errors.js';
 import type { Member } from '../node.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { shortAddress } from './address.js';
 import { ketamaPoints, MD5_POINTS } from './ketama.js';
 import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from './libhashkit.js';
-import { float32Digests, sharesOf } from './point-count.js';
+import { float32Digests, minKetamaPoints, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /** Options for {@link libmemcached} and {@link libmemcachedWeighted}. */
@@ -59,10 +60,13 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
     name: dialectName('libmemcached-ketama', 'default', hash, char),
     ...KETAMA,
     position: keyHash,
-    points: (members) =>
-      weighted(members)
-        ? weightedPoints(members, shortAddress)
-        : members.map(({ id }) => Uint32Array.from({ length: 100 }, (_, k) => keyHash(`${shortAddress(id)}-${k}`))),
+    points: withMinPoints(
+      () => 100,
+      (members) =>
+        weighted(members)
+          ? weightedPoints(members, shortAddress)
+          : members.map(({ id }) => Uint32Array.from({ length: 100 }, (_, k) => keyHash(`${shortAddress(id)}-${k}`))),
+    ),
     rules: {
       program: 'libmemcached 1.1.4, KETAMA',
       keyHash: keyHashName,
@@ -107,7 +111,7 @@ export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatD
     name: dialectName('libmemcached-ketama-weighted', 'md5', hash, char),
     ...KETAMA,
     position: keyHash.hash,
-    points: (members) => weightedPoints(members, shortAddress),
+    points: withMinPoints(minKetamaPoints, (members) => weightedPoints(members, shortAddress)),
     rules: {
       program: 'libmemcached 1.1.4, KETAMA_WEIGHTED',
       keyHash: keyHash.name,

@@ -1,5 +1,6 @@
 import { crc32 } from '@dsys/hash';
 import type { Member } from '../node.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /**
@@ -40,7 +41,10 @@ export function nginx(): CompatDialect {
     pointsPerNode: fixedPoints(160),
     weight: { min: 1, max: MAX_WEIGHT, integer: true },
     position: (key) => crc32(key),
-    points: (members) => members.map(pointsOf),
+    points: withMinPoints(
+      (weight) => 160 * weight,
+      (members) => members.map(pointsOf),
+    ),
     rules: {
       program: 'nginx 1.22.1, hash … consistent',
       keyHash: 'CRC-32',

@@ -1,6 +1,7 @@
 import { outOfRange, resolveOptions } from '../errors.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { npmHashringDigests, sharesOf } from './point-count.js';
+import { minMeanDigests, npmHashringDigests, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The npm `hashring` options that affect key placement. */
@@ -57,10 +58,13 @@ export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDiale
     pointsPerNode: fixedPoints(vnodeCount * replicas),
     weight: { min: 0, max: 1_000_000, integer: false },
     position: md5Position,
-    points: (members) =>
-      sharesOf(members).map((share, i) =>
-        ketamaPoints(labelOf(members[i]!.id), npmHashringDigests(share, vnodeCount), replicas),
-      ),
+    points: withMinPoints(
+      () => replicas * minMeanDigests(vnodeCount),
+      (members) =>
+        sharesOf(members).map((share, i) =>
+          ketamaPoints(labelOf(members[i]!.id), npmHashringDigests(share, vnodeCount), replicas),
+        ),
+    ),
     rules: {
       program: 'npm hashring 3.2.0',
       keyHash: MD5_KEY,

@@ -24,6 +24,15 @@ export interface Share {
   readonly serverCount: number;
 }
 
+/**
+ * A lower bound on the mean number of digests per server, for clients that share out `digests` · n of them. Rounding
+ * down costs a server less than one digest, and floating-point errors far less than another.
+ */
+export const minMeanDigests = (digests = 40): number => Math.max(0, digests - 2);
+
+/** The same bound in points, for the usual 40 digests of four points each. */
+export const minKetamaPoints = (): number => 4 * minMeanDigests();
+
 /** The shares of all members, in their order. */
 export function sharesOf(members: readonly Member[]): Share[] {
   const totalWeight = members.reduce((sum, { weight }) => sum + weight, 0);

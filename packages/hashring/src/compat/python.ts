@@ -1,5 +1,6 @@
+import { withMinPoints } from '../ring/point-limit.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { hashRingDigests, sharesOf, uhashringDigests } from './point-count.js';
+import { hashRingDigests, minKetamaPoints, minMeanDigests, sharesOf, uhashringDigests } from './point-count.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /**
@@ -28,7 +29,10 @@ export function pythonHashRing(): CompatDialect {
     name: 'python-hash_ring',
     ...PYTHON,
     pointsPerNode: fixedPoints(120),
-    points: (members) => sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, hashRingDigests(share), 3)),
+    points: withMinPoints(
+      () => 3 * minMeanDigests(),
+      (members) => sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, hashRingDigests(share), 3)),
+    ),
     rules: {
       program: 'Doist/hash_ring 22c91ce',
       keyHash: MD5_KEY,
@@ -66,7 +70,9 @@ export function uhashring(): CompatDialect {
     ...PYTHON,
     weight: { min: 1, max: 1_000_000, integer: true },
     pointsPerNode: fixedPoints(160),
-    points: (members) => sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, uhashringDigests(share))),
+    points: withMinPoints(minKetamaPoints, (members) =>
+      sharesOf(members).map((share, i) => ketamaPoints(members[i]!.id, uhashringDigests(share))),
+    ),
     rules: {
       program: 'ultrabug/uhashring 9c0e25c, hash_fn="ketama"',
       keyHash: MD5_KEY,

@@ -1,7 +1,9 @@
 import { resolveOptions } from '../errors.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { fullAddress } from './address.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
 import { weightedPoints } from './libmemcached.js';
+import { minKetamaPoints } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /** Options of `spymemcached`. */
@@ -63,7 +65,7 @@ export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {
       ...common,
       ties: 'first',
       independent: false,
-      points: (members) => weightedPoints(members, labelOf),
+      points: withMinPoints(minKetamaPoints, (members) => weightedPoints(members, labelOf)),
       rules: { program: 'libmemcached 1.1.4, CONSISTENT_KETAMA_SPY', keyHash: MD5_KEY, pointHash: MD5_POINTS, labelOf },
     };
   }
@@ -73,10 +75,11 @@ export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {
     ...common,
     ties: 'last',
     independent: false,
-    points: (members) =>
+    points: withMinPoints(minKetamaPoints, (members) =>
       members.some(({ weight }) => weight !== 1)
         ? weightedPoints(members, labelOf)
         : members.map(({ id }) => ketamaPoints(labelOf(id), 40)),
+    ),
     rules: { program: 'spymemcached 2.12.3', keyHash: MD5_KEY, pointHash: MD5_POINTS, labelOf },
   };
 }

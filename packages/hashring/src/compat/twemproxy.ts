@@ -3,10 +3,12 @@ import { type ByteSign, keyBytes } from '@dsys/hash';
 import { outOfRange, resolveOptions } from '../errors.js';
 import { compareUtf8, type Member } from '../node.js';
 import type { Key } from '../ring/dialect.js';
+import { withMinPoints } from '../ring/point-limit.js';
 import { taggedPart } from './hash-tag.js';
 import { MD5_POINTS } from './ketama.js';
 import { hashNamed, TWEMPROXY_HASHES, type TwemproxyHash } from './libhashkit.js';
 import { weightedPoints } from './libmemcached.js';
+import { minKetamaPoints } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /** The settings of a pool in nutcracker.yml. */
@@ -79,7 +81,9 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
     pointsPerNode: fixedPoints(160),
     weight: INTEGER_WEIGHTS,
     position: hashTag === undefined ? ofWhole : (key) => ofWhole(taggedPart(key, hashTag[0]!, hashTag[1]!)),
-    points: (members) => withoutBeaten(members, weightedPoints(members, twemproxyName, MOST_LABEL_BYTES)),
+    points: withMinPoints(minKetamaPoints, (members) =>
+      withoutBeaten(members, weightedPoints(members, twemproxyName, MOST_LABEL_BYTES)),
+    ),
     rules: {
       program: 'nutcracker 0.5.0, distribution: ketama',
       keyHash: keyHash.name + (hashTag === undefined ? '' : ` of the part within ${hashTag}`),

@@ -8,6 +8,7 @@ import { Roster } from '../roster.js';
 import type { RingChange } from './change.js';
 import { defaultDialect } from './default-dialect.js';
 import { type Key, RING_SEED, type RingDialect } from './dialect.js';
+import { pointLimit } from './point-limit.js';
 import { mergedTable, type PointTable, runOf } from './points.js';
 import { Walk } from './walk.js';
 
@@ -225,7 +226,7 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   /** @internal */
   protected changed<M extends RingNode>(change: RingChange<M>): RingParts<N | M> {
     const { dialect, pointsPerNode, weightUnit } = this;
-    const { roster, renumbered, fresh } = this.roster.changed(change);
+    const { roster, renumbered, fresh } = this.roster.changed(change, pointLimit(dialect, pointsPerNode / weightUnit));
     // If a node's points depend on the other nodes, all points must be recomputed.
     const table = dialect.independent
       ? tableWith(roster, dialect, pointsPerNode / weightUnit, fresh, this.table, renumbered)
@@ -246,7 +247,7 @@ export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOpt
     throw outOfRange('pointsPerNode', `an integer ${min}..${max}`, pointsPerNode);
   if (checkedWeight(weightUnit, 'weightUnit') !== 1 && dialect.name !== defaultDialect.name)
     throw outOfRange('weightUnit', `1 in the dialect ${dialect.name}`, weightUnit);
-  const roster = Roster.of(nodes, dialect.ties === 'id');
+  const roster = Roster.of(nodes, dialect.ties === 'id', pointLimit(dialect, pointsPerNode / weightUnit));
   return { roster, table: tableWith(roster, dialect, pointsPerNode / weightUnit), dialect, pointsPerNode, weightUnit };
 }
 

@@ -1,6 +1,7 @@
 import { xxh32 } from '@dsys/hash';
-import { MAX_WEIGHT, type Member } from '../node.js';
+import { MAX_WEIGHT } from '../node.js';
 import { RING_SEED, type RingDialect } from './dialect.js';
+import { withMinPoints } from './point-limit.js';
 import { checkPointCount } from './points.js';
 
 /**
@@ -22,18 +23,16 @@ export const defaultDialect: RingDialect = {
   pointsPerNode: { default: 512, min: 1, max: 65_536 },
   weight: { min: 0, max: MAX_WEIGHT, integer: false },
   position: (key) => xxh32(key, RING_SEED),
-  points(members, pointsPerNode) {
-    const counts = members.map((member) => pointCountOf(member, pointsPerNode));
-    checkPointCount(
-      counts.reduce((sum, count) => sum + count, 0),
-      ' (for large weights, set weightUnit)',
-    );
+  points: /* @__PURE__ */ withMinPoints(pointCountOf, (members, pointsPerNode) => {
+    const counts = members.map(({ weight }) => pointCountOf(weight, pointsPerNode));
+    checkPointCount(counts.reduce((sum, count) => sum + count, 0));
     return members.map((member, i) => pointsOf(member.id, counts[i]!));
-  },
+  }),
 };
 
-const pointCountOf = ({ weight }: Member, pointsPerNode: number): number =>
-  Math.max(1, Math.round(weight * pointsPerNode));
+function pointCountOf(weight: number, pointsPerNode: number): number {
+  return Math.max(1, Math.round(weight * pointsPerNode));
+}
 
 function pointsOf(id: string, count: number): Uint32Array {
   const idBytes = new TextEncoder().encode(id);

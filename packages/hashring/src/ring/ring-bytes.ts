@@ -16,6 +16,7 @@ import { xxh64Bytes } from '@dsys/hash';
 import { expectJson, RingError } from '../errors.js';
 import { compareUtf8, MAX_ID_BYTES, MAX_WEIGHT, type Member } from '../node.js';
 import type { RingDialect } from './dialect.js';
+import { minPointsOf } from './point-limit.js';
 import { MAX_POINTS } from './points.js';
 
 /** The output of `JSON.stringify(ring)`, which `Ring.from` reads. */
@@ -96,7 +97,11 @@ export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build:
   const reader = new ByteReader(payload);
   checkDialect(readString(reader, 'dialect', MAX_NAME_BYTES), dialect);
   const pointsPerNode = readVarint(reader, 'pointsPerNode');
+  // The unit comes last, but is needed first to refuse an oversized list before all of it is decoded.
+  const weightUnit = version === 2 ? readF64(new ByteReader(payload.subarray(-8)), 'weightUnit') : 1;
+  const pointsPerWeight = Math.min(pointsPerNode, dialect.pointsPerNode.max) / weightUnit;
 
+  let points = 0;
   let previous = '';
   const readMember = (): Member => {
     const id = readString(reader, 'id', MAX_ID_BYTES);
@@ -106,10 +111,13 @@ export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build:
     const zone = readString(reader, 'zone', MAX_ID_BYTES);
     const weight = readF64(reader, 'weight');
     if (!(weight > 0 && weight <= MAX_WEIGHT)) throw reader.invalid('weight', `above 0, at most ${MAX_WEIGHT}`, weight);
+    points += minPointsOf(dialect, weight, pointsPerWeight);
+    if (points > MAX_POINTS)
+      throw reader.invalid('weight', `a ring of at most ${MAX_POINTS} points`, `at least ${points} up to this node`);
     return { id, weight, zone };
   };
   const members = readList(reader, 'nodes', { maxCount: MAX_POINTS, minItemBytes: MIN_NODE_BYTES }, readMember);
-  const weightUnit = version === 2 ? readF64(reader, 'weightUnit') : 1;
+  if (version === 2) readF64(reader, 'weightUnit');
   if (versionOf(weightUnit) !== version) throw reader.invalid('weightUnit', 'a value other than 1', weightUnit);
   reader.end();
   try {

@@ -197,7 +197,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
 function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
   checkRingJson(json, dialect);
   const { nodes, pointsPerNode, weightUnit, fingerprint } = json;
-  const ring = Ring.of(nodes.map(memberOf), { dialect, pointsPerNode, weightUnit });
+  const ring = Ring.of(membersOf(nodes), { dialect, pointsPerNode, weightUnit });
   expectJson(
     fingerprint === ring.fingerprint,
     'fingerprint',
@@ -205,6 +205,11 @@ function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
     fingerprint,
   );
   return ring;
+}
+
+/** Normalizes nodes lazily, so that `Ring.of` can refuse an oversized list without reading all of it. */
+function* membersOf(nodes: readonly RingNode[]): Generator<Member> {
+  for (const node of nodes) yield memberOf(node);
 }
 
 /** Returns a roster with the same members, whose node objects are created by `revive`. */

@@ -6,7 +6,7 @@ import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js
 import { checkLists } from '../placement.js';
 import { preferenceList } from '../preference.js';
 import { type Key, RING_SEED } from '../ring/dialect.js';
-import { Roster } from '../roster.js';
+import { listed, Roster } from '../roster.js';
 import { filledTable } from './maglev-table.js';
 
 /** Options for {@link Maglev}. */
@@ -61,7 +61,9 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
     const { tableSize = 65_537 } = resolveOptions('Maglev.of', options, { tableSize: true });
     if (!(Number.isInteger(tableSize) && tableSize >= 3 && tableSize <= MAX_TABLE_SIZE && isPrime(tableSize)))
       throw outOfRange('tableSize', `a prime 3..${MAX_TABLE_SIZE}`, tableSize);
-    return new Maglev(Roster.of(nodes), tableSize);
+    const list = listed('nodes', nodes, (node) => node);
+    checkNodeCount(list.length, tableSize);
+    return new Maglev(Roster.of(list), tableSize);
   }
 
   /** The nodes, sorted by the UTF-8 bytes of their IDs. */
@@ -74,8 +76,7 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
   readonly #table: Uint32Array;
 
   private constructor(roster: Roster<N>, tableSize: number) {
-    if (roster.nodes.length > tableSize)
-      throw outOfRange('tableSize', `at least the number of nodes (${roster.nodes.length})`, tableSize);
+    checkNodeCount(roster.nodes.length, tableSize);
     this.nodes = roster.nodes;
     this.tableSize = tableSize;
     this.#roster = roster;
@@ -172,6 +173,10 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
   reweight(id: string, weight: number): Maglev<N> {
     return new Maglev(this.#roster.changed<N>({ reweight: { [id]: weight } }).roster, this.tableSize);
   }
+}
+
+function checkNodeCount(count: number, tableSize: number): void {
+  if (count > tableSize) throw outOfRange('tableSize', `at least the number of nodes (${count})`, tableSize);
 }
 
 function isPrime(n: number): boolean {
