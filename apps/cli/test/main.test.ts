@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { families } from '../src/commands/families.js';
 import { dsys } from './dsys.js';
 
-const commands = ['plan', 'explain', 'compare', 'ownership', 'dialects'];
+const commands = ['plan', 'explain', 'compare', 'ownership', 'nodes', 'dialects'];
 
 test('--version prints the version of the package', async () => {
   const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));

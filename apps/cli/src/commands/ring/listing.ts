@@ -2,6 +2,7 @@ import { type Member, Rendezvous, type RingNodeObject } from '@dsys/hashring';
 import type { SlotRange } from '@dsys/hashring/compat';
 import type { CommandError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
+import { type Ambiguity, asRange } from './ambiguity.js';
 
 /** A node of a list. It has weight and zone if they were given, and slots for a Redis Cluster. */
 export interface ListedNode extends RingNodeObject {
@@ -19,8 +20,25 @@ export interface WrittenLine {
   readonly indent?: string;
 }
 
-/** Collects nodes with their source locations, for error messages. */
+/** How a list was read, as `dsys ring nodes` shows it. */
+export interface Reading {
+  /** The syntax, in words: `a table with the columns id, weight`. */
+  readonly format: string;
+  /** The location of each node, in listed order. A stored ring has none. */
+  readonly locations: readonly string[];
+  /** The headings and columns that had no effect. */
+  readonly ignored: readonly string[];
+  /** The first ambiguity of each kind. */
+  readonly ambiguities: readonly Ambiguity[];
+}
+
+/** Collects nodes with their source locations, and records how they were read. */
 export class Listing {
+  /** The syntax of the list, in words. */
+  format = 'a comma-separated list of id[=weight]';
+  /** The headings and columns that had no effect. */
+  readonly ignored: string[] = [];
+  readonly #ambiguities = new Map<Ambiguity['kind'], Ambiguity>();
   readonly #nodes: ListedNode[] = [];
   readonly #places = new Map<string, string>();
   readonly #fail: Fail;
@@ -54,7 +72,19 @@ export class Listing {
         `${where}: the id "${showText(node.id)}" ${ODDITIES.get(odd) ?? (/\s/.test(odd) ? 'has a space in it' : `has a ${showText(odd)} in it`)}`,
         `Write one node per line, or a,b=2,c. If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
       );
+    this.warn(asRange(where, node.id));
     this.add(where, node);
+  }
+
+  /** Records an ambiguity, unless there is none or one of its kind was already recorded. */
+  warn(ambiguity: Ambiguity | undefined): void {
+    if (ambiguity !== undefined && !this.#ambiguities.has(ambiguity.kind))
+      this.#ambiguities.set(ambiguity.kind, ambiguity);
+  }
+
+  reading(): Reading {
+    const { format, ignored } = this;
+    return { format, locations: [...this.#places.values()], ignored, ambiguities: [...this.#ambiguities.values()] };
   }
 
   /** Returns all nodes, each checked by the rules of every placement. */

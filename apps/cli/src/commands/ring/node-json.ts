@@ -4,24 +4,23 @@ import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { dialectOf } from './dialect-names.js';
-import { type Fail, type ListedNode, Listing } from './listing.js';
+import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
 import { misspelt } from './misspelt.js';
 
 /** The nodes of a ring, and how it places keys. */
 export interface StoredRing {
   readonly nodes: readonly ListedNode[];
+  readonly reading: Reading;
   readonly snapshot: { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number };
 }
+
+const STORED: Reading = { format: 'a stored ring', locations: [], ignored: [], ambiguities: [] };
 
 /** Whether a text begins as JSON does. `[::1]:80` is a server. */
 export const isJson = (text: string): boolean => /^\s*(?:\{|\[\s*(?:$|["'{\]]|-?\d+\s*[,\]]))/.test(text);
 
 /** Reads nodes from JSON. Throws the error of `fail`, with a message that names the node. */
-export function nodesOfJson(
-  source: string,
-  text: string,
-  fail: Fail,
-): StoredRing | { readonly nodes: readonly ListedNode[] } {
+export function nodesOfJson(source: string, text: string, fail: Fail): StoredRing | Omit<StoredRing, 'snapshot'> {
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -38,13 +37,14 @@ export function nodesOfJson(
     return ringOfJson(source, snapshot);
   }
   const listing = new Listing(fail);
+  listing.format = 'a JSON array';
   for (const [i, item] of (json as readonly unknown[]).entries()) {
     const where = `${source}: node ${i + 1}`;
     if (typeof item === 'string') listing.add(where, { id: item });
     else if (typeof item === 'object' && item !== null) listing.add(where, identified(where, item, fail));
     else throw fail(`${where} must be a string or an object, got ${JSON.stringify(item)}`, JSON_HINT);
   }
-  return { nodes: listing.nodes() };
+  return { nodes: listing.nodes(), reading: listing.reading() };
 }
 
 const JSON_HINT = 'Write ["a", { "id": "b", "weight": 2, "zone": "z1" }], or the output of JSON.stringify(ring).';
@@ -68,6 +68,7 @@ function ringOfJson(source: string, snapshot: RingJson): StoredRing {
     const ring = Ring.from(snapshot, { dialect: dialectOf(String(snapshot.dialect)) });
     return {
       nodes: ring.members,
+      reading: STORED,
       snapshot: { dialect: snapshot.dialect, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
     };
   } catch (error) {
@@ -101,6 +102,7 @@ export function ringOfBytes(source: string, bytes: Uint8Array, dialect: string |
     const ring = Ring.from(bytes, { dialect: dialectOf(name) });
     return {
       nodes: ring.members,
+      reading: STORED,
       snapshot: { dialect: name, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
     };
   }

@@ -11,6 +11,7 @@
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { type CsvError, parse } from 'csv-parse/sync';
 import { showText } from '../../shared/key.js';
+import { asPort, asTitle } from './ambiguity.js';
 import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.js';
 import { misspelt } from './misspelt.js';
 import { isJson } from './node-json.js';
@@ -39,6 +40,7 @@ export function addText(
     .filter(({ text }) => text !== '' && !text.startsWith('#') && !YAML_MARKER.test(text));
   const proxy = addServers(listing, written, fail);
   if (proxy === undefined) addRows(listing, written, fail);
+  else listing.format = `a server group of ${proxy.program}`;
   return proxy;
 }
 
@@ -47,7 +49,7 @@ const YAML_MARKER = /^(?:---|\.\.\.|%YAML .*)$/;
 const HEADING = /^(?:[^:]+:|\[[^:\]]+(?::[a-z]+)?\])$/;
 
 /** Removes the headings before a list. Any other heading begins a second list, or is itself a node. */
-function withoutHeadings(lines: readonly WrittenLine[], fail: Fail): readonly WrittenLine[] {
+function withoutHeadings(listing: Listing, lines: readonly WrittenLine[], fail: Fail): readonly WrittenLine[] {
   const isIni = lines.some(({ text }) => text.startsWith('[') && HEADING.test(text));
   const content = isIni ? lines.filter(({ text }) => !text.startsWith(';')) : lines;
   const start = content.findIndex(({ text }) => !HEADING.test(text));
@@ -58,6 +60,7 @@ function withoutHeadings(lines: readonly WrittenLine[], fail: Fail): readonly Wr
       throw fail(about(line, 'is a YAML or INI setting, not a node'), 'List one node per line, or use JSON.');
   }
   if (start < 0) return [];
+  for (const { where, text } of content.slice(0, start)) listing.ignored.push(`the heading "${text}" at ${where}`);
   return body.map((line) => ({ ...line, text: line.text.replace(/^- +(["'])(.*)\1$/, '$2') }));
 }
 
@@ -65,7 +68,7 @@ function addRows(listing: Listing, lines: readonly WrittenLine[], fail: Fail): v
   const json = lines.find(({ text }) => isJson(text));
   if (json !== undefined)
     throw fail(`${json.where}: JSON begins here, after other text`, 'Remove the lines that are not part of the JSON.');
-  const written = withoutHeadings(lines, fail);
+  const written = withoutHeadings(listing, lines, fail);
   const isTable = written.some(({ text }) => /[,;"]/.test(text));
   const rows = pastedCells(written, fail) ?? (isTable ? cellsOf(written, fail) : wordsOf(written));
   const [first] = rows;
@@ -79,9 +82,47 @@ function addRows(listing: Listing, lines: readonly WrittenLine[], fail: Fail): v
       'Remove the row if it is a total.',
     );
   if (head !== undefined && first.isSplitAtSpaces) checkAligned(head, rows, fail);
-  if (head !== undefined) for (const row of rows.slice(1)) addRow(listing, row, head, fail);
+  if (head !== undefined) addTable(listing, rows, head, fail);
   else if (isTable && rows.length === 1 && isList(first, fail)) addItems(listing, first.where, first.cells, fail);
-  else for (const row of rows) addRow(listing, row, NO_HEAD, fail);
+  else addHeaderless(listing, rows, fail);
+}
+
+/** Adds the rows after a header. */
+function addTable(listing: Listing, rows: readonly Row[], head: readonly (Column | undefined)[], fail: Fail): void {
+  const titles = rows[0]!.cells;
+  const idColumns: readonly Column[] = head.includes('id')
+    ? ['id']
+    : head.includes('name')
+      ? ['name']
+      : ['host', 'port'];
+  const used = [...idColumns, 'weight', 'zone'] as const;
+  const columns = used.flatMap((column) =>
+    head.includes(column) ? [`${column} from "${titles[head.indexOf(column)]}"`] : [],
+  );
+  listing.format = `a table with ${columns.join(', ')}`;
+  for (const [i, title] of titles.entries())
+    if (title !== '' && !used.some((column) => head.indexOf(column) === i))
+      listing.ignored.push(`the column "${title}"`);
+  for (const row of rows.slice(1)) addRow(listing, row, head, fail);
+}
+
+/** Adds rows whose columns have no names, and warns if they may mean something other than id, weight and zone. */
+function addHeaderless(listing: Listing, rows: readonly Row[], fail: Fail): void {
+  listing.format = 'lines of id [weight] [zone], without a header';
+  const { where, cells } = rows[0]!;
+  const hasHeading = listing.ignored.length > 0;
+  if (!hasHeading && cells.length === 1)
+    listing.warn(
+      asTitle(
+        where,
+        cells[0]!,
+        rows.slice(1).map((row) => row.cells[0]!),
+      ),
+    );
+  for (const row of rows) {
+    addRow(listing, row, NO_HEAD, fail);
+    if (!row.hasExplicitWeight) listing.warn(asPort(row.where, row.cells));
+  }
 }
 
 interface Row {
@@ -90,12 +131,14 @@ interface Row {
   /** Whether a weight may be written as `1,5`. */
   readonly hasDecimalComma?: boolean;
   readonly isSplitAtSpaces?: boolean;
+  /** Whether the row was written as `id=weight`. */
+  readonly hasExplicitWeight?: boolean;
 }
 
 const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
   lines.map(({ where, text }) => {
     const cells = text.replace(/^[-*]\s+/, '').split(/\s+/);
-    return { where, cells: weighted(cells), isSplitAtSpaces: true };
+    return { where, ...weighted(cells), isSplitAtSpaces: true };
   });
 
 /**
@@ -118,9 +161,9 @@ function pastedCells(lines: readonly WrittenLine[], fail: Fail): Row[] | undefin
 }
 
 /** Splits `a=2` into `a` and `2`. In a file, an ID may contain `=` followed by non-numeric text. */
-function weighted(cells: readonly string[]): readonly string[] {
+function weighted(cells: readonly string[]): Pick<Row, 'cells' | 'hasExplicitWeight'> {
   const [, id, weight] = (cells.length === 1 && /^(.+)=([\d.]+)$/.exec(cells[0]!)) || [];
-  return id === undefined ? cells : [id, weight!];
+  return id === undefined ? { cells } : { cells: [id, weight!], hasExplicitWeight: true };
 }
 
 /**
@@ -150,7 +193,7 @@ function cellsOf(lines: readonly WrittenLine[], fail: Fail, knownDelimiter?: str
     const cells = record
       .slice(0, record.findLastIndex((cell) => cell !== '') + 1)
       .map((cell) => (delimiter === '\t' ? cell.trim() : cell));
-    return { where: body[info.lines - 1]!.where, cells: weighted(cells), hasDecimalComma: delimiter !== ',' };
+    return { where: body[info.lines - 1]!.where, ...weighted(cells), hasDecimalComma: delimiter !== ',' };
   });
 }
 

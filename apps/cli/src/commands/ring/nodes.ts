@@ -8,7 +8,7 @@ import { LineReader } from '../../shared/lines.js';
 import { Source } from '../../shared/source.js';
 import { nearest } from '../../shared/suggest.js';
 import { textOf } from '../../shared/text.js';
-import { type Fail, type ListedNode, Listing } from './listing.js';
+import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
 import { isJson, nodesOfJson, ringOfBytes } from './node-json.js';
 import { addItems, addText } from './node-text.js';
 import type { ProxyConfig } from './proxy/types.js';
@@ -17,6 +17,7 @@ export interface NodeList {
   /** The name of the list in messages: `--nodes`, `servers.txt`. */
   readonly source: string;
   readonly nodes: readonly ListedNode[];
+  readonly reading: Reading;
   /** How the ring places keys, when the list came from a stored ring. */
   readonly snapshot?:
     | { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number }
@@ -50,6 +51,8 @@ export async function readNodes(context: Context, option: string, value: string,
   const list = isFile ? await readFile(context, value, dialect) : inPlace(option, value);
   if (list.nodes.length === 0)
     throw inputError(`${list.source}: there are no nodes in it`, 'Give at least one: a line is id [weight] [zone].');
+  for (const { message, hint } of list.reading.ambiguities)
+    context.complain({ message, hint: `${hint} dsys ring nodes shows how a list is read.` });
   for (const [what, texts] of [
     ['nodes', list.nodes.map(({ id }) => id)],
     ['zones', list.nodes.map(({ zone = '' }) => zone)],
@@ -96,7 +99,7 @@ function inPlace(option: string, value: string): NodeList {
   if (items.includes('')) throw usageError(`${option} "${value}" has an empty name`, 'Remove the extra comma: a,b,c.');
   const listing = new Listing(usageError);
   addItems(listing, option, items, usageError);
-  return { source: option, nodes: listing.nodes() };
+  return { source: option, nodes: listing.nodes(), reading: listing.reading() };
 }
 
 async function readFile(context: Context, path: string, dialect: string | undefined): Promise<NodeList> {
@@ -133,7 +136,7 @@ function nodesOfLines(source: string, lines: readonly string[], fail: Fail): Omi
   if (isJson(lines.find((line) => line.trim() !== '') ?? '')) return nodesOfJson(source, lines.join('\n'), fail);
   const listing = new Listing(fail);
   const proxy = addText(listing, source, lines, fail);
-  return { nodes: listing.nodes(), proxy };
+  return { nodes: listing.nodes(), reading: listing.reading(), proxy };
 }
 
 /**

@@ -6,6 +6,7 @@ import { dialectsCommand } from './dialects.js';
 import { explainCommand } from './explain.js';
 import { ownershipCommand } from './ownership.js';
 import { planCommand } from './plan.js';
+import { nodesCommand } from './show-nodes.js';
 
 /** `dsys ring …`: the tools of `@dsys/hashring`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {
@@ -13,5 +14,6 @@ export function addTo(family: Command, context: Context, outcome: Outcome): void
   addCommand(family, explainCommand, context, outcome);
   addCommand(family, compareCommand, context, outcome);
   addCommand(family, ownershipCommand, context, outcome);
+  addCommand(family, nodesCommand, context, outcome);
   addCommand(family, dialectsCommand, context, outcome);
 }

@@ -1,0 +1,88 @@
+import { Ring } from '@dsys/hashring';
+import { expect, test } from 'vitest';
+import { dsys } from './dsys.js';
+
+async function read(list: string): Promise<{ nodes: string[]; err: string }> {
+  const { code, out, err } = await dsys('ring nodes --json --nodes -', { stdin: list });
+  expect(code, err).toBe(0);
+  const { nodes } = JSON.parse(out) as { nodes: { id: string; weight: number }[] };
+  return { nodes: nodes.map(({ id, weight }) => `${id} ${weight}`), err };
+}
+
+test.each([
+  ['Endpoint\na.example:6379\nb.example:6379\n', 'stdin:1: "Endpoint" was read as a node, but may be a title'],
+  ['ip\n192.0.2.1\n192.0.2.2\n', '"ip" was read as a node'],
+  ['Servers\nAlpha\nBeta\n', '"Servers" was read as a node'],
+  ['host_names\nalpha\nbeta\n', '"host_names" was read as a node'],
+  ['Production\nalpha\nbeta\n', '"Production" was read as a node'],
+  ['caches\nweb1,2\nweb2,1\n', '"caches" was read as a node'],
+  ['eu1\na.example\nb.example\n', '"eu1" was read as a node'],
+  ['web-a,80\nweb-b,443\n', 'stdin:1: 80 was read as the weight of "web-a", but may be its port'],
+  ['web-a 1\nweb-b 11211 2\n', 'stdin:2: 11211 was read as the weight'],
+  ['2001:db8::1;6379\n', '6379 was read as the weight'],
+  ['[caches]\ncache[01:08].example\nspare\n', 'stdin:2: "cache[01:08].example" was read as one node'],
+  ...['web[1-8]', 'web[a:f]', 'web{1..8}', 'web*', '10.0.0.1-8', '10.0.0.0/29'].map((id) => [id, 'may be a range']),
+])('the list %j causes one warning', async (list, message) => {
+  const { err } = await read(list);
+  expect(err).toContain(message);
+  expect(err).toMatch(/^dsys: .*\n {6}.* dsys ring nodes shows how a list is read\.\n$/);
+});
+
+test.each([
+  ['# ip\n192.0.2.1\n', ['192.0.2.1 1']],
+  ['ip=1\n192.0.2.1\n', ['ip 1', '192.0.2.1 1']],
+  ['host,port\nweb-a,80\n', ['web-a:80 1']],
+  ['id,weight\nweb-a,80\n', ['web-a 80']],
+  ['host port\nweb-a 80\n', ['web-a:80 1']],
+  ['["cache[01:08]"]', ['cache[01:08] 1']],
+])('the list %j follows a hint, and is read as meant without a warning', async (list, nodes) => {
+  expect(await read(list)).toEqual({ nodes, err: '' });
+});
+
+test.each([
+  'alpha\nbeta\n',
+  'node-a\nnode-b\n',
+  'Alpha\nBeta\n',
+  'servers:\n- localhost\n- 10.0.0.1\n',
+  'a 100\nb 256\n',
+  'a=80\nb=443\n',
+  'a:6379 4096\n[::1]:6379 8192\n',
+  '[::1]\n[2001:db8::2]:80\n',
+])('the ordinary list %j causes no warning', async (list) => {
+  expect((await read(list)).err).toBe('');
+});
+
+test.each(['ownership', 'explain key', 'plan --add c', 'compare --a dsys --b dsys'])(
+  'ring %s warns too, and succeeds',
+  async (command) => {
+    const { code, err } = await dsys(`ring ${command} --nodes a[1-3],b`);
+    expect([code, err]).toEqual([0, expect.stringContaining('--nodes: "a[1-3]" was read as one node')]);
+  },
+);
+
+test('ring nodes shows the columns, the line of each node, and what was ignored', async () => {
+  const stdin = '[caches]\nServer,Port,Capacity,Zone\n\nweb-a,80,4,east\nweb-b,443,8\n';
+  expect((await dsys('ring nodes --nodes -', { stdin })).out.split('\n')).toEqual([
+    '2 nodes: a table with host from "Server", port from "Port", zone from "Zone"',
+    '',
+    '  from     node       weight  zone',
+    '  stdin:4  web-a:80        1  east',
+    '  stdin:5  web-b:443       1  -',
+    '',
+    '  ignored: the heading "[caches]" at stdin:1',
+    '  ignored: the column "Capacity"',
+    '',
+  ]);
+});
+
+test.each([
+  ['a,b=2', { format: 'a comma-separated list of id[=weight]' }],
+  ['["a"]', { format: 'a JSON array', nodes: [{ id: 'a', weight: 1, zone: '', from: 'stdin: node 1' }] }],
+  ['server a:80;', { format: 'a server group of nginx' }],
+  ['name,host,port\na,b,1', { ignored: ['the column "host"', 'the column "port"'], nodes: [{ id: 'a' }] }],
+  ['ip\na*', { warnings: [{ kind: 'title' }, { kind: 'range' }] }],
+  [JSON.stringify(Ring.of(['a'])), { format: 'a stored ring', nodes: [{ id: 'a', from: 'stdin' }] }],
+])('ring nodes --json describes %j', async (stdin, expected) => {
+  const { out } = await dsys('ring nodes --json --nodes -', { stdin });
+  expect(JSON.parse(out)).toMatchObject({ kind: 'dsys-ring-nodes', version: 1, ...expected });
+});
