@@ -1,5 +1,6 @@
 /**
- * Three instances share a Bloom filter, a count-min sketch and a HyperLogLog. It needs `redis-server`.
+ * Three instances share a Bloom filter, a count-min sketch and a HyperLogLog. Then they deduplicate events and limit
+ * requests across a restart. It needs `redis-server`.
  *
  *     npx tsx sketches/shared-sketches/main.ts
  */
@@ -8,6 +9,8 @@ import { CountMinSketch } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { Redis } from 'ioredis';
 import { startRedis } from '../../servers/server-process.js';
+import { deduplicate } from './deduplicate.js';
+import { rateLimiter } from './rate-limiter.js';
 import { shareSketch } from './shared-sketch.js';
 
 const server = await startRedis();
@@ -60,4 +63,19 @@ await browse();
 await report('after more visits');
 
 await Promise.all(instances.map(({ stop }) => stop()));
+
+const redis = new Redis(server.url);
+for (const event of ['first start', 'second start']) {
+  const events = await deduplicate(redis, 'events', 60_000, {
+    expected: 10_000,
+    falsePositiveRate: 0.001,
+    generations: 6,
+  });
+  const limiter = await rateLimiter(redis, 'requests', 150);
+  const fresh = users.filter((user) => events.isNew(`signup:${user}`));
+  const admitted = users.filter(() => !limiter.isOverLimit('203.0.113.7'));
+  console.log(`${event}: ${fresh.length} new events, ${admitted.length} requests admitted`);
+  await Promise.all([events.sync(), limiter.sync()]);
+}
+await redis.quit();
 await server.kill();
