@@ -49,7 +49,12 @@ export function sealSketch(
 }
 
 /** Validates the envelope and header, and returns a reader positioned after them. Throws `DecodeError`. */
-export function openSketch(bytes: Uint8Array, kind: string, maxBytes: number, versions = [1]): ByteReader {
+export function openSketch(
+  bytes: Uint8Array,
+  kind: string,
+  maxBytes: number,
+  versions: readonly number[] = [1],
+): ByteReader {
   const { payload } = openEnvelope(bytes, { kind, versions, maxBytes: HEAD_BYTES + maxBytes });
   const reader = new ByteReader(payload);
   const expect = (field: string, expected: number, found: number): void => {
