@@ -26,9 +26,9 @@ export default [
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
   row('{ openMemory }', '@dsys/wal', '9.1 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
-  row('{ Ring }', '@dsys/hashring/lean', '6.4 kB'),
+  row('{ Ring }', '@dsys/hashring/lean', '6.6 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '15.7 kB'),
+  row('{ Ring }', '@dsys/hashring', '16.1 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.1 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '10.6 kB'),

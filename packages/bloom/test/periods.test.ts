@@ -135,10 +135,10 @@ describe('format version 2', () => {
   for (const law of laws) test(law.name, () => void law.check());
 
   test('is written only by filters with periods', () => {
-    const counted = filterAt(undefined);
+    const counted = RotatingBloomFilter.forItems({ expected: 100, falsePositiveRate: 0.01 });
     counted.rotate();
     expect([counted, filterAt(0)].map((filter) => peekEnvelope(filter.toBytes())!.version)).toEqual([1, 2]);
-    expect(Object.keys(counted.toParts())).toEqual(['generations']);
+    expect(Object.keys(counted.clone().toParts())).toEqual(['generations']);
   });
 
   test('has a frozen sample that is reproduced bit for bit, and whose keys expire by period', () => {
