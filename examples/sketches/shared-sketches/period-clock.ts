@@ -6,7 +6,7 @@ export async function periodClock(redis: Redis, periodMs: number) {
   if (!(periodMs >= 1)) throw new RangeError(`periodMs must be at least 1, got ${periodMs}`);
   let offsetMs = 0;
   async function sync(): Promise<void> {
-    const [seconds, microseconds] = await redis.time();
+    const [seconds, microseconds] = await redis.time(); // Unix time (Redis documentation, TIME).
     const redisMs = Number(seconds) * 1_000 + Number(microseconds) / 1_000;
     // A time far in the future would expire every key, so two clocks must agree on it.
     const skewMs = Math.round(Math.abs(redisMs - Date.now()));

@@ -9,7 +9,8 @@ interface Sketch<S> {
   toBytes(): Uint8Array;
 }
 
-// Writes one field, and deletes the listed fields unless they have changed. Redis runs a script atomically.
+// Writes one field, and deletes the listed fields unless they have changed. Redis runs a script atomically
+// (Redis documentation, "Scripting with Lua").
 const PUBLISH = `
   redis.call('HSET', KEYS[1], ARGV[1], ARGV[2])
   for i = 3, #ARGV, 2 do
