@@ -85,7 +85,7 @@ export const raftScene: Scene<RaftTypes> = {
       conclusion:
         'a crash can undo a vote or an acknowledgement that other nodes rely on. Real Raft sends neither until it is on disk.',
       system: sendsBeforeDurable,
-      exported: 'spokenEarly',
+      exported: 'sendsBeforeDurable',
     },
   ].map(opened),
   look({ executor, machine }): NodeLook {
