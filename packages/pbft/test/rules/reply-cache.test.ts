@@ -23,7 +23,7 @@ test('a request is executed once, in any order, and its timestamp serves no othe
   expect(order(table, 7, 1, 1)).toBe('reused 9');
 });
 
-test('exactly REMEMBERED requests are kept, and timestamps up to the last evicted one are passed over', () => {
+test('MAX_CACHED_REQUESTS are kept, and timestamps up to the last evicted one are passed over', () => {
   const table = new ClientTable();
   for (let i = 1; i <= MAX_CACHED_REQUESTS; i++) order(table, 2 * i);
   expect(order(table, 2)).toBe('repeated');
