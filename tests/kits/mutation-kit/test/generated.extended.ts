@@ -2,12 +2,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { generateCommand } from '../src/generated/command.js';
 
-async function run(...flags: string[]): Promise<{ code: number; lines: string[] }> {
+async function runOn(name: string, ...flags: string[]): Promise<{ code: number; lines: string[] }> {
   const lines: string[] = [];
   const print = (line: string) => lines.push(line.replace(/ +(!?) +src\S+ +/, ' $1 '));
-  const code = await generateCommand(['--generate', 'votes', ...flags], join(import.meta.dirname, 'fixture'), print);
+  const code = await generateCommand(['--generate', name, ...flags], join(import.meta.dirname, 'fixture'), print);
   return { code, lines: lines.filter((line) => !line.endsWith('processor time')) };
 }
+
+const run = (...flags: string[]) => runOn('votes', ...flags);
 
 test('detected, endless, surviving, uncovered and equivalent mutants are distinguished, also from the cache', async () => {
   const expected = {
@@ -18,7 +20,7 @@ test('detected, endless, surviving, uncovered and equivalent mutants are disting
       'survived ! isNewer: term > current → >=',
       'uncovered  whenReady: if (!isReady) → no return',
       'votes, critical: 5 mutants, 3 killed, 0 equivalent, 1 survived, 1 uncovered, 0 capped; 60.0 % of non-equivalent killed',
-      'votes, others: 5 mutants, 3 killed, 1 equivalent, 0 survived, 1 uncovered, 0 capped; 75.0 % of non-equivalent killed',
+      'votes, others: 6 mutants, 4 killed, 1 equivalent, 0 survived, 1 uncovered, 0 capped; 80.0 % of non-equivalent killed',
     ],
   };
   expect(await run('--survivors', '--fresh', '--cap', '1000')).toEqual(expected);
@@ -47,4 +49,43 @@ test('a sample depends only on its seed', async () => {
   const sample = (seed: string) => run('--list', '--sample', '2', '--seed', seed);
   expect(await sample('1')).toEqual(await sample('1'));
   expect(await sample('1')).not.toEqual(await sample('2'));
+});
+
+test('calls and awaits are dropped, except for diagnostics, super() and awaits whose value is used', async () => {
+  const { lines } = await runOn('journal', '--list');
+  expect(lines.map((line) => line.trim())).toEqual([
+    'write: log.append(entry) → no call',
+    'write: await log.sync() → no await',
+    'write: log.sync() → no call',
+    'readLocked: await disk.read() → no await',
+    'readLocked: disk.unlock() → no call',
+    'trySync: await disk.sync() → no await',
+    'trySync: disk.sync() → no call',
+    'notifyQuorum: notify() → no call',
+  ]);
+});
+
+test('a dropped await is detected by a wrong order or an unhandled rejection, and survivors are not critical', async () => {
+  expect(await runOn('journal', '--survivors', '--fresh', '--cap', '1000')).toEqual({
+    code: 0,
+    lines: [
+      'survived  write: log.append(entry) → no call',
+      'survived  trySync: disk.sync() → no call',
+      'uncovered  notifyQuorum: notify() → no call',
+      'journal, others: 8 mutants, 5 killed, 0 equivalent, 2 survived, 1 uncovered, 0 capped; 62.5 % of non-equivalent killed',
+    ],
+  });
+  expect(await runOn('journal', '--gate', '20')).toEqual({ code: 0, lines: [] });
+});
+
+test('a sample is drawn from the mutants that pass the filters', async () => {
+  const sample = async (...flags: string[]) => (await runOn('journal', '--list', '--sample', '2', ...flags)).lines;
+  const twice = (text: string) => [expect.stringContaining(text), expect.stringContaining(text)];
+  expect(await sample('--operators', 'await,exit')).toEqual(twice('no await'));
+  expect(await sample('--id', 'readLocked')).toEqual(twice('readLocked'));
+  expect(await sample('--id', 'append', '--id', 'unlock')).toEqual(twice('no call'));
+});
+
+test('an unknown operator is rejected with the list of operators', async () => {
+  await expect(run('--operators', 'call,wait')).rejects.toThrow(/unknown operator "wait"; choose from condition, /);
 });

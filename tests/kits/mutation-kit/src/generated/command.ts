@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { Analysis, type Outcome } from './analysis.js';
 import { bundle } from './bundle.js';
 import { emptyCache, readCache, writeCache } from './cache.js';
-import { type GeneratedMutant, hashOf, Instrumenter } from './instrument.js';
+import { type GeneratedMutant, hashOf, Instrumenter, OPERATORS } from './instrument.js';
 import { cpuMs, TestThread } from './test-thread.js';
 
 const HELP = `Usage: npm run mutants -- --generate PACKAGE[/SUITE] [options]
@@ -16,10 +16,12 @@ Without --critical or --sample, it runs all mutants.
 
   --critical     select the comparisons of a quorum, term, ballot, view, digest or boot,
                  and of the names in the setting criticalNames
-  --sample N     select N of the other mutants
+  --sample N     select N of the other mutants that pass the filters below
   --seed N       seed of the sample (default 1)
+  --operators A,B
+                 only mutants of these operators: ${OPERATORS.join(', ')}
   --file TEXT    only mutants whose path contains TEXT
-  --id TEXT      only mutants whose ID contains TEXT
+  --id TEXT      only mutants whose ID contains TEXT; repeat it to select several
   --tests TEXT   only test files whose path contains TEXT
   --cap SECONDS  processor time per mutant (default 2)
   --survivors    print each undetected mutant
@@ -34,8 +36,9 @@ const OPTIONS = {
   critical: { type: 'boolean' },
   sample: { type: 'string' },
   seed: { type: 'string', default: '1' },
+  operators: { type: 'string', default: OPERATORS.join() },
   file: { type: 'string', default: '' },
-  id: { type: 'string', default: '' },
+  id: { type: 'string', multiple: true },
   tests: { type: 'string', default: '' },
   cap: { type: 'string', default: '2' },
   survivors: { type: 'boolean' },
@@ -101,15 +104,17 @@ function sampleOf(mutants: readonly GeneratedMutant[], size: number, seed: strin
   return ranked.slice(0, size).map(({ mutant }) => mutant);
 }
 
-function select(all: readonly GeneratedMutant[], flags: Flags): GeneratedMutant[] {
+function select(mutants: readonly GeneratedMutant[], flags: Flags): GeneratedMutant[] {
+  const operators = flags.operators.split(',');
+  const all = mutants
+    .filter(({ operator, file }) => operators.includes(operator) && file.includes(flags.file))
+    .filter(({ id }) => flags.id?.some((text) => id.includes(text)) ?? true);
   const critical = all.filter(({ isCritical }) => isCritical);
   const others = all.filter(({ isCritical }) => !isCritical);
   let chosen = [...(flags.critical ? critical : []), ...sampleOf(others, Number(flags.sample ?? 0), flags.seed)];
   if (flags.gate !== undefined) chosen = sampleOf(critical, Number(flags.gate), flags.seed);
   else if (!flags.critical && flags.sample === undefined) chosen = [...all];
-  return chosen
-    .filter(({ file, id }) => file.includes(flags.file) && id.includes(flags.id))
-    .sort((a, b) => a.index - b.index);
+  return chosen.sort((a, b) => a.index - b.index);
 }
 
 const describe = ({ file, line, id, isCritical }: GeneratedMutant): string =>
@@ -184,6 +189,9 @@ export async function generateCommand(args: string[], packages: string, print: P
   for (const name of ['sample', 'cap', 'gate'] as const)
     if (!(Number(flags[name] ?? 1) > 0))
       throw new RangeError(`--${name} must be a positive number, got ${flags[name]}`);
+  for (const name of flags.operators.split(','))
+    if (!OPERATORS.some((operator) => operator === name))
+      throw new RangeError(`--operators has the unknown operator "${name}"; choose from ${OPERATORS.join(', ')}`);
   const target = flags.generate ?? '';
   const [name = '', suite] = target.split('/');
   const folder = join(packages, name);

@@ -1,10 +1,15 @@
 /**
  * Generates the mutants of a package and compiles all of them into its sources at once (mutant schemata). Each mutated
- * expression becomes a call into `switch.ts`, which activates one mutant at a time.
+ * expression or statement calls into `switch.ts`, which activates one mutant at a time.
  */
 import { createHash } from 'node:crypto';
 import ts from 'typescript';
 import { isComparison, isCritical, isQuorumFormula, QUORUM_FUNCTION, unwrap } from './critical.js';
+import { droppableAwaitOf, droppableCallOf } from './statements.js';
+
+/** The mutation operators, by the names that `--operators` accepts. */
+export const OPERATORS = ['condition', 'comparison', 'formula', 'exit', 'await', 'call'] as const;
+export type Operator = (typeof OPERATORS)[number];
 
 export interface GeneratedMutant {
   /** Function name, source text and change. It has no file or line, so it survives unrelated edits. */
@@ -16,6 +21,7 @@ export interface GeneratedMutant {
   readonly file: string;
   readonly line: number;
   readonly functionName: string;
+  readonly operator: Operator;
   readonly isCritical: boolean;
 }
 
@@ -34,6 +40,12 @@ const textOf = (node: ts.Node): string =>
     .getText()
     .replace(/\/\/.*/g, '')
     .replace(/\s+/g, ' ');
+
+/** A call can contain whole functions, which would make an ID unreadable. */
+function shortTextOf(node: ts.Node): string {
+  const text = textOf(node);
+  return text.length > 80 ? `${text.slice(0, 80)}…` : text;
+}
 
 const operatorOf = (node: ts.Node): string => (ts.isBinaryExpression(node) ? node.operatorToken.getText() : '');
 const isLogical = (node: ts.Node): boolean => operatorOf(node) === '&&' || operatorOf(node) === '||';
@@ -89,6 +101,9 @@ function neutralValueOf(node: ts.Node): boolean | null {
 
 const lastStatement = (node: ts.Statement): ts.Node => (ts.isBlock(node) ? (node.statements.at(-1) ?? node) : node);
 
+const unlessActive = (index: number, statement: string): string =>
+  `{ if (!__mutants.isActive(${index})) ${statement} }`;
+
 /** Collects the mutants of several files, which share one numbering and one namespace of IDs. */
 export class Instrumenter {
   readonly mutants: GeneratedMutant[] = [];
@@ -109,14 +124,16 @@ export class Instrumenter {
     if (isSkipped(node)) return node.getText();
     const code = this.#renderOperator(node);
     if (enclosingFunction(node) === null) return code;
+    const call = droppableCallOf(node);
+    if (call !== null) return unlessActive(this.#add(node, 'call', `${shortTextOf(call)} → no call`), code);
     const guard = guardOf(node);
     if (guard !== null) {
       const change = `if (${textOf(guard.expression)}) → no ${ts.isReturnStatement(node) ? 'return' : 'continue'}`;
-      return `{ if (!__mutants.isActive(${this.#add(node, change, this.#isCritical(guard.expression))})) ${code} }`;
+      return unlessActive(this.#add(node, 'exit', change, this.#isCritical(guard.expression)), code);
     }
     const neutral = neutralValueOf(node);
     if (neutral === null) return code;
-    const index = this.#add(node, `${textOf(node)} → ${neutral}`, this.#isCritical(node as ts.Expression));
+    const index = this.#add(node, 'condition', `${textOf(node)} → ${neutral}`, this.#isCritical(node as ts.Expression));
     return `__mutants.force(${index}, ${neutral}, ${code})`;
   }
 
@@ -124,13 +141,21 @@ export class Instrumenter {
     if (enclosingFunction(node) === null) return this.#renderChildren(node);
     if (isComparison(node)) return this.#renderComparison(node);
     if (isQuorumFormula(node) && !isQuorumFormula(parentOf(node))) return this.#renderFormula(node);
-    return this.#renderChildren(node);
+    const awaited = droppableAwaitOf(node);
+    return awaited === null ? this.#renderChildren(node) : this.#renderAwait(node, awaited);
+  }
+
+  #renderAwait(statement: ts.Node, node: ts.AwaitExpression): string {
+    const promise = this.#render(node.expression);
+    const index = this.#add(node, 'await', `${shortTextOf(node)} → no await`);
+    const keyword = ts.isReturnStatement(statement) ? 'return' : '';
+    return `{ const __promise = ${promise}; ${keyword} __mutants.isActive(${index}) ? __promise : await __promise; }`;
   }
 
   #renderComparison(node: ts.BinaryExpression): string {
     const operator = operatorOf(node);
     const [changed, apply] = BOUNDARIES[operator] ?? [operator === '===' ? '!==' : '===', null];
-    const index = this.#add(node, `${textOf(node)} → ${changed}`, this.#isCritical(node));
+    const index = this.#add(node, 'comparison', `${textOf(node)} → ${changed}`, this.#isCritical(node));
     if (apply === null) return `__mutants.negate(${index}, ${this.#renderChildren(node)})`;
     return `__mutants.${apply}(${index}, ${this.#render(node.left)}, ${this.#render(node.right)})`;
   }
@@ -145,7 +170,8 @@ export class Instrumenter {
     const half = /^Math\.floor\((.*)\) \+ 1$/.exec(text)?.[1];
     if (half !== undefined) changes.push(['half, rounded up', `Math.ceil(${half})`]);
     return changes.reduce(
-      (code, [name, value]) => `__mutants.replace(${this.#add(node, `${text} → ${name}`, true)}, ${code}, ${value})`,
+      (code, [name, value]) =>
+        `__mutants.replace(${this.#add(node, 'formula', `${text} → ${name}`, true)}, ${code}, ${value})`,
       text,
     );
   }
@@ -161,7 +187,7 @@ export class Instrumenter {
     return code + text.slice(position, node.end);
   }
 
-  #add(node: ts.Node, change: string, critical: boolean): number {
+  #add(node: ts.Node, operator: Operator, change: string, critical = false): number {
     const source = node.getSourceFile();
     const enclosing = enclosingFunction(node)!;
     const name = `${enclosing.name}: ${change}`;
@@ -169,6 +195,7 @@ export class Instrumenter {
     this.#occurrences.set(name, occurrence);
     const id = occurrence === 1 ? name : `${name} #${occurrence}`;
     const index = this.mutants.length;
+    const isQuorumCheck = operator !== 'await' && operator !== 'call' && QUORUM_FUNCTION.test(enclosing.name);
     this.mutants.push({
       id,
       key: hashOf(id + textOf(enclosing.node)),
@@ -176,7 +203,8 @@ export class Instrumenter {
       file: source.fileName,
       line: source.getLineAndCharacterOfPosition(node.getStart()).line + 1,
       functionName: enclosing.name,
-      isCritical: critical || QUORUM_FUNCTION.test(enclosing.name),
+      operator,
+      isCritical: critical || isQuorumCheck,
     });
     return index;
   }

@@ -8,8 +8,8 @@ import { expect as vitestExpect } from 'vitest';
 
 export { expectTypeOf, vi } from 'vitest';
 
-// Custom matchers and `vi` read the state of vitest's worker, but need none of its contents.
-Object.assign(globalThis, { __vitest_worker__: { config: {}, environment: { name: 'node' } } });
+// Custom matchers and `vi` read the state of vitest's worker, and `vi.stubEnv` writes to its `metaEnv`.
+Object.assign(globalThis, { __vitest_worker__: { config: {}, environment: { name: 'node' }, metaEnv: process.env } });
 
 type Body = (...values: unknown[]) => unknown;
 type Register = (title: string, ...rest: unknown[]) => void;

@@ -26,6 +26,8 @@ export interface RunResult {
 }
 
 const port = parentPort!;
+// A test may replace the global timers.
+const { setImmediate } = globalThis;
 let abort: (error: unknown) => void = () => {};
 
 async function run(test: Test, { mutant, maxHits }: RunRequest, mutantCount: number): Promise<RunResult> {
@@ -36,7 +38,8 @@ async function run(test: Test, { mutant, maxHits }: RunRequest, mutantCount: num
   activate(mutant, mutantCount, maxHits);
   const failure = await new Promise((resolve, reject) => {
     abort = reject;
-    runTest(test).then(resolve, reject);
+    // Node.js reports an unhandled rejection before the next turn of the event loop. It fails the test, as in vitest.
+    runTest(test).then(() => setImmediate(resolve), reject);
   }).then(
     () => null,
     (error: unknown) => String(error).split('\n')[0]!.slice(0, 200),
