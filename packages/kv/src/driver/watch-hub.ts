@@ -144,7 +144,6 @@ export class WatchHub implements WatcherOwner {
     this.dispatched = store.pin(store.revision);
     this.isDispatching = false;
     for (const watcher of synced) this.resume(watcher);
-    for (const watcher of synced) watcher.deliver();
   }
 
   private *dispatch(store: Store): Sliced<void> {
