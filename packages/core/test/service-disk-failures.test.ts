@@ -1,0 +1,64 @@
+/** A member's own files on a disk that fails. */
+import { openMemory } from '@dsys/wal';
+import { expect, test, vi } from 'vitest';
+import { type DiskRecord, readRecord, writeDowngradeGuard, writeRecord } from '../src/service/cluster/disk-record.js';
+import { readMarker } from '../src/service/divergence/files.js';
+import { Quarantine } from '../src/service/divergence/quarantine.js';
+import { Repair } from '../src/service/divergence/repair.js';
+import { manualTime } from './service-fakes.js';
+
+const FAILURE = new Error('the disk has failed');
+const RECORD: DiskRecord = {
+  type: 'identity',
+  cluster: 'shop',
+  id: 'n1',
+  diskId: 'd',
+  stage: 'started',
+  clusterId: 'c',
+  incarnation: 1,
+  initialMembers: [],
+  peers: [],
+};
+
+test.each([
+  ['record', 'write', writeRecord],
+  ['record', 'finish', writeRecord],
+  ['downgrade guard', 'write', writeDowngradeGuard],
+  ['downgrade guard', 'finish', writeDowngradeGuard],
+] as const)('if the new %s fails to %s, the call rejects and only the old record remains', async (_, step, write) => {
+  const { snapshots } = openMemory();
+  await writeRecord(snapshots, RECORD);
+  const create = snapshots.create.bind(snapshots);
+  snapshots.create = async (name) => Object.assign(await create(name), { [step]: () => Promise.reject(FAILURE) });
+  await expect(write(snapshots, { ...RECORD, incarnation: 2 })).rejects.toBe(FAILURE);
+  expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 1]);
+});
+
+test('a repaired member stays excluded until its marker has been removed', async () => {
+  const { clock, advance } = manualTime();
+  const storage = openMemory();
+  const log = vi.fn();
+  const context = {
+    id: 'n1',
+    clock,
+    signal: new AbortController().signal,
+    silenceMs: 100,
+    settings: { log },
+    transfer: { expire() {} },
+    node: { logView: () => ({ handedIndex: 9, durable: { snapshotIndex: 9 } }), takeSnapshot() {}, on: () => () => {} },
+  };
+  const quarantine = new Quarantine(context as never, storage, 1);
+  const repair = new Repair({ ...context, quarantine } as never, { costMs: 0 });
+  const afterTick = async () => {
+    await Promise.all([repair.tick(), advance(1_000)]);
+    return [quarantine.stage, await readMarker(storage.snapshots)];
+  };
+  quarantine.markOutvoted(9);
+  await quarantine.storeMarker();
+  quarantine.stage = 'confirmed';
+
+  vi.spyOn(storage.snapshots, 'remove').mockImplementationOnce(() => Promise.reject(FAILURE));
+  expect(await afterTick()).toEqual(['confirmed', 9]);
+  expect(log).toHaveBeenCalledWith('warn', 'the repair is delayed', { node: 'n1', error: FAILURE.message });
+  expect(await afterTick()).toEqual(['serving', null]);
+});
