@@ -11,7 +11,7 @@ import { startRedis } from '../servers/server-process.js';
 type Node = { id: string; url: string };
 type RedisPool = Pool<Node, { get(key: string): Promise<string | null> }>;
 
-const PATIENCE = { timeout: 30_000 };
+const POLLING = { timeout: 30_000 };
 /** With these, a server takes 100 s to load 10,000 keys, and answers between two keys. */
 const SLOW_LOADING = ['--key-load-delay', '10000', '--loading-process-events-interval-bytes', '1024'];
 
@@ -50,7 +50,7 @@ describeWith([REDIS], 'the Redis recipes', () => {
     const own = new Redis(pool.owner('jobs')!.url);
     onTestFinished(() => pool.close().then(() => own.disconnect()));
     const job = own.blpop('jobs', 0);
-    await expect.poll(() => admin.info('clients'), PATIENCE).toContain('blocked_clients:1');
+    await expect.poll(() => admin.info('clients'), POLLING).toContain('blocked_clients:1');
     expect(await get('key', 1, async () => 'loaded')).toBe('loaded');
     await admin.lpush('jobs', 'first');
     expect(await job).toEqual(['jobs', 'first']);
@@ -72,7 +72,7 @@ describeWith([REDIS], 'the Redis recipes', () => {
       const key = keyOwnedBy(pool, 'a');
       await Promise.all([a.admin.call('DEBUG', 'POPULATE', 10_000, 'filler', 1_024), b.admin.set(key, 'from b')]);
       await a.admin.save();
-      await expect.poll(() => pool.status().up, PATIENCE).toBe(2);
+      await expect.poll(() => pool.status().up, POLLING).toBe(2);
       if (event === 'restarts') await a.server.restart();
       else a.admin.call('DEBUG', 'RELOAD', 'NOSAVE').catch(() => undefined);
       while ((await get(key)) === null) await sleep(10);
@@ -80,27 +80,27 @@ describeWith([REDIS], 'the Redis recipes', () => {
         const { state, lastError } = statusOf(pool, 'a');
         return state === 'ejected' && lastError!.includes('LOADING');
       };
-      await expect.poll(async () => [await get(key), isEjectedAsLoading()], PATIENCE).toEqual(['from b', true]);
+      await expect.poll(async () => [await get(key), isEjectedAsLoading()], POLLING).toEqual(['from b', true]);
     });
 
     test('a wrong password is named in the error, and the right one then works', async () => {
       const { node, admin } = await start('a');
       await admin.config('SET', 'requirepass', 'right');
       const { pool, get } = open([withPassword(node, 'wrong')]);
-      await expect.poll(() => get('key').catch(String), PATIENCE).toMatch(/ejected.*WRONGPASS/);
+      await expect.poll(() => get('key').catch(String), POLLING).toMatch(/ejected.*WRONGPASS/);
       pool.setNodes([withPassword(node, 'right')]);
-      await expect.poll(() => get('key').catch(String), PATIENCE).toBe(null);
+      await expect.poll(() => get('key').catch(String), POLLING).toBe(null);
     });
 
     test('a password that changes while the pool runs is named in lastError', async () => {
       const { node, admin } = await start('a');
       await admin.config('SET', 'requirepass', 'old');
       const { pool } = open([withPassword(node, 'old')]);
-      await expect.poll(() => pool.status().up, PATIENCE).toBe(1);
+      await expect.poll(() => pool.status().up, POLLING).toBe(1);
       await admin.config('SET', 'requirepass', 'new');
       await admin.client('KILL', 'TYPE', 'normal');
       const ejected = { state: 'ejected', lastError: expect.stringContaining('WRONGPASS') };
-      await expect.poll(() => statusOf(pool, 'a'), PATIENCE).toMatchObject(ejected);
+      await expect.poll(() => statusOf(pool, 'a'), POLLING).toMatchObject(ejected);
     });
   });
 });

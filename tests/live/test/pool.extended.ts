@@ -126,27 +126,31 @@ async function goThroughFaults(backend: Backend<unknown>, expect: ExpectStatic):
   expect(record).toEqual({ foreignValues: [], failedCalls: [], ejected: new Set(['paused']) });
 }
 
-describeWith([REDIS, POSTGRES, PS], 'a pool under slow starts, killed connections, a bad key, a pause and silence', () => {
-  // Starting PostgreSQL blocks the event loop, so it must not overlap with a test.
-  beforeAll(async () => {
-    for (const [backend, sites] of sitesOf)
-      for (const id of IDS) {
-        const server = await backend.start();
-        sites.push({ node: { id, port: await freePort() }, server, proxy: new TcpProxy(server.socketPath) });
+describeWith(
+  [REDIS, POSTGRES, PS],
+  'a pool under slow starts, killed connections, a bad key, a pause and silence',
+  () => {
+    // Starting PostgreSQL blocks the event loop, so it must not overlap with a test.
+    beforeAll(async () => {
+      for (const [backend, sites] of sitesOf)
+        for (const id of IDS) {
+          const server = await backend.start();
+          sites.push({ node: { id, port: await freePort() }, server, proxy: new TcpProxy(server.socketPath) });
+        }
+    });
+
+    afterAll(async () => {
+      tenant.disable();
+      for (const { server, proxy } of [...sitesOf.values()].flat()) {
+        proxy.close();
+        server.signal('SIGCONT');
+        await server.stop();
       }
-  });
+    });
 
-  afterAll(async () => {
-    tenant.disable();
-    for (const { server, proxy } of [...sitesOf.values()].flat()) {
-      proxy.close();
-      server.signal('SIGCONT');
-      await server.stop();
-    }
-  });
-
-  test.concurrent.for(BACKENDS)(
-    'on %s, no call fails or gets a foreign value, and only unreachable servers are ejected',
-    ([, backend], { expect }) => goThroughFaults(backend, expect),
-  );
-});
+    test.concurrent.for(BACKENDS)(
+      'on %s, no call fails or gets a foreign value, and only unreachable servers are ejected',
+      ([, backend], { expect }) => goThroughFaults(backend, expect),
+    );
+  },
+);

@@ -50,7 +50,10 @@ const FAILURES: readonly Pattern[] = [
   // The replies of a Redis server that serves no key at the moment.
   ['message', /^(LOADING|BUSY|MASTERDOWN) /],
   // pg, and PostgreSQL's admin_shutdown, crash_shutdown, cannot_connect_now and too_many_connections (`errcodes.txt`).
-  ['message', /^(Connection terminated( unexpectedly)?|Client has encountered a connection error and is not queryable)$/],
+  [
+    'message',
+    /^(Connection terminated( unexpectedly)?|Client has encountered a connection error and is not queryable)$/,
+  ],
   ['code', /^(57P0[123]|53300)$/],
   // mysql2.
   ['code', /^(PROTOCOL_CONNECTION_LOST|ER_CON_COUNT_ERROR)$/],

@@ -8,6 +8,8 @@ const reset = Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' }
 const timeout = new Error('Command timed out');
 const wrapped = (error: unknown, times = 1): unknown =>
   times === 0 ? error : new TypeError('fetch failed', { cause: wrapped(error, times - 1) });
+// biome-ignore lint/suspicious/useErrorMessage: Node.js reports the failures of a host's addresses without one
+const aggregate = (...errors: unknown[]) => new AggregateError(errors);
 const cyclic = new Error('again');
 cyclic.cause = cyclic;
 
@@ -23,11 +25,11 @@ test.each<[string, ErrorKind, unknown]>([
   ['a timeout behind four causes', 'timeout', wrapped(timeout, 4)],
   ['a timeout behind five causes', 'application', wrapped(timeout, 5)],
   ['a cycle of causes', 'application', cyclic],
-  ['an aggregate of timeouts', 'timeout', new AggregateError([timeout, timeout])],
-  ['an aggregate of a timeout and a reset', 'failure', new AggregateError([timeout, reset])],
-  ['an aggregate of a reset and a bug', 'application', new AggregateError([reset, new TypeError('bug')])],
-  ['an empty aggregate', 'application', new AggregateError([])],
-  ['an aggregate that a reset caused', 'failure', new AggregateError([cyclic], '', { cause: reset })],
+  ['an aggregate of timeouts', 'timeout', aggregate(timeout, timeout)],
+  ['an aggregate of a timeout and a reset', 'failure', aggregate(timeout, reset)],
+  ['an aggregate of a reset and a bug', 'application', aggregate(reset, new TypeError('bug'))],
+  ['an empty aggregate', 'application', aggregate()],
+  ['an aggregate that a reset caused', 'failure', Object.assign(aggregate(cyclic), { cause: reset })],
   ["a second pool's refusal", 'application', new PoolError('node-down', 'ejected', reset)],
   ["a second pool's timeout, as a cause", 'application', wrapped(new PoolError('timeout', 'late', timeout))],
   ['a numeric code that looks like an SQLSTATE', 'application', { code: 53300 }],
@@ -42,8 +44,8 @@ test("a pool's own timeout is a timeout, but no connection error", () => {
 
 test.each<[unknown, string]>([
   [wrapped(reset, 2), 'TypeError: fetch failed: read ECONNRESET'],
-  [new AggregateError([reset, timeout]), 'AggregateError: read ECONNRESET: Command timed out'],
-  [new AggregateError([...'123456789']), 'AggregateError: 1: 2: 3: 4: 5: 6: 7'],
+  [aggregate(reset, timeout), 'AggregateError: read ECONNRESET: Command timed out'],
+  [aggregate(...'123456789'), 'AggregateError: 1: 2: 3: 4: 5: 6: 7'],
   [new PoolError('node-down', `ejected (${reset})`, reset), 'PoolError: ejected (Error: read ECONNRESET)'],
   [cyclic, 'Error: again'],
   [{ message: 'not an Error' }, 'not an Error'],
