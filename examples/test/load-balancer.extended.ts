@@ -125,6 +125,13 @@ test('a rejected WebSocket handshake is forwarded, and is no failure of the back
   await released();
 });
 
+test('a failed probe names the status', async () => {
+  const port = await listen(createServer((_, response) => response.writeHead(404).end()));
+  const { pool } = openRouter([{ id: 'a', url: `http://127.0.0.1:${port}` }]);
+  onTestFinished(() => pool.close());
+  await expect.poll(() => pool.status().nodes[0]!.lastError, EVENTUALLY).toContain('GET /health returned status 404');
+});
+
 test('a WebSocket handshake gets 503 if there is no backend', async () => {
   const { pool, openSocket } = await setUp();
   pool.setNodes([]);

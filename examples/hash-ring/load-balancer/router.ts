@@ -11,7 +11,7 @@ export function openRouter(nodes: NodeSource<{ id: string; url: string }>, { fai
     async probe(http, { signal }) {
       const { statusCode, body } = await http.request({ method: 'GET', path: '/health', signal });
       await body.dump();
-      return statusCode === 200;
+      if (statusCode !== 200) throw new Error(`GET /health returned status ${statusCode}`);
     },
     // Each call makes one request, so even a POST can fail over if its connection was refused.
     isUnsent: (error) => (error as { code?: string }).code === 'ECONNREFUSED',
