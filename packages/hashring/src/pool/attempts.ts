@@ -45,7 +45,6 @@ class Attempt<N> {
   private abandoned: { readonly reason: unknown } | undefined;
   private abort: ((abandoned: { readonly reason: unknown }) => void) | undefined;
   private holds = 0;
-  private hasReturned = false;
   private readonly batch: Batch;
   private readonly unwatch: (() => void) | undefined;
 
@@ -75,7 +74,8 @@ class Attempt<N> {
   get hold(): () => () => void {
     const { owner } = this.batch;
     return () => {
-      if (this.hasReturned && !owner.held.has(this))
+      if (this.abandoned) throw this.abandoned.reason;
+      if (this.onEnd === undefined && !owner.held.has(this))
         throw new TypeError('hold() was called after its call had ended; call it before the callback returns');
       let isReleased = false;
       this.holds++;
@@ -107,9 +107,8 @@ class Attempt<N> {
     this.batch.remove(this);
     this.unwatch?.();
     if (ending === 'timeout' || ending === 'aborted') this.abandon(result);
-    this.hasReturned = ending === 'returned';
     const { owner } = this.batch;
-    if (this.hasReturned && this.holds > 0) owner.held.add(this);
+    if (ending === 'returned' && this.holds > 0) owner.held.add(this);
     else owner.onRelease?.();
     onEnd(ending, result);
   }

@@ -1,6 +1,6 @@
 /**
  * Opens and closes the clients of one node. New calls use the latest client. A replaced client is *retired*: it stays
- * open until its calls have ended and their holds are released. Only `drain` sets a deadline for that.
+ * open until its calls have ended and their holds are released, or until `abandonCalls`.
  *
  * Every client is closed once: `open` either stores it, and it is retired later, or has timed out and closes it on
  * arrival.
@@ -67,17 +67,19 @@ export class Clients<N extends RingNode, C> {
     current.calls.startShared(this.owner.name, this.owner.node, options, onEnd).run(call, current.client);
   }
 
-  /** Closes every client when its calls have ended, or at the deadline. */
+  /** Closes every client when its calls have ended. */
   async drain(): Promise<void> {
-    const { clock, drainTimeoutMs } = this.settings;
     await this.opening?.catch(() => undefined);
     this.retireCurrent();
-    const cancel = clock.wakeAfter(drainTimeoutMs, () => {
-      const message = `a call to ${this.owner.name} exceeded drainTimeoutMs (${drainTimeoutMs})`;
-      for (const { calls } of this.retired.keys()) calls.endAll('timeout', new PoolError('timeout', message));
-    });
     await Promise.all(this.retired.values());
-    cancel();
+  }
+
+  /** Ends the calls and holds of every client, at the deadline of a drain. */
+  abandonCalls(): void {
+    const message = `a call to ${this.owner.name} exceeded drainTimeoutMs (${this.settings.drainTimeoutMs})`;
+    // The current client is not retired yet if `drain` is still waiting for an `open`.
+    for (const opened of [...this.retired.keys(), this.current])
+      opened?.calls.endAll('timeout', new PoolError('timeout', message));
   }
 
   private replaceWith(client: C): void {

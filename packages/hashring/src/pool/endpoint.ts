@@ -30,6 +30,7 @@ export interface Host<N extends RingNode, C> {
   defer(task: () => void): void;
   /** Returns whether at most half of the nodes are ejected, counting this one as ejected. */
   canSpare(endpoint: Endpoint<N, C>): boolean;
+  owns(endpoint: Endpoint<N, C>, key: Key): boolean;
 }
 
 /** The end of an attempt. After `retry` the call must avoid this node. After `reroute` it has only waited. */
@@ -144,10 +145,14 @@ export class Endpoint<N extends RingNode, C> {
     void this.resetAndAdmit();
   }
 
-  /** Stops the checks, and closes the clients when their calls have ended, or at the deadline. */
+  /** Stops the checks, and closes the clients when their calls have ended. */
   drain(): Promise<void> {
     this.enter('draining');
     return this.clients.drain();
+  }
+
+  abandonCalls(): void {
+    this.clients.abandonCalls();
   }
 
   private wait(options: RunSettings, done: (outcome: Outcome) => void): void {
@@ -186,6 +191,8 @@ export class Endpoint<N extends RingNode, C> {
       this.backOff();
       return;
     }
+    // A key that has ejected its owner may fail everywhere. It must not go on to eject nodes until failover is suspended.
+    if (!this.host.owns(this, key) && !this.host.canSpare(this)) return;
     // A server that answered other calls meanwhile, even late, may be working off a burst, which takes longer.
     const isBusy = hasAnsweredOthers && isTimeout(error);
     this.rounds.recordFailure(key, isBusy ? this.settings.timeoutMs : this.roundMs);

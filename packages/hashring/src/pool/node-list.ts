@@ -84,6 +84,9 @@ export function addressFields(node: RingNode): unknown[] {
   return typeof node === 'string' ? [] : flatten({ ...node, weight: 0, zone: '' }, 0);
 }
 
+export const isSameAddress = (a: unknown[] | undefined, b: unknown[]): boolean =>
+  a?.length === b.length && a.every((value, i) => Object.is(value, b[i]));
+
 function flatten(value: unknown, depth: number): unknown[] {
   if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return [value];
   if (isUint8Array(value)) return [value.join()];

@@ -101,7 +101,8 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * Maximum number of nodes that one call tries.
+   * Maximum number of nodes that one call tries. With failover, an idempotent call that times out is sent to this many
+   * nodes, which multiplies the load on overloaded servers. Set it to 1 to turn retries off.
    *
    * @defaultValue 3
    */
@@ -136,7 +137,8 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly pollIntervalMs?: number | undefined;
   /**
-   * Maximum time that a removed node's calls and held streams may delay closing its client, in milliseconds.
+   * Maximum time that a removed node's calls and held streams may delay closing its client, in milliseconds. The limit
+   * is lifted if the node returns with the same address.
    *
    * @defaultValue 10,000
    */
@@ -214,7 +216,10 @@ const OTHER_NAMES = {
   clock: true,
 } as const;
 const RUN_NAMES = { idempotent: true, failover: true, timeoutMs: true, signal: true } as const;
-const STRICT = { strict: true, suggestions: { servers: 'nodes', dialect: 'placement', epsilon: 'bounded' } };
+const STRICT = {
+  strict: true,
+  suggestions: { servers: 'nodes', dialect: 'placement', epsilon: 'bounded', healthCheck: 'probe' },
+};
 
 declare function setTimeout(wake: () => void, delayMs: number): unknown;
 declare function clearTimeout(timer: unknown): void;

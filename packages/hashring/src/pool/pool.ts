@@ -15,9 +15,10 @@ import type { Key } from '../ring/dialect.js';
 import { listed, Roster } from '../roster.js';
 import { captureAsyncContext } from './async-context.js';
 import { Attempts } from './attempts.js';
+import { type Addresses, Drains } from './drains.js';
 import { Endpoint, type Host, type Outcome } from './endpoint.js';
 import { describeError, PoolError } from './errors.js';
-import { addressFields, follow, gainingNodes } from './node-list.js';
+import { addressFields, follow, gainingNodes, isSameAddress } from './node-list.js';
 import {
   checkFunction,
   type PoolOptions,
@@ -85,7 +86,7 @@ function extended<N extends RingNode, C>(
 interface NodeList<N extends RingNode, C> {
   readonly placement: Placement<N>;
   readonly endpoints: ReadonlyMap<string, Endpoint<N, C>>;
-  readonly addresses: ReadonlyMap<string, unknown[]>;
+  readonly addresses: Addresses;
 }
 
 class ClientPool<N extends RingNode, C> implements Pool<N, C> {
@@ -107,7 +108,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   private endpoints = new Map<string, Endpoint<N, C>>();
   /** An empty list does not replace this, because it moves no keys. It may be a file that is being rewritten. */
   private lastList: NodeList<N, C> | undefined;
-  private readonly draining = new Map<Endpoint<N, C>, Promise<unknown>>();
+  private readonly drains: Drains<N, C>;
   /** Undefined while the pool has no nodes. */
   private router: Router<N, C> | undefined;
   private sourceError: unknown;
@@ -120,7 +121,9 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       emit: (event, payload) => this.emit(event, payload),
       defer: this.defer,
       canSpare: (endpoint) => !this.router?.areMostEjected(endpoint),
+      owns: (endpoint, key) => this.router?.owner(key) === endpoint,
     };
+    this.drains = new Drains(settings);
     this.waiting = new Attempts(settings.clock);
     this.ready = new Promise((resolve) => {
       this.resolveReady = resolve;
@@ -191,7 +194,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     this.endpoints = new Map();
     for (const node of nodes) {
       const id = idOf(node);
-      const known = isSameList(lastList?.addresses.get(id), addresses.get(id)!)
+      const known = isSameAddress(lastList?.addresses.get(id), addresses.get(id)!)
         ? lastList!.endpoints.get(id)
         : undefined;
       const kept = known && before.get(id);
@@ -209,14 +212,14 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     this.sourceError = undefined;
 
     const removed = [...before].filter(([id, endpoint]) => this.endpoints.get(id) !== endpoint).map(([, each]) => each);
-    for (const endpoint of removed) this.drain(endpoint);
+    this.drains.update(removed, addresses);
     if (added.length > 0 || removed.length > 0 || isReweighted)
       this.emit('change', { nodes, added, removed: removed.map(({ node }) => node) });
     this.becomeReady();
   }
 
   status(): PoolStatus {
-    const nodes = [...this.endpoints.values(), ...this.draining.keys()].map((endpoint) => endpoint.status());
+    const nodes = [...this.endpoints.values(), ...this.drains.endpoints].map((endpoint) => endpoint.status());
     const sourceError = this.sourceError === undefined ? undefined : describeError(this.sourceError);
     return { up: nodes.filter(({ state }) => state === 'up').length, nodes, sourceError };
   }
@@ -234,11 +237,11 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       this.isClosed = true;
       this.router = undefined;
       this.stopSource();
-      for (const endpoint of this.endpoints.values()) this.drain(endpoint);
+      this.drains.update(this.endpoints.values(), new Map());
       this.endpoints.clear();
       this.becomeReady();
     }
-    await Promise.all(this.draining.values());
+    await this.drains.closed();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -281,10 +284,8 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   private waitForList(settings: RunSettings): Promise<Outcome> {
     return new Promise((done) => {
       this.waiting.start('the node source', undefined, settings, (ending, result) => {
-        if (ending === 'timeout') {
-          const message = 'the node list has not arrived yet; await pool.ready first';
-          done({ verdict: 'reject', result: new PoolError('no-node-up', message, this.sourceError) });
-        } else done({ verdict: 'reroute', result });
+        if (ending === 'timeout') done({ verdict: 'reject', result: this.noNodesError() });
+        else done({ verdict: 'reroute', result });
       });
     });
   }
@@ -292,9 +293,11 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   private noNodesError(): PoolError {
     const { isClosed, sourceError } = this;
     if (isClosed) return new PoolError('closed', 'the pool is closed');
-    const message =
-      sourceError === undefined ? 'the node list is empty' : `the node source failed (${describeError(sourceError)})`;
-    return new PoolError('no-node-up', message, sourceError);
+    if (sourceError !== undefined)
+      return new PoolError('no-node-up', `the node source failed (${describeError(sourceError)})`, sourceError);
+    if (this.resolveReady)
+      return new PoolError('no-node-up', 'the node list has not arrived yet; await pool.ready first');
+    return new PoolError('no-node-up', 'the node list is empty');
   }
 
   private place(nodes: N[]): Placement<N> {
@@ -304,11 +307,6 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       throw wrongType('the result of placement', 'a placement of the given nodes, such as Ring.of(nodes)', placement);
     if (this.settings.failover) checkRanked(placement);
     return placement;
-  }
-
-  private drain(endpoint: Endpoint<N, C>): void {
-    const closed = endpoint.drain().then(() => this.draining.delete(endpoint));
-    this.draining.set(endpoint, closed);
   }
 
   private becomeReady(): void {
@@ -334,6 +332,3 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
 }
 
 const rejection = async (result: unknown): Promise<Outcome> => ({ verdict: 'reject', result });
-
-const isSameList = (a: unknown[] | undefined, b: unknown[]): boolean =>
-  a?.length === b.length && a.every((value, i) => Object.is(value, b[i]));

@@ -19,7 +19,9 @@ export interface RunContext<N extends RingNode = RingNode> extends CallContext<N
    * The timeout and the caller's signal apply only until the callback returns, and a call that fails is released. If
    * the node is removed or the pool is closed, the stream has `drainTimeoutMs` to finish, and then `signal` aborts.
    *
-   * @throws TypeError if the callback has already returned without a hold.
+   * @throws The reason of `signal` if the pool has abandoned the call, as at its timeout. If your client does not take
+   * `signal`, catch this error and close the stream.
+   * @throws TypeError if the callback has already thrown, or returned without a hold.
    * @example
    * ```ts
    * import { openPool } from '@dsys/hashring/pool';
@@ -45,7 +47,7 @@ export type GroupResult<N extends RingNode, K extends Key, T> = PromiseSettledRe
 
 /**
  * A node's state. Calls wait while it is `opening`, which lasts until its first good probe, or `resetting`. A `draining`
- * node has left the list.
+ * node has left the list. If it has returned since, the entry stands for its old client, which still has calls.
  */
 export type NodeState = 'opening' | 'up' | 'resetting' | 'ejected' | 'draining';
 

@@ -97,6 +97,25 @@ describe('ejection by calls', () => {
   });
 
   test.each([
+    ['abc', 1],
+    ['abcde', 2],
+  ])('without a probe, one key that fails on all of %s ejects only %d, so failover continues', async (ids, count) => {
+    const { pool, clock, log, ping, failCall } = await setUp({
+      ...NO_PROBE,
+      nodes: [...ids],
+      failover: true,
+      probeIntervalMs: 60_000,
+    });
+    await pool.runMany(KEYS, ping);
+    for (let i = 0; i < 15; i++) {
+      await failCall();
+      await clock.advance(200);
+    }
+    expect(log).toHaveLength(count);
+    await expect(Promise.all(KEYS.map((key) => pool.run(key, ping)))).resolves.toHaveLength(KEYS.length);
+  });
+
+  test.each([
     [undefined, []],
     [(error: unknown) => error instanceof SyntaxError, ['eject a']],
   ])("an application's error ejects only if isFailure accepts it (%#)", async (isFailure, events) => {

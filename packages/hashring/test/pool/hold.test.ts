@@ -29,15 +29,17 @@ test('a hold that is released inside the callback leaves the call in flight unti
 });
 
 test.each([
-  ['ECONNRESET', fail],
-  ['timeout', never],
-])('a call that ends with %s is released, and later holds and releases change nothing', async (code, failing) => {
+  ['ECONNRESET', fail, 'after its call had ended'],
+  ['timeout', never, 'exceeded its timeout'],
+])('a call that ends with %s is released, and a later hold throws', async (code, failing, message) => {
   const { pool, clock } = await setUp();
   const later: (() => void)[] = [];
   const call = pool.run(KEY, (_, { hold }) => later.push(hold(), hold) && failing()).catch(codeOf);
   await clock.advance(2_100);
   expect([await call, pool.status().nodes[0]!.inFlight]).toEqual([code, 0]);
-  for (const each of later) each();
+  const [release, hold] = later;
+  expect(hold).toThrow(message);
+  release!();
   expect(pool.status().nodes[0]!.inFlight).toBe(0);
 });
 
@@ -74,6 +76,48 @@ test('at drainTimeoutMs, the signal of a held call aborts, and its client closes
   await clock.advance(1);
   await closed;
   expect([log, signal.reason.message]).toEqual([['close a'], expect.stringContaining('drainTimeoutMs (800)')]);
+});
+
+test.each([
+  ['an empty list', []],
+  ['a list without it', ['b']],
+])('a node that returns after %s keeps its stream, and closes the old client after it', async (_, between) => {
+  const { pool, clock, log, get } = await setUp({ nodes: ['a'], open: numberedClients() });
+  const { release, signal } = await pool.run(KEY, stream);
+  for (const list of [between, between, ['a']]) {
+    pool.setNodes(list);
+    await clock.advance(100);
+  }
+  await clock.advance(30_000);
+  expect([signal.aborted, await get(), log.includes('close a1')]).toEqual([false, 'a2', false]);
+  release();
+  await clock.advance();
+  expect(log.at(-1)).toBe('close a1');
+});
+
+test.each(['is removed again', 'is closed'])('a stream that outlived a removal ends if its node %s', async (end) => {
+  const { pool, clock } = await setUp({ nodes: ['a'] });
+  const { signal } = await pool.run(KEY, stream);
+  pool.setNodes([]);
+  await clock.advance(9_000);
+  pool.setNodes(['a']);
+  if (end === 'is closed') void pool.close();
+  else pool.setNodes([]);
+  await clock.advance(9_999);
+  expect(signal.aborted).toBe(false);
+  await clock.advance(1);
+  expect([signal.aborted, pool.status().nodes, clock.timers.size]).toEqual([true, [], 0]);
+});
+
+test('a node that returns with another address does not postpone the deadline of its stream', async () => {
+  const nodeAt = (port: number) => ({ id: 'a', port });
+  const { pool, clock } = await setUp({ nodes: [nodeAt(1)] });
+  const { signal } = await pool.run(KEY, stream);
+  for (const list of [[], [nodeAt(2)]]) {
+    pool.setNodes(list);
+    await clock.advance(5_000);
+  }
+  expect(signal.aborted).toBe(true);
 });
 
 test.each(['is released', 'is drained'])('a replaced client stays open until its stream %s', async (end) => {

@@ -263,6 +263,16 @@ describe('node lists', () => {
     expect(await Promise.all(calls)).toEqual(['a', 'a']);
   });
 
+  test.each([
+    ['has failed', fail, 'the node source failed (Error: ECONNRESET)'],
+    ['is slow', never, 'the node list has not arrived yet; await pool.ready first'],
+  ])('a call that times out before the first list reports that the source %s', async (_, nodes, message) => {
+    const { pool, clock } = await setUp({ nodes });
+    const call = pool.run(KEY, never, { timeoutMs: 1_000 }).catch((error) => error);
+    await clock.advance(1_000);
+    expect(await call).toMatchObject({ code: 'no-node-up', message });
+  });
+
   test('while every poll fails, the pause doubles, and ready resolves after five polls', async () => {
     const clock = new TestClock();
     const times: unknown[] = [];
@@ -413,6 +423,7 @@ describe('reset', () => {
 
 test.each([
   [{ timeout: 5 }, 'Did you mean "timeoutMs"'],
+  [{ healthCheck: never }, 'Did you mean "probe"'],
   [{ timeoutMs: 0 }, 'timeoutMs'],
   [{ open: undefined }, 'open'],
   [{ nodes: 'a,b' }, 'nodes'],

@@ -72,6 +72,12 @@ const badKeys = (count: number, reply: Reply): Scenario => ({
   reply: ({ key }) => (key?.startsWith('bad') ? reply : undefined),
   extraKeys: (nowMs) => Array.from({ length: nowMs % 2_000 === 0 ? 3 * count : 0 }, (_, i) => `bad-${i % count}`),
 });
+/** Keys that fail on every server, and get 20 calls a second. All other keys together get ten. */
+const busyBadKeys = (count: number): Scenario => ({
+  ...badKeys(count, 'reset'),
+  callGapMs: 100,
+  extraKeys: (nowMs, random) => (nowMs % 50 === 0 ? [`bad-${random(count)}`] : []),
+});
 
 const SCENARIOS = {
   'a server is killed': killed,
@@ -101,6 +107,8 @@ const SCENARIOS = {
     ...badKeys(10, 'reset'),
     extraKeys: (_, random) => (random(19) === 0 ? [`bad-${random(10)}`] : []),
   },
+  'one key fails in most calls': busyBadKeys(1),
+  '30 keys fail in most calls': busyBadKeys(30),
   'a burst queues 4 s of work': {
     hasQueue: true,
     reply: () => undefined,
@@ -129,6 +137,9 @@ const BOUNDS: Record<keyof typeof SCENARIOS, { lost?: Bounds; wrong?: Bounds; sl
   'ten keys fail': {},
   'ten keys hang': { slow: [480, 480, 480, 480] },
   'ten keys fail in 5 % of the calls': {},
+  'one key fails in most calls': { lost: [0, 0, 0, 130], wrong: [0, 0, 4, 4] },
+  // A round without a good call looks the same as on a node that fails every call.
+  '30 keys fail in most calls': { lost: [0, 80, 350, 250], wrong: [6, 10, 12, 12] },
   'a burst queues 4 s of work': { lost: [60, 0, 60, 0], slow: [2600, 2280, 2600, 2280] },
   'a server is killed at one call a second': { lost: [4, 3, 8, 10] },
   'one key fails at one call a second': { lost: [0, 0, 6, 10], wrong: [0, 0, 7, 6] },
