@@ -96,3 +96,8 @@ test('a derived dialect with its own points does not inherit the bound', () => {
 test('Maglev.of refuses more nodes than table entries before it validates them', () => {
   expect(() => Maglev.of(overlong(7), { tableSize: 7 })).toThrow('at least the number of nodes (8), got 7');
 });
+
+test('apply adds 150,000 nodes without overflowing the stack', { tags: 'extended' }, () => {
+  const add = Array.from({ length: 150_000 }, (_, i) => `node-${i}`);
+  expect(Ring.of(['a'], { pointsPerNode: 1 }).apply({ add }).nodes.length).toBe(150_001);
+});
