@@ -17,6 +17,7 @@ test.each([
   ['load-balancer', 'hash-ring/load-balancer/router.ts'],
   ['sketches', 'sketches/shared-sketches/shared-sketch.ts'],
   ['sketches', 'sketches/shared-sketches/period-clock.ts'],
+  ['sketches', 'sketches/shared-sketches/background-sync.ts'],
   ['sketches', 'sketches/shared-sketches/deduplicate.ts'],
 ])('the %s guide shows the code that its example runs', (name, file) => {
   const source = read(`../${file}`);

@@ -9,6 +9,7 @@ import { REDIS, testWith } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { type ServerProcess, startRedis } from '../servers/server-process.js';
+import { SYNC_MS } from '../sketches/shared-sketches/background-sync.js';
 import { deduplicate } from '../sketches/shared-sketches/deduplicate.js';
 import { rateLimiter } from '../sketches/shared-sketches/rate-limiter.js';
 import { shareSketch } from '../sketches/shared-sketches/shared-sketch.js';
@@ -26,10 +27,12 @@ let wrongBy: { localMs: number; redisMs: number };
 
 beforeEach(() => {
   [name, elapsedMs, wrongBy] = [randomUUID(), 0, { localMs: 0, redisMs: 0 }];
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   vi.spyOn(Date, 'now').mockImplementation(() => START_MS + elapsedMs + wrongBy.localMs);
   vi.spyOn(performance, 'now').mockImplementation(() => elapsedMs);
 });
 afterEach(() => {
+  vi.useRealTimers();
   vi.restoreAllMocks();
   for (const redis of connections.splice(0)) redis.disconnect();
 });
@@ -52,6 +55,14 @@ const publishAsBefore = (redis: Redis, sketch: { toBytes(): Uint8Array }, field:
 
 const syncAll = (instances: readonly { sync(): Promise<void> }[]) => Promise.all(instances.map((one) => one.sync()));
 const idsOf = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, i) => `${prefix}:${i}`);
+
+/** Starts the background syncs again and again, until the condition holds. */
+async function runTimersUntil(condition: () => boolean): Promise<void> {
+  while (!condition()) {
+    vi.advanceTimersByTime(SYNC_MS);
+    await Promise.all(connections.map((redis) => redis.ping()));
+  }
+}
 
 function filled<S extends { addMany(keys: string[]): unknown }>(sketch: S, keys: string[]): S {
   sketch.addMany(keys);
@@ -225,6 +236,77 @@ describe('deduplicate', () => {
     expect(instance.isNew('b')).toBe(true);
   });
 
+  for (const [option, value] of [
+    ['periodMs', 30_000],
+    ['periodMs', 120_000],
+    ['expected', 2_000],
+    ['falsePositiveRate', 0.01],
+    ['generations', 6],
+  ] as const)
+    testWith([REDIS], `refuses an instance with ${option} ${value} before it changes anything`, async () => {
+      const redis = await connect();
+      const right = await start(redis);
+      right.isNew('a');
+      await right.sync();
+      const stored = await redis.hgetallBuffer(name);
+      const shared = { periodMs: MINUTE_MS, ...SIZE };
+      const { periodMs, ...size } = { ...shared, [option]: value };
+      await expect(deduplicate(redis, name, periodMs, size)).rejects.toThrow(
+        new RegExp(`"${option}":${shared[option]}\\b.* this instance has .*"${option}":${value}\\b.*or a new name`),
+      );
+      expect(await redis.hgetallBuffer(name)).toEqual(stored);
+      await right.sync();
+      // Both remedies work.
+      expect((await start(redis)).isNew('a')).toBe(false);
+      expect((await deduplicate(redis, `${name}-2`, periodMs, size)).isNew('a')).toBe(true);
+    });
+
+  testWith([REDIS], 'admits one of two instances that start together with different periods', async () => {
+    const clients = [await connect(), await connect()];
+    const starts = await Promise.allSettled(clients.map((redis, i) => deduplicate(redis, name, 30_000 << i, SIZE)));
+    expect(starts.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+  });
+
+  testWith([REDIS], 'does not keep options that differ from those of a filter stored without periods', async () => {
+    const redis = await connect();
+    await publishAsBefore(redis, filled(RotatingBloomFilter.forItems(SIZE), ['a']));
+    await expect(deduplicate(redis, name, MINUTE_MS, { ...SIZE, generations: 6 })).rejects.toThrow('generations');
+    expect((await start(redis)).isNew('a')).toBe(false);
+  });
+
+  testWith([REDIS], 'refuses a period in seconds, or one that is not a number', async () => {
+    const redis = await connect();
+    for (const periodMs of [60, 3_600, Number.NaN, undefined, '60000'])
+      await expect(deduplicate(redis, name, periodMs as number, SIZE)).rejects.toThrow('milliseconds, at least 5000');
+    expect(await redis.keys(`${name}*`)).toEqual([]);
+  });
+
+  for (const factor of [2, 5])
+    testWith([REDIS], `reports ${factor} times the expected IDs, and suggests a size that fits`, async () => {
+      const [redis, ids] = [await connect(), idsOf('id', factor * SIZE.expected)];
+      const small = await start(redis);
+      for (const id of ids) small.isNew(id);
+      const error = String(await small.sync().catch(String));
+      expect(error).toMatch(/overfull, and drops [\d.]+ % of new events; raise expected from 1300/);
+      // The IDs are still shared, and instances can still start.
+      expect((await start(redis)).isNew(ids[0]!)).toBe(false);
+
+      const expected = Number(/more than (\d+)/.exec(error)![1]);
+      const large = await deduplicate(redis, `${name}-2`, MINUTE_MS, { ...SIZE, expected });
+      expect(ids.filter((id) => !large.isNew(id)).length).toBeLessThanOrEqual(SIZE.falsePositiveRate * ids.length);
+      await large.sync();
+    });
+
+  testWith([REDIS], 'shares IDs and logs an overfull filter without calls to sync, until it is stopped', async () => {
+    const log = vi.spyOn(console, 'error').mockImplementation(() => {});
+    const instances = [await start(await connect()), await start(await connect())] as const;
+    for (const id of idsOf('id', 5 * SIZE.expected)) instances[0].isNew(id);
+    await runTimersUntil(() => log.mock.calls.length >= 4);
+    expect(String(log.mock.calls[0])).toContain('overfull');
+    for (const instance of instances) await expect(instance.stop()).rejects.toThrow('overfull');
+    expect([instances[1].isNew('id:0'), vi.getTimerCount()]).toEqual([false, 0]);
+  });
+
   testWith([REDIS], "uses the real server's clock", async () => {
     vi.restoreAllMocks();
     const redis = new Redis((await (server ??= startRedis())).url);
@@ -234,6 +316,56 @@ describe('deduplicate', () => {
     const { newest } = RotatingBloomFilter.fromBytes(Object.values(await redis.hgetallBuffer(name))[0]!);
     expect(newest).toBeGreaterThanOrEqual(firstPeriod - 1);
     expect(newest).toBeLessThanOrEqual(Date.now() / MINUTE_MS + 1);
+  });
+});
+
+describe('rateLimiter', () => {
+  const admitted = (limiter: { isOverLimit(client: string): boolean }, clients: string[]): number =>
+    clients.filter((client) => !limiter.isOverLimit(client)).length;
+  const flood = new Array<string>(1_000).fill('client');
+
+  testWith([REDIS], 'refuses a limit or an option that is not a positive integer', async () => {
+    const redis = await connect();
+    for (const bad of [undefined, Number.NaN, { limit: 100 }, '100', 0] as number[])
+      await expect(rateLimiter(redis, name, bad)).rejects.toThrow('limit must be a positive integer');
+    await expect(rateLimiter(redis, name, 10, { expected: Number.NaN })).rejects.toThrow('expected must be');
+    await expect(rateLimiter(redis, name, 10, { maxExcess: 0 })).rejects.toThrow('maxExcess must be');
+  });
+
+  testWith([REDIS], 'reports more requests than expected, and keeps to maxExcess after the remedies', async () => {
+    const [redis, others] = [await connect(), idsOf('other', 100_000)];
+    const small = await rateLimiter(redis, name, 10);
+    admitted(small, others);
+    await expect(small.sync()).rejects.toThrow('raise expected from 1000 to more than 100000, and use a new name');
+
+    const expected = 120_000;
+    await expect(rateLimiter(redis, `${name}-2`, 10, { expected })).rejects.toThrow('raise maxExcess from 1 to 6');
+    await expect(rateLimiter(redis, name, 10, { expected, maxExcess: 6 })).rejects.toThrow('or a new name');
+    const large = await rateLimiter(redis, `${name}-2`, 10, { expected, maxExcess: 6 });
+    expect(admitted(large, others)).toBe(others.length);
+    const count = admitted(large, flood);
+    expect(count).toBeGreaterThanOrEqual(10);
+    expect(count).toBeLessThanOrEqual(16);
+    await large.sync();
+  });
+
+  testWith([REDIS], 'applies one limit on three instances without calls to sync', async () => {
+    const clients = [await connect(), await connect(), await connect()];
+    const limiters = await Promise.all(clients.map((redis) => rateLimiter(redis, name, 100)));
+    expect(admitted(limiters[0]!, flood)).toBe(100);
+    // The other instances, once they have read the first one's requests.
+    const hasRead = new Set<Redis>();
+    for (const redis of clients.slice(1)) {
+      const read = redis.hgetallBuffer.bind(redis);
+      vi.spyOn(redis, 'hgetallBuffer').mockImplementation(async () => {
+        const fields = await read(name);
+        if (Object.values(fields).some((bytes) => WindowedCountMin.fromBytes(bytes).total > 0)) hasRead.add(redis);
+        return fields;
+      });
+    }
+    await runTimersUntil(() => hasRead.size === 2);
+    expect(limiters.map((limiter) => admitted(limiter, flood))).toEqual([0, 0, 0]);
+    await Promise.all(limiters.map((limiter) => limiter.stop()));
   });
 });
 

@@ -75,7 +75,7 @@ for (const event of ['first start', 'second start']) {
   const fresh = users.filter((user) => events.isNew(`signup:${user}`));
   const admitted = users.filter(() => !limiter.isOverLimit('203.0.113.7'));
   console.log(`${event}: ${fresh.length} new events, ${admitted.length} requests admitted`);
-  await Promise.all([events.sync(), limiter.sync()]);
+  await Promise.all([events.stop(), limiter.stop()]);
 }
 await redis.quit();
 await server.kill();

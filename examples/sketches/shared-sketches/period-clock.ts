@@ -3,7 +3,6 @@ import type { Redis } from 'ioredis';
 
 /** Follows the Redis server's clock. Between syncs it uses the monotonic clock, which never jumps. */
 export async function periodClock(redis: Redis, periodMs: number) {
-  if (!(periodMs >= 1)) throw new RangeError(`periodMs must be at least 1, got ${periodMs}`);
   let offsetMs = 0;
   async function sync(): Promise<void> {
     const [seconds, microseconds] = await redis.time(); // Unix time (Redis documentation, TIME).
