@@ -77,6 +77,8 @@ export default [
   row('{ QuorumNode }', '@dsys/quorum/driver', '75.6 kB'),
   // The browser build, with Raft and the start-up of replicate().
   row('{ openKv }', '@dsys/kv', '184 kB'),
+  // Without the store, which the caller passes in.
+  row('{ distribute }', '@dsys/kv/distribute', '16.2 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '38.7 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50.7 kB'),

@@ -817,6 +817,9 @@ importers:
       '@dsys/hash':
         specifier: workspace:^
         version: link:../hash
+      '@dsys/hashring':
+        specifier: workspace:^
+        version: link:../hashring
       '@dsys/raft':
         specifier: workspace:*
         version: link:../raft

@@ -12,7 +12,7 @@ export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> =
   bloom: ['hash', 'codec'],
   cms: ['hash', 'codec'],
   hll: ['hash', 'codec'],
-  // Protocols. Only quorum and the apps use both data structures and protocols.
+  // Protocols. Only quorum, kv and the apps use both data structures and protocols.
   transport: ['codec'],
   wal: ['codec', 'hash'],
   core: ['codec', 'transport', 'wal'],
@@ -24,7 +24,7 @@ export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> =
   sim: ['core', 'codec', 'transport', 'wal'],
   check: ['codec', 'hash'],
   theorems: ['core', 'codec', 'check', 'sim'],
-  kv: ['raft', 'core', 'codec', 'transport', 'wal', 'hash'],
+  kv: ['raft', 'core', 'codec', 'transport', 'wal', 'hash', 'hashring'],
   chaos: ['check', 'codec'],
 };
 
@@ -53,6 +53,7 @@ export const IO_ENTRIES: readonly string[] = [
   'pool',
   'api',
   'recipes',
+  'distribute',
   'etcd',
   'etcd-server',
   'etcd-client',

@@ -11,6 +11,7 @@ import { openBackupFile } from '../src/driver/backup-file.js';
 import type { KvMember } from '../src/driver/kv-member.js';
 import { KvError } from '../src/errors.js';
 import { openKvIn } from '../src/testing/index.js';
+import { group } from './distribute/group.js';
 import { DRIFT_PPM } from './drift.js';
 import { expiringKeys } from './expiring-keys.js';
 import { jobs } from './jobs.js';
@@ -79,4 +80,6 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   'kv-recipes': moduleOf('kv-recipes', true, { workloads: recipeWorkloads }),
   /** The same workloads on clients of one member, with faults in their connections. */
   'kv-clients': clients,
+  /** Clients that share items with `distribute`, and that crash, pause and get cut off. */
+  'kv-distribute': group,
 };

@@ -4,6 +4,7 @@ const STORE = ['test/store-rules.test.ts'];
 const WATCHES = ['test/watch-hub.test.ts'];
 const LEASES = ['test/lease-timers.test.ts'];
 const CHECKPOINTS = ['test/lease-checkpoints.test.ts'];
+const DISTRIBUTE = ['test/distribute.test.ts'];
 const systems = ['kv'];
 
 /** Mutants that reproduce known bugs of stores with watches and leases. */
@@ -198,5 +199,55 @@ export const rows: readonly Row[] = [
     killedBy: CHECKPOINTS,
     regression: 'K42: supersedes a checkpoint that timed out and reaches the log later',
     unshowable: "A simulated leader's own proposals reach its log in order.",
+  },
+  {
+    id: 'D1',
+    sentence: 'A claim overwrites the claim of another instance.',
+    file: 'src/distribute/session.ts',
+    find: 'if: [{ key, exists: false }], do: [{ put',
+    replace: 'do: [{ put',
+    killedBy: DISTRIBUTE,
+    regression: "leaves another instance's claim alone",
+    systems: ['kv-distribute'],
+  },
+  {
+    id: 'D2',
+    sentence: 'A release that is applied late deletes the next claim.',
+    file: 'src/distribute/session.ts',
+    find: 'if: [{ key, createRevision: token }], do: [{ delete',
+    replace: 'do: [{ delete',
+    killedBy: DISTRIBUTE,
+    regression: "leaves another instance's claim alone",
+    systems: ['kv-distribute'],
+  },
+  {
+    id: 'D3',
+    sentence: 'A lost lease does not abort the signals of its work.',
+    file: 'src/distribute/session.ts',
+    find: 'new Scope(stopping, lease.signal)',
+    replace: 'new Scope(stopping)',
+    killedBy: DISTRIBUTE,
+    regression: 'the signals of an instance that is cut off abort before its items move',
+    systems: ['kv-distribute'],
+  },
+  {
+    id: 'D4',
+    sentence: 'A closing instance revokes its lease before its work has returned.',
+    file: 'src/distribute/session.ts',
+    find: 'await Promise.all(returned);',
+    replace: 'void returned;',
+    killedBy: DISTRIBUTE,
+    regression: 'hands each item over as its work returns',
+    systems: ['kv-distribute'],
+  },
+  {
+    id: 'D5',
+    sentence: 'After a lost lease, an item starts while its previous work is still running.',
+    file: 'src/distribute/worker.ts',
+    find: 'await previous;',
+    replace: 'await null;',
+    killedBy: DISTRIBUTE,
+    regression: 'work that ignores its signal delays only its own item',
+    systems: ['kv-distribute'],
   },
 ];

@@ -9,9 +9,8 @@ import type { Manifest } from '../../../scripts/check/workspace.js';
 /** Classes that only a member needs. */
 const MEMBER_CLASSES = ['Driver', 'Executor', 'Member', 'Port'];
 
-/** Bundles one export, and returns the member's classes in the bundle and its bytes of `@dsys/wal`. */
-async function bundle(name: string, specifier: string): Promise<{ classes: string[]; walBytes: number }> {
-  const { outputFiles, metafile } = await build({
+const bundleOf = (name: string, specifier: string) =>
+  build({
     stdin: { contents: `export { ${name} } from '${specifier}';`, resolveDir: import.meta.dirname },
     absWorkingDir: ROOT,
     bundle: true,
@@ -21,6 +20,10 @@ async function bundle(name: string, specifier: string): Promise<{ classes: strin
     metafile: true,
     logLevel: 'silent',
   });
+
+/** Bundles one export, and returns the member's classes in the bundle and its bytes of `@dsys/wal`. */
+async function bundle(name: string, specifier: string): Promise<{ classes: string[]; walBytes: number }> {
+  const { outputFiles, metafile } = await bundleOf(name, specifier);
   const inputs = Object.entries(Object.values(metafile.outputs)[0]!.inputs);
   const wal = inputs.filter(([path]) => path.startsWith('packages/wal/'));
   return {
@@ -35,8 +38,17 @@ describe('a bundle', () => {
     ['connect', '@dsys/paxos/service'],
     ['connectSharded', '@dsys/raft/shards'],
     ['connectKv', '@dsys/kv/etcd-client'],
+    ['distribute', '@dsys/kv/distribute'],
   ])('of %s from %s contains neither a member nor the write-ahead log', async (name, specifier) => {
     expect(await bundle(name, specifier)).toEqual({ classes: [], walBytes: 0 });
+  });
+
+  test.each([
+    ['openKv', '@dsys/kv', false],
+    ['distribute', '@dsys/kv/distribute', true],
+  ])('of %s from %s imports @dsys/hashring: %s', async (name, specifier, isImported) => {
+    const { inputs } = (await bundleOf(name, specifier)).metafile;
+    expect(Object.keys(inputs).some((path) => path.startsWith('packages/hashring/'))).toBe(isImported);
   });
 
   test('of replicate contains both', async () => {

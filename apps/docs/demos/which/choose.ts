@@ -40,6 +40,7 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
       { title: 'Which one is the leader, with failover', leads: 'leader' },
       { title: 'Exclusive access to a resource', leads: 'lock' },
       { title: 'Which one runs a scheduled job', leads: 'job' },
+      { title: 'Which one owns each room, tenant or partition', leads: 'distribute' },
       { title: 'Which ones are alive', leads: 'discovery' },
     ],
   },
@@ -134,6 +135,16 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
       text: 'Run a periodic job on one instance.',
       link: 'guide/jobs.html',
     },
+  },
+  distribute: {
+    package: '@dsys/kv',
+    title: 'sharing work among instances',
+    settings: 'openKv() on 3 machines, and distribute(), which gives each item at most one worker',
+    experiment: {
+      text: 'Close an instance, and another takes over its items.',
+      link: 'guide/distribute.html',
+    },
+    program: 'hash-ring/rooms/main.ts',
   },
   discovery: {
     package: '@dsys/kv',

@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { ETCD, testWith } from '@dsys/machine-kit';
+import { expect, onTestFinished, test } from 'vitest';
+import { startEtcd } from '../../packages/kv/test/etcd.js';
+import { run } from './example.js';
+
+const OUTPUT = [
+  'three instances started: all 32 rooms answer',
+  'a fourth joined: all 32 rooms answer',
+  'each restarted in turn: all 32 rooms answer',
+  'one was killed: all 32 rooms answer',
+  'numbers that were used twice: 0',
+  expect.stringMatching(/^acknowledged messages that were lost: 0 of \d{3,}$/),
+];
+
+test('rooms: on embedded members, a join, a rolling restart and kill -9 repeat no fenced step', async () => {
+  expect(await run('hash-ring/rooms/main.ts')).toEqual(OUTPUT);
+});
+
+testWith([ETCD], 'rooms: on a real etcd, a join, a rolling restart and kill -9 repeat no fenced step', async () => {
+  const etcd = await startEtcd();
+  onTestFinished(() => etcd.close());
+  expect(await run('hash-ring/rooms/main.ts', etcd.url)).toEqual(OUTPUT);
+});
+
+test('rooms: the code that shares the rooms has at most 15 lines', () => {
+  const source = readFileSync(new URL('../hash-ring/rooms/rooms.ts', import.meta.url), 'utf8');
+  expect(source.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
+});

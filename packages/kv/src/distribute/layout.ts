@@ -1,0 +1,97 @@
+/**
+ * A group's keys, and their local copy. All are under `.dsys/groups/v1/NAME/`, where the name is percent-encoded.
+ *
+ * | Key                    | Lease            | Meaning                                                       |
+ * | ---------------------- | ---------------- | ------------------------------------------------------------- |
+ * | `members/ID/LEASE/`    | the instance's   | An instance. Among those with one ID, the newest has a share. |
+ * | `members/ID/reserved/` | the grace period | A closed instance whose share is kept for it.                 |
+ * | `claims/ITEM/`         | the owner's      | The ownership of an item. Its create revision is the token.   |
+ *
+ * Every value is `{"v":1,"id":…,"address":…}`. Ownership depends only on keys and leases, so a claim counts even if its
+ * value has an unknown version. The final slash keeps `listServices` and `listJobs` from taking the keys for theirs.
+ */
+import { bytesOf } from '../api/bytes.js';
+import type { Context } from '../api/context.js';
+import type { Entry } from '../api/entry.js';
+import { prefixRange } from '../keys.js';
+import type { Reporter } from '../recipes/background.js';
+import { RangeView } from '../recipes/live-view.js';
+
+const VERSION = 1;
+const RESERVED = 'reserved';
+
+export const recordOf = (id: string, address: string): string => JSON.stringify({ v: VERSION, id, address });
+
+export function addressIn(claim: Entry | undefined): string | undefined {
+  try {
+    const { v, address } = claim?.json<Record<string, unknown>>() ?? {};
+    return v === VERSION && typeof address === 'string' ? address : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export class GroupKeys {
+  readonly prefix: string;
+  readonly members: string;
+  readonly claims: string;
+
+  constructor(name: string) {
+    this.prefix = `.dsys/groups/v${VERSION}/${encodeURIComponent(name)}/`;
+    this.members = `${this.prefix}members/`;
+    this.claims = `${this.prefix}claims/`;
+  }
+
+  member(id: string, lease: bigint): string {
+    return `${this.members}${id}/${lease.toString(16)}/`;
+  }
+
+  reservation(id: string): string {
+    return `${this.members}${id}/${RESERVED}/`;
+  }
+
+  claim(item: string): string {
+    return `${this.claims}${item}/`;
+  }
+}
+
+/** The members and claims at one revision. It never goes back. */
+export class GroupView extends RangeView<unknown> {
+  private readonly keys: GroupKeys;
+
+  constructor(context: Context, keys: GroupKeys, report: Reporter) {
+    const range = prefixRange(bytesOf('name', keys.prefix));
+    super(context, { range, report, signal: undefined, includes: () => true, summarize: () => null });
+    this.keys = keys;
+  }
+
+  get revision(): number {
+    return this.state.revision;
+  }
+
+  get(key: string): Entry | undefined {
+    return this.state.entries.get(key);
+  }
+
+  /** Maps each ID to the key of its newest instance, or to `undefined` if it has only a reservation. */
+  members(): Map<string, Entry | undefined> {
+    const members = new Map<string, Entry | undefined>();
+    for (const [key, entry] of this.state.entries) {
+      if (!key.startsWith(this.keys.members)) continue;
+      const [id, instance] = key.slice(this.keys.members.length).split('/') as [string, string];
+      const newest = members.get(id);
+      const isNewer = instance !== RESERVED && entry.createRevision > (newest?.createRevision ?? 0);
+      members.set(id, isNewer ? entry : newest);
+    }
+    return members;
+  }
+
+  /** Maps the items that are claimed with a lease to their tokens. */
+  tokensOf(lease: bigint): Map<string, number> {
+    const tokens = new Map<string, number>();
+    for (const entry of this.state.entries.values())
+      if (entry.lease === lease && entry.key.startsWith(this.keys.claims))
+        tokens.set(entry.key.slice(this.keys.claims.length, -1), entry.createRevision);
+    return tokens;
+  }
+}

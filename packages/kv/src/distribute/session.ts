@@ -1,0 +1,203 @@
+/**
+ * An instance's membership under one lease. The placement says which items it asks for, and the claims say which it has.
+ *
+ * No two workers of an item have unaborted signals, however much the instances' views and lists differ:
+ *
+ * 1. A claim is created only if the item has none.
+ * 2. A worker starts only once the view shows a claim with this lease, and there is one worker per token. A stopped
+ *    worker never resumes, so a claim whose deletion is under way is not used again.
+ * 3. A claim is deleted only after its work has returned, and only if it still has that token. Otherwise it ends with the
+ *    lease, whose signal stops all workers first.
+ *
+ * Responses never start or stop work. A write with an unknown outcome is therefore simply repeated, and a claim that is
+ * applied late appears in the view like any other.
+ */
+import * as shared from '@dsys/core/service/internal';
+import { retry } from '../api/context.js';
+import { grantLease, type HeldLease, LeaseEnded } from '../api/lease.js';
+import { Deferred, Scope } from '../api/scope.js';
+import { transactionStep } from '../api/transaction.js';
+import type { Operation, Transaction } from '../api/transaction-types.js';
+import type { ExecuteOptions } from '../backend.js';
+import type { TxnResponse } from '../model.js';
+import type { GroupView } from './layout.js';
+import type { Settings } from './settings.js';
+import { Worker } from './worker.js';
+
+/** A nested transaction shares etcd's default limit of 128 operations with its parent (see `store/validation.ts`). */
+const BATCH_SIZE = 64;
+/** Bounds the time for which a reservation delays `close` if the store is unreachable. */
+const RESERVATION_TIMEOUT_MS = 1000;
+
+const transact = ({ context }: Settings, steps: readonly Operation[], call: ExecuteOptions): Promise<TxnResponse> =>
+  context.backend.execute(transactionStep({ do: steps }).request, call);
+
+export interface Registration {
+  readonly lease: HeldLease;
+  /** The revision that created the member's key. */
+  readonly revision: number;
+}
+
+export async function register(settings: Settings, signal: AbortSignal): Promise<Registration> {
+  const { context, name, keys, id, record } = settings;
+  const lease = await grantLease(context, settings.timing, { signal });
+  try {
+    const steps = [{ put: keys.member(id, lease.id), value: record, lease }, { delete: keys.reservation(id) }];
+    const { revision } = await transact(settings, steps, { signal });
+    lease.protect({ name, token: revision, holder: 'callback' });
+    return { lease, revision };
+  } catch (error) {
+    void lease.revoke();
+    throw error;
+  }
+}
+
+export class Session {
+  private readonly settings: Settings;
+  private readonly view: GroupView;
+  /** The latest worker of each item whose work may be running. All sessions of an instance share it. */
+  private readonly running: Map<string, Worker>;
+  /** The workers of the claims that the view shows with this lease, including those that have ended. */
+  private readonly workers = new Map<string, Worker>();
+  /** The ended workers whose claims must be deleted. */
+  private readonly releasable = new Set<Worker>();
+  private readonly ending: Scope;
+  private readonly writing = new Scope();
+  private share: ReadonlySet<string> = new Set();
+  private changed = new Deferred();
+  /** The revision that the view must reach before it can tell which claims are still missing. */
+  private awaitedRevision: number;
+  private mustDeregister = false;
+  readonly lease: HeldLease;
+  readonly joinedRevision: number;
+  /** Aborts when the lease is lost or the group is closed. */
+  readonly signal: AbortSignal;
+  /** Resolves after that, once all work has returned and the lease has been revoked or left to expire. */
+  readonly ended: Promise<void>;
+
+  constructor(
+    settings: Settings,
+    view: GroupView,
+    running: Map<string, Worker>,
+    { lease, revision }: Registration,
+    stopping: AbortSignal,
+  ) {
+    this.settings = settings;
+    this.view = view;
+    this.running = running;
+    this.lease = lease;
+    this.joinedRevision = revision;
+    this.awaitedRevision = revision;
+    this.ending = new Scope(stopping, lease.signal);
+    this.signal = this.ending.signal;
+    this.ended = new Promise((resolve) => shared.onAbort(this.signal, () => resolve(this.end(stopping.aborted))));
+    // It rejects once the session has ended or the store has closed.
+    this.write().catch(() => undefined);
+  }
+
+  /** Starts and stops workers to match the view and this instance's share. */
+  reconcile(share: ReadonlySet<string>): void {
+    this.share = share;
+    const tokens = this.view.tokensOf(this.lease.id);
+    let deleted: LeaseEnded | undefined;
+    let moved: LeaseEnded | undefined;
+    for (const [item, worker] of this.workers) {
+      if (tokens.get(item) === worker.claim.token) continue;
+      this.workers.delete(item);
+      if (!worker.isStopped) worker.stop((deleted ??= new LeaseEnded('key-deleted')));
+    }
+    if (deleted !== undefined) this.settings.report(deleted);
+    for (const [item, token] of tokens) {
+      const worker = this.workers.get(item) ?? this.start(item, token);
+      // The application's abort listeners can close the group or replace the items during this loop.
+      if (this.signal.aborted || !this.share.has(item)) worker.stop((moved ??= new LeaseEnded('released')));
+    }
+    this.changed.resolve();
+  }
+
+  private start(item: string, token: number): Worker {
+    const worker = new Worker(this.settings, { item, token, lease: this.lease }, this.running.get(item));
+    this.workers.set(item, worker);
+    this.running.set(item, worker);
+    void worker.ended.then(() => {
+      if (this.running.get(item) === worker) this.running.delete(item);
+      this.releasable.add(worker);
+      this.changed.resolve();
+    });
+    return worker;
+  }
+
+  private async write(): Promise<never> {
+    const { context, report } = this.settings;
+    for (;;) {
+      await this.changed.promise;
+      this.changed = new Deferred();
+      // Releases go first, because a full store accepts them while it refuses claims.
+      await retry(context, this.writing.signal, () => this.release().then(() => this.claim()), report);
+    }
+  }
+
+  private async release(): Promise<void> {
+    const { context, keys, id } = this.settings;
+    const call = { signal: this.writing.signal, priority: 'urgent' } as const;
+    if (this.mustDeregister) {
+      await transact(this.settings, [{ delete: keys.member(id, this.lease.id) }], call);
+      this.mustDeregister = false;
+    }
+    while (this.releasable.size > 0) {
+      const batch = firstOf(this.releasable, () => true);
+      const steps = batch.map(({ claim: { item, token } }): Transaction => {
+        const key = keys.claim(item);
+        return { if: [{ key, createRevision: token }], do: [{ delete: key }] };
+      });
+      // A guarded write that the work started without awaiting it must still find the claim.
+      await context.writes.settled();
+      await transact(this.settings, steps, call);
+      for (const worker of batch) this.releasable.delete(worker);
+    }
+  }
+
+  /** Asks for one batch of items. The resulting change of the view triggers the next batch. */
+  private async claim(): Promise<void> {
+    const { keys, record } = this.settings;
+    if (this.signal.aborted || this.view.revision < this.awaitedRevision) return;
+    const { revision } = this.view;
+    const isFree = (item: string): boolean => !this.workers.has(item) && this.view.get(keys.claim(item)) === undefined;
+    const steps = firstOf(this.share, isFree).map((item): Transaction => {
+      const key = keys.claim(item);
+      return { if: [{ key, exists: false }], do: [{ put: key, value: record, lease: this.lease }] };
+    });
+    if (steps.length === 0) return;
+    const response = await transact(this.settings, steps, { signal: this.writing.signal });
+    // If all of the items were taken, the response's revision may belong to other keys, and never reach the view.
+    const hasWritten = response.responses.some((each) => (each as TxnResponse).succeeded);
+    this.awaitedRevision = hasWritten ? response.revision : revision + 1;
+  }
+
+  private async end(isClosing: boolean): Promise<void> {
+    const { graceSeconds, report } = this.settings;
+    for (const worker of this.workers.values()) worker.stop(this.signal.reason);
+    const returned = Array.from(this.running.values(), ({ ended }) => ended);
+    if (isClosing && graceSeconds > 0) await this.reserve().catch(report);
+    // The other instances can then take each item as it is released, without waiting for the slowest work.
+    this.mustDeregister = true;
+    this.changed.resolve();
+    await Promise.all(returned);
+    this.writing.abort();
+    await this.lease.revoke();
+  }
+
+  private async reserve(): Promise<void> {
+    const { context, keys, id, record, graceSeconds } = this.settings;
+    const call = { timeoutMs: RESERVATION_TIMEOUT_MS };
+    const lease = await context.backend.grantLease(graceSeconds, 0n, call);
+    await transact(this.settings, [{ put: keys.reservation(id), value: record, lease }], call);
+  }
+}
+
+/** Returns the first batch of the values that match. */
+function firstOf<T>(values: Iterable<T>, matches: (value: T) => boolean): T[] {
+  const batch: T[] = [];
+  for (const value of values) if (matches(value) && batch.push(value) === BATCH_SIZE) break;
+  return batch;
+}

@@ -1,0 +1,67 @@
+/** Validates the arguments of a group. */
+import { type OptionNames, outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { checkFunction, checkNames, integerOf } from '../api/arguments.js';
+import { bytesOf } from '../api/bytes.js';
+import type { Context } from '../api/context.js';
+import { TIMING_NAMES, type Timing, timingOf } from '../api/lease.js';
+import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../recipes/background.js';
+import { checkId, checkName } from '../recipes/layout.js';
+import { GroupKeys, recordOf } from './layout.js';
+import type { Assignment, DistributeOptions } from './types.js';
+
+export type Work = (assignment: Assignment) => unknown;
+
+export interface Settings {
+  readonly context: Context;
+  readonly name: string;
+  readonly id: string;
+  readonly keys: GroupKeys;
+  /** The value of this instance's keys. */
+  readonly record: string;
+  readonly timing: Timing;
+  readonly graceSeconds: number;
+  readonly work: Work;
+  readonly report: Reporter;
+}
+
+/** Claims share a transaction, so one oversized item would fail the others. */
+const MAX_TEXT_BYTES = 1024;
+
+const NAMES: OptionNames<DistributeOptions> = {
+  ...TIMING_NAMES,
+  ...BACKGROUND_NAMES,
+  id: true,
+  items: true,
+  address: true,
+  graceSeconds: true,
+};
+
+function checkText(argument: string, text: string): string {
+  const { length } = bytesOf(argument, checkName(argument, text));
+  if (length > MAX_TEXT_BYTES) throw outOfRange(`length of ${argument}`, `at most ${MAX_TEXT_BYTES} bytes`, length);
+  return text;
+}
+
+/** Returns the distinct items, sorted by their UTF-16 code units. */
+export function itemsOf(items: Iterable<string>): string[] {
+  if (typeof items !== 'object' || typeof items?.[Symbol.iterator] !== 'function')
+    throw wrongType('items', 'an array or another iterable of strings', items);
+  return Array.from(new Set(items), (item) => checkText('an item', item)).sort();
+}
+
+export function settingsOf(context: Context, name: string, options: DistributeOptions, work: Work): Settings {
+  const keys = new GroupKeys(checkText('name', name));
+  const { id, address = id, graceSeconds = 0 } = checkNames('distribute', requireOptions(options), NAMES);
+  checkFunction('work', work);
+  return {
+    context,
+    name,
+    id: checkText('id', checkId(id)),
+    keys,
+    record: recordOf(id, checkText('address', address)),
+    timing: timingOf(options),
+    graceSeconds: integerOf('graceSeconds', graceSeconds, 0),
+    work,
+    report: reporterOf(context, 'distribute', name, options),
+  };
+}

@@ -1,0 +1,89 @@
+/** Runs the application's work under one claim, and restarts it until the worker is stopped. */
+import { isError } from '@dsys/codec';
+import * as shared from '@dsys/core/service/internal';
+import type { HeldLease, LeaseEnded } from '../api/lease.js';
+import { Scope, wakeUnlessAborted } from '../api/scope.js';
+import { describeError } from '../recipes/background.js';
+import { DistributeError, type DistributeErrorCode } from './distribute-error.js';
+import type { Settings } from './settings.js';
+
+const FIRST_RESTART_MS = 250;
+const MAX_RESTART_MS = 30_000;
+
+export interface Claim {
+  readonly item: string;
+  readonly token: number;
+  readonly lease: HeldLease;
+}
+
+export class Worker {
+  private readonly settings: Settings;
+  private readonly stopping = new Scope();
+  readonly claim: Claim;
+  /** Resolves once the worker has been stopped and its work has returned. */
+  readonly ended: Promise<void>;
+
+  /** @param previous - This process's last worker of the item, whose work may still be running. */
+  constructor(settings: Settings, claim: Claim, previous: Worker | undefined) {
+    this.settings = settings;
+    this.claim = claim;
+    this.ended = this.run(previous?.ended);
+  }
+
+  get isStopped(): boolean {
+    return this.stopping.signal.aborted;
+  }
+
+  /** A worker that is stopped right after its construction never calls the work. */
+  stop(reason: LeaseEnded): void {
+    this.stopping.abort(reason);
+  }
+
+  private async run(previous: Promise<void> | undefined): Promise<void> {
+    const { clock } = this.settings.context;
+    await previous;
+    // After a pause, a claim can arrive before the timer that ends its lease has fired.
+    for (let delayMs = FIRST_RESTART_MS; this.claim.lease.isAlive() && !this.isStopped; ) {
+      const startMs = clock.now();
+      await this.attempt();
+      if (clock.now() - startMs >= MAX_RESTART_MS) delayMs = FIRST_RESTART_MS;
+      await shared.pause(clock, delayMs, this.stopping.signal);
+      delayMs = Math.min(2 * delayMs, MAX_RESTART_MS);
+    }
+  }
+
+  private async attempt(): Promise<void> {
+    const { context, keys, work } = this.settings;
+    const { item, token, lease } = this.claim;
+    const scope = new Scope(this.stopping.signal);
+    const { signal } = scope;
+    const stopped = shared.whenAborted(signal);
+    const guard = { key: keys.claim(item), createRevision: token, lease: lease.id };
+    let timers: Scope | undefined;
+    const unsubscribe = shared.onAbort(this.stopping.signal, () => {
+      timers = new Scope(context.closing);
+      wakeUnlessAborted(context.clock, lease.ttlSeconds * 1000, timers.signal, () =>
+        this.report('work-overdue', `is still running ${lease.ttlSeconds} s after its signal aborted. ${OVERDUE}`),
+      );
+    });
+    try {
+      await work({ item, token, guard, signal, stopped });
+      if (!signal.aborted) scope.abort(this.report('work-returned', `returned before its signal aborted. ${RETURNED}`));
+    } catch (cause) {
+      const isAbort = signal.aborted && (cause === signal.reason || (isError(cause) && cause.name === 'AbortError'));
+      if (!isAbort) scope.abort(this.report('work-failed', `failed: ${describeError(cause)}`, { cause }));
+    }
+    unsubscribe();
+    timers?.abort();
+  }
+
+  private report(code: DistributeErrorCode, problem: string, options?: ErrorOptions): DistributeError {
+    const { item, token } = this.claim;
+    const error = new DistributeError(code, [item], `The work on ${JSON.stringify(item)} ${problem}`, options);
+    this.settings.report(error, 'work on an item has a problem', { item, token, code });
+    return error;
+  }
+}
+
+const OVERDUE = 'Its handover waits for it. Pass the signal to everything that the work awaits.';
+const RETURNED = 'It will be restarted. End it with `await stopped`, or remove a finished item with setItems().';
