@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Kv } from '../src/api/index.js';
 import { Deferred } from '../src/api/scope.js';
 import { type Assignment, DistributeError, distribute } from '../src/distribute/index.js';
+import { GroupKeys, GroupView } from '../src/distribute/layout.js';
 import type { KvRequest } from '../src/model.js';
 import { borrow } from './backends.js';
 import { ITEMS, PREFIX, virtualGroup } from './distribute-harness.js';
@@ -31,6 +32,7 @@ describe('handovers', () => {
     await elapse(300);
     const moved = a.runs.filter(({ signal }) => signal.aborted);
     expect([b.runs, b.group.addressOf(moved[0]!.item), moved[0]!.signal.reason.code]).toEqual([[], 'a:80', 'released']);
+    expect([a.requests.filter(releases), b.requests.filter(claims)]).toEqual([[], []]);
     await elapse(4_500);
     expect(b.held()).toEqual(moved.map(({ item }) => item));
     expect(saved).toEqual(moved.map(() => true));
@@ -89,12 +91,12 @@ describe('handovers', () => {
 
   test('more items than fit in one transaction are claimed and released in batches', async () => {
     const { join, elapse, keys } = await virtualGroup();
-    const a = await join('a', { items: Array.from({ length: 130 }, (_, i) => `${i}`) });
+    const a = await join('a', { items: Array.from({ length: 520 }, (_, i) => `${i}`) });
     await elapse(200);
-    expect(a.held()).toHaveLength(130);
+    expect(a.held()).toHaveLength(520);
     a.group.setItems([]);
     await elapse(200);
-    expect([await keys('claims'), a.errors, a.requests.filter(claims).length]).toEqual([[], [], 3]);
+    expect([await keys('claims'), a.errors, a.requests.filter(claims).length]).toEqual([[], [], 9]);
   });
 
   test('with graceSeconds, a restart moves no item, and a departure moves them after that time', async () => {
@@ -131,7 +133,7 @@ describe('faults', () => {
     const { join, elapse, finish, clock, store } = await virtualGroup();
     const process = pausable(clock, store.backend);
     const kv = new Kv(borrow(store.backend, process.changes), process.clock);
-    const a = await join('a', { kv, graceSeconds: 60 });
+    const a = await join('a', { kv });
     await elapse(100);
     process.pause();
     const b = await join('b');
@@ -141,7 +143,6 @@ describe('faults', () => {
     await elapse(500);
     expect([[...a.held(), ...b.held()].sort(), a.codes()]).toEqual([ITEMS, ['not-renewed']]);
     expect(a.held()).not.toEqual([]);
-    expect(await finish(store.get(`${PREFIX}members/a/reserved/`))).toBeNull();
     await finish(kv.close());
   });
 
@@ -157,19 +158,71 @@ describe('faults', () => {
     expect(a.runs.filter(({ token }) => token === first.token)).toHaveLength(1);
   });
 
+  test('after a pause that outlasts the lease, the first call aborts all signals', async () => {
+    const { join, elapse, clock } = await virtualGroup();
+    const a = await join('a');
+    await elapse(100);
+    clock.stall(5_000);
+    a.group.setItems(ITEMS);
+    expect(a.held()).toEqual([]);
+  });
+
   test('after a lost lease, work that ignores its signal delays only its own item', async () => {
-    const { join, elapse, finish, store } = await virtualGroup();
+    const { join, elapse, finish, store, sleep, keys } = await virtualGroup();
     const stuck = new Deferred();
-    const a = await join('a', {
-      work: ({ item, stopped }) => (item === 'room-0' ? stuck.promise.then(() => stopped) : stopped),
-    });
+    const work = ({ item, stopped }: Assignment) =>
+      item === 'room-0' ? Promise.all([stuck.promise, stopped]).then(() => sleep(300)) : stopped;
+    const a = await join('a', { work, graceSeconds: 5 });
     await elapse(100);
     await finish(store.backend.revokeLease(a.runs[0]!.guard.lease as bigint));
     await elapse(2_500);
     expect([a.held(), a.codes()]).toEqual([ITEMS.slice(1), ['key-deleted', 'work-overdue']]);
+    expect(a.requests.filter(puts('/reserved/'))).toEqual([]);
     stuck.resolve();
-    await elapse(100);
+    await elapse(400);
     expect(a.held()).toEqual(ITEMS);
+    void a.group.close();
+    await elapse(200);
+    expect(await keys('claims')).toEqual(['claims/room-0/']);
+  });
+
+  test('while its watch lags, an instance repeats no claim, and does not take its new key for deleted', async () => {
+    const { join, elapse, finish, store, instance } = await virtualGroup();
+    let lag: Deferred | undefined;
+    const { kv, requests } = instance('a', {
+      async watch(...args) {
+        const stream = await store.backend.watch(...args);
+        const next = () => stream.next().finally(() => lag?.promise);
+        return { createdAt: 0, progress: 0, next, close: () => stream.close() };
+      },
+    });
+    const a = await join('a', { kv, items: ONE });
+    await elapse(100);
+    lag = new Deferred();
+    for (let i = 0; i < 2; i++) {
+      a.group.setItems(ITEMS);
+      await elapse(100);
+    }
+    expect(requests.filter(claims)).toHaveLength(2);
+    await finish(store.backend.revokeLease(a.runs[0]!.guard.lease as bigint));
+    await elapse(1_000);
+    lag.resolve();
+    await elapse(200);
+    expect([a.held(), a.codes()]).toEqual([ITEMS, ['expired']]);
+  });
+
+  test('an abort listener that closes the group keeps the other items from starting', async () => {
+    const { join, elapse, finish, store } = await virtualGroup();
+    const a = await join('a', { items: ONE });
+    await elapse(100);
+    const { signal, guard } = a.runs[0]!;
+    signal.addEventListener('abort', () => a.group.close());
+    a.inject(claims, failBefore(UNKNOWN));
+    a.group.setItems(['room-0', 'room-1']);
+    const claim = { put: `${PREFIX}claims/room-1/`, value: '', lease: guard.lease as bigint };
+    await finish(store.txn({ do: [{ delete: guard.key! }, claim] }));
+    await elapse(200);
+    expect([signal.aborted, a.runs.length]).toEqual([true, 1]);
   });
 
   test('a deleted claim stops its work, and is claimed again', async () => {
@@ -286,7 +339,10 @@ describe('reports', () => {
     const [b, a] = [await join('b', { items: [] }), await join('a')];
     await elapse(1_900);
     expect(a.errors).toEqual([]);
-    await elapse(2_300);
+    for (let i = 0; i < 3; i++) {
+      a.group.setItems(ITEMS);
+      await elapse(800);
+    }
     const missing = ITEMS.filter((item) => !a.held().includes(item));
     expect(a.errors[0]).toMatchObject({
       code: 'unclaimed',
@@ -324,6 +380,18 @@ describe('reports', () => {
 });
 
 describe('keys', () => {
+  test('the newest instance of an ID has the share, in whatever order the keys are listed', async () => {
+    const { finish, store } = await virtualGroup();
+    for (const key of ['a/2/', 'a/1/', 'a/reserved/', 'b/reserved/'])
+      await finish(store.put(`${PREFIX}members/${key}`, ''));
+    const view = new GroupView(store.recipeContext, new GroupKeys('rooms'), () => undefined);
+    await finish(view.ready);
+    expect(Array.from(view.members(), ([id, entry]) => [id, entry?.key])).toEqual([
+      ['a', `${PREFIX}members/a/1/`],
+      ['b', undefined],
+    ]);
+  });
+
   test('keys and values have format version 1, and are not listed as services, locks or jobs', async () => {
     const { join, elapse, finish, store, keys } = await virtualGroup();
     const a = await join('a', { items: ['x/last-tick'], address: 'a:80' });

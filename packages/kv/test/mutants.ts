@@ -250,4 +250,14 @@ export const rows: readonly Row[] = [
     regression: 'work that ignores its signal delays only its own item',
     systems: ['kv-distribute'],
   },
+  {
+    id: 'D6',
+    sentence: 'After a pause, work starts before the timer that ends its lease has fired.',
+    file: 'src/distribute/worker.ts',
+    find: 'this.claim.lease.isAlive() && ',
+    replace: '',
+    killedBy: DISTRIBUTE,
+    regression: 'failed work is not restarted after a pause that outlasts the lease',
+    systems: ['kv-distribute'],
+  },
 ];

@@ -195,7 +195,7 @@ class Instance {
     for (const item of missing) this.unclaimed.add(item);
     if (overdue.length === 0) return;
     const named = JSON.stringify(overdue.slice(0, MAX_NAMED_ITEMS));
-    const message = `${overdue.length} of ${this.items.length} items have had no owner for a TTL, including ${named}. Pass the same items on every instance.`;
+    const message = `${overdue.length} of ${this.items.length} items have had no owner for a TTL, including ${named}. Pass the same items on every instance. If they agree, check whether the store is slow or full.`;
     report(new DistributeError('unclaimed', overdue, message), 'items have no owner');
   }
 }

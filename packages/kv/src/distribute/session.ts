@@ -25,12 +25,21 @@ import type { Settings } from './settings.js';
 import { Worker } from './worker.js';
 
 /** A nested transaction shares etcd's default limit of 128 operations with its parent (see `store/validation.ts`). */
-const BATCH_SIZE = 64;
+const STEPS_PER_TXN = 64;
+/** The number of claims or releases in flight. */
+const BATCH_SIZE = 8 * STEPS_PER_TXN;
 /** Bounds the time for which a reservation delays `close` if the store is unreachable. */
 const RESERVATION_TIMEOUT_MS = 1000;
 
 const transact = ({ context }: Settings, steps: readonly Operation[], call: ExecuteOptions): Promise<TxnResponse> =>
   context.backend.execute(transactionStep({ do: steps }).request, call);
+
+/** Runs independent steps in concurrent transactions. */
+function transactAll(settings: Settings, steps: Transaction[], call: ExecuteOptions): Promise<TxnResponse[]> {
+  const responses: Promise<TxnResponse>[] = [];
+  while (steps.length > 0) responses.push(transact(settings, steps.splice(0, STEPS_PER_TXN), call));
+  return Promise.all(responses);
+}
 
 export interface Registration {
   readonly lease: HeldLease;
@@ -66,7 +75,7 @@ export class Session {
   private share: ReadonlySet<string> = new Set();
   private changed = new Deferred();
   /** The revision that the view must reach before it can tell which claims are still missing. */
-  private awaitedRevision: number;
+  private awaitedRevision = 0;
   private mustDeregister = false;
   readonly lease: HeldLease;
   readonly joinedRevision: number;
@@ -87,7 +96,6 @@ export class Session {
     this.running = running;
     this.lease = lease;
     this.joinedRevision = revision;
-    this.awaitedRevision = revision;
     this.ending = new Scope(stopping, lease.signal);
     this.signal = this.ending.signal;
     this.ended = new Promise((resolve) => shared.onAbort(this.signal, () => resolve(this.end(stopping.aborted))));
@@ -110,7 +118,7 @@ export class Session {
     for (const [item, token] of tokens) {
       const worker = this.workers.get(item) ?? this.start(item, token);
       // The application's abort listeners can close the group or replace the items during this loop.
-      if (this.signal.aborted || !this.share.has(item)) worker.stop((moved ??= new LeaseEnded('released')));
+      if (!this.share.has(item)) worker.stop((moved ??= new LeaseEnded('released')));
     }
     this.changed.resolve();
   }
@@ -152,7 +160,7 @@ export class Session {
       });
       // A guarded write that the work started without awaiting it must still find the claim.
       await context.writes.settled();
-      await transact(this.settings, steps, call);
+      await transactAll(this.settings, steps, call);
       for (const worker of batch) this.releasable.delete(worker);
     }
   }
@@ -160,22 +168,22 @@ export class Session {
   /** Asks for one batch of items. The resulting change of the view triggers the next batch. */
   private async claim(): Promise<void> {
     const { keys, record } = this.settings;
-    if (this.signal.aborted || this.view.revision < this.awaitedRevision) return;
-    const { revision } = this.view;
-    const isFree = (item: string): boolean => !this.workers.has(item) && this.view.get(keys.claim(item)) === undefined;
+    const isFree = (item: string): boolean => this.view.get(keys.claim(item)) === undefined;
     const steps = firstOf(this.share, isFree).map((item): Transaction => {
       const key = keys.claim(item);
       return { if: [{ key, exists: false }], do: [{ put: key, value: record, lease: this.lease }] };
     });
-    if (steps.length === 0) return;
-    const response = await transact(this.settings, steps, { signal: this.writing.signal });
-    // If all of the items were taken, the response's revision may belong to other keys, and never reach the view.
-    const hasWritten = response.responses.some((each) => (each as TxnResponse).succeeded);
-    this.awaitedRevision = hasWritten ? response.revision : revision + 1;
+    if (steps.length === 0 || this.view.revision < this.awaitedRevision) return;
+    const { revision } = this.view;
+    const responses = await transactAll(this.settings, steps, { signal: this.writing.signal });
+    // If a transaction found all its items taken, its revision may belong to other keys, and never reach the view.
+    const written = responses.filter((txn) => txn.responses.some((step) => (step as TxnResponse).succeeded));
+    this.awaitedRevision = Math.max(revision + 1, ...written.map((txn) => txn.revision));
   }
 
   private async end(isClosing: boolean): Promise<void> {
     const { graceSeconds, report } = this.settings;
+    this.share = new Set();
     for (const worker of this.workers.values()) worker.stop(this.signal.reason);
     const returned = Array.from(this.running.values(), ({ ended }) => ended);
     if (isClosing && graceSeconds > 0) await this.reserve().catch(report);
