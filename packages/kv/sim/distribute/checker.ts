@@ -20,6 +20,7 @@ export const INVARIANTS = [
 
 interface Run extends Assignment {
   readonly process: ClientProcess;
+  readonly pausesBefore: number;
   hasReturned: boolean;
 }
 
@@ -46,7 +47,7 @@ export class Checker {
   async work(process: ClientProcess, assignment: Assignment): Promise<void> {
     const { random, note } = this.env;
     const { signal, stopped } = assignment;
-    const run = this.started({ ...assignment, process, hasReturned: false });
+    const run = this.started({ ...assignment, process, pausesBefore: process.pauses, hasReturned: false });
     try {
       while (!signal.aborted && this.isFaulty()) {
         await Promise.race([process.sleep(between(random, 100, 3_000)), stopped]);
@@ -61,6 +62,8 @@ export class Checker {
       if (await this.save(run)) note('covered', HANDED_OVER);
     } finally {
       run.hasReturned = true;
+      if (process.revoked.has(run.guard.lease as bigint))
+        note(FENCING, `The lease of ${run.item} was revoked before its work had returned.`);
     }
   }
 
@@ -79,7 +82,7 @@ export class Checker {
   }
 
   /** Makes a guarded write, and returns whether the store confirmed it. */
-  private async save({ item, token, guard, process, signal }: Run): Promise<boolean> {
+  private async save({ item, token, guard, process, pausesBefore }: Run): Promise<boolean> {
     const { note } = this.env;
     const isStale = this.runs.get(item)!.at(-1)!.token > token;
     const outcome = await process.kv
@@ -91,7 +94,7 @@ export class Checker {
         note(FENCING, `For ${item}, a write with the stale token ${token} was accepted.`);
       return true;
     }
-    if (process.state === 'paused' || !signal.aborted) note('covered', FENCED);
+    if (process.pauses > pausesBefore) note('covered', FENCED);
     if ((await this.store.leaseStatus(guard.lease as bigint, false)) !== null)
       note(FENCING, `The claim ${token} of ${item} was released before its work had returned.`);
     return false;

@@ -14,6 +14,9 @@ export class ClientProcess {
   private cutUntilMs = 0;
   /** It is `paused` until it has run all overdue timers. */
   state: 'running' | 'paused' | 'killed' = 'running';
+  pauses = 0;
+  /** The leases whose revocation this process has sent. */
+  readonly revoked = new Set<bigint>();
   readonly kv: Kv;
   readonly sleep: (ms: number) => Promise<void>;
 
@@ -42,6 +45,7 @@ export class ClientProcess {
   async pause(ms: number): Promise<void> {
     const { clock, random } = this.env;
     this.state = 'paused';
+    this.pauses++;
     await clock.sleep(ms);
     while (this.overdue.length > 0) {
       this.overdue.splice(below(random, this.overdue.length), 1)[0]!();
@@ -69,7 +73,10 @@ export class ClientProcess {
       execute: (request) => healed().then(() => store.execute(request)),
       grantLease: (ttlSeconds, id) => healed().then(() => store.grantLease(ttlSeconds, id)),
       renewLease: (id) => healed().then(() => store.renewLease(id)),
-      revokeLease: (id) => healed().then(() => store.revokeLease(id)),
+      revokeLease: (id) => {
+        this.revoked.add(id);
+        return healed().then(() => store.revokeLease(id));
+      },
       async watch(request) {
         const stream = await healed().then(() => store.watch(request));
         return { createdAt: 0, progress: 0, next: () => stream.next().finally(healed), close: () => stream.close() };
