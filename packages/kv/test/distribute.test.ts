@@ -89,11 +89,19 @@ describe('handovers', () => {
     expect(a.runs[1]!.token).toBeGreaterThan(a.runs[0]!.token);
   });
 
-  test('more items than fit in one transaction are claimed and released in batches', async () => {
+  test("many items are claimed in batches, each after the store has answered the previous one's reads", async () => {
     const { join, elapse, keys } = await virtualGroup();
-    const a = await join('a', { items: Array.from({ length: 520 }, (_, i) => `${i}`) });
+    const a = await join('a', { items: [] });
+    const backlog = new Deferred();
+    const reads = (request: KvRequest): boolean => request.type === 'range';
+    a.inject(reads, (send) => send());
+    a.inject(reads, (send) => backlog.promise.then(send));
+    a.group.setItems(Array.from({ length: 520 }, (_, i) => `${i}`));
     await elapse(200);
-    expect(a.held()).toHaveLength(520);
+    expect(a.held()).toHaveLength(256);
+    backlog.resolve();
+    await elapse(200);
+    expect([a.held().length, a.requests.filter(reads).length]).toEqual([520, 3]);
     a.group.setItems([]);
     await elapse(200);
     expect([await keys('claims'), a.errors, a.requests.filter(claims).length]).toEqual([[], [], 9]);
@@ -319,19 +327,32 @@ describe('reports', () => {
     expect(startsMs[3]! - startsMs[2]!).toBe(30_250);
   });
 
-  test('after the signal, an abort error is not reported, but a failed save is', async () => {
-    const { join, elapse, finish } = await virtualGroup();
+  test.each([
+    ['a handover', ['bug', 'early', 'nothing', 'outage']],
+    ['a lost lease', ['bug', 'early', 'nothing']],
+  ])('after %s, errors that follow from it are not reported', async (end, reported) => {
+    const { join, elapse, finish, store, clock } = await virtualGroup();
     const abortError = Object.assign(new Error('aborted'), { name: 'AbortError' });
+    const errors = {
+      bug: new Error('bug'),
+      early: abortError,
+      nothing: null,
+      outage: UNREACHABLE,
+      wrapped: abortError,
+    };
     async function work({ item, signal, stopped }: Assignment) {
       if (item !== 'early') await stopped;
-      throw { reason: signal.reason, wrapped: abortError, early: abortError, save: new Error('disk'), nothing: null }[
-        item
-      ];
+      if (item === 'store') await store.get('key', { signal });
+      throw item === 'reason' ? signal.reason : errors[item as keyof typeof errors];
     }
-    const a = await join('a', { items: ['early', 'nothing', 'reason', 'save', 'wrapped'], work });
+    const a = await join('a', { items: [...Object.keys(errors), 'reason', 'store'], work });
     await elapse(100);
+    if (end === 'a lost lease') {
+      clock.stall(5_000);
+      clock.fire();
+    }
     await finish(a.group.close());
-    expect(a.errors.flatMap(({ items }) => items)).toEqual(['early', 'nothing', 'save']);
+    expect(a.errors.flatMap(({ items }) => items ?? []).sort()).toEqual(reported);
   });
 
   test('with different lists, unclaimed items are reported until setItems makes them agree', async () => {
@@ -437,10 +458,12 @@ describe('starting', () => {
       [{ items: 'abc' }, /items must be an array/],
       [{ items: null }, /items must be an array/],
       [{ items: Promise.resolve([]) }, /items must be an array/],
-      [{ items: [7] }, /an item must be a string/],
+      [{ items: [7] }, /items.map\(String\)/],
       [{ items: ['é'.repeat(513)] }, /at most 1024 bytes/],
       [{ address: 8080 }, /address must be a string/],
       [{ graceSeconds: -1 }, /graceSeconds/],
+      [{ graceSeconds: 30_000 }, /graceSeconds .* not milliseconds/],
+      [{ ttlSeconds: 901 }, /ttlSeconds .* not milliseconds/],
       [{ ttl: 3 }, /ttlSeconds/],
     ] as const)
       await expect(start(options)).rejects.toThrow(message);
@@ -453,7 +476,7 @@ describe('starting', () => {
     expect(await keys()).toEqual([]);
 
     const items = ['x'.repeat(1024)];
-    const a = await join('a', { items });
+    const a = await join('a', { items, ttlSeconds: 900 });
     expect(() => a.group.setItems([''])).toThrow(/an item/);
     expect(() => a.group.addressOf(7 as never)).toThrow(/item must be a string/);
     await elapse(100);

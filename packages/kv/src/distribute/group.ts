@@ -52,7 +52,7 @@ export async function distribute(
   work: (assignment: Assignment) => unknown,
 ): Promise<Group> {
   const context = kv?.recipeContext;
-  if (context === undefined) throw wrongType('kv', 'a store from openKv or connectKv', kv);
+  if (context === undefined) throw wrongType('kv', 'the awaited result of openKv or connectKv', kv);
   const instance = new Instance(settingsOf(context, name, options, work), itemsOf(options.items), options.signal);
   try {
     await instance.start();

@@ -15,6 +15,7 @@
 import * as shared from '@dsys/core/service/internal';
 import { retry } from '../api/context.js';
 import { grantLease, type HeldLease, LeaseEnded } from '../api/lease.js';
+import { getRequest } from '../api/requests.js';
 import { Deferred, Scope } from '../api/scope.js';
 import { transactionStep } from '../api/transaction.js';
 import type { Operation, Transaction } from '../api/transaction-types.js';
@@ -27,7 +28,7 @@ import { Worker } from './worker.js';
 /** A nested transaction shares etcd's default limit of 128 operations with its parent (see `store/validation.ts`). */
 const STEPS_PER_TXN = 64;
 /** The number of claims or releases in flight. */
-const BATCH_SIZE = 8 * STEPS_PER_TXN;
+const BATCH_SIZE = 4 * STEPS_PER_TXN;
 /** Bounds the time for which a reservation delays `close` if the store is unreachable. */
 const RESERVATION_TIMEOUT_MS = 1000;
 
@@ -48,12 +49,11 @@ export interface Registration {
 }
 
 export async function register(settings: Settings, signal: AbortSignal): Promise<Registration> {
-  const { context, name, keys, id, record } = settings;
+  const { context, keys, id, record } = settings;
   const lease = await grantLease(context, settings.timing, { signal });
   try {
     const steps = [{ put: keys.member(id, lease.id), value: record, lease }, { delete: keys.reservation(id) }];
     const { revision } = await transact(settings, steps, { signal });
-    lease.protect({ name, token: revision, holder: 'callback' });
     return { lease, revision };
   } catch (error) {
     void lease.revoke();
@@ -167,7 +167,7 @@ export class Session {
 
   /** Asks for one batch of items. The resulting change of the view triggers the next batch. */
   private async claim(): Promise<void> {
-    const { keys, record } = this.settings;
+    const { context, keys, record } = this.settings;
     const isFree = (item: string): boolean => this.view.get(keys.claim(item)) === undefined;
     const steps = firstOf(this.share, isFree).map((item): Transaction => {
       const key = keys.claim(item);
@@ -175,14 +175,20 @@ export class Session {
     });
     if (steps.length === 0 || this.view.revision < this.awaitedRevision) return;
     const { revision } = this.view;
-    const responses = await transactAll(this.settings, steps, { signal: this.writing.signal });
+    const call = { signal: this.writing.signal };
+    // Backpressure: this read queues behind those with which the previous batch loads its state. Without it, claims
+    // outrun the loads, and the backlog delays the lease's renewals.
+    if (steps.length === BATCH_SIZE) await context.backend.execute(getRequest(keys.prefix, undefined), call);
+    const responses = await transactAll(this.settings, steps, call);
     // If a transaction found all its items taken, its revision may belong to other keys, and never reach the view.
     const written = responses.filter((txn) => txn.responses.some((step) => (step as TxnResponse).succeeded));
     this.awaitedRevision = Math.max(revision + 1, ...written.map((txn) => txn.revision));
   }
 
   private async end(isClosing: boolean): Promise<void> {
-    const { graceSeconds, report } = this.settings;
+    const { name, graceSeconds, report } = this.settings;
+    // A closing store keeps renewing only a protected lease. The group hears of the closing first, because it is older.
+    if (isClosing) this.lease.protect({ name, token: this.joinedRevision, holder: 'callback' });
     this.share = new Set();
     for (const worker of this.workers.values()) worker.stop(this.signal.reason);
     const returned = Array.from(this.running.values(), ({ ended }) => ended);

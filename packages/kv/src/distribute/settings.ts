@@ -27,6 +27,9 @@ export interface Settings {
 /** Claims share a transaction, so one oversized item would fail the others. */
 const MAX_TEXT_BYTES = 1024;
 
+/** A longer time without workers is almost certainly a value in milliseconds. */
+const MAX_SECONDS = 900;
+
 const NAMES: OptionNames<DistributeOptions> = {
   ...TIMING_NAMES,
   ...BACKGROUND_NAMES,
@@ -42,25 +45,37 @@ function checkText(argument: string, text: string): string {
   return text;
 }
 
+function checkSeconds(option: string, seconds: number): number {
+  if (seconds > MAX_SECONDS) throw outOfRange(option, `at most ${MAX_SECONDS} (seconds, not milliseconds)`, seconds);
+  return seconds;
+}
+
+function checkItem(item: string): string {
+  if (typeof item !== 'string') throw wrongType('an item', 'a string (for numbers, use items.map(String))', item);
+  return checkText('an item', item);
+}
+
 /** Returns the distinct items, sorted by their UTF-16 code units. */
 export function itemsOf(items: Iterable<string>): string[] {
   if (typeof items !== 'object' || typeof items?.[Symbol.iterator] !== 'function')
-    throw wrongType('items', 'an array or another iterable of strings', items);
-  return Array.from(new Set(items), (item) => checkText('an item', item)).sort();
+    throw wrongType('items', 'an array or another iterable of strings (await a promise first)', items);
+  return Array.from(new Set(items), checkItem).sort();
 }
 
 export function settingsOf(context: Context, name: string, options: DistributeOptions, work: Work): Settings {
   const keys = new GroupKeys(checkText('name', name));
   const { id, address = id, graceSeconds = 0 } = checkNames('distribute', requireOptions(options), NAMES);
   checkFunction('work', work);
+  const timing = timingOf(options);
+  checkSeconds('ttlSeconds', timing.ttlSeconds);
   return {
     context,
     name,
     id: checkText('id', checkId(id)),
     keys,
     record: recordOf(id, checkText('address', address)),
-    timing: timingOf(options),
-    graceSeconds: integerOf('graceSeconds', graceSeconds, 0),
+    timing,
+    graceSeconds: checkSeconds('graceSeconds', integerOf('graceSeconds', graceSeconds, 0)),
     work,
     report: reporterOf(context, 'distribute', name, options),
   };

@@ -2,7 +2,7 @@ import type { LeaseTiming } from '../api/lease.js';
 import type { BackgroundOptions } from '../recipes/background.js';
 import type { Ownership } from '../recipes/lock.js';
 
-/** Options of {@link distribute}. IDs, addresses and items have at most 1,024 bytes each. */
+/** Options of {@link distribute}. IDs, addresses and items have at most 1,024 bytes, and times at most 900 s. */
 export interface DistributeOptions extends LeaseTiming, BackgroundOptions {
   /** The instance's ID, without `/`. It determines the instance's share, so keep it across restarts if you can. */
   readonly id: string;
@@ -49,7 +49,10 @@ export interface Group {
    * @throws TypeError or RangeError if an item is invalid. The previous list then stays in effect.
    */
   setItems(items: Iterable<string>): void;
-  /** Aborts all signals, hands each item over once its work has returned, and then resolves. It never rejects. */
+  /**
+   * Aborts all signals, hands each item over once its work has returned, and then resolves. It never rejects. The work
+   * must not await it, because each would wait for the other.
+   */
   close(): Promise<void>;
   /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -1,6 +1,7 @@
 /** Runs the application's work under one claim, and restarts it until the worker is stopped. */
 import { isError } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
+import { isOutage } from '../api/context.js';
 import type { HeldLease, LeaseEnded } from '../api/lease.js';
 import { Scope, wakeUnlessAborted } from '../api/scope.js';
 import { describeError } from '../recipes/background.js';
@@ -9,6 +10,22 @@ import type { Settings } from './settings.js';
 
 const FIRST_RESTART_MS = 250;
 const MAX_RESTART_MS = 30_000;
+
+const OVERDUE = 'Its handover waits for it. Pass the signal to its waits, and do not await close() inside it.';
+const RETURNED =
+  'It will be restarted. Await `stopped`, and then stop its timers and listeners. If the item is finished, remove it with setItems().';
+
+/** Whether an error only says that the work was stopped, or repeats the outage that cost the lease. */
+function followsFromAbort(error: unknown, { aborted, reason }: AbortSignal): boolean {
+  if (!aborted || !isError(error)) return false;
+  const { name, code } = error as { name: string; code?: unknown };
+  return (
+    error === reason ||
+    name === 'AbortError' ||
+    code === 'aborted' ||
+    (reason.code === 'not-renewed' && isOutage(error))
+  );
+}
 
 export interface Claim {
   readonly item: string;
@@ -70,8 +87,8 @@ export class Worker {
       await work({ item, token, guard, signal, stopped });
       if (!signal.aborted) scope.abort(this.report('work-returned', `returned before its signal aborted. ${RETURNED}`));
     } catch (cause) {
-      const isAbort = signal.aborted && (cause === signal.reason || (isError(cause) && cause.name === 'AbortError'));
-      if (!isAbort) scope.abort(this.report('work-failed', `failed: ${describeError(cause)}`, { cause }));
+      if (!followsFromAbort(cause, signal))
+        scope.abort(this.report('work-failed', `failed: ${describeError(cause)}`, { cause }));
     }
     unsubscribe();
     timers?.abort();
@@ -84,6 +101,3 @@ export class Worker {
     return error;
   }
 }
-
-const OVERDUE = 'Its handover waits for it. Pass the signal to everything that the work awaits.';
-const RETURNED = 'It will be restarted. End it with `await stopped`, or remove a finished item with setItems().';
