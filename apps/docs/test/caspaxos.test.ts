@@ -1,5 +1,4 @@
-import { extended, test } from '@dsys/machine-kit';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { add } from '../demos/caspaxos/goals.js';
 import { casPaxosScene as scene } from '../demos/caspaxos/scene.js';
 import { forgets } from '../demos/paxos/system.js';
@@ -56,7 +55,7 @@ test('one node alone answers no sum, and only a node with a request can time out
 });
 
 test('nodes that lose their votes lose an increment, and the page reports it', () => {
-  const wishes = [
+  const commands = [
     add('n1'),
     'quiet',
     'crash n1 0',
@@ -67,10 +66,10 @@ test('nodes that lose their votes lose an increment, and the page reports it', (
     add('n2'),
     'on',
   ];
-  expect(wished(changed(scene, forgets), wishes).said.at(-1)).toBe(
+  expect(wished(changed(scene, forgets), commands).said.at(-1)).toBe(
     'Violated: Each addition counts once. n2 answers 1, so an earlier addition is lost.',
   );
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-extended('so it is with many seeds', () => holdAtRandom(scene, 60));
+test('so it is with many seeds', { tags: 'extended' }, () => holdAtRandom(scene, 60));

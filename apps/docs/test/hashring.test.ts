@@ -115,7 +115,7 @@ describe('narration', () => {
       strategy('maglev'),
     ];
     const { history, replay } = play(actions);
-    for (let i = -1; i < actions.length; i++) expect(replay.sayAt(history, i)).toMatch(/^.{20,}[.]$/);
+    for (let i = -1; i < actions.length; i++) expect(replay.narrationAt(history, i)).toMatch(/^.{20,}[.]$/);
   });
 });
 
@@ -209,7 +209,9 @@ describe('the picture', () => {
     }
   });
 
-  test('the nearest point is another node for some keys: the “closest node” of textbooks is not this rule', () => {
+  test('the nearest point is another node for some keys: the “closest node” of textbooks is not this rule', {
+    tags: 'extended',
+  }, () => {
     const state = start(DEFAULTS);
     const differ = measure.keySet.keys.filter(
       (key) => nearestRingOf(state).owner(key).id !== ringOf(state).owner(key).id,

@@ -1,6 +1,5 @@
-import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.js';
 import { slotTable } from '../demos/multi-paxos/slots.js';
 import { forgets } from '../demos/paxos/system.js';
@@ -37,8 +36,8 @@ test('a new leader proposes the value of an older one again, in its own ballot',
 });
 
 test('a hole is shown, and filled with a no-op, which takes the place of the old leader’s vote when it is back', () => {
-  const { wishes } = scene.goals.find(({ id }) => id === 'hole').solution;
-  const crashed = wished(scene, wishes.slice(0, wishes.indexOf('timeout n3')));
+  const { commands } = scene.goals.find(({ id }) => id === 'hole').solution;
+  const crashed = wished(scene, commands.slice(0, commands.indexOf('timeout n3')));
   expect(slotsOf(crashed.stage)).toEqual(['down', ['hole', 'accepted B 1.n1'], []]);
   expect(crashed.said.at(-1)).toContain('The clients get no response');
   const { stage, said } = wayTo(scene, 'hole');
@@ -79,4 +78,4 @@ test('nodes that lose their votes violate the invariant, and the page reports it
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-extended('so it is with many seeds', () => holdAtRandom(scene, 60));
+test('so it is with many seeds', { tags: 'extended' }, () => holdAtRandom(scene, 60));
