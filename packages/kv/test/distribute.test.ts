@@ -133,6 +133,7 @@ describe('faults', () => {
     a.cutOff();
     await until(() => a.held().length === 0);
     expect([b.held(), a.codes()[0]]).toEqual([ofB, 'not-renewed']);
+    expect(a.logged('warn')).toMatchObject([{ message: 'lost a lease' }]);
     await until(() => b.held().length === 8);
     await finish(a.group.close());
   });
