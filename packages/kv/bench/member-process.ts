@@ -2,6 +2,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cron, openKv } from '@dsys/kv';
+import { distribute, type Group } from '@dsys/kv/distribute';
 
 const [id, dir, json] = process.argv.slice(2) as [string, string, string];
 const { members, options } = JSON.parse(json) as { members: Record<string, string>; options: object };
@@ -36,6 +37,12 @@ async function incrementInLoop(): Promise<void> {
 }
 
 const tickRuns = { jobs: [] as number[], errors: 0, lastMs: 0 };
+
+let group: Group | undefined;
+let groupLoad = 0;
+/** The times at which the work on items started and ended, on a clock that all processes share. */
+const groupEvents = { starts: [] as [string, number][], stops: [] as [string, number][] };
+const sharedNowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 const jobs = {
   /** The same closed-loop load as that of etcd's Go client in `tests/kits/bench-kit`. */
@@ -110,6 +117,27 @@ const jobs = {
     }
   },
   tickRuns: async () => tickRuns,
+
+  async joinGroup(count: number) {
+    const items = Array.from({ length: count }, (_, i) => `room-${i}`);
+    group = await distribute(
+      kv,
+      'rooms',
+      { id, items, onError: (error) => console.error(String(error)) },
+      async ({ item, stopped }) => {
+        groupLoad++;
+        groupEvents.starts.push([item, sharedNowMs()]);
+        await stopped;
+        groupEvents.stops.push([item, sharedNowMs()]);
+        groupLoad--;
+      },
+    );
+  },
+  leaveGroup: () => group!.close(),
+  groupLoad: async () => groupLoad,
+  /** Returns the events since the last call. */
+  groupEvents: async () => ({ starts: groupEvents.starts.splice(0), stops: groupEvents.stops.splice(0) }),
+  holdLocks: (count: number) => repeat(count, 64, (i) => kv.lock(`lock-${i}`)),
 
   /** Starts to put one key every millisecond. */
   async startProbe() {
