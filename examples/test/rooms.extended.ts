@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { ETCD, testWith } from '@dsys/machine-kit';
+import { cluster } from '@dsys/chaos';
+import { ETCD, pathOf, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { startEtcd } from '../../packages/kv/test/etcd.js';
 import { run } from './example.js';
 
 const OUTPUT = [
@@ -18,9 +18,22 @@ test('rooms: on embedded members, a join, a rolling restart and kill -9 repeat n
 });
 
 testWith([ETCD], 'rooms: on a real etcd, a join, a rolling restart and kill -9 repeat no fenced step', async () => {
-  const etcd = await startEtcd();
-  onTestFinished(() => etcd.close());
-  expect(await run('hash-ring/rooms/main.ts', etcd.url)).toEqual(OUTPUT);
+  const system = await cluster({
+    ports: ['peer'],
+    nodes: {
+      etcd: {
+        command: ({ dir, listenPort, ports }) => [
+          pathOf(ETCD),
+          `--data-dir=${dir}`,
+          `--listen-client-urls=http://127.0.0.1:${listenPort}`,
+          `--advertise-client-urls=http://127.0.0.1:${listenPort}`,
+          `--listen-peer-urls=http://127.0.0.1:${ports.peer.listenPort}`,
+        ],
+      },
+    },
+  });
+  onTestFinished(() => system.close());
+  expect(await run('hash-ring/rooms/main.ts', system.nodes.etcd.address)).toEqual(OUTPUT);
 });
 
 test('rooms: the code that shares the rooms has at most 15 lines', () => {
