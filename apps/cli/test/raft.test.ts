@@ -27,7 +27,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     for (const id of ['n2', 'n3']) await nodes.start('join', id);
   });
 
-  test('add: a joining node catches up, then votes', { tags: 'extended' }, async () => {
+  test('add: a joining node catches up, then votes', async () => {
     const { code, out, err } = await raft('add n2=n2:7000 n3=n3:7000');
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('now       n1\n');
