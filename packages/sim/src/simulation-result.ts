@@ -41,6 +41,8 @@ export interface SimulationResult {
   readonly faults: Readonly<Record<string, number>>;
   /** Hit count of each coverage assertion. */
   readonly sometimes: Readonly<Record<string, number>>;
+  /** `true` if the system has no invariant, so that nothing but a `judge` examines its answers. */
+  readonly hasNoInvariant?: boolean;
   /** The client history. Empty if `recordHistory` is false. */
   readonly history: readonly HistoryEvent[];
   /** All actions with their times. Empty unless `record` is set. */

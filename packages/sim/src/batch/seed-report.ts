@@ -37,6 +37,8 @@ export interface SeedReport {
    * always conclusive.
    */
   readonly discounted: string | null;
+  /** `true` if no answer was checked, because there was neither a judge nor an invariant. */
+  readonly isUnchecked?: boolean;
 }
 
 /** The verdict of a history checker. The checkers in `@dsys/check` return this shape. */
@@ -88,6 +90,7 @@ export function reportOf(
     faults,
     sometimes,
     discounted,
+    ...(result.hasNoInvariant === true && !judge && { isUnchecked: true }),
   };
 }
 

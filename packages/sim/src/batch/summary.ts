@@ -5,7 +5,10 @@ import type { SeedReport } from './seed-report.js';
 
 /** The outcome of a batch of seeds. */
 export type Outcome =
-  /** No invariant was violated, at least one seed was conclusive, and every coverage assertion was hit. */
+  /**
+   * No invariant was violated, at least one seed was conclusive, and every coverage assertion was hit. That says nothing
+   * about the answers if {@link Totals.unchecked} is set.
+   */
   | 'held'
   /** An invariant was violated. */
   | 'broken'
@@ -18,6 +21,8 @@ export interface Totals {
   readonly seeds: number;
   /** Number of seeds whose runs were conclusive. */
   readonly counted: number;
+  /** Number of seeds in which no answer was checked, because there was neither a judge nor an invariant. Absent if 0. */
+  readonly unchecked?: number;
   readonly violations: readonly { readonly seed: number; readonly invariant: string; readonly detail: string }[];
   /** Number of inconclusive seeds, by reason. */
   readonly discounted: Readonly<Record<string, number>>;
@@ -43,6 +48,7 @@ export class Summary {
   private readonly faults = new Map<string, number>();
   private readonly sometimes = new Map<string, number>();
   private readonly sums = { seeds: 0, counted: 0, acknowledged: 0, asked: 0, events: 0, deliveries: 0, virtualUs: 0 };
+  private unchecked = 0;
 
   /** Adds one seed. */
   add(report: SeedReport): void {
@@ -50,6 +56,7 @@ export class Summary {
     sums.seeds++;
     if (report.discounted === null) sums.counted++;
     else add(this.discounted, report.discounted, 1);
+    if (report.isUnchecked === true) this.unchecked++;
     if (report.violation !== null) this.violations.push({ seed: report.seed, ...report.violation });
     for (const of of ['acknowledged', 'asked', 'events', 'deliveries', 'virtualUs'] as const) sums[of] += report[of];
     add(this.profiles, report.profile, 1);
@@ -66,6 +73,7 @@ export class Summary {
     return {
       outcome,
       ...this.sums,
+      ...(this.unchecked > 0 && { unchecked: this.unchecked }),
       violations: [...this.violations].sort((a, b) => a.seed - b.seed),
       discounted: inOrder(this.discounted),
       profiles: inOrder(this.profiles),
@@ -98,9 +106,16 @@ export function summaryLines(totals: Totals, tookMs?: number): string[] {
   ];
   const lines = rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
   if (violations.length > 0) return lines;
+  if (totals.unchecked !== undefined) lines.push(uncheckedWarning(totals.unchecked));
   if (counted === 0) lines.push('Inconclusive: every seed was discarded, for the reasons above.');
   for (const what of never) lines.push(`Inconclusive: the coverage assertion "${what}" was never hit.`);
   return lines;
+}
+
+/** The warning for seeds whose answers nothing has examined. */
+export function uncheckedWarning(seeds: number): string {
+  const where = `${number(seeds)} ${seeds === 1 ? 'seed' : 'seeds'}`;
+  return `Warning: no answer was checked in ${where}. Add a judge, such as \`(history) => linearizable(history, register)\`, or an invariant.`;
 }
 
 function worst(violations: Totals['violations']): string {

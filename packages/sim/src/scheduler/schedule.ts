@@ -412,6 +412,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   private result(end: SimulationResult['end']): SimulationResult {
     const { world, clients } = this;
+    const invariants = world.system.monitors ?? world.system.invariants ?? [];
     const acknowledgedAfterRecovery = this.isPeaceful ? clients.acknowledged - this.acknowledgedBefore : 0;
     return {
       seed: this.options.seed,
@@ -429,6 +430,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       asked: clients.asked,
       faults: { ...this.faults.counts(), ...(world.tampered > 0 && { 'frames tampered with': world.tampered }) },
       sometimes: world.sometimes(),
+      ...(invariants.length === 0 && { hasNoInvariant: true }),
       history: world.history(),
       actions: this.actions,
       options: { fused: false, clocks: this.clocks },

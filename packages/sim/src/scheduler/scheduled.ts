@@ -34,6 +34,10 @@ export interface ScheduledNode extends Skew {
 /** The scheduler's view of a simulated cluster. */
 export interface ScheduledWorld<N extends ScheduledNode> {
   readonly system: {
+    /** The invariants of a protocol. */
+    readonly monitors?: readonly unknown[];
+    /** The invariants of a service. */
+    readonly invariants?: readonly unknown[];
     /** The client workload. Without it, there are no clients. */
     readonly workload?: {
       /** Generates a client's next operation. */

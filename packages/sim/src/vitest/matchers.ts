@@ -2,7 +2,7 @@ import type { Violation } from '@dsys/core';
 import type {} from 'vitest';
 import { toTestSource } from '../batch/ready-test.js';
 import type { SeedsResult } from '../batch/simulate-seeds.js';
-import { summaryLines } from '../batch/summary.js';
+import { summaryLines, uncheckedWarning } from '../batch/summary.js';
 import { describeInvariant } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
 
@@ -10,7 +10,8 @@ import type { SimulationResult } from '../simulation-result.js';
 export interface SimMatchers<R> {
   /**
    * For a batch, asserts that no invariant was violated, at least one seed was conclusive, and every coverage assertion
-   * was hit. The failure message contains the seed, the call that reproduces it, and the shrunk run as a test.
+   * was hit. The failure message contains the seed, the call that reproduces it, and the shrunk run as a test. If
+   * there is neither a judge nor an invariant, it prints a warning that no answer was checked.
    *
    * For a single result, asserts that no invariant was violated and the recovery phase completed.
    */
@@ -48,10 +49,15 @@ function match(matcher: string, received: unknown): MatcherResult {
   throw new TypeError(`${matcher} expects the result of simulate or simulateSeeds`);
 }
 
+const warn = (message: string): void =>
+  (globalThis as { console?: { warn(message: string): void } }).console?.warn(message);
+
 const violated = (seed: number, { invariant, detail }: Violation): string =>
   `Seed ${seed} violates the invariant "${describeInvariant(invariant)}"\n  ${detail}`;
 
 function batchHolds({ totals, failure }: SeedsResult): MatcherResult {
+  // Vitest shows no message for an assertion that passes.
+  if (totals.outcome === 'held' && totals.unchecked !== undefined) warn(uncheckedWarning(totals.unchecked));
   if (failure === null) return { pass: totals.outcome === 'held', message: () => summaryLines(totals).join('\n') };
   const { seed, violation, again, run, whole } = failure;
   const message = () =>
