@@ -66,7 +66,7 @@ export interface RandomFaultsOptions {
   /**
    * Duration of each fault, in milliseconds. It should exceed the system's timeouts and leases.
    *
-   * @defaultValue 2,000
+   * @defaultValue 2,000. Without any option, the schedule ends with one fault of 8,000.
    */
   readonly durationMs?: number;
 }
@@ -76,11 +76,13 @@ const KINDS: readonly FaultKind[] = ['kill', 'pause', 'partition', 'one-way', 'd
 /** The faults that every node gets by default, because a bug in one node shows only if that node is hit. */
 const KINDS_PER_NODE: readonly FaultKind[] = ['kill', 'pause', 'partition'];
 const OPERATIONS_BETWEEN_FAULTS = 40;
+/** It outlasts the common timeout of 5 s, plus the 2 s for which a client may be stuck in an earlier call. */
+const LONG_FAULT_MS = 8000;
 
 /**
  * Returns a schedule of one fault at a time, which the seed of the run determines. Before and after each fault, it waits
- * for 40 successful operations, and after each, until every client has recovered. By default, it takes
- * about 5 s plus 8 s per node.
+ * for 40 successful operations, and after each, until every client has recovered. Without options, it ends by cutting all
+ * nodes off from each other for 8 s, and takes about 13 s plus 8 s per node. The summary gives the longest fault.
  *
  * @example
  * ```ts
@@ -96,7 +98,9 @@ export function randomFaults(options: RandomFaultsOptions = {}): (context: Fault
   requireSubsets({ kinds }, KINDS);
   requireIntegers({ count }, 1);
   requireNumbers({ durationMs }, 0);
-  return async ({ cluster, random, sleep, progress, note, awaitRecovery }) => {
+  const hasLongFault = Object.values(options).every((value) => value === undefined);
+  return async (context) => {
+    const { cluster, random, sleep, progress, note, awaitRecovery } = context;
     const { nodes = cluster.ids.filter((id) => cluster.isRunning(id)) } = options;
     requireSubsets({ nodes }, cluster.ids);
     const available = kinds.flatMap((kind) =>
@@ -119,6 +123,15 @@ export function randomFaults(options: RandomFaultsOptions = {}): (context: Fault
       return { kind, id };
     }
 
+    /** Ends a fault. Returns `false` if a client does not recover. */
+    async function recover(): Promise<boolean> {
+      await cluster.recover();
+      // A later kill would repair an instance that never recovers by itself.
+      if ((await awaitRecovery?.()) === false) return false;
+      await progress(OPERATIONS_BETWEEN_FAULTS);
+      return true;
+    }
+
     await progress(OPERATIONS_BETWEEN_FAULTS);
     for (let i = 0; i < count || required.length > 0; i++) {
       await sleep(50 * random()); // Otherwise every fault would directly follow a response.
@@ -133,12 +146,44 @@ export function randomFaults(options: RandomFaultsOptions = {}): (context: Fault
         await inject(cluster, kind, id, ['client'], draw);
         await sleep(durationMs);
       }
-      await cluster.recover();
-      // A later kill would repair an instance that never recovers by itself.
-      if ((await awaitRecovery?.()) === false) return;
-      await progress(OPERATIONS_BETWEEN_FAULTS);
+      if (!(await recover())) return;
     }
+    if (hasLongFault) {
+      await sleep(50 * random());
+      await injectLongFault(context, available, durationMs);
+      if (!(await recover())) return;
+    }
+    const longestMs = (hasLongFault ? LONG_FAULT_MS : durationMs).toLocaleString('en');
+    note?.(
+      `The longest fault lasted ${longestMs} ms. If a timeout or lease is about as long or longer, raise durationMs.`,
+    );
   };
+}
+
+/**
+ * There is only one long fault, so it must expire as many timeouts as possible: it cuts every link between nodes, while
+ * clients still reach each node. If those links are unused, it cuts one node off from the clients. Without network
+ * faults, it pauses or kills one node.
+ */
+async function injectLongFault(
+  { cluster, random, sleep }: FaultContext,
+  available: readonly { kind: FaultKind; id: string }[],
+  shortMs: number,
+): Promise<void> {
+  const kind =
+    (['partition', 'pause'] as const).find((each) => available.some((fault) => fault.kind === each)) ?? 'kill';
+  const targets = available.filter((fault) => fault.kind === kind);
+  const { id } = targets[Math.floor(random() * targets.length)]!;
+  const { ids } = cluster;
+  if (kind === 'partition' && ids.length > 1) {
+    const firstEvent = cluster.events.length;
+    for (let i = 1; i < ids.length; i++) cluster.partition(ids[i - 1]!, ids.slice(i));
+    await sleep(shortMs);
+    const isUsed = cluster.events.slice(firstEvent).some(({ traffic }) => traffic?.isUnused === false);
+    if (isUsed) return sleep(LONG_FAULT_MS - shortMs);
+  }
+  await inject(cluster, kind, id, ['client'], 0);
+  await sleep(LONG_FAULT_MS);
 }
 
 async function inject(cluster: Cluster, kind: FaultKind, id: string, others: string[], draw: number): Promise<void> {

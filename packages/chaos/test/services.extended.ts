@@ -4,7 +4,7 @@ import { isLinux } from './nodes.js';
 import { runService, SERVICES } from './services/table.js';
 
 const SEED = 1;
-const CONCURRENT_RUNS = 10;
+const CONCURRENT_RUNS = 15;
 
 test.runIf(isLinux)('with default options, each bug is reported, and each twin is ok (needs Linux)', async () => {
   const rows = SERVICES.flatMap((service) =>

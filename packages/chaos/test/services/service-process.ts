@@ -7,6 +7,7 @@ const { ROLE, BUG, DIR, PORT, PEER_PORT } = process.env;
 const peer = clientOf(Number(PEER_PORT));
 /** Number of items by which background work lags. Unlike a time, it does not depend on the machine's speed. */
 const LAG = 20;
+const LONG_TIMEOUT_MS = 5000;
 
 /** A list that survives a restart. */
 function journal<T = number>(name: string): { items: T[]; add(item: T): number } {
@@ -76,6 +77,44 @@ function app(): Methods {
   };
 }
 
+/** Like `app`, but its timeouts are longer than most faults. */
+function gateway(): Methods {
+  const cache = new Map<string, unknown>();
+  const pendingSince = new Set<{ time: number }>();
+  function db(...args: Parameters<Call>): Promise<unknown> {
+    const call = { time: performance.now() };
+    pendingSince.add(call);
+    return peer(...args).finally(() => pendingSince.delete(call));
+  }
+  const isCircuitOpen = () => [...pendingSince].some(({ time }) => performance.now() - time > LONG_TIMEOUT_MS);
+  return {
+    async add(item: number) {
+      const method = BUG === 'retries-after-5-s' ? 'add' : 'addOnce';
+      return (await Promise.race([db(method, item), sleep(LONG_TIMEOUT_MS)])) ?? db(method, item);
+    },
+    list: () => db('list'),
+    put: (key: string, value: number) => db('put', key, value),
+    async get(key: string) {
+      if (!isCircuitOpen()) cache.set(key, await db('get', key));
+      else if (BUG !== 'serves-its-cache-after-5-s') throw new Error('the circuit is open');
+      return cache.get(key);
+    },
+  };
+}
+
+/** Forwards calls to the primary, and checks that it is alive. */
+function backup(): Methods {
+  const own = database();
+  let heardAt = performance.now();
+  setInterval(() => peer('get', 'heartbeat').then(() => (heardAt = performance.now()), String), 200);
+  function forward(method: string, ...args: never[]): unknown {
+    if (performance.now() - heardAt < LONG_TIMEOUT_MS) return peer(method, ...args);
+    if (BUG === 'promotes-itself-after-5-s') return own[method]!(...args);
+    throw new Error('no primary');
+  }
+  return { add: (item) => forward('add', item), list: () => forward('list') };
+}
+
 function replica(): Methods {
   const { items, add } = journal('items');
   return { add: (item: number) => peer('copy', item).then(() => add(item)), copy: add, list: () => items };
@@ -129,5 +168,5 @@ function payments(): Methods {
   };
 }
 
-const ROLES: Record<string, () => Methods> = { database, app, replica, locks, queue, payments };
+const ROLES: Record<string, () => Methods> = { database, app, gateway, backup, replica, locks, queue, payments };
 serve(Number(PORT), ROLES[ROLE!]!());

@@ -72,6 +72,25 @@ export const SERVICES: readonly Service[] = [
     bugs: { 'a falls-back-to-cache': /not-linearizable/, 'a never-reconnects': /Client [13] did not recover/ },
   },
   {
+    name: 'a gateway that retries',
+    roles: { db: 'database', a: 'gateway' },
+    entries: ['a'],
+    workload: set,
+    bugs: { 'a retries-after-5-s': /duplicate-element/ },
+  },
+  {
+    name: 'a gateway with a circuit breaker',
+    roles: { db: 'database', a: 'gateway' },
+    workload: register,
+    bugs: { 'a serves-its-cache-after-5-s': /not-linearizable/ },
+  },
+  {
+    name: 'a primary with a backup',
+    roles: { a: 'database', b: 'backup' },
+    workload: set,
+    bugs: { 'b promotes-itself-after-5-s': /lost-write/ },
+  },
+  {
     name: 'two replicas',
     roles: { a: 'replica', b: 'replica' },
     workload: set,
