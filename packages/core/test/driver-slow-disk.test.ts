@@ -47,3 +47,13 @@ test('if the storage shares the thread pool, the warning and the reason name the
   const naming = [{ code: 'disk-slow', detail: expect.stringMatching(/thread pool.*UV_THREADPOOL_SIZE/) }];
   expect(one.driver.health()).toMatchObject({ reasons: naming, warnings: naming });
 });
+
+test('a node whose log is on a shared volume is ready, and warns with a remedy', async () => {
+  const one = await stage();
+  const status = one.storage.status.bind(one.storage);
+  one.storage.status = () => ({ ...status(), sharedVolume: 'NFS' });
+  expect(one.driver.health()).toMatchObject({
+    ready: true,
+    warnings: [{ code: 'shared-volume', detail: expect.stringMatching(/\(NFS\).*move its directory to a local disk/) }],
+  });
+});

@@ -150,6 +150,11 @@ export interface StorageStatus {
    * uses that pool only if it cannot start its own I/O threads.
    */
   readonly sharesThreadPool?: boolean;
+  /**
+   * The name of the file system, such as `NFS` or `FUSE`, if the log is on a volume that other machines can mount. Such
+   * volumes are unsupported. Only Linux reports them.
+   */
+  readonly sharedVolume?: string;
   /** Completed flushes since the log was opened. */
   readonly flushes: number;
   /** Number of segments that hold records. 0 for storage without files. */

@@ -54,6 +54,14 @@ async function main(): Promise<void> {
       await log.close({ abandon: true });
       say('abandoned');
     }
+    if (line === 'close') {
+      await log.close();
+      say('closed');
+    }
+    if (line === 'block') {
+      say('blocked');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    }
     if (line === 'die') process.kill(process.pid, 'SIGKILL');
   }
 }

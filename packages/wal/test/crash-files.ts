@@ -89,6 +89,9 @@ export class CrashFiles implements FileSystem {
   /** Bytes that may still be written. Overwrites count too, as on a copy-on-write file system. */
   room = Number.POSITIVE_INFINITY;
 
+  /** The `f_type` of statfs(2). The default is that of ext4. */
+  type = 0xef53;
+
   private step(kind: string, path: string): void {
     if (this.steps >= this.cutAt) throw new PowerCut();
     this.steps++;
@@ -164,6 +167,10 @@ export class CrashFiles implements FileSystem {
     this.step('syncFolder', folder);
     for (const change of this.changes) change(this.durableNames);
     this.changes = [];
+  }
+
+  async typeOf(): Promise<number> {
+    return this.type;
   }
 
   private file(path: string, inode: Inode): DiskFile {

@@ -5,6 +5,7 @@ const COMPACTION = ['test/compaction.test.ts'];
 const SUITE = ['test/conformance.test.ts'];
 const FILES = ['test/files.test.ts'];
 const BORDERS = ['test/borders.test.ts'];
+const LEASE = ['test/lease.test.ts'];
 
 /**
  * Mutants that inject known storage bugs. R numbers refer to the catalog of Raft pitfalls; W numbers are specific to
@@ -293,5 +294,109 @@ export const mutants: readonly Mutant[] = [
     find: "byPipe === 'unknown' ?",
     replace: "byPipe !== 'alive' ?",
     killedBy: ['test/lock-platforms.test.ts'],
+  },
+  {
+    id: 'W35',
+    sentence: 'A running owner on another machine is taken for dead.',
+    file: 'src/file/lock.ts',
+    find: 'if (holder.renewal === undefined || isVisible) return true;',
+    replace: 'return true;',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W36',
+    sentence: 'An owner in another container of this machine is not watched.',
+    file: 'src/file/lock.ts',
+    find: 'holder.bootId === own.bootId && holder.namespace === own.namespace;',
+    replace: 'holder.bootId === own.bootId;',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W37',
+    sentence: 'A lock that appears after the first check is not watched.',
+    file: 'src/file/lock.ts',
+    find: '!isSameLock(holder, stale) && !(await',
+    replace: 'false && !(await',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W38',
+    sentence: 'A successor does not wait for the old owner’s confirmation to expire.',
+    file: 'src/file/lock.ts',
+    find: 'if (replacesLease) await clock.sleep(WATCH_MS);',
+    replace: '',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W39',
+    sentence: 'A log on a shared volume writes without a lease.',
+    file: 'src/file/open.ts',
+    find: 'fencedFiles(machine.files, shared.lease)',
+    replace: 'machine.files',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W40',
+    sentence: 'A write starts without a valid confirmation.',
+    file: 'src/file/fenced-files.ts',
+    find: 'await lease.confirmed();\n    await change();',
+    replace: 'await change();',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W41',
+    sentence: 'A write is acknowledged after the confirmation has expired.',
+    file: 'src/file/fenced-files.ts',
+    find: 'await change();\n    await lease.confirmed();',
+    replace: 'await change();',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W42',
+    sentence: 'A replaced owner creates a file.',
+    file: 'src/file/fenced-files.ts',
+    find: "if (how === 'create') await lease.confirmed();",
+    replace: '',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W43',
+    sentence: 'A confirmation counts from the end of a slow read.',
+    file: 'src/file/lease.ts',
+    find: 'startedAt + VALID_MS',
+    replace: 'clock.now() + VALID_MS',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W44',
+    sentence: 'Any lock file confirms the lease.',
+    file: 'src/file/lease.ts',
+    find: 'new TextDecoder().decode(bytes).includes(token)',
+    replace: 'bytes.length > 0',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W45',
+    sentence: 'A paused contender trusts a look from before its pause.',
+    file: 'src/file/lease.ts',
+    find: 'if (await hasChanged()) return true;',
+    replace: 'if (await hasChanged()) return true;\n    isLast = clock.now() >= end;',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W46',
+    sentence: 'A replaced owner renews its successor’s lock.',
+    file: 'src/file/lock-renewal.ts',
+    find: 'if (!new TextDecoder().decode(bytes).includes(token)) return;',
+    replace: '',
+    killedBy: LEASE,
+  },
+  {
+    id: 'W47',
+    sentence: 'An idle owner does not notice that its lock is gone.',
+    file: 'src/file/lease.ts',
+    find: 'this.onLost(this.loss);',
+    replace: '',
+    killedBy: LEASE,
   },
 ];

@@ -36,10 +36,10 @@ export interface HealthReason {
 /** A problem that needs operator attention. It does not affect readiness. */
 export interface HealthWarning {
   /**
-   * The kind of the transport warning, or `disk-slow` if recent flushes average `warnFlushMs` or more. The quorum store
-   * also reports `node-down`, `under-replicated` and `quota`.
+   * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more, or `shared-volume`
+   * if the log is on a network or FUSE file system. The quorum store also reports `node-down`, `under-replicated` and `quota`.
    */
-  readonly code: TransportWarning['kind'] | 'disk-slow' | 'node-down' | 'under-replicated' | 'quota';
+  readonly code: TransportWarning['kind'] | 'disk-slow' | 'shared-volume' | 'node-down' | 'under-replicated' | 'quota';
   /** A human-readable description. */
   readonly detail: string;
 }
@@ -65,7 +65,7 @@ export interface Health {
 export interface HealthInputs {
   readonly state: 'running' | 'closing' | 'closed' | 'failed';
   readonly failure: string | null;
-  readonly storage: Pick<StorageStatus, 'full' | 'state' | 'sharesThreadPool'>;
+  readonly storage: Pick<StorageStatus, 'full' | 'state' | 'sharesThreadPool' | 'sharedVolume'>;
   readonly flushingMs: number;
   readonly averageFlushMs: number;
   readonly lag: Lag;
@@ -103,11 +103,19 @@ export function healthOf(vitals: HealthInputs): Health {
 }
 
 function warningsOf(vitals: HealthInputs): HealthWarning[] {
-  const { warnings, averageFlushMs, limits } = vitals;
+  const { warnings, averageFlushMs, limits, storage } = vitals;
   const all = warnings.map(({ kind, detail }): HealthWarning => ({ code: kind, detail }));
   if (averageFlushMs >= limits.warnFlushMs) all.push({ code: 'disk-slow', detail: slowFlushesDetail(vitals) });
+  if (storage.sharedVolume !== undefined)
+    all.push({
+      code: 'shared-volume',
+      detail: `the log is on a shared volume (${storage.sharedVolume}). ${SHARED_VOLUME}`,
+    });
   return all;
 }
+
+const SHARED_VOLUME =
+  'If a second machine opens it while this one is paused, writes can be lost. Stop the node, move its directory to a local disk or a block volume, and start it there';
 
 const SHARED_POOL =
   "The log has no I/O thread, and shares the runtime's thread pool with the application's crypto, zlib, DNS and file calls. If the disk is not busy, make fewer such calls at once or raise UV_THREADPOOL_SIZE";

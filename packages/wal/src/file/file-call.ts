@@ -22,6 +22,7 @@ interface PlainCall {
     | 'readdir'
     | 'readlink'
     | 'rename'
+    | 'statfs'
     | 'symlink'
     | 'unlink';
   readonly args: readonly unknown[];

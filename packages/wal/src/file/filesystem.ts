@@ -22,6 +22,8 @@ export interface FileSystem {
   remove(path: string): Promise<void>;
   /** Fsyncs a directory, which makes file creations, renames and removals durable. */
   syncFolder(folder: string): Promise<void>;
+  /** Returns the type of a directory's file system: `f_type` of statfs(2). */
+  typeOf(folder: string): Promise<number>;
 }
 
 /**

@@ -31,6 +31,8 @@ export interface Holder {
   readonly hasPipe?: boolean;
   /** Whether the holder is a worker thread, which can end before its process does. Older lock files omit this field. */
   readonly isWorker?: boolean;
+  /** The counter that a holder on a shared volume keeps changing (`lease.ts`). Releases up to 0.5 ignore this field. */
+  readonly renewal?: string;
 }
 
 /** Liveness of a holder. `unknown` means that it is not visible to this process. */
@@ -45,7 +47,10 @@ export function parseHolder(text: string): Holder | null {
     return null;
   }
   if (typeof value !== 'object' || value === null) return null;
-  const { token, pid, bootId, started, namespace, listens, hasPipe, isWorker } = value as Record<string, unknown>;
+  const { token, pid, bootId, started, namespace, listens, hasPipe, isWorker, renewal } = value as Record<
+    string,
+    unknown
+  >;
   const isString = (field: unknown): field is string => typeof field === 'string';
   if (!isString(token) || !/^[0-9a-f]{16}$/.test(token) || !Number.isSafeInteger(pid) || (pid as number) < 1)
     return null;
@@ -59,6 +64,7 @@ export function parseHolder(text: string): Holder | null {
     ...(listens === true ? { listens } : {}),
     ...(hasPipe === true ? { hasPipe } : {}),
     ...(isWorker === true ? { isWorker } : {}),
+    ...(isString(renewal) ? { renewal } : {}),
   };
 }
 

@@ -17,13 +17,18 @@
  * A node must be able to start on a full disk in order to free space. An open log therefore reserves a little space for
  * the next lock. If that space is gone, `lock` is a symbolic link to the socket, which needs no data block. Earlier
  * releases cannot read such a link and refuse to open the log.
+ *
+ * Neither check can see another machine, so on a shared volume the lock is also a lease (`lease.ts`).
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
 import { LOCK_RESERVE } from './folder.js';
 import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness, thisProcess } from './holder.js';
+import { Lease, type LeaseClock, systemClock, WATCH_MS, watchForChange } from './lease.js';
+import { FIRST_RENEWAL, startRenewing } from './lock-renewal.js';
 import { listenAsOwner, probeOwner, probePipe, socketName } from './owner-liveness.js';
+import { sharedVolumeOf } from './shared-volume.js';
 
 /** A lock that is held. */
 export interface Lock {
@@ -31,6 +36,24 @@ export interface Lock {
   release(): Promise<void>;
   /** Makes the next owner in this process wait for `closed`, which releases the lock and never rejects. */
   expectRelease?(closed: Promise<void>): void;
+  /** On a shared volume, the name of its file system, and the lease that every change to the log needs. */
+  readonly shared?: { readonly volume: string; readonly lease: Lease };
+}
+
+/** How to acquire or check a lock. */
+interface LockOptions {
+  readonly takeOver: boolean;
+  /** Tests inject a clock and a description of this process, to imitate several machines. */
+  readonly clock?: LeaseClock;
+  readonly identify?: () => Holder;
+}
+
+interface Attempt extends LockOptions {
+  readonly isFull: boolean;
+  /** The name of the file system, if it is a shared one. */
+  readonly volume: string | null;
+  /** The lock that was found to be stale. It need not be watched again. */
+  readonly stale: Holder | null;
 }
 
 const LOCK = 'lock';
@@ -42,15 +65,12 @@ const RELEASE_TIMEOUT_MS = 5_000;
 const pendingReleases = new Map<string, Promise<void>>();
 
 /** Acquires a directory's lock. Rejects with `log-in-use`, or with `log-full` if there is no space for the lock. */
-export async function acquireLock(
-  files: FileSystem,
-  folder: string,
-  { takeOver }: { readonly takeOver: boolean },
-): Promise<Lock> {
+export async function acquireLock(files: FileSystem, folder: string, options: LockOptions): Promise<Lock> {
+  const volume = await sharedVolumeOf(files, folder);
   for (let isFull = false; ; isFull = true) {
-    await rejectIfInUse(files, folder, takeOver);
+    const stale = await rejectIfInUse(files, folder, options);
     try {
-      return await tryToAcquire(files, folder, { takeOver, isFull });
+      return await tryToAcquire(files, folder, { ...options, isFull, volume, stale });
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       if (isFull) throw noSpace(folder, error);
@@ -62,16 +82,28 @@ export async function acquireLock(
 async function tryToAcquire(
   files: FileSystem,
   folder: string,
-  { takeOver, isFull }: { readonly takeOver: boolean; readonly isFull: boolean },
+  { takeOver, isFull, volume, stale, clock = systemClock, identify = thisProcess }: Attempt,
 ): Promise<Lock> {
-  const self = thisProcess();
+  const self = identify();
   const ownerSocket = await listenAsOwner(folder, self.token);
-  const own = { ...self, ...ownerSocket?.fields };
+  const own = { ...(volume !== null && FIRST_RENEWAL), ...self, ...ownerSocket?.fields };
   const path = join(folder, LOCK);
+  const leased = { files, clock, path, token: own.token };
+  let replacesLease = false;
+  let stopRenewing: (() => Promise<unknown>) | undefined;
+  let lease: Lease | undefined;
   try {
-    await claim(LOCK);
+    try {
+      await claim(LOCK);
+      if (volume !== null) stopRenewing = startRenewing(leased);
+    } finally {
+      // Rule 3 of `lease.ts`. It also applies after an error, because the next process would find no lock, and not wait.
+      if (replacesLease) await clock.sleep(WATCH_MS);
+    }
+    if (volume !== null) lease = new Lease(leased);
+    await lease?.confirmed();
     await sweep(files, folder, own.token);
-    return { release, expectRelease };
+    return { release, expectRelease, ...(volume !== null && lease !== undefined && { shared: { volume, lease } }) };
   } catch (error) {
     await release().catch(() => undefined);
     throw error;
@@ -85,11 +117,13 @@ async function tryToAcquire(
       const holder = await readHolder(files, target);
       if (holder === null) continue; // The lock was just released.
       await rejectIfAlive(folder, holder, own, takeOver && name === LOCK);
+      if (!isSameLock(holder, stale) && !(await staysUnchanged(files, clock, target, holder, own))) continue;
       const successor = `lock-after-${holder.token}`;
       if (successor === name) throw foreignLock(target);
       await claim(successor);
       try {
-        if ((await readHolder(files, target))?.token !== holder.token) continue; // another process has taken it over first
+        if (!isSameLock(holder, await readHolder(files, target))) continue; // It was renewed, or taken over first.
+        if (name === LOCK && holder.renewal !== undefined) replacesLease = true;
         await files.rename(join(folder, successor), target);
         return;
       } finally {
@@ -108,7 +142,8 @@ async function tryToAcquire(
       await files.link(draft, target);
       return true;
     } catch (error) {
-      if (isDiskFull(error) && isFull && own.listens === true) return createLink(target);
+      // A link has no counter to renew, so another machine would take it over.
+      if (isDiskFull(error) && isFull && own.listens === true && volume === null) return createLink(target);
       if (['EEXIST', 'ENOENT'].includes(errorCode(error) ?? '')) return false;
       throw error;
     } finally {
@@ -144,6 +179,7 @@ async function tryToAcquire(
   /** Removes the lock file before closing the socket, so that the owner is reachable while the file exists. */
   async function release(): Promise<void> {
     try {
+      await Promise.all([lease?.stop(), stopRenewing?.()]);
       if ((await readHolder(files, path))?.token === own.token) await removeIfExists(files, path);
     } finally {
       await ownerSocket?.end();
@@ -151,15 +187,50 @@ async function tryToAcquire(
   }
 }
 
-/** Rejects with `log-in-use` when a process has the log in this folder open. Takes no lock, and writes nothing. */
-export async function rejectIfInUse(files: FileSystem, folder: string, takeOver = false): Promise<void> {
+/**
+ * Rejects with `log-in-use` when a process has the log in this folder open. Takes no lock, and writes nothing. Returns
+ * the holder of a stale lock, if there is one.
+ */
+export async function rejectIfInUse(
+  files: FileSystem,
+  folder: string,
+  { takeOver, clock = systemClock, identify = thisProcess }: LockOptions = { takeOver: false },
+): Promise<Holder | null> {
+  const path = join(folder, LOCK);
   // A release may finish, and leave the map, while the file is being read.
   const pending = new Map(pendingReleases);
-  const holder = await readHolder(files, join(folder, LOCK));
-  if (holder === null) return;
+  const holder = await readHolder(files, path);
+  if (holder === null) return null;
   const release = pending.get(holder.token);
-  if (release !== undefined && (await finishesInTime(release))) return;
-  await rejectIfAlive(folder, holder, thisProcess(), takeOver);
+  if (release !== undefined && (await finishesInTime(release))) return null;
+  const own = identify();
+  await rejectIfAlive(folder, holder, own, takeOver);
+  return (await staysUnchanged(files, clock, path, holder, own)) ? holder : null;
+}
+
+/**
+ * Watches a lock with a counter, unless the process check can see its holder (rule 1 of `lease.ts`). Returns `false` if
+ * it is released meanwhile. Rejects with `log-in-use` if it is renewed or changes its owner.
+ */
+async function staysUnchanged(
+  files: FileSystem,
+  clock: LeaseClock,
+  target: string,
+  holder: Holder,
+  own: Holder,
+): Promise<boolean> {
+  const isVisible = holder.bootId === own.bootId && holder.namespace === own.namespace;
+  if (holder.renewal === undefined || isVisible) return true;
+  const hasChanged = await watchForChange(clock, async () => {
+    const current = await readHolder(files, target);
+    if (current !== null && !isSameLock(holder, current)) throw openElsewhere(target, current);
+    return current === null;
+  });
+  return !hasChanged;
+}
+
+function isSameLock(holder: Holder, other: Holder | null): boolean {
+  return holder.token === other?.token && holder.renewal === other.renewal;
 }
 
 function finishesInTime(release: Promise<void>): Promise<boolean> {
@@ -194,7 +265,7 @@ async function readHolder(files: FileSystem, target: string): Promise<Holder | n
     bytes = await readEntireFile(files, target);
   } catch (error) {
     // `open` gives these errors for a symbolic link to a socket, and for one to a missing file.
-    if (errorCode(error) === 'ENXIO' || errorCode(error) === 'ENOENT') return readLinkedHolder(files, target);
+    if (errorCode(error) === 'ENXIO' || errorCode(error) === 'ENOENT') return readLinkedHolder(files, target, error);
     throw error;
   }
   // Earlier releases did not sync the file, so a power failure could leave it empty or zeroed. Its owner died in that
@@ -207,12 +278,14 @@ async function readHolder(files: FileSystem, target: string): Promise<Holder | n
 
 const NO_PROCESS = { pid: 0, bootId: '', started: '', namespace: '' };
 
-async function readLinkedHolder(files: FileSystem, target: string): Promise<Holder | null> {
+async function readLinkedHolder(files: FileSystem, target: string, openError: unknown): Promise<Holder | null> {
   let text: string;
   try {
     text = await files.readSymlink(target);
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return null;
+    // A mount may still cache the name of a regular file that another machine has removed.
+    if (errorCode(error) === 'EINVAL' && errorCode(openError) === 'ENOENT') return null;
     throw foreignLock(target);
   }
   const [, token] = /^lock-([0-9a-f]{16})\.socket$/.exec(text) ?? [];
@@ -254,6 +327,12 @@ async function combinedLiveness(folder: string, holder: Holder, own: Holder): Pr
 function noSpace(folder: string, cause: unknown): WalError {
   const message = `not enough disk space to create ${join(folder, LOCK)}; free about 1 MiB`;
   return new WalError('log-full', message, { cause });
+}
+
+function openElsewhere(target: string, { pid }: Holder): WalError {
+  const where = `process ${pid} of another machine or container that mounts this volume`;
+  const advice = 'Stop that process first, and give each node its own directory on a local disk';
+  return new WalError('log-in-use', `${dirname(target)} is open in ${where} (${target}). ${advice}.`);
 }
 
 function foreignLock(target: string): WalError {

@@ -66,6 +66,7 @@ export class FileLog implements Storage {
       areInProgress: () => this.compactions > 0,
       onFlushed: () => this.freeDeferred(),
     });
+    if (parts.lock.shared !== undefined) parts.lock.shared.lease.onLost = (error) => this.writer.fail(error);
   }
 
   /**
@@ -142,7 +143,7 @@ export class FileLog implements Storage {
 
   status(): StorageStatus {
     const { damage, segments, writer } = this;
-    const { machine, manifest, pool, survey, tail } = this.parts;
+    const { lock, machine, manifest, pool, survey, tail } = this.parts;
     const ready = pool.ready;
     const count = segments.used.length;
     return {
@@ -155,6 +156,7 @@ export class FileLog implements Storage {
       pendingRecords: writer.pendingRecords,
       flushingMs: writer.flushingMs,
       ...(machine.files.sharesThreadPool === true && { sharesThreadPool: true }),
+      ...(lock.shared !== undefined && { sharedVolume: lock.shared.volume }),
       flushes: writer.flushes,
       segments: count,
       spareSegments: ready,

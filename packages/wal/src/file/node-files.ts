@@ -35,6 +35,7 @@ export function filesOn(runner: CallRunner): FileSystem {
     makeSymlink: (text, path) => perform(runner, { name: 'symlink', args: [text, path] }),
     readSymlink: (path) => perform(runner, { name: 'readlink', args: [path] }),
     remove: (path) => perform(runner, { name: 'unlink', args: [path] }),
+    typeOf: async (folder) => (await perform<{ type: number }>(runner, { name: 'statfs', args: [folder] })).type,
     async syncFolder(folder) {
       if (process.platform === 'win32') return; // Windows cannot sync a directory; its journal preserves the order.
       const file = await open(folder, 'read');

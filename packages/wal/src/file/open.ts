@@ -20,6 +20,7 @@ import {
   RECORDS_OFFSET,
   segmentSeed,
 } from '../format/segment.js';
+import { fencedFiles } from './fenced-files.js';
 import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
 import {
   DRAFT,
@@ -99,7 +100,8 @@ function appendLimit(segmentBytes: number): number {
 
 /**
  * Opens or creates the write-ahead log in a directory, and runs crash recovery. A corrupted log opens successfully:
- * `status().damage` is set, and `load` throws. The log needs `fsync`, which Node's permission model disables.
+ * `status().damage` is set, and `load` throws. The log needs `fsync`, which Node's permission model disables. On a
+ * network or FUSE file system, opening a log whose owner has crashed takes up to 12 s longer.
  *
  * @throws WalError with the code `log-in-use`, `log-other-kind`, `log-newer-version`, `log-missing`, `log-exists`, or
  * `log-full` if there is no space for a new log.
@@ -118,7 +120,7 @@ export function openLog(folder: string, options: OpenLogOptions = {}): Promise<F
 }
 
 /** Like `openLog`, with an injected file system and clock for tests. */
-export async function openLogOn(machine: Machine, folder: string, options: OpenLogOptions): Promise<FileLog> {
+export async function openLogOn(unlocked: Machine, folder: string, options: OpenLogOptions): Promise<FileLog> {
   const {
     segmentBytes = 16 << 20,
     maxSpareSegments = 4,
@@ -133,14 +135,15 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
   if (!['if-missing', 'never', 'always'].includes(create))
     throw outOfRange('create', "'if-missing', 'never' or 'always'", create);
 
-  const { files } = machine;
   const path = pathOf(folder);
-  const before = await readFolder(files, path);
+  const before = await readFolder(unlocked.files, path);
   const exists = before?.manifest != null;
   if (create === 'never' && !exists) throw new WalError('log-missing', `there is no log in ${path}`);
   if (create === 'always' && exists) throw new WalError('log-exists', `a log already exists in ${path}`);
-  if (before === null) await files.makeFolder(path);
-  const lock = await machine.lock(path, { takeOver: takeOverLock });
+  if (before === null) await unlocked.files.makeFolder(path);
+  const lock = await unlocked.lock(path, { takeOver: takeOverLock });
+  const machine = fencedBy(lock, unlocked);
+  const { files } = machine;
   try {
     const contents = (await readFolder(files, path))!;
     for (const name of contents.unfinished) if (name !== DRAFT) await removeIfExists(files, join(path, name));
@@ -158,6 +161,18 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
       throw new WalError('log-full', `not enough disk space for the log in ${path}`, { cause: error });
     throw error;
   }
+}
+
+/** On a shared volume, returns a machine that changes files only while it has the lock. */
+function fencedBy({ shared }: Lock, machine: Machine): Machine {
+  if (shared === undefined) return machine;
+  return {
+    files: fencedFiles(machine.files, shared.lease),
+    lock: (folder, options) => machine.lock(folder, options),
+    now: () => machine.now(),
+    after: (ms, callback) => machine.after(ms, callback),
+    random: (bytes) => machine.random(bytes),
+  };
 }
 
 /** A log's folder, its manifest and its settings. */

@@ -4,7 +4,8 @@
  *     owner running, suspended or hung                the system accepts the connection: alive
  *     its process or its worker thread has ended      connection refused, or no socket file: dead
  *
- * There is no lease to renew, so a paused owner keeps its log. The check also works across containers: their pids, boot IDs and network namespaces differ, but a socket is addressed by its file in the shared directory.
+ * This check does not expire, so a paused owner keeps its log. It also works across containers: their pids, boot IDs and
+ * network namespaces differ, but a socket is addressed by its file in the shared directory.
  *
  * A socket cannot be reached through a second mount by FUSE or NFS, and macOS refuses connections when the backlog is
  * full. A `dead` result is therefore confirmed by the process check in `holder.ts`.

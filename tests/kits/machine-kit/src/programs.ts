@@ -29,6 +29,7 @@ export const CHROMIUM: Program =
 export const JAVA: Program = command('java', 'default-jre-headless');
 export const JAVAC: Program = command('javac', 'default-jdk-headless');
 export const GUAVA: Program = file('guava.jar', 'libguava-java', '/usr/share/java/guava.jar');
+export const BINDFS: Program = command('bindfs', 'bindfs');
 export const CURL: Program = command('curl', 'curl');
 export const PS: Program = command('ps', 'procps');
 export const OPENSSL: Program = command('openssl', 'openssl');
