@@ -80,13 +80,13 @@ function app(): Methods {
 /** Like `app`, but its timeouts are longer than most faults. */
 function gateway(): Methods {
   const cache = new Map<string, unknown>();
-  const pendingSince = new Set<{ time: number }>();
+  const pending = new Set<{ time: number }>();
   function db(...args: Parameters<Call>): Promise<unknown> {
     const call = { time: performance.now() };
-    pendingSince.add(call);
-    return peer(...args).finally(() => pendingSince.delete(call));
+    pending.add(call);
+    return peer(...args).finally(() => pending.delete(call));
   }
-  const isCircuitOpen = () => [...pendingSince].some(({ time }) => performance.now() - time > LONG_TIMEOUT_MS);
+  const isCircuitOpen = () => [...pending].some(({ time }) => performance.now() - time > LONG_TIMEOUT_MS);
   return {
     async add(item: number) {
       const method = BUG === 'retries-after-5-s' ? 'add' : 'addOnce';

@@ -37,7 +37,8 @@ export interface HealthReason {
 export interface HealthWarning {
   /**
    * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more, or `shared-volume`
-   * if the log is on a network or FUSE file system. The quorum store also reports `node-down`, `under-replicated` and `quota`.
+   * if the log is on a network or FUSE file system. The quorum store also reports `node-down`, `under-replicated`
+   * and `quota`.
    */
   readonly code: TransportWarning['kind'] | 'disk-slow' | 'shared-volume' | 'node-down' | 'under-replicated' | 'quota';
   /** A human-readable description. */

@@ -18,7 +18,8 @@
  * the next lock. If that space is gone, `lock` is a symbolic link to the socket, which needs no data block. Earlier
  * releases cannot read such a link and refuse to open the log.
  *
- * Neither check can see another machine, so on a shared volume the lock is also a lease (`lease.ts`).
+ * Neither the socket nor the process check can see another machine, so on a shared volume the lock is also a lease
+ * (`lease.ts`).
  */
 import { dirname, join } from 'node:path';
 import { WalError } from '../errors.js';
