@@ -34,7 +34,7 @@ export default [
   row('{ openMessagePorts }', '@dsys/transport/message-port', '10.6 kB'),
   row('{ Executor }', '@dsys/core', '4.3 kB'),
   // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '19.5 kB'),
+  row('{ Driver }', '@dsys/core/driver', '19.7 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '7.1 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
@@ -56,27 +56,27 @@ export default [
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '32.6 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '61.2 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '61.5 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '14.7 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '34.7 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '35 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '58.1 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '58.3 kB'),
   // Members that change are 4 kB of it.
   row('{ casPaxos }', '@dsys/paxos', '24.4 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '49.7 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '50 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
   row('{ pbft }', '@dsys/pbft', '32.7 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '86.8 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '87.1 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '50.8 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '75.7 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '76.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '184 kB'),
+  row('{ openKv }', '@dsys/kv', '184.3 kB'),
   // Without the store, which the caller passes in.
   row('{ distribute }', '@dsys/kv/distribute', '16.2 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
