@@ -5,6 +5,7 @@ import type { HealthIssue, ServiceHealth } from '../protocol.js';
 import { observeWarnings } from '../telemetry/member-telemetry.js';
 import { STATE_UNIT } from '../telemetry/meter-slot.js';
 import { MetricSet } from '../telemetry/metric-set.js';
+import { ClusterReplacement } from './cluster-replacement.js';
 
 export interface ClientMonitorOptions {
   readonly log?: Log | undefined;
@@ -12,6 +13,7 @@ export interface ClientMonitorOptions {
   readonly metrics?: MetricSet | undefined;
   /** The monitor starts and closes it. */
   readonly credentials?: CredentialMonitor | undefined;
+  readonly pinCluster?: boolean | undefined;
   /** Returns further reasons why the client is not ready. */
   reasons?(): readonly HealthIssue[];
   /** For a client that tracks its own connections, in place of calls of `reached` and `failed`. `health` polls it. */
@@ -24,6 +26,7 @@ export interface ClientMonitorOptions {
 
 export class ClientMonitor {
   readonly metrics: MetricSet;
+  readonly replacement: ClusterReplacement;
   /** The methods for the client's public object. */
   readonly methods: { health(): ServiceHealth; metricsText(): string; setCredentials(given: unknown): void } = {
     health: () => this.health(),
@@ -40,6 +43,7 @@ export class ClientMonitor {
     this.options = options;
     this.metrics = options.metrics ?? new MetricSet();
     this.credentials = options.credentials ?? new CredentialMonitor();
+    this.replacement = new ClusterReplacement(options.pinCluster ?? false, options.log);
   }
 
   /** Defines the gauges, and starts to log certificate warnings. */
@@ -52,6 +56,7 @@ export class ClientMonitor {
 
   /** Records that a member has served a request. */
   reached(): void {
+    this.replacement.refusal = null;
     if (this.outage === null) return;
     this.outage = null;
     this.options.log?.('info', 'the cluster is reachable again', {});
@@ -82,12 +87,10 @@ export class ClientMonitor {
     const problem = this.options.connectionProblem?.();
     if (problem === null) this.reached();
     else if (problem !== undefined) this.failed(problem);
-    const reasons = [...(this.options.reasons?.() ?? [])];
-    if (this.outage !== null) {
-      reasons.push(this.outage);
-      void this.probe();
-    }
-    const warnings = this.options.warnings?.() ?? [];
+    const reasons = [...this.replacement.reasons(), ...(this.options.reasons?.() ?? [])];
+    if (this.outage !== null) reasons.push(this.outage);
+    if (this.outage !== null || this.replacement.refusal !== null) void this.probe();
+    const warnings = [...this.replacement.warnings(), ...(this.options.warnings?.() ?? [])];
     return this.credentials.addTo({ live: true, ready: reasons.length === 0, reasons, warnings });
   }
 

@@ -77,7 +77,7 @@ export class Caller {
     });
     const queue = (): shared.CallQueue => new shared.CallQueue(this.admission, WINDOW);
     this.queues = { writes: queue(), reads: queue(), staleReads: queue() };
-    this.pool = new Pool(settings, clock);
+    this.pool = new Pool(settings, clock, this.monitor.replacement);
     this.token = settings.user === null ? null : undefined;
   }
 

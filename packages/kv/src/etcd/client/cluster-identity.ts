@@ -4,8 +4,10 @@
  *
  * A restored or recreated cluster has a new ID. The client moves to it only if no endpoint answers for the old cluster,
  * and the new one either has taken over an endpoint of the old one, or has the revision of a recent restore.
+ * It reports the move, or refuses it if `pinCluster` is set.
  */
 import type { Clock } from '@dsys/core/driver';
+import type { ClusterReplacement } from '@dsys/core/service/internal';
 import { REVISIONS_PER_MS } from '../../revisions.js';
 import type { Endpoint } from './endpoints.js';
 import { Failure } from './failure.js';
@@ -21,6 +23,7 @@ const MAX_SKEW_MS = 3_600_000;
 
 export class ClusterIdentity {
   private readonly clock: Clock;
+  private readonly replacement: ClusterReplacement;
   private id: bigint | null = null;
   /** A cluster with a higher revision was restored after the client had joined its own. */
   private restoredAbove = 0;
@@ -29,8 +32,9 @@ export class ClusterIdentity {
   /** Clusters that ran at the same time as the client's, and so have not replaced it. */
   private readonly unrelated = new Set<bigint>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, replacement: ClusterReplacement) {
     this.clock = clock;
+    this.replacement = replacement;
   }
 
   /**
@@ -50,6 +54,8 @@ export class ClusterIdentity {
       }
       // Another handshake has moved the client meanwhile.
       if (this.id !== id) return this.admit(endpoint, found, isAnswering);
+      if (!this.replacement.report(id.toString(16), found.id.toString(16)))
+        throw new Failure('rejected', this.replacement.refusal!);
     }
     const floor = id === found.id ? this.restoredAbove : REVISIONS_PER_MS * (this.wallNow() - MAX_SKEW_MS);
     this.id = found.id;

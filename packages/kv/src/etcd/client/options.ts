@@ -103,6 +103,15 @@ export interface ConnectOptions {
    */
   readonly maxResponseBytes?: number | undefined;
   /**
+   * Whether to refuse a cluster that replaces the one to which the client first connected, as when all members start on
+   * empty disks, or after a restore. Calls are then rejected with `NotApplied`,
+   * and the client is not ready until its own cluster returns.
+   * Otherwise the client moves to the new cluster, logs an error, and warns with `cluster-replaced`.
+   *
+   * @defaultValue `false`
+   */
+  readonly pinCluster?: boolean | undefined;
+  /**
    * A callback, or a pino or winston logger. It receives lost locks and leases, and the errors of jobs and other recipes.
    *
    * @defaultValue warnings and errors go to `console.error`
@@ -132,6 +141,7 @@ export interface ClientSettings extends TelemetrySettings {
   readonly timeoutMs: number;
   readonly maxQueuedBytes: number | undefined;
   readonly maxResponseBytes: number;
+  readonly pinCluster: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -148,6 +158,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
       timeoutMs: true,
       maxQueuedBytes: true,
       maxResponseBytes: true,
+      pinCluster: true,
       log: true,
       metrics: true,
       signal: true,
@@ -180,6 +191,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
     timeoutMs: shared.timeoutOf(options.timeoutMs ?? 10_000),
     maxQueuedBytes: shared.maxQueuedBytesOf(options.maxQueuedBytes),
     maxResponseBytes,
+    pinCluster: shared.pinClusterOf(options.pinCluster),
     instance: `${hostname()}:${process.pid}`,
     log,
     hasOwnLog: options.log !== undefined,

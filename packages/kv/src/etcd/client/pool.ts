@@ -35,10 +35,10 @@ export class Pool {
   private readonly closing = new AbortController();
   private index = 0;
 
-  constructor(settings: ClientSettings, clock: Clock) {
+  constructor(settings: ClientSettings, clock: Clock, replacement: shared.ClusterReplacement) {
     this.settings = settings;
     this.clock = clock;
-    this.identity = new ClusterIdentity(clock);
+    this.identity = new ClusterIdentity(clock, replacement);
     this.slots = new Map(
       settings.endpoints.map((endpoint) => [
         endpoint,
