@@ -349,3 +349,23 @@ test("a shard's outvoted member passes no values to other shards, and is repaire
   await run(shard.crash('n2'));
   expect(await balances()).toEqual([96, 6]);
 });
+
+describe('checkState', () => {
+  const OFF = { checkIntervalMs: 0 };
+
+  test('it resolves while the states agree, and rejects once an edited command has run', async () => {
+    const s = await withCanary('Raft', OFF);
+    const first = await s.run(s.member('n3').checkState());
+    await s.add(1);
+    await expect(s.run(s.member('n3').checkState())).rejects.toMatchObject(DIVERGED);
+    expect((await s.run(s.member('n2').checkState())).index).toBeGreaterThan(first.index);
+  });
+
+  test('it times out without a majority, and rejects on a member that differs but cannot be excluded', async () => {
+    const s = await withCanary('Raft', { ...OFF, allowReplayMismatch: true });
+    await s.add(1);
+    await expect(s.run(s.member('n3').checkState())).rejects.toMatchObject(DIVERGED);
+    await s.run(s.member('n2').close());
+    await expect(s.run(s.member('n1').checkState({ timeoutMs: 3_000 }))).rejects.toMatchObject({ code: 'timeout' });
+  });
+});

@@ -1,0 +1,42 @@
+/**
+ * A state check on demand. It appends the same entry as a periodic check, and waits for the reports.
+ *
+ * Guarantee: it resolves only if a majority of the voters has reported this member's checksum, for a state that has every
+ * command that completed before the call. The barrier applies all earlier checks, so any higher `checkIndex` follows those
+ * commands, and this member's report of it is from this process. A later check may therefore replace the requested one.
+ */
+import type { NodeId } from '@dsys/transport';
+import type { Clock } from '../../driver/clock.js';
+import { NotApplied } from '../../replicated/errors.js';
+import { type Deadline, pause } from '../deadline.js';
+import type { LogAccess } from '../member/log-access.js';
+import type { ServiceNode } from '../protocol.js';
+import { tally } from './majority.js';
+
+/** The parts of a member that a requested check uses. */
+export interface RequestedCheckContext extends Pick<LogAccess, 'barrier' | 'registry' | 'system'> {
+  readonly id: NodeId;
+  readonly clock: Clock;
+  readonly node: Pick<ServiceNode, 'status'>;
+}
+
+const POLL_MS = 20;
+
+export async function checkState(context: RequestedCheckContext, deadline: Deadline): Promise<{ index: number }> {
+  const { id, clock, node, registry } = context;
+  await context.barrier(deadline);
+  const previousIndex = registry().checkIndex;
+  await context.system({ type: 'check' }, deadline);
+  for (;;) {
+    await context.barrier(deadline, true); // Throws at the deadline, and once the member is excluded.
+    const { checkIndex: index, checksums } = registry();
+    const own = checksums.find((report) => report.id === id);
+    const [agreed] = tally(checksums, node).majority;
+    if (index > previousIndex && own !== undefined && agreed !== undefined) {
+      if (own.checksum === agreed.checksum) return { index };
+      const problem = `This member's state differs from the majority's at log index ${index}.`;
+      throw new NotApplied('diverged', `${problem} Run the same code as the other members.`);
+    }
+    await pause(clock, POLL_MS, deadline.signal);
+  }
+}
