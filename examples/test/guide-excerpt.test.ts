@@ -23,3 +23,15 @@ test.each([
   const source = read(`../${file}`);
   expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));
 });
+
+test.each([
+  ['```ini', 'systemd/guests.service'],
+  ['```dockerfile', 'Dockerfile'],
+  ['```yaml', 'kubernetes/guests.yaml'],
+  ["the example's member.mjs", 'member.mjs'],
+  ["the example's rollout-gate.mjs", 'rollout-gate.mjs'],
+])('the deployment guide’s block %s has only lines of %s', (opening, file) => {
+  const [, rest] = read('../../apps/docs/guide/deploying.md').split(`${opening}\n`);
+  const source = read(`../services/deployment/${file}`);
+  for (const line of rest!.split('\n```')[0]!.split('\n')) expect(source).toContain(`${line}\n`);
+});

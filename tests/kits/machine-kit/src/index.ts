@@ -4,6 +4,7 @@ export { Bundles } from './bundles.js';
 export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.js';
 export { backupOf, inChunks } from './chunks.js';
 export { type DiskFault, FaultyDisk } from './disk.js';
+export { APISERVER, type ApiServer, startApiServer } from './kubernetes.js';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.js';
 export { HERE, NEWER, type Node } from './nodes.js';
 export * from './programs.js';

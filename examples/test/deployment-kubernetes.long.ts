@@ -1,0 +1,147 @@
+/**
+ * Runs the deployment example's scripts with a real kubectl, API server and controllers. The test takes the kubelet's
+ * place: it runs each pod as a local process, and reports its readiness and its exit.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { json, text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { APISERVER, type ApiServer, command, ETCD, OPENSSL, pathOf, startApiServer, testWith } from '@dsys/machine-kit';
+import { freePort } from '@dsys/machine-kit/ports';
+import { expect, onTestFinished } from 'vitest';
+import { KUBERNETES, type PodSpec, type Program, programOfPod, type Variables } from './deployment-platforms.js';
+import { execute, POLLING, Site, type Supervised, startServer } from './deployment-site.js';
+
+const CONTROLLERS = command('kube-controller-manager', "(not in Debian: use conda-forge's kubernetes-server)");
+const KUBECTL = command('kubectl', "(use conda-forge's kubernetes-client)");
+const DEFAULT = '/api/v1/namespaces/default';
+
+interface ApiObject {
+  readonly metadata: { readonly name: string; readonly uid: string };
+  readonly data: Variables;
+  readonly spec: PodSpec;
+  readonly status: { readonly phase: string; readonly conditions?: { type: string; status: string }[] };
+}
+
+/** Returns a function that brings the local processes and the pods' status up to date. */
+function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
+  const list = async (kind: string) => ((await json(await send('GET', `${DEFAULT}/${kind}`))) as { items: ApiObject[] }).items;
+  const members = new Map<string, Supervised>();
+  const jobPhases = new Map<string, string>();
+
+  /** A claim that is created again gets an empty folder. */
+  async function resolve({ metadata, spec }: ApiObject): Promise<Program> {
+    const sources: Record<string, Variables> = {};
+    for (const { metadata, data } of await list('configmaps')) sources[`configmap/${metadata.name}`] = data;
+    for (const { metadata, data } of await list('secrets'))
+      sources[`secret/${metadata.name}`] = Object.fromEntries(Object.entries(data).map(([key, value]) => [key, atob(value)]));
+    const program = programOfPod(metadata.name, spec, sources);
+    const claims = new Map((await list('persistentvolumeclaims')).map(({ metadata }) => [metadata.name, metadata.uid]));
+    const mounts = Object.entries(program.mounts).map(([path, claim]) => [path, claims.get(claim)]);
+    return { ...program, mounts: Object.fromEntries(mounts) };
+  }
+
+  async function statusOf(pod: ApiObject): Promise<ApiObject['status']> {
+    const { name, uid } = pod.metadata;
+    const { image, readinessProbe } = pod.spec.containers[0]!;
+    if (pod.spec.restartPolicy === 'Never') {
+      const run = async () => site.run(await resolve(pod)).then(() => 'Succeeded', () => 'Failed');
+      jobPhases.set(uid, jobPhases.get(uid) ?? (await run()));
+      return { phase: jobPhases.get(uid)! };
+    }
+    if (!members.has(uid)) {
+      const program = await resolve(pod);
+      members.set(uid, site.supervise(() => program, image.endsWith(':edited') ? 'edited' : 'correct'));
+    }
+    const isReady = (await site.statusOf(Number(name.at(-1)), readinessProbe!.httpGet)) === 200;
+    return { phase: 'Running', conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] };
+  }
+
+  return async () => {
+    const pods = await list('pods');
+    for (const [uid, member] of members) if (!pods.some(({ metadata }) => metadata.uid === uid)) await member.stop();
+    for (const pod of pods) {
+      const status = await statusOf(pod);
+      if (status.phase !== pod.status.phase || status.conditions?.[0]!.status !== pod.status.conditions?.[0]!.status)
+        await text(await send('PUT', `${DEFAULT}/pods/${pod.metadata.name}/status`, { ...pod, status }));
+    }
+  };
+}
+
+async function startControlPlane(site: Site): Promise<ApiServer> {
+  const [clients, peers] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+  startServer(pathOf(ETCD), [
+    `--data-dir=${site.folder}/etcd`,
+    `--listen-client-urls=${clients}`,
+    `--advertise-client-urls=${clients}`,
+    `--listen-peer-urls=${peers}`,
+    `--initial-advertise-peer-urls=${peers}`,
+    `--initial-cluster=default=${peers}`,
+  ]);
+  const api = await startApiServer(clients);
+  await expect.poll(async () => text(await api.send('GET', '/readyz')), POLLING).toBe('ok');
+  const controllers = ['statefulset', 'job', 'garbage-collector', 'persistentvolumeclaim-protection', 'serviceaccount'];
+  startServer(pathOf(CONTROLLERS), [
+    `--kubeconfig=${api.kubeconfig}`,
+    `--controllers=${controllers.map((name) => `${name}-controller`)}`,
+    '--secure-port=0', // It opens no port.
+    '--leader-elect=false',
+  ]);
+  return api;
+}
+
+testWith(
+  [APISERVER, CONTROLLERS, KUBECTL, ETCD, OPENSSL],
+  'the scripts create a cluster, stop a bad update, and restore a backup after the loss of all volumes',
+  async () => {
+    const site = await Site.open();
+    const api = await startControlPlane(site);
+    const sync = kubeletOf(site, api);
+    let isFinished = false;
+    const kubelet = (async () => {
+      for (; !isFinished; await sleep(300)) await sync();
+    })();
+    onTestFinished(() => {
+      isFinished = true;
+      return kubelet;
+    });
+
+    const cwd = join(site.project(), 'kubernetes');
+    const env = { PATH: `${dirname(pathOf(KUBECTL))}:/usr/bin:/bin`, HOME: site.folder, KUBECONFIG: api.kubeconfig };
+    const shell = async (line: string) => (await execute('sh', ['-c', line], { cwd, env })).stdout;
+    const edit = (from: string, to: string) =>
+      writeFileSync(join(cwd, 'guests.yaml'), readFileSync(join(cwd, 'guests.yaml'), 'utf8').replaceAll(from, to));
+    const add = (CLUSTER: string, ...names: string[]) => site.runClient(KUBERNETES.member(0, site.secrets, { CLUSTER }), names);
+    const tags = async () =>
+      (await shell("kubectl get pods --selector=app=guests --output=jsonpath='{..containers[*].image}'")).match(/(?<=:)\w+/g);
+    const gate = () => site.get(2, KUBERNETES.probes[1]);
+
+    await shell('./create-cluster.sh');
+    expect(await shell('kubectl get configmaps --output=name')).toBe('configmap/guests\n');
+    await add('guests', 'ada');
+    await shell('kubectl create job backup-now --from=cronjob/guests-backup');
+    await shell('kubectl wait --for=condition=Complete job/backup-now --timeout=4m');
+
+    edit('guests:1', 'guests:edited');
+    await shell('kubectl apply -f guests.yaml');
+    await expect.poll(gate, POLLING).toEqual({ status: 503, text: 'on trial\n' });
+    await add('guests', 'bob');
+    await expect.poll(gate, POLLING).toMatchObject({ status: 409 });
+    expect(await tags()).toEqual(['1', '1', 'edited']);
+    await expect(shell('./rolling-update.sh')).rejects.toThrow('guests-2');
+
+    edit('guests:edited', 'guests:1');
+    await shell('kubectl apply -f guests.yaml && kubectl rollout status statefulset/guests');
+    edit('guests:1', 'guests:2');
+    await shell('./rolling-update.sh');
+    expect([await tags(), await add('guests')]).toEqual([['2', '2', '2'], ['ada', 'bob']]);
+
+    await shell('kubectl delete statefulset guests && kubectl delete persistentvolumeclaims --selector=app=guests');
+    await expect(shell('./create-cluster.sh')).rejects.toThrow('already exists');
+    edit('CLUSTER: guests', 'CLUSTER: guests-2');
+    await expect(shell('./restore-cluster.sh mistyped.backup')).rejects.toThrow('The restore failed');
+    await shell('./restore-cluster.sh');
+    expect(await add('guests-2', 'cy')).toEqual(['ada', 'cy']);
+    expect(await shell('kubectl get configmaps --output=name')).toBe('configmap/guests\n');
+  },
+);

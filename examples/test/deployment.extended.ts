@@ -1,0 +1,185 @@
+/** Takes the deployment example through its life, with each platform's own commands and environment as local processes. */
+import { once } from 'node:events';
+import { cpSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { basename, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { CURL, newFolder, OPENSSL, PROMETHEUS, pathOf, SYSTEMD, testWith } from '@dsys/machine-kit';
+import { freePort, portOf } from '@dsys/machine-kit/ports';
+import { expect, onTestFinished } from 'vitest';
+import {
+  EXAMPLE,
+  KUBERNETES,
+  type PlatformWithBackups,
+  read,
+  SYSTEMD_UNITS,
+  type Variables,
+} from './deployment-platforms.js';
+import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.js';
+
+const ALL = [0, 1, 2];
+const SERVING = { port: 7000, path: '/ready' };
+
+testWith([SYSTEMD], 'systemd accepts the units', async () => {
+  const folder = newFolder('units-');
+  const units = readdirSync(join(EXAMPLE, 'systemd')).filter((name) => /\.(service|timer)$/.test(name));
+  for (const name of units)
+    writeFileSync(join(folder, name), read(`systemd/${name}`).replace('/usr/bin/node', process.execPath));
+  const output = await execute(pathOf(SYSTEMD), ['verify', '--man=no', ...units.map((name) => join(folder, name))]);
+  expect([units.length, output]).toEqual([4, { stdout: '', stderr: '' }]);
+});
+
+/** Starts Prometheus with the example's configuration, but without its delays. Returns a function that runs a query. */
+async function startPrometheus(site: Site, { name }: PlatformWithBackups) {
+  const [folder, address] = [site.volume('prometheus'), `127.0.0.1:${await freePort()}`];
+  const config = site.withLocalAddresses(read(`${name}/prometheus.yml`)).replace('15s', '1s');
+  writeFileSync(join(folder, 'prometheus.yml'), `global: { evaluation_interval: 500ms }\n${config}`);
+  writeFileSync(join(folder, 'alerts.yml'), read('../monitoring/alerts.yml').replace(/for: \w+/g, 'for: 0s'));
+  for (const file of [`${name}/backup-alert.yml`, 'metrics-token'])
+    cpSync(join(site.project(), file), join(folder, basename(file)));
+  startServer(pathOf(PROMETHEUS), [
+    `--config.file=${folder}/prometheus.yml`,
+    `--storage.tsdb.path=${folder}/data`,
+    `--web.listen-address=${address}`,
+  ]);
+  /** Returns the instances that match. */
+  return async (query: string): Promise<string[]> => {
+    const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
+    const { data } = (await response.json()) as { data: { result: { metric: { instance: string } }[] } };
+    return data.result.map(({ metric }) => metric.instance);
+  };
+}
+
+type Restart = (member: number, release: Release) => Promise<void>;
+
+/** Replaces one pod at a time, as a StatefulSet does. `deployment-kubernetes.long.ts` has the real controller. */
+async function rollPods(site: Site, release: Release, restart: Restart): Promise<void> {
+  for (const member of [2, 1, 0]) {
+    await restart(member, release);
+    let status = 0;
+    const probe = async () => (status = await site.statusOf(member, KUBERNETES.probes[1]));
+    await expect.poll(probe, POLLING).toBeOneOf([200, 409]);
+    if (status === 409) throw new Error((await site.get(member, KUBERNETES.probes[1])).text);
+  }
+}
+
+/** Runs `systemd/rolling-update.sh`. Its `ssh` and `rsync` are stand-ins that act on the local members. */
+async function rollUnits(site: Site, release: Release, restart: Restart): Promise<void> {
+  const server = createServer(async (request, response) => {
+    const [host, program, ...args] = (await text(request)).split(' ');
+    const local = args.map((word) => site.withLocalAddresses(word, Number(host)));
+    try {
+      if (program === 'systemctl') await restart(Number(host), release);
+      else await execute(pathOf(CURL), local, { env: {} });
+      response.end();
+    } catch (error) {
+      response.writeHead(500).end((error as { stdout?: string }).stdout);
+    }
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const bin = site.volume('bin');
+  writeScript(join(bin, 'rsync'), 'true');
+  writeScript(join(bin, 'ssh'), `exec ${pathOf(CURL)} -s --fail-with-body -d "$*" 127.0.0.1:${portOf(server)} >&2`);
+  await execute('systemd/rolling-update.sh', ['2', '1', '0'], { cwd: site.project(release), env: { PATH: bin } });
+}
+
+for (const [platform, roll] of [
+  [KUBERNETES, rollPods],
+  [SYSTEMD_UNITS, rollUnits],
+] as const)
+  testWith([PROMETHEUS, CURL, OPENSSL], `${platform.name}: alert, backup, rolling update and restore`, async () => {
+    const site = await Site.open();
+    const instances = await startPrometheus(site, platform);
+    const gate = platform.probes[1];
+    let variables: Variables = { CREATE: 'if-all-empty' };
+    const programOf = (member: number) => platform.member(member, site.secrets, variables);
+    const start = (member: number, release?: Release) => site.supervise(() => programOf(member), release);
+    const isReady = (member: number) => expect.poll(() => site.statusOf(member, gate), POLLING).toBe(200);
+    const add = (...names: string[]) => site.runClient(programOf(0), names);
+    let members: Supervised[] = ALL.map((member) => start(member));
+    await Promise.all(ALL.map(isReady));
+    variables = {};
+
+    // Prometheus scrapes all members with its token, and notices when one stops.
+    await expect.poll(() => instances('dsys_service_ready == 1'), POLLING).toHaveLength(3);
+    expect(await site.statusOf(0, { port: 9001, path: '/metrics' })).toBe(401);
+    const covered = await add(...Array.from({ length: 50 }, (_, i) => `guest-${i}`));
+    expect(covered).toHaveLength(50);
+    await members[0]!.stop();
+    await expect
+      .poll(() => instances('ALERTS{alertname="DsysMemberDown", alertstate="firing"}'), POLLING)
+      .toContain(site.withLocalAddresses('n1:9001'));
+
+    // The backup does not need that member, and it deletes only expired backups.
+    const backups = site.volume('guests-backups');
+    for (const name of ['1999-expired.backup', '2000-kept.backup']) writeFileSync(join(backups, name), '');
+    utimesSync(join(backups, '1999-expired.backup'), 0, 0);
+    await site.run(platform.backup(site.secrets));
+    expect(readdirSync(backups).sort()).toEqual(['2000-kept.backup', expect.stringMatching(/Z-guests-.*\.backup$/)]);
+    members[0] = start(0);
+    await isReady(0);
+
+    // A rolling update waits during the trial of an edited command, and ends once that command has run.
+    const restarted: number[] = [];
+    const restart: Restart = async (member, release) => {
+      await members[member]!.stop();
+      members[member] = start(member, release);
+      restarted.push(member);
+    };
+    const failedUpdate = roll(site, 'edited', restart).catch(String);
+    await expect.poll(() => site.get(2, gate), POLLING).toEqual({ status: 503, text: 'on trial\n' });
+    await expect.poll(() => site.statusOf(2, SERVING), POLLING).toBe(200);
+    await add('ada');
+    expect(await failedUpdate).toContain('This code diverged during its trial.');
+    expect(restarted).toEqual([2]);
+
+    // The member repairs itself, is excluded again, and restarts. Its code gets no second trial.
+    await expect.poll(() => site.statusOf(2, SERVING), POLLING).toBe(200);
+    await add('bob');
+    await expect.poll(() => members[2]!.starts, POLLING).toBe(2);
+    await expect.poll(() => site.statusOf(2, gate), POLLING).toBe(409);
+
+    await roll(site, 'correct', restart);
+    expect(restarted).toEqual([2, 2, 1, 0]);
+    expect(await add()).toEqual([...covered, 'ada', 'bob']);
+
+    // Without their disks, the members wait instead of creating an empty cluster.
+    await Promise.all(members.map((member) => member.stop('SIGKILL')));
+    for (const member of ALL) rmSync(site.volume(`data-guests-${member}`), { recursive: true });
+    members = ALL.map((member) => start(member));
+    const health = async () => (await site.get(0, { port: 9001, path: '/ready' })).text;
+    await expect.poll(health, POLLING).toContain('never');
+    await Promise.all(members.map((member) => member.stop()));
+
+    // The restore refuses the old name, and returns every write that the newest backup covered.
+    await expect(site.run(platform.restore(site.secrets, {}))).rejects.toThrow();
+    variables = { CLUSTER: 'guests-2', ADD_MEMBERS: programOf(0).env['MEMBERS']!.replace(/=[^,]*/g, '') };
+    await site.run(platform.restore(site.secrets, variables));
+    members = ALL.map((member) => start(member));
+    await Promise.all(ALL.map(isReady));
+    await members[0]!.stop();
+    expect(await add('cy')).toEqual([...covered, 'cy']);
+  });
+
+testWith([OPENSSL], 'a member that has kept five replaced states is not restarted again', async () => {
+  const site = await Site.open();
+  const script = `
+    import { restartAfterSecondExclusion } from './exclusion-restart.mjs';
+    const stop = () => console.log('stopped');
+    const onExcluded = restartAfterSecondExclusion({ dir: '..', delayMs: 0, stop, log: console.log });
+    onExcluded();
+    onExcluded();`;
+  const keepState = (index: number) => writeFileSync(join(site.volume('snapshots'), `replaced-state-${index}-1`), '');
+  const exclude = () => execute(process.execPath, ['--input-type=module', '-e', script], { cwd: site.project() });
+  for (const index of [1, 2, 3, 4]) keepState(index);
+  expect((await exclude()).stdout).toContain('stopped');
+  keepState(5);
+  expect((await exclude()).stdout).toMatch(/^error .* stays excluded.*\n$/);
+});
+
+testWith([OPENSSL], 'create-secrets.sh does not overwrite secrets', async () => {
+  const site = await Site.open();
+  await expect(execute('./create-secrets.sh', { cwd: site.project() })).rejects.toThrow('secret.env');
+  expect(readFileSync(join(site.project(), 'secret.env'), 'utf8')).toContain(site.secrets['CLUSTER_SECRET']);
+});
