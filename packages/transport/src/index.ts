@@ -8,6 +8,7 @@
 
 export { checkCredentials, type PemCredentials } from './credentials.js';
 export { type IdClaimedTwice, Ledger, type Trouble, type WhichFrames } from './deprecated.js';
+export { OpenConnections } from './driver/certificates/open-connections.js';
 export { CredentialReport } from './driver/certificates/report.js';
 export type { DropReason, TransportCounters, TransportEvents, WatchedTransport } from './events.js';
 export { FrameQueue } from './frame-queue.js';

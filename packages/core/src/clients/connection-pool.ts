@@ -53,7 +53,7 @@ export interface Exchange {
 /** The connections of one client. Idle connections do not keep the process alive. */
 export interface ConnectionPool {
   post(post: Post): Exchange;
-  /** Uses new connections with these credentials. The old ones finish their requests, and close when they are idle. */
+  /** Uses new connections with these credentials. The old ones finish their requests, and get no others. */
   setCredentials(tls: ClientCredentials): void;
   close(): void;
 }

@@ -7,7 +7,7 @@
  * A body is one request or a batch of requests (`batch-format.ts`).
  */
 import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { checkCredentials } from '@dsys/transport';
+import { checkCredentials, OpenConnections, type PemCredentials } from '@dsys/transport';
 import { systemClock } from '../driver/clock.js';
 import type { Log } from '../driver/observe.js';
 import { CredentialMonitor } from '../service/credential-monitor.js';
@@ -131,7 +131,11 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   if (isUnprotected && !isLoopback(host))
     throw outOfRange('listen', 'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set', listen);
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
-  const apply = (_: unknown, next: ClientCredentials): void => server.setSecureContext(serverTlsOf(next));
+  const verified = tls === undefined ? null : new OpenConnections(checkCredentials(tls, ['cert', 'ca']));
+  const apply = (checked: PemCredentials, next: ClientCredentials): void => {
+    server.setSecureContext(serverTlsOf(next));
+    verified!.update(checked);
+  };
   const log = logOf(given.log);
   const credentials = new CredentialMonitor({ owner: 'the client listener', role: 'server', tls, log, apply });
   if (!Number.isSafeInteger(maxOpen) || maxOpen < 1) throw outOfRange('maxOpen', 'an integer from 1', maxOpen);
@@ -234,6 +238,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     tls === undefined
       ? nodeModule<Http>('node:http').createServer(onRequest)
       : nodeModule<Http>('node:https').createServer(serverTlsOf(tls), onRequest);
+  verified?.addServer(server);
   const onConnection = (socket: Socket): void => {
     sockets.add(socket);
     socket.on('close', () => {
@@ -277,6 +282,8 @@ const serverTlsOf = (tls: ClientCredentials): object => ({
   requestCert: true,
   rejectUnauthorized: true,
   minVersion: 'TLSv1.3',
+  // A resumed session lacks the client's chain, which `OpenConnections` needs.
+  secureOptions: nodeModule<Crypto>('node:crypto').constants.SSL_OP_NO_TICKET,
 });
 
 /** Parses `host:port`. An IPv6 host is in brackets. */
@@ -320,10 +327,15 @@ interface Outgoing {
 
 interface Server {
   on(event: string, listener: never): unknown;
+  prependListener(event: string, listener: (socket: never) => void): unknown;
   listen(where: { readonly host: string; readonly port: number }, listening: () => void): unknown;
   setSecureContext(options: object): void;
   address(): { readonly port: number };
   close(closed: () => void): unknown;
+}
+
+interface Crypto {
+  readonly constants: { readonly SSL_OP_NO_TICKET: number };
 }
 
 interface Events {

@@ -13,8 +13,10 @@ export interface CredentialMonitorOptions {
   readonly tls: unknown;
   /** The fields that `tls` must have. By default, both. */
   readonly required?: readonly ('cert' | 'ca')[];
+  /** Whether peers pin the key. They then accept a certificate that is not valid yet. */
+  readonly isPinned?: boolean;
   readonly log: Log;
-  /** Uses checked credentials for new connections. If it throws, it must have changed nothing. */
+  /** Uses checked credentials, and closes the connections that they refuse. If it throws, it must have changed nothing. */
   apply(credentials: PemCredentials, given: never): void;
 }
 
@@ -30,6 +32,9 @@ export const withoutTls = (): TypeError =>
     option: 'tls',
   });
 
+const issuesOf = (code: string, details: readonly string[]): HealthIssue[] =>
+  details.map((detail) => ({ code, detail: `${detail}.` }));
+
 export class CredentialMonitor {
   /** Null without certificates. It omits `tls`, so that printing a member or client shows no key. */
   private readonly state: (Required<Omit<CredentialMonitorOptions, 'tls'>> & { report: CredentialReport }) | null =
@@ -40,8 +45,13 @@ export class CredentialMonitor {
 
   constructor(options?: CredentialMonitorOptions) {
     if (options?.tls === undefined) return;
-    const { tls, required = ['cert', 'ca'], ...rest } = options;
-    this.state = { ...rest, required, report: new CredentialReport(checkCredentials(tls, required), options.role) };
+    const { tls, required = ['cert', 'ca'], isPinned = false, ...rest } = options;
+    this.state = {
+      ...rest,
+      required,
+      isPinned,
+      report: new CredentialReport(checkCredentials(tls, required), options.role),
+    };
   }
 
   /** Logs each warning once until `close`, and defines the expiry gauge. Call it again if the metrics come later. */
@@ -69,18 +79,21 @@ export class CredentialMonitor {
   }
 
   warnings(): HealthIssue[] {
-    const details = this.state?.report.warnings(this.state.owner, Date.now()) ?? [];
-    return details.map((detail) => ({ code: 'certificate', detail: `${detail}.` }));
+    return issuesOf('certificate', this.state?.report.warnings(this.state.owner, Date.now()) ?? []);
   }
 
   /**
-   * Adds the warnings, and ends readiness at expiry. It drops the transport's warnings about certificates, because the
-   * transport does not learn of a peer's renewal while their connection stays open.
+   * Adds the warnings, and limits readiness to the validity period. It drops the transport's warnings about certificates,
+   * because the transport does not learn of a peer's renewal while their connection stays open.
    */
   addTo(health: ServiceHealth): ServiceHealth {
     if (this.state === null) return health;
-    const expired = this.state.report.expired(this.state.owner, Date.now());
-    const reasons = expired.map((detail) => ({ code: 'certificate-expired', detail: `${detail}.` }));
+    const { report, owner, isPinned } = this.state;
+    const now = Date.now();
+    const reasons = [
+      ...issuesOf('certificate-expired', report.expired(owner, now)),
+      ...issuesOf('certificate-not-yet-valid', isPinned ? [] : report.notYetValid(owner, now)),
+    ];
     return {
       ...health,
       ready: health.ready && reasons.length === 0,

@@ -8,7 +8,7 @@ import type { Logger } from './telemetry/logger.js';
 /** A member, server or client whose certificates can be renewed while it runs. */
 export interface Renewable {
   /**
-   * Replaces the whole `tls` option for new connections. Open connections stay open.
+   * Replaces the whole `tls` option. It closes the connections that the new `ca` and `crl` would refuse, and no others.
    *
    * @throws RangeError or TypeError if there is no `tls` option, or if the credentials are invalid, expired, or rejected
    * by their own `ca` and `crl`. The old credentials then stay in use.
@@ -25,7 +25,7 @@ export interface Renewable {
 
 /** The methods with which a remote client is monitored. */
 export interface MonitoredClient extends Renewable {
-  /** Returns readiness and warnings. A client is not ready once its certificate has expired, or while no member serves it. */
+  /** Returns readiness and warnings. A client is not ready while its certificate is not valid, or no member serves it. */
   health(): ServiceHealth;
   /** Returns this client's metrics in Prometheus's text format. */
   metricsText(): string;

@@ -164,7 +164,8 @@ export class KvMember extends Kv {
   }
 
   /**
-   * Replaces the `tls` option for new connections to and from other members. Open connections stay open.
+   * Replaces the `tls` option for connections to and from other members. It closes those that the new `ca` and `crl` would
+   * refuse, and no others.
    *
    * @throws RangeError or TypeError if the credentials are invalid, or the member has no `tls` option. Nothing changes.
    */

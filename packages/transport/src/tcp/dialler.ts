@@ -176,6 +176,7 @@ function secure(
   // The TLS socket also reports errors of the underlying TCP socket.
   raw.on('error', () => undefined);
   const socket = connectTls({ socket: raw, ...tls.clientOptions() });
+  tls.connections?.addClient(socket);
   const settle = (): void => {
     socket.off('secureConnect', onConnect).off('error', onError).off('close', onClose);
   };

@@ -1,11 +1,20 @@
 /**
- * Warns about certificates that expire soon. An expired certificate affects only new connections, so an operator might
- * not notice until the node restarts and cannot rejoin.
+ * Warns about certificates that expire soon or are not valid yet. An expired one affects only new connections, so an
+ * operator might not notice until the node restarts and cannot rejoin.
  */
-import { checkIntervalOf, expiresSoon, expiryText, type Validity } from '../driver/certificates/validity.js';
+import {
+  checkIntervalOf,
+  expiresSoon,
+  expiryText,
+  notYetValidText,
+  type Validity,
+} from '../driver/certificates/validity.js';
 import type { Machine } from '../piped/machine.js';
 import type { TransportStats } from '../stats.js';
 import type { NodeId } from '../transport.js';
+
+/** Interval between checks while a certificate is not valid yet. The clock may be corrected at any time. */
+const EARLY_INTERVAL_MS = 1_000;
 
 /** Returns the validity that expires first. One expired certificate invalidates the whole chain. */
 function firstToEnd(chain: readonly Validity[]): Validity {
@@ -29,9 +38,19 @@ export class ExpiryWatch {
   /** Starts monitoring `chain`, replacing any previous chain. */
   start(self: NodeId, chain: readonly Validity[]): void {
     this.cancel();
-    const expiring = chain.filter((validity) => expiresSoon(validity, Date.now()));
-    this.check(self, firstToEnd(expiring.length > 0 ? expiring : chain));
-    this.cancel = this.machine.after(checkIntervalOf(chain), () => this.start(self, chain));
+    const now = Date.now();
+    const early = chain.find(({ from }) => now < from);
+    const expiring = chain.filter((validity) => expiresSoon(validity, now));
+    if (early === undefined) this.check(self, firstToEnd(expiring.length > 0 ? expiring : chain));
+    else
+      this.stats.warning({
+        kind: 'certificate',
+        peer: self,
+        expiresAt: early.to,
+        detail: notYetValidText(self, early),
+      });
+    const delayMs = early === undefined ? checkIntervalOf(chain) : EARLY_INTERVAL_MS;
+    this.cancel = this.machine.after(delayMs, () => this.start(self, chain));
   }
 
   /** Checks a node's certificate, and raises or clears its warning. */

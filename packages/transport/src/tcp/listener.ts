@@ -72,6 +72,7 @@ export class Listener {
           );
     // The server has the key and its passphrase as ordinary properties, and every accepted socket refers to it.
     if (this.secure !== null) Object.assign(this.secure, { [inspect.custom]: () => '[TLS server]' });
+    if (tls?.isMutual) tls.connections?.addServer(this.secure!);
     this.secure?.on('tlsClientError', (error, socket) => this.onHandshakeFailed(error, socket));
   }
 

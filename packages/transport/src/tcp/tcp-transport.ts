@@ -37,8 +37,8 @@ export interface TcpTransport extends WatchedTransport {
   setPeers(peers: ReadonlyMap<NodeId, string>): void;
 
   /**
-   * Rotates the certificate and the trusted CAs. Existing connections are not affected. If the credentials are invalid
-   * or do not name this node, it throws and changes nothing.
+   * Rotates the certificate and the trusted CAs. It closes the connections that the new `ca` and `crl` would refuse, and
+   * no others. If the credentials are invalid or do not name this node, it throws and changes nothing.
    */
   setCredentials(credentials: Credentials): void;
 

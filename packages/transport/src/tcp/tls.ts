@@ -13,6 +13,7 @@ import { constants, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions as NodeTls, SecureContext, TLSSocket } from 'node:tls';
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import { checkCredentials, type PemCredentials } from '../credentials.js';
+import { OpenConnections } from '../driver/certificates/open-connections.js';
 import { CredentialReport } from '../driver/certificates/report.js';
 import { secureContextOf } from '../driver/certificates/secure-context.js';
 import { type Validity, validityOf } from '../driver/certificates/validity.js';
@@ -68,6 +69,8 @@ export interface TlsPolicy {
   /** Whether incoming connections must present a certificate. */
   readonly isMutual: boolean;
   readonly chain: readonly Validity[];
+  /** With CAs, the connections that `replace` verifies again. Every server and outgoing socket must be added. */
+  readonly connections?: OpenConnections;
   replace(credentials: Credentials): void;
   serverOptions(): NodeTls;
   clientOptions(): ConnectionOptions;
@@ -79,6 +82,7 @@ export interface TlsPolicy {
 export class TlsSide implements TlsPolicy {
   readonly usesCertificates = true;
   readonly isMutual: boolean;
+  readonly connections: OpenConnections;
   /** Null for a client, whose certificate may have any name. */
   private readonly self: NodeId | null;
   private report: CredentialReport;
@@ -87,6 +91,7 @@ export class TlsSide implements TlsPolicy {
   constructor(self: NodeId | null, options: TlsOptions) {
     this.self = self;
     this.#loaded = load(self, options);
+    this.connections = new OpenConnections(this.#loaded.credentials);
     this.isMutual = options.mutual ?? true;
     const role = self === null ? 'client' : this.isMutual ? 'member' : 'server';
     this.report = new CredentialReport(this.#loaded.credentials, role);
@@ -98,12 +103,14 @@ export class TlsSide implements TlsPolicy {
   }
 
   /**
-   * Replaces the credentials for future connections. If they are invalid, it throws and changes nothing.
+   * Replaces the credentials, and closes the connections that they would refuse. If they are invalid, it throws and
+   * changes nothing.
    */
   replace(credentials: Credentials): void {
     const loaded = load(this.self, credentials);
     this.report = this.report.checkRenewal(loaded.credentials, Date.now());
     this.#loaded = loaded;
+    this.connections.update(loaded.credentials);
   }
 
   serverOptions(): NodeTls {

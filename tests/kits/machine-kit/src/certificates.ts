@@ -19,6 +19,8 @@ export interface CertificateOptions {
   readonly days?: number;
   /** Validity in seconds from now, in place of `days`. It requires `commonName`. */
   readonly seconds?: number;
+  /** With `seconds`, the time from now at which the validity starts. */
+  readonly startsInSeconds?: number;
   /** The extended key usage, such as `serverAuth`. */
   readonly usage?: string;
 }
@@ -32,6 +34,9 @@ export interface AuthorityOptions {
   /** Whether revocation lists have an authority key identifier. */
   readonly identifiesKeyInLists?: boolean;
 }
+
+const timeIn = (seconds: number): string =>
+  new Date(Date.now() + 1000 * seconds).toISOString().replace(/^\d\d|[-:T]|\.\d+/g, '');
 
 /** The certificate authority of one cluster. */
 export class Authority {
@@ -52,7 +57,7 @@ export class Authority {
     return this.read('ca.crt');
   }
 
-  issue({ names = [], commonName = '', days = 2, seconds, usage }: CertificateOptions): Credentials {
+  issue({ names = [], commonName = '', days = 2, seconds, startsInSeconds, usage }: CertificateOptions): Credentials {
     const name = `c${this.count++}`;
     const subject = commonName === '' ? '/' : `/CN=${commonName}`;
     this.run(
@@ -68,9 +73,9 @@ export class Authority {
         `x509 -req -in ${name}.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out ${name}.crt -days ${days} -extfile ${name}.ext`,
       );
     else {
-      const end = new Date(Date.now() + 1000 * seconds).toISOString().replace(/^\d\d|[-:T]|\.\d+/g, '');
+      const start = startsInSeconds === undefined ? '' : ` -startdate ${timeIn(startsInSeconds)}`;
       this.runCa(
-        `-batch -notext -rand_serial -outdir . -in ${name}.csr -out ${name}.crt -enddate ${end} -extfile ${name}.ext`,
+        `-batch -notext -rand_serial -outdir . -in ${name}.csr -out ${name}.crt -enddate ${timeIn(seconds)}${start} -extfile ${name}.ext`,
       );
     }
     return { cert: this.read(`${name}.crt`), key: this.read(`${name}.key`), ca: this.ca };
@@ -83,6 +88,12 @@ export class Authority {
       this.runCa('-revoke revoked.crt');
     }
     this.runCa(`-gencrl -crlhours 1 -out ca.crl${this.listFlags}`);
+    return this.read('ca.crl');
+  }
+
+  /** Returns a revocation list that becomes valid in half an hour. */
+  futureList(): string {
+    this.runCa(`-gencrl -crl_lastupdate ${timeIn(1_800)} -crl_nextupdate ${timeIn(86_400)} -out ca.crl`);
     return this.read('ca.crl');
   }
 

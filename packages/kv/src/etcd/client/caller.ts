@@ -190,6 +190,12 @@ export class Caller {
     return shared.withSignal(this.clock, deadline, retry, this.closing.signal);
   }
 
+  setCredentials(credentials: unknown): void {
+    const { issuer } = this.settings;
+    this.monitor.methods.setCredentials(credentials);
+    if (this.settings.issuer !== issuer) this.pool.drain();
+  }
+
   /** Rejects all pending calls, and closes the connections. */
   close(): void {
     this.monitor.close();

@@ -187,15 +187,18 @@ export class Connection {
   }
 }
 
-function openSocket({ host, port, isTls }: Endpoint, { secureContext, servername }: ClientSettings): Socket {
+function openSocket({ host, port, isTls }: Endpoint, settings: ClientSettings): Socket {
+  const { secureContext, servername, connections } = settings;
   if (!isTls) return connectTcp({ host, port });
   // Server Name Indication does not allow IP addresses (RFC 6066, section 3).
   const name = servername ?? (isIP(host) === 0 ? host : undefined);
-  return connectTls({
+  const socket = connectTls({
     host,
     port,
     ALPNProtocols: ['h2'],
     ...(secureContext && { secureContext }),
     ...(name && { servername: name }),
   });
+  connections.addClient(socket);
+  return socket;
 }

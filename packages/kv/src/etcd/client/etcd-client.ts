@@ -91,16 +91,16 @@ export class EtcdClient extends Kv {
   }
 
   /**
-   * Replaces the `tls` option for new connections. Open connections, locks and watches continue. `servername` stays as it
-   * is if it is omitted.
+   * Replaces the `tls` option, and closes the connections that the new `ca` and `crl` would refuse. Locks and watches
+   * continue. `servername` stays as it is if it is omitted.
    *
    * @throws RangeError or TypeError if the credentials are invalid, or the client has no `tls` option. Nothing changes.
    */
   setCredentials(credentials: ClientTlsOptions): void {
-    this.#caller.monitor.methods.setCredentials(credentials);
+    this.#caller.setCredentials(credentials);
   }
 
-  /** Returns readiness and warnings. The client is not ready once its certificate has expired, or while no endpoint serves it. */
+  /** Returns readiness and warnings. The client is not ready while its certificate is not valid, or no endpoint serves it. */
   health(): ServiceHealth {
     return this.#caller.monitor.methods.health();
   }

@@ -6,9 +6,10 @@ import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Log, Meter } from '@dsys/core/driver';
 import type { Logger } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { checkCredentials } from '@dsys/transport';
+import { checkCredentials, OpenConnections } from '@dsys/transport';
 import { secureContextOf } from '@dsys/transport/port';
 import type { TelemetrySettings } from '../../api/telemetry.js';
+import { issuerOf } from '../issuer.js';
 import { type Endpoint, parseEndpoints } from './endpoints.js';
 
 /** The TLS configuration of a client. Certificates and keys are PEM, as text or bytes, and not file names. */
@@ -133,10 +134,12 @@ export interface ConnectOptions {
 
 export interface ClientSettings extends TelemetrySettings {
   readonly endpoints: readonly Endpoint[];
-  /** It replaces `secureContext` and `servername`. */
+  /** It replaces `secureContext`, `servername` and `issuer`. */
   readonly credentials: shared.CredentialMonitor;
+  readonly connections: OpenConnections;
   secureContext: SecureContext | undefined;
   servername: string | undefined;
+  issuer: string | undefined;
   readonly user: { readonly name: string; readonly password: string } | null;
   readonly timeoutMs: number;
   readonly maxQueuedBytes: number | undefined;
@@ -171,6 +174,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
     throw outOfRange('maxResponseBytes', `an integer from 1024 to ${2 ** 31 - 1}`, maxResponseBytes);
   shared.checkSignal(signal);
   const log = shared.logOf(options.log);
+  const initial = checkCredentials(tls ?? {}, []);
   const settings: ClientSettings = {
     endpoints,
     credentials: new shared.CredentialMonitor({
@@ -180,13 +184,18 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
       // Omitting `ca` in a renewal would make the client trust the public CAs.
       required: (['cert', 'ca'] as const).filter((field) => tls?.[field] !== undefined),
       log,
-      apply(_, next: ClientTlsOptions) {
+      apply(checked, next: ClientTlsOptions) {
         settings.secureContext = contextOf(next);
         settings.servername = next.servername ?? settings.servername;
+        settings.issuer = issuerOf(checked);
+        settings.connections.update(checked);
       },
     }),
+    // A socket must not be destroyed while nghttp2 is parsing for it; see `connection.ts`.
+    connections: new OpenConnections(initial, (socket) => setImmediate(() => socket.destroy())),
     secureContext: tls === undefined ? undefined : contextOf(tls),
     servername: tls?.servername,
+    issuer: issuerOf(initial),
     user: userOf(options, endpoints),
     timeoutMs: shared.timeoutOf(options.timeoutMs ?? 10_000),
     maxQueuedBytes: shared.maxQueuedBytesOf(options.maxQueuedBytes),

@@ -79,6 +79,11 @@ export class Pool {
     if (failure !== null) throw failure;
   }
 
+  /** Sends later calls over new connections. */
+  drain(): void {
+    for (const { connections } of this.slots.values()) for (const connection of connections) connection.drain();
+  }
+
   close(): void {
     this.closing.abort();
     for (const { connections, opening } of this.slots.values())

@@ -1,4 +1,5 @@
 /** One TCP port for HTTP/1.1 and HTTP/2. The first bytes of a connection select the protocol. */
+import { constants } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttp1Server, type RequestListener } from 'node:http';
 import {
@@ -10,7 +11,8 @@ import {
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { StartupFailed } from '@dsys/core/service';
-import type { PemCredentials } from '@dsys/transport';
+import { OpenConnections, type PemCredentials } from '@dsys/transport';
+import { issuerOf } from '../issuer.js';
 import { acceptHttp2, GREETING_BYTES } from './http2-handshake.js';
 import type { Settings } from './options.js';
 
@@ -28,6 +30,8 @@ const PREFACE = 'PRI';
  * Node.js 20 ignores these options (https://github.com/nodejs/node/pull/54875).
  */
 const RESET_LIMITS = { streamResetBurst: 100_000, streamResetRate: 10_000 };
+/** A resumed TLS session lacks the client's chain, which `OpenConnections` needs. */
+const NO_RESUMPTION = { secureOptions: constants.SSL_OP_NO_TICKET };
 const CONNECTION_WINDOW_BYTES = 4 * 2 ** 20;
 
 /** A failed stream or socket also emits `close`, which is where it is cleaned up. */
@@ -38,6 +42,9 @@ export class Listener {
   private readonly sockets = new Set<Socket>();
   private readonly http1Sockets = new Set<Socket>();
   private readonly sessions = new Set<Http2Session>();
+  /** Null unless the port requires client certificates. */
+  private readonly verified: OpenConnections | null;
+  private issuer: string | undefined;
 
   constructor({ tls, limits }: Settings, protocols: Protocols) {
     // Like etcd, the server keeps idle connections, and a watch's request body may stay open.
@@ -70,6 +77,7 @@ export class Listener {
             {
               ...tcp,
               ...tls,
+              ...NO_RESUMPTION,
               requestCert: tls.ca !== undefined,
               rejectUnauthorized: true,
               ALPNProtocols: ['h2', 'http/1.1'],
@@ -77,6 +85,10 @@ export class Listener {
             },
             (socket) => accept(socket.on('error', ignoreError)),
           ).on('tlsClientError', (_, socket) => socket.destroy());
+    // A socket must not be destroyed while nghttp2 is parsing for it.
+    this.verified = tls?.ca ? new OpenConnections(tls, (socket) => setImmediate(() => socket.destroy())) : null;
+    this.verified?.addServer(this.server);
+    this.issuer = issuerOf(tls);
     this.server.maxConnections = limits.maxConnections;
     this.server.on('connection', (socket) => track(this.sockets, socket.on('error', ignoreError)));
   }
@@ -98,9 +110,15 @@ export class Listener {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Applies to new connections, unless the port is plaintext. Earlier TLS sessions cannot be resumed. */
+  /** Replaces the credentials, unless the port is plaintext, and closes the connections that they would refuse. */
   setCredentials(credentials: PemCredentials): void {
-    if (this.server instanceof TlsServer) this.server.setSecureContext(credentials);
+    if (!(this.server instanceof TlsServer)) return;
+    this.server.setSecureContext({ ...credentials, ...NO_RESUMPTION });
+    this.verified?.update(credentials);
+    const issuer = issuerOf(credentials);
+    // This sends GOAWAY, and lets the open calls finish.
+    if (issuer !== this.issuer) for (const session of this.sessions) setImmediate(() => session.close());
+    this.issuer = issuer;
   }
 
   /** Gives clients a moment to read their last responses, and then closes their connections. */

@@ -29,7 +29,8 @@ export interface EtcdServer {
   /** The URLs of `listenMetrics`, with their actual ports. */
   readonly metricsUrls: readonly string[];
   /**
-   * Replaces the `tls` option for new connections, also on the ports of `listenMetrics`. Open connections stay open.
+   * Replaces the `tls` option, also on the ports of `listenMetrics`. It closes the connections that the new `ca` and `crl`
+   * would refuse, and no others.
    *
    * @throws RangeError or TypeError if the credentials are invalid, if they add or omit `ca`, or if the server has no
    * `tls` option. Nothing changes.

@@ -101,7 +101,13 @@ export class Directory {
         super.replace({ cert, key });
       }
     }
-    return new PinnedMonitor({ ...options, tls, required: ['cert'], apply: (_, given) => apply(given) });
+    return new PinnedMonitor({
+      ...options,
+      tls,
+      required: ['cert'],
+      isPinned: true,
+      apply: (_, given) => apply(given),
+    });
   }
 
   private async sync(): Promise<void> {

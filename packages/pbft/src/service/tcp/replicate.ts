@@ -103,7 +103,10 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
     });
     const { node } = member;
     const updatePeers = peerUpdater(transport, (_, position) => file.addresses[position]!);
-    node.on('reconfigured', () => updatePeers(node.configuration()));
+    node.on('reconfigured', () => {
+      updatePeers(node.configuration());
+      port.closeUnpinned();
+    });
     updatePeers(node.configuration());
     admin?.serve(member);
     return member;

@@ -1,6 +1,6 @@
 /**
  * Reads a certificate revocation list (RFC 5280 §5.1), for which Node.js has no API. The result only serves to detect
- * configuration mistakes. OpenSSL decides whether a connection is accepted.
+ * configuration mistakes, and to close connections. OpenSSL decides whether a connection is accepted.
  */
 import { type Bytes, builtin, type Certificate } from './node-modules.js';
 import type { Validity } from './validity.js';
@@ -45,6 +45,7 @@ export function revocationListOf(pem: string): RevocationList | null {
   if (!signed || !signature || !issuer || from === undefined || Number.isNaN(to - from)) return null;
   const [extensions] = childrenOf(childrenOf(signed, EXTENSIONS)[0]);
   const digest = DIGESTS[firstFieldOf(algorithm)];
+  let serialNumbers: ReadonlySet<string> | undefined;
   return {
     validity: { subject: 'revocation list', from, to },
     hasAuthorityKeyId: childrenOf(extensions).some((extension) => firstFieldOf(extension) === AUTHORITY_KEY_ID),
@@ -59,8 +60,8 @@ export function revocationListOf(pem: string): RevocationList | null {
       }
     },
     revokes(certificate) {
-      const { serialNumber } = fieldsOf(certificate);
-      return childrenOf(revoked).some((entry) => firstFieldOf(entry) === serialNumber);
+      serialNumbers ??= new Set(childrenOf(revoked).map(firstFieldOf));
+      return serialNumbers.has(fieldsOf(certificate).serialNumber);
     },
   };
 }

@@ -4,7 +4,7 @@ import type { PemCredentials } from '../../credentials.js';
 import { certificatesIn, latestFirst } from './chain.js';
 import { secureContextOf } from './secure-context.js';
 import { type Problem, problemsIn, type Role, trustOf } from './trust.js';
-import { checkIntervalOf, expiresSoon, expiryText, type Validity, validityOf } from './validity.js';
+import { checkIntervalOf, expiresSoon, expiryText, notYetValidText, type Validity, validityOf } from './validity.js';
 
 /**
  * The validity periods and the configuration mistakes of one side's credentials.
@@ -18,17 +18,32 @@ export class CredentialReport {
   readonly checkIntervalMs: number;
   /** The periods after which no handshake succeeds. The list of another CA affects only that CA's certificates. */
   private readonly essential: readonly Validity[];
+  /** The periods of an earlier CA certificate or list, which OpenSSL uses while its successor is not valid yet. */
+  private readonly substitutes = new Map<Validity, readonly Validity[]>();
   private readonly problems: readonly Problem[];
   private readonly role: Role;
 
   constructor(credentials: PemCredentials, role: Role) {
     const trust = trustOf(credentials);
-    const { presented, trusted, listByCa, lists } = trust;
+    const { presented, trusted, listByCa, lists, allLists } = trust;
     // Without a path, the other side's CA is unknown, but it expires no later than the last trusted one.
     const chain = trust.chain ?? [...presented, ...latestFirst(trusted).slice(0, 1)];
     const own = chain.map((each) => validityOf(each, each === presented[0] ? 'certificate' : 'CA certificate'));
     this.validities = [...own, ...lists.map(({ validity }) => validity)];
     this.essential = [...own, ...chain.flatMap((each) => listByCa.get(each)?.validity ?? [])];
+    for (const [i, certificate] of chain.entries()) {
+      const others = trust.chain === null ? trusted : trusted.filter(({ subject }) => subject === certificate.subject);
+      if (trusted.includes(certificate))
+        this.substitutes.set(
+          own[i]!,
+          others.map((each) => validityOf(each)),
+        );
+    }
+    for (const [authority, { validity }] of listByCa)
+      this.substitutes.set(
+        validity,
+        allLists.filter((list) => list.isIssuedBy(authority)).map((list) => list.validity),
+      );
     this.checkIntervalMs = checkIntervalOf(this.validities);
     this.problems = problemsIn(trust, role);
     this.role = role;
@@ -39,9 +54,15 @@ export class CredentialReport {
     return this.essential.filter(({ to }) => to < now).map((validity) => expiryText(owner, validity, now));
   }
 
-  /** Describes the mistakes, and what has expired or expires soon. */
+  /** Describes what is not valid yet, if that prevents all new connections. */
+  notYetValid(owner: string, now: number): string[] {
+    return this.essential.filter((each) => this.isEarly(each, now)).map((each) => notYetValidText(owner, each));
+  }
+
+  /** Describes the mistakes, and what is not valid yet, has expired or expires soon. */
   warnings(owner: string, now: number): string[] {
     return [
+      ...this.validities.filter((each) => this.isEarly(each, now)).map((each) => notYetValidText(owner, each)),
       ...this.validities.filter((each) => expiresSoon(each, now)).map((each) => expiryText(owner, each, now)),
       ...this.problems.filter(({ mayBeIntended }) => !mayBeIntended).map(({ message }) => `On ${owner}, ${message}`),
     ];
@@ -69,5 +90,9 @@ export class CredentialReport {
     const added = next.problems.find(({ message }) => !this.problems.some((old) => old.message === message));
     if (added === undefined) return next;
     throw Object.assign(new RangeError(added.message), { code: 'bad-option', option: added.option });
+  }
+
+  private isEarly(validity: Validity, now: number): boolean {
+    return now < validity.from && !this.substitutes.get(validity)?.some(({ from, to }) => from <= now && now <= to);
   }
 }

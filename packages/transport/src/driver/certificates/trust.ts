@@ -1,6 +1,6 @@
 /**
- * Predicts from one side's credentials whether handshakes will fail. Open connections are not verified again, so such
- * a mistake would otherwise stay hidden until the next restart.
+ * Predicts from one side's credentials whether handshakes will fail. A peer does not verify them again on an open
+ * connection, so such a mistake would otherwise stay hidden until the next restart.
  *
  * With any `crl`, OpenSSL requires a list from every CA in a peer's chain, because Node.js sets
  * `X509_V_FLAG_CRL_CHECK_ALL` (`SecureContext::SetCRL` in its source).
@@ -23,6 +23,8 @@ export interface Trust {
   readonly listByCa: ReadonlyMap<Certificate, RevocationList>;
   /** All lists, except those that a later one replaces. */
   readonly lists: readonly RevocationList[];
+  /** All lists, the latest first. */
+  readonly allLists: readonly RevocationList[];
 }
 
 export interface Problem {
@@ -43,7 +45,7 @@ export function trustOf({ cert, ca = [], crl = [] }: PemCredentials): Trust {
     if (latest !== undefined) listByCa.set(authority, latest);
     for (const list of replaced) lists.delete(list);
   }
-  return { presented, trusted, chain: chainOf(presented, trusted), listByCa, lists: [...lists] };
+  return { presented, trusted, chain: chainOf(presented, trusted), listByCa, lists: [...lists], allLists: all };
 }
 
 export const problemsIn = (trust: Trust, role: Role): Problem[] => [

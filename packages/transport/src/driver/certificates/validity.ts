@@ -1,4 +1,4 @@
-/** Validity periods, and the rule for when to warn about their end. */
+/** Validity periods, and the rules for when to warn about them. */
 
 const HOUR_MS = 3_600_000;
 /**
@@ -28,6 +28,10 @@ export function expiresSoon({ from, to }: Pick<Validity, 'from' | 'to'>, now: nu
 /** Returns the interval between checks: an hour, or less for a short lifetime, but at least a second. */
 export const checkIntervalOf = (validities: readonly Validity[]): number =>
   Math.max(1_000, Math.min(HOUR_MS, ...validities.map(({ from, to }) => (to - from) / CHECKS_PER_LIFETIME)));
+
+export function notYetValidText(owner: string, { subject, from }: Validity): string {
+  return `The ${subject} of ${owner} is not valid until ${new Date(from).toISOString()}. Correct this machine's clock, or replace it with one that is valid now`;
+}
 
 export function expiryText(owner: string, { subject, to }: Validity, now: number): string {
   return `The ${subject} of ${owner} ${to < now ? 'expired' : 'expires'} on ${new Date(to).toISOString()}. Renew it`;

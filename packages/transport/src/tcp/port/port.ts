@@ -16,7 +16,7 @@ import { keyOf } from '../listener.js';
 import { SecretTls } from '../secret-tls.js';
 import { settingsOf, type TcpOptions } from '../settings.js';
 import type { TcpTransport } from '../tcp-transport.js';
-import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.js';
+import { type Credentials, type PeerCertificate, peerCertificateOf, type TlsPolicy } from '../tls.js';
 import {
   ACCEPTED,
   HANDSHAKE_TIMEOUT_MS,
@@ -51,6 +51,14 @@ export interface PortOptions {
   readonly probe: Probe;
 }
 
+interface Accepted {
+  readonly raw: Socket;
+  admit(): void;
+  isStream?: boolean;
+  /** With pinned certificates, whether its key still has the name under which it was accepted. */
+  isPinned?(): boolean;
+}
+
 const LIMITS = { maxConnections: 8_192, maxConnectionsPerAddress: 2_048, maxWaiting: 512 };
 /** A connection is not read while it has this many unanswered requests, or bytes in them. */
 const MAX_PENDING_REQUESTS = 2_048;
@@ -65,7 +73,7 @@ export class Port {
   private readonly probes: ReturnType<typeof probeServer>;
   private readonly admission = new AdmissionControl(LIMITS);
   /** The sockets that the transport does not own, by their addresses. Calling `admit` ends a handshake's timeout. */
-  private readonly sockets = new Map<string, { readonly raw: Socket; admit(): void; isStream?: boolean }>();
+  private readonly sockets = new Map<string, Accepted>();
   private transport: TcpTransportImpl | null = null;
 
   /** Rejects with the system's error, such as `EADDRINUSE`, if it cannot listen. */
@@ -88,6 +96,7 @@ export class Port {
     this.server = createServer({ ...SOCKET_OPTIONS }, (socket) => this.accept(socket));
     this.secure =
       this.requestTls && createTlsServer(this.requestTls.serverOptions(), (socket) => this.onSecure(socket));
+    this.requestTls?.connections?.addServer(this.secure!);
     this.probes = probeServer(options.probe);
   }
 
@@ -99,13 +108,21 @@ export class Port {
     return this.transport;
   }
 
-  /** Replaces the credentials of new connections, including the transport's. If they are invalid, nothing changes. */
+  /**
+   * Replaces the credentials, including the transport's, and closes the connections that they would refuse. If they are
+   * invalid, nothing changes.
+   */
   setCredentials(credentials: Credentials): void {
     if (!this.peerTls?.usesCertificates)
       throw new TypeError('cannot set credentials: the member was opened without the tls option');
     if (this.transport === null) this.peerTls.replace(credentials);
     else this.transport.setCredentials(credentials);
     this.secure!.setSecureContext(this.peerTls.serverOptions());
+  }
+
+  /** Closes the requests and streams whose key has lost its pin. Call it when the pins have changed. */
+  closeUnpinned(): void {
+    for (const { raw, isPinned } of this.sockets.values()) if (isPinned?.() === false) raw.destroy();
   }
 
   /** Closes the transport and all connections. */
@@ -161,15 +178,17 @@ export class Port {
       const isNode = (requestTls.secretOf(socket) ?? Number.POSITIVE_INFINITY) < security.secrets.length;
       this.serve(socket, { isClient: !isNode, names: null });
     } else if (this.requestTls?.identify !== undefined)
-      this.servePinned(socket, peerCertificateOf(socket, this.requestTls).names);
+      this.servePinned(socket, peerCertificateOf(socket, this.requestTls));
     else if (socket.authorized)
       this.serve(socket, { isClient: false, names: peerCertificateOf(socket, requestTls!).names });
     else socket.resume().end(REJECTED);
   }
 
-  private servePinned(socket: Socket, names: readonly string[]): void {
+  private servePinned(socket: Socket, certificate: PeerCertificate): void {
+    const { names } = certificate;
     if (names.length === 0) return void socket.resume().end(REJECTED);
     const entry = this.sockets.get(keyOf(socket));
+    if (entry !== undefined) entry.isPinned = () => certificate.names[0] === names[0];
     if (!entry?.isStream) return this.serve(socket, { isClient: true, names });
     entry.admit();
     socket.write(Uint8Array.of(ACCEPTED));

@@ -63,7 +63,7 @@ export class PortRequester {
     return connection.request(body, signal);
   }
 
-  /** Replaces the credentials of new connections. */
+  /** Replaces the credentials, and closes the connections that they would refuse. */
   setCredentials(credentials: Credentials): void {
     this.tls?.replace(credentials);
   }
@@ -101,7 +101,11 @@ class Connection {
     raw.write(prefaceOf(tls), (error) => {
       if (error || this.state === 'ended') return;
       this.hasStartedHandshake = true;
-      if (tls !== null) this.socket = this.watched(connectTls({ socket: raw, ...tls.clientOptions() }), true);
+      if (tls !== null) {
+        const secure = connectTls({ socket: raw, ...tls.clientOptions() });
+        tls.connections?.addClient(secure);
+        this.socket = this.watched(secure, true);
+      }
       void readExactly(this.socket, 1).then(([reply]) => {
         if (reply !== ACCEPTED)
           return this.end('unauthorized', `it rejected the credentials, or uses another kind${this.runtimeHint}`);

@@ -1,0 +1,140 @@
+/**
+ * Applies a change of `ca` or `crl` to open connections, because TLS verifies a certificate only during the handshake.
+ *
+ * Guarantee: after `update`, a connection stays open only if its peer has a path to a new CA on which nothing is revoked.
+ * Every doubt closes the connection, which is safe, because OpenSSL judges the next handshake. That includes unfinished
+ * handshakes, which would complete under the old trust. Servers must not resume sessions, which lack the peer's chain.
+ *
+ * If `ca` and `crl` stay the same, nothing is closed. Validity periods are ignored, because a peer that has renewed its
+ * certificate keeps the connections of the old one.
+ */
+import type { PemCredentials } from '../../credentials.js';
+import { certificatesIn, chainOf } from './chain.js';
+import type { RevocationList } from './crl.js';
+import type { Certificate } from './node-modules.js';
+import { trustOf } from './trust.js';
+
+/** A `net.Socket`. */
+interface Socket {
+  readonly localAddress?: string | undefined;
+  readonly remoteAddress?: string | undefined;
+  readonly remotePort?: number | undefined;
+  once(event: string, listener: () => void): unknown;
+  destroy(): unknown;
+}
+
+/** A `tls.TLSSocket`. */
+interface SecureSocket extends Socket {
+  getPeerCertificate(detailed: true): PeerChain | null;
+}
+
+interface PeerChain {
+  readonly raw?: { toString(encoding: 'base64'): string };
+  readonly issuerCertificate?: PeerChain;
+}
+
+/** A `tls.Server`. */
+interface SecureServer {
+  prependListener(event: string, listener: (socket: never) => void): unknown;
+}
+
+type Trusted = Pick<PemCredentials, 'ca' | 'crl'>;
+
+/**
+ * The TLS connections whose peers one set of credentials has verified.
+ *
+ * @internal
+ */
+export class OpenConnections {
+  /** The peers' certificates as PEM. The text is empty during the handshake. */
+  private readonly chains = new Map<Socket, string>();
+  private readonly close: (socket: Pick<Socket, 'destroy'>) => void;
+  private trusted: string;
+
+  constructor(credentials: Trusted, close = (socket: Pick<Socket, 'destroy'>): void => void socket.destroy()) {
+    this.trusted = textOf(credentials);
+    this.close = close;
+  }
+
+  /** Tracks an outgoing connection. Call it before the handshake has finished. */
+  addClient(socket: SecureSocket): void {
+    this.track(socket, '');
+    socket.once('secureConnect', () => this.chains.has(socket) && this.chains.set(socket, peerChainOf(socket)));
+  }
+
+  /** Tracks the connections of a server that requires client certificates. */
+  addServer(server: SecureServer): void {
+    // The server reports a TCP socket before the handshake, and another object with the same addresses after it.
+    const handshakes = new Map<string, Socket>();
+    server.prependListener('connection', (raw: Socket) => {
+      const key = addressesOf(raw);
+      handshakes.set(key, raw);
+      raw.once('close', () => handshakes.get(key) === raw && handshakes.delete(key));
+      this.track(raw, '');
+    });
+    server.prependListener('secureConnection', (socket: SecureSocket) => {
+      const raw = handshakes.get(addressesOf(socket));
+      if (raw !== undefined && this.chains.delete(raw)) this.track(socket, peerChainOf(socket));
+      else socket.destroy();
+    });
+  }
+
+  /** Closes the connections that these credentials would refuse. */
+  update(credentials: Trusted): void {
+    const trusted = textOf(credentials);
+    if (trusted === this.trusted) return;
+    this.trusted = trusted;
+    const isAccepted = verifierOf(credentials);
+    const accepted = new Set([...new Set(this.chains.values())].filter(isAccepted));
+    for (const [socket, chain] of this.chains) {
+      if (accepted.has(chain)) continue;
+      this.chains.delete(socket);
+      this.close(socket);
+    }
+  }
+
+  private track(socket: Socket, chain: string): void {
+    this.chains.set(socket, chain);
+    socket.once('close', () => this.chains.delete(socket));
+  }
+}
+
+const textOf = ({ ca = [], crl = [] }: Trusted): string => [...ca, ...crl].join('\n');
+
+const addressesOf = ({ remoteAddress, remotePort, localAddress }: Socket): string =>
+  `${remoteAddress} ${remotePort} ${localAddress}`;
+
+/** It must run before `getPeerX509Certificate`, after which Node.js no longer returns the chain. */
+function peerChainOf(socket: SecureSocket): string {
+  const chain = new Set<PeerChain>();
+  // A root is its own issuer.
+  for (let next = socket.getPeerCertificate(true) ?? undefined; next?.raw && !chain.has(next); ) {
+    chain.add(next);
+    next = next.issuerCertificate;
+  }
+  const pemOf = ({ raw }: PeerChain): string =>
+    `-----BEGIN CERTIFICATE-----\n${raw!.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END CERTIFICATE-----\n`;
+  return Array.from(chain, pemOf).join('');
+}
+
+function verifierOf({ ca, crl = [] }: Trusted): (chain: string) => boolean {
+  const { trusted, allLists } = trustOf({ ca: ca ?? [], crl });
+  const listByCa = new Map<string, RevocationList | undefined>();
+  function listOf(issuer: Certificate): RevocationList | undefined {
+    const key = issuer.raw.toString('hex');
+    if (!listByCa.has(key))
+      listByCa.set(
+        key,
+        allLists.find((list) => list.isIssuedBy(issuer)),
+      );
+    return listByCa.get(key);
+  }
+  return (pem) => {
+    const presented = certificatesIn(pem);
+    // Without `ca`, the roots are those of Node.js, which do not change. The chain ends in the one that it has used.
+    const chain = chainOf(presented, ca === undefined ? presented.slice(-1) : trusted);
+    if (chain === null) return false;
+    // With any list, OpenSSL requires one from every CA in the chain; see `trust.ts`.
+    return crl.length === 0 || chain.every((each, i) => listOf(chain[i + 1] ?? each)?.revokes(each) === false);
+  };
+}
