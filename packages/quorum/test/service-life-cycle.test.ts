@@ -5,7 +5,7 @@ import { restoreStore } from '../src/driver/restore.js';
 import type { QuorumStore } from '../src/service/types.js';
 import { openStoreBackup } from '../src/storage/backup.js';
 import { failure } from './service-cluster.js';
-import { scenario } from './service-scenario.js';
+import { scenario, THREE } from './service-scenario.js';
 
 const prefixes = { 'm/': 'map', 'l/': 'linearizable', 'w/': 'last-write-wins' } as const;
 const warningsOf = (db: QuorumStore) => db.health().warnings.map(({ code }) => code);
@@ -82,6 +82,69 @@ test('a context from before a restore hides no write of the restored cluster', a
   for (const id of ['n1', 'n2']) await s.run(s.db(id).put('k', id, { context: empty }));
   await s.run(db.put('k', 'outdated', { context }));
   expect((await s.run(db.getSiblings('k'))).values.sort()).toEqual(['n1', 'n2', 'outdated']);
+});
+
+describe('a restored node with the usual members', () => {
+  const RESTORED = { name: 'restored', create: 'never' };
+  /** Restores a backup with the key `k` on these nodes, and empties the other disks. */
+  async function restoredOn(...ids: string[]) {
+    const s = scenario();
+    await s.run((await s.run(s.start('n1', ['n1']))).put('k', 1));
+    const { bytes } = (await s.run(s.db('n1').node.backup())) as { bytes: AsyncIterable<Uint8Array> };
+    const backup = await s.run(openStoreBackup(bytes));
+    await s.wipe('n1');
+    for (const id of ids) {
+      s.disks.set(id, new MemoryDisk());
+      const storage = openMemory(s.disks.get(id));
+      await restoreStore(storage, { cluster: 'restored', member: { id } }, backup);
+      await storage.close();
+    }
+    const start = (id: string, listed = THREE) => s.run(s.start(id, listed, RESTORED));
+    async function addEmpty(id: string) {
+      await s.wipe(id);
+      await s.run(s.db('n1').members.add(id, id));
+      await start(id);
+      await s.until(() => s.states('n1').includes(`${id} active`));
+      expect(await s.run(s.db(id).get('k'))).toBe(1);
+    }
+    return { s, start, addEmpty };
+  }
+
+  test('starts, restarts, and adds the others', async () => {
+    const { s, start, addEmpty } = await restoredOn('n1');
+    for (const _ of [1, 2]) expect(await s.run((await start('n1')).get('k'))).toBe(1);
+    await addEmpty('n2');
+    await start('n1');
+    await s.advance(2_000);
+    expect(s.states('n1')).toEqual(['n1 active', 'n2 active']);
+  });
+
+  test('is refused if another restore is running, and later too, until its disk is emptied', async () => {
+    const { s, start, addEmpty } = await restoredOn('n1', 'n2');
+    const twice = failure('StartupFailed', 'wrong-cluster', 'Restore only one member');
+    await start('n1');
+    await expect(start('n2')).rejects.toMatchObject(twice);
+    await s.run(s.crash('n1'));
+    await expect(start('n2')).rejects.toMatchObject(twice);
+    await start('n1');
+    await addEmpty('n2');
+  });
+
+  test('stops if it meets another restore later, and its data stays readable', async () => {
+    const { s, start, addEmpty } = await restoredOn('n1', 'n2');
+    const second = failure('StartupFailed', 'wrong-cluster', 'start it with only itself');
+    s.peers.lose(() => true);
+    await start('n1');
+    const n2 = await start('n2');
+    await s.run(n2.put('own', 2));
+    s.peers.lose(() => false);
+    expect(await s.run(new Promise((resolve) => n2.on('closed', resolve)))).toMatchObject({ error: second });
+    await expect(start('n2')).rejects.toMatchObject(second);
+    const alone = await start('n2', ['n2']);
+    await s.advance(3_000);
+    expect(await s.run(alone.get('own'))).toBe(2);
+    await addEmpty('n2');
+  });
 });
 
 test.each([

@@ -33,6 +33,7 @@ import type { PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumNode } from '../driver/quorum-node.js';
 import type { ChangeNodesOptions } from '../driver/requests.js';
 import type { QuorumStatus } from '../driver/status.js';
+import { storeIdOf } from '../topology/store-id.js';
 
 /** The JSON response of `GET status`. Later releases may add fields. */
 export interface OperatorStatus
@@ -62,6 +63,11 @@ export interface OperatorStatus
   readonly kind: 'dsys-quorum-status';
   /** Format version of this document. */
   readonly version: 1;
+  /**
+   * A random ID that distinguishes stores of the same name, or `null` while the node does not know it. A store that has
+   * never had a second node gets a new one at each start.
+   */
+  readonly storeId: string | null;
   /** The prefixes that were added after bootstrap, in the form of the `prefixes` option. */
   readonly addedPrefixes: Readonly<Record<string, Required<PrefixConfig>>>;
   /** Liveness and readiness. */
@@ -166,6 +172,7 @@ function statusOf(node: QuorumNode, health: Health): OperatorStatus {
     version: 1,
     id,
     cluster,
+    storeId: storeIdOf(node['core'].state),
     state,
     boot,
     keys,

@@ -5,13 +5,23 @@ import type { ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { Transport } from '@dsys/transport';
 import { QuorumNode } from '../driver/quorum-node.js';
+import { ClusterConfigMismatch } from '../storage/recover.js';
 import { idsOf } from '../topology/topology.js';
 import { type InitialSettings, initialSettingsFrom, prefixesReply } from './added-prefixes.js';
 import { discover } from './discovery.js';
-import { openRecord, recordOf, STORE, splitRecordOf } from './identity.js';
+import {
+  checkRestoredOnce,
+  isRestored,
+  openRecord,
+  recordOf,
+  restoredRecordOf,
+  STORE,
+  splitRecordOf,
+} from './identity.js';
 import type { Settings } from './options.js';
 import { checkPeers, viewOf } from './peer-checks.js';
 import { awaitedBy } from './readiness.js';
+import { isFounder, separateStores } from './restored.js';
 import type { StoreEvents, StoreMemberInfo } from './types.js';
 
 const READY_POLL_MS = 20;
@@ -94,6 +104,7 @@ export class Member {
   start(onNode?: (node: QuorumNode) => void): Promise<void> {
     return this.lifeCycle.start(async () => {
       await this.startNode();
+      await this.checkRestoreAtStart();
       onNode?.(this.node);
       await this.waitUntilReady();
       this.announceMembers();
@@ -183,12 +194,16 @@ export class Member {
     };
     const initialize = (): Promise<QuorumNode> =>
       idsOf(nodes).includes(id) ? QuorumNode.bootstrap(options) : QuorumNode.join(options);
-    const node = await (isEmpty
-      ? initialize()
-      : QuorumNode.restart(options).catch((error: unknown) =>
-          // A crash interrupted the first write.
-          error instanceof NotInitialized && this.record !== null ? initialize() : Promise.reject(error),
-        ));
+    const restart = (): Promise<QuorumNode> =>
+      QuorumNode.restart(options).catch((error: unknown) => {
+        // A crash interrupted the first write.
+        if (error instanceof NotInitialized && this.record !== null) return initialize();
+        // A restored log has only this node, whatever the `members` option lists.
+        if (error instanceof ClusterConfigMismatch && this.record === null && nodes.length > 1)
+          return QuorumNode.restart({ ...options, nodes: nodes.filter((each) => each.id === id) });
+        throw error;
+      });
+    const node = await (isEmpty ? initialize() : restart());
     this.running = { node, transport };
     // The shutdown may have run while there was no node to close.
     if (this.lifeCycle.isClosing) await node.close();
@@ -200,6 +215,31 @@ export class Member {
       this.events.emit('dataLoss', () => ({ reason }));
     });
     node.on('ringChange', () => this.announceMembers());
+  }
+
+  /** See `restored.ts`. */
+  private async checkRestoreAtStart(): Promise<void> {
+    const { node, settings, sender } = this;
+    const isFirstStart = this.record === null && settings.members.length > 1 && isFounder(node);
+    if (!isFirstStart && !isRestored(this.record)) return;
+    const others = await separateStores(node, settings, sender);
+    this.signal.throwIfAborted();
+    if (isFirstStart) {
+      this.record = restoredRecordOf(settings, others);
+      await shared.writeRecord(this.environment.storage.snapshots, this.record);
+      checkRestoredOnce(this.record);
+    } else if (others.length > 0) throw shared.secondRestore(settings.id, others[0]!.id);
+  }
+
+  /** Of two restored stores that serve calls, the one with further members continues, or else the one with the lower ID. */
+  private async checkRestoreWhileServing(): Promise<void> {
+    const { id, log } = this.settings;
+    const others = await separateStores(this.node, this.settings, this.sender);
+    const other = others.find((each) => each.size > 1 || each.id < id);
+    if (other === undefined) return;
+    const error = shared.secondRestore(id, other.id);
+    log('error', error.message, { node: id });
+    await this.lifeCycle.stop('failed', error);
   }
 
   private async createRecord(): Promise<shared.DiskRecord> {
@@ -227,7 +267,8 @@ export class Member {
         const answers = await this.checkRemoval(
           shared.mergePeers(this.settings.id, this.list(), this.settings.members),
         );
-        shared.checkAccepted(this.settings.name, answers);
+        // The other listed nodes may still run the store from which the backup was taken.
+        if (!isRestored(this.record) || !isFounder(this.node)) shared.checkAccepted(this.settings.name, answers);
         problems = shared.problemsIn(answers);
         askAt = this.clock.now() + CHECK_INTERVAL_MS;
       }
@@ -247,6 +288,7 @@ export class Member {
       await shared.writeRecord(this.environment.storage.snapshots, this.record).catch(() => undefined);
     }
     await this.checkRemoval(this.list().filter(({ isDown }) => isDown));
+    if (isRestored(this.record)) await this.checkRestoreWhileServing();
   }
 
   /** Stops the node if one of these peers knows that it was removed. Returns their status replies. */

@@ -9,6 +9,7 @@ import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumNode } from '../driver/quorum-node.js';
+import { storeIdOf } from '../topology/store-id.js';
 import { latestRingIn } from './discovery.js';
 
 /** The result of one round of requests. */
@@ -20,11 +21,8 @@ export interface PeerReport {
 
 /** Returns the node's view of its cluster, or null if its origin is not known. A store has no log, and so no index. */
 export function viewOf(node: QuorumNode, members: readonly Peer[]): shared.ClusterView | null {
-  const { rings, stored } = node['core'].state;
-  // The origin is the disk that proposes the first epoch. A sole member does that only when it adds a node.
-  const isAlone = rings.now.ids.every((id) => id === node.id);
-  const origin = rings.topology?.origin ?? (isAlone ? stored.diskId : null);
-  return origin === null ? null : { clusterId: origin.toString(16), lastIndex: 0, members };
+  const clusterId = storeIdOf(node['core'].state);
+  return clusterId === null ? null : { clusterId, lastIndex: 0, members };
 }
 
 export async function checkPeers(

@@ -20,8 +20,8 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
   name: 'restore',
   summary: 'restore a backup into the data folder of a new store’s first node',
   description:
-    'Verifies the whole backup and creates a data folder from it. Start the node on that folder with QuorumNode.restart, listing only itself ' +
-    'in nodes, and using the old store’s n, prefixes and maxValueBytes. Its prefixes option must list all prefixes, including those from dsys ' +
+    'Verifies the whole backup and creates a data folder from it. Restore only one node. Start it on that folder with openQuorum, or with ' +
+    'QuorumNode.restart and only itself in nodes, using the old store’s n, prefixes and maxValueBytes. Its prefixes option must list all prefixes, including those from dsys ' +
     'quorum add-prefix, which dsys quorum ring shows. Start further nodes on empty disks and add them with dsys ' +
     'quorum add. The new store needs a different name, so that nodes of the two stores never talk to each other.',
   operands: [
@@ -64,7 +64,8 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
           (missing.length === 0
             ? ''
             : `  The backup lacks what ${missing.map((each) => showText(each)).join(', ')} alone had.\n`) +
-          '  Start the node with QuorumNode.restart, then let others join, and add them.\n' +
+          '  Start the node with openQuorum or QuorumNode.restart, then add the others.\n' +
+          '  Restore only this node: start the others on empty folders.\n' +
           '  The prefixes option of every node must list all prefixes of the old store, including added ones.\n',
       );
     return EXIT.ok;

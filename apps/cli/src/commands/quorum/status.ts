@@ -13,6 +13,7 @@ import {
   names,
   operatorsOf,
   type Status,
+  splitOf,
   targetOf,
   unreachableFrom,
 } from './store.js';
@@ -24,18 +25,20 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
   description:
     'Queries all listed nodes concurrently. Names the members that are down, even if their URLs are not listed, and shows refills, ' +
     'the nodes that a membership change is waiting for, and all warnings. Exits with 1 if a node is down, not ready, lost or being ' +
-    'refilled, if a node has a warning (except about an expiring certificate or a removed node), or if two membership changes conflict.',
+    'refilled, if a node has a warning (except about an expiring certificate or a removed node), if two membership changes conflict, ' +
+    'or if the nodes belong to separate stores.',
   options: optionsToAsk('quorum'),
   json: 'one JSON object per node: kind "dsys-quorum-status"; with "problem" for an unreachable node',
   examples: [['dsys quorum status --url http://localhost:9101,http://localhost:9102', 'check the store’s health']],
   async run(context, { json = false, ...options }) {
     const found = await operatorsOf(context, options).survey();
     const conflict = found.flatMap(({ status }) => status?.ring.conflicts ?? []).at(0);
+    const split = splitOf(found);
     const problems = problemsOf(found);
     const hasWarnings = found.some(({ status }) => status !== null && needsAttention(status));
     return reportStatus(context, { family: 'quorum', json }, found, {
-      head: [headOf(found), ...problems, ...waitingOf(found)].join('\n'),
-      isAgreed: conflict === undefined && problems.length === 0 && !hasWarnings,
+      head: (split ? [split.message, split.hint] : [headOf(found), ...problems, ...waitingOf(found)]).join('\n'),
+      isAgreed: split === null && conflict === undefined && problems.length === 0 && !hasWarnings,
       foot: conflict === undefined ? '' : `\n${context.wrapped(conflictText(conflict))}`,
       columns: [
         { title: 'node' },

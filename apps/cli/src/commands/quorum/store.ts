@@ -15,7 +15,7 @@ export interface Changed {
 
 type Ring = OperatorStatus['ring'];
 type NewInRing = 'epoch' | 'targetMembers' | 'voters' | 'waitingFor' | 'lost' | 'refilling' | 'scannedPercent';
-type NewInStatus = 'replicationFactor' | 'down' | 'heapBytes' | 'quotaBytes' | 'addedPrefixes' | 'warnings';
+type NewInStatus = 'storeId' | 'replicationFactor' | 'down' | 'heapBytes' | 'quotaBytes' | 'addedPrefixes' | 'warnings';
 type WithOptional<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
 /** The status of a node of any release. Older releases lack the optional fields. */
@@ -42,11 +42,39 @@ export const membersOf = (found: readonly Found<Status>[]): Responder[] =>
       ({ status: { ring: a } }, { status: { ring: b } }) => b.version - a.version || (b.epoch ?? 0) - (a.epoch ?? 0),
     );
 
-/** Returns the member with the latest topology, and all responses. Throws an input error if no member responds. */
+/** Describes the separate stores to which the responding members belong, or returns null if there is one. */
+export function splitOf(found: readonly Found<Status>[]): { readonly message: string; readonly hint: string } | null {
+  const stores: Status[][] = [];
+  for (const { status } of membersOf(found)) {
+    const store = stores.find((others) => !others.some((other) => areSeparate(status, other)));
+    if (store === undefined) stores.push([status]);
+    else store.push(status);
+  }
+  if (stores.length < 2) return null;
+  const listed = stores.map((store) => `${showText(store[0]!.cluster)} on ${names(store.map(({ id }) => id))}`);
+  return {
+    message: `these nodes belong to ${stores.length} separate stores: ${listed.join('; ')}`,
+    hint: 'Pass the nodes of one store with --url. If a backup was restored more than once, keep one store and copy what you need from the others. Then start their nodes on empty folders, and add them with dsys quorum add.',
+  };
+}
+
+function areSeparate(a: Status, b: Status): boolean {
+  if (a.cluster !== b.cluster) return true;
+  if (a.storeId && b.storeId) return a.storeId !== b.storeId;
+  // Older releases report no ID. Within one store, two rings of the same version share a node.
+  return a.ring.version === b.ring.version && !a.ring.nodes.some((id) => b.ring.nodes.includes(id));
+}
+
+/**
+ * Returns the member with the latest topology, and all responses. Throws an input error if no member responds, or the
+ * members belong to separate stores.
+ */
 export async function latestOf(
   operators: StoreOperators,
 ): Promise<Responder & { readonly found: readonly Found<Status>[] }> {
   const found = await operators.survey();
+  const split = splitOf(found);
+  if (split !== null) throw inputError(split.message, split.hint);
   const [latest] = membersOf(found);
   if (latest !== undefined) return { ...latest, found };
   const why = found.map((each) => `${each.url}: ${each.status === null ? each.problem : each.status.ring.standing}`);

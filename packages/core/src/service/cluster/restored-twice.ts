@@ -4,11 +4,11 @@
  * A restored member keeps asking the members that it lists for as long as it is alone. Nothing is recorded, because both
  * clusters may have served calls: the member that stops must be able to start in isolation, so that its data can be read.
  */
-import { StartupFailed } from '../../replicated/errors.js';
 import type { Settings } from '../options.js';
 import { configuredMembers, type ServiceNode } from '../protocol.js';
 import type { DiskRecord } from './disk-record.js';
 import { askAll, mergePeers, type Sender } from './peer-queries.js';
+import { secondRestore } from './startup-errors.js';
 
 /** A restored cluster takes its ID from its first disk. */
 export const isRestoredDisk = ({ diskId, clusterId, initialMembers }: DiskRecord): boolean =>
@@ -38,9 +38,3 @@ export async function checkOnlyRestore(
     throw error;
   }
 }
-
-const secondRestore = (id: string, other: string): StartupFailed =>
-  new StartupFailed(
-    'wrong-cluster',
-    `"${id}" was restored as a new cluster, but "${other}" serves a separate cluster of the same name. If "${id}" has served calls, start it with only itself in the members option, and copy the data that you need. Then start it on an empty directory, and add it to the other cluster.`,
-  );
