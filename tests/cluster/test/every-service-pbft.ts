@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { SigningKey } from '@dsys/pbft/keys';
-import { connect, defineService, DIRECTORY_FILES as FILES, replicate } from '@dsys/pbft/service';
+import { connect, defineService, DIRECTORY_FILES as FILES, type PbftMember, replicate } from '@dsys/pbft/service';
 import { onTestFinished } from 'vitest';
+import { until } from '../src/waiting.js';
 import { type Deployment, QUIET } from './every-service.js';
 
 const IDS = ['n1', 'n2', 'n3', 'n4'];
@@ -32,7 +33,13 @@ export async function deployPbft(): Promise<Deployment> {
   const clients = [{ name: 'app', publicKey: newKey('app') }];
   const cluster = { name: 'shop', replicas: await Promise.all(IDS.map(replicaOf)), clients };
 
+  let members: PbftMember[] = [];
+
   return {
+    async revokeClient() {
+      await members[0]!.node.reconfigure(members.map(({ node }) => node.approve({ removeClients: ['app'] })));
+      await until('all members have reconfigured', () => members.every(({ node }) => node.history().length === 1));
+    },
     credentials(role) {
       const name = role === 'client' ? 'app' : 'n1';
       return {
@@ -51,7 +58,7 @@ export async function deployPbft(): Promise<Deployment> {
         onTestFinished(() => subject.close());
         return { subject, call: () => subject.call.add() };
       }
-      const members = await Promise.all(
+      members = await Promise.all(
         IDS.map((id) => replicate({ ...counter, ...install(id), accept: () => true, nodeOptions: { threads: 0 } })),
       );
       // The members together are the endpoint of a client. They make no calls themselves.

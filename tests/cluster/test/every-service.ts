@@ -23,6 +23,10 @@ export interface Options {
   readonly tls: Credentials;
   readonly log: Log;
   readonly metrics?: Meter;
+  readonly name?: string;
+  readonly timeoutMs?: number;
+  readonly pinCluster?: boolean;
+  readonly create?: 'never';
 }
 
 export interface Running {
@@ -47,6 +51,8 @@ export const QUIET: Telemetry = { log() {} };
 export interface Deployment {
   start(role: Role, generation: 'first' | 'second', telemetry?: Telemetry): Promise<Running>;
   credentials(role: Role): Record<'first' | 'second' | 'invalid', Credentials>;
+  /** Withdraws the access of the `first` client, in the way that an operator would. */
+  revokeClient(member: Running): Promise<void>;
 }
 
 const TIMEOUT = { timeoutMs: 120_000 };
