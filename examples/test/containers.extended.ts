@@ -16,7 +16,11 @@ for (const platform of [KUBERNETES, COMPOSE])
       const site = await Site.open();
       const start = (member: number, variables: Variables = {}): ChildProcess => {
         const { command, env, cwd } = site.localize(platform.member(member, site.secrets, variables));
-        const child = spawn('unshare', ['-pf', '--mount-proc', '--kill-child', ...command], { cwd, env, stdio: 'ignore' });
+        const child = spawn('unshare', ['-pf', '--mount-proc', '--kill-child', ...command], {
+          cwd,
+          env,
+          stdio: 'ignore',
+        });
         onTestFinished(() => void child.kill('SIGKILL'));
         return child;
       };

@@ -25,7 +25,8 @@ interface ApiObject {
 
 /** Returns a function that brings the local processes and the pods' status up to date. */
 function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
-  const list = async (kind: string) => ((await json(await send('GET', `${DEFAULT}/${kind}`))) as { items: ApiObject[] }).items;
+  const list = async (kind: string) =>
+    ((await json(await send('GET', `${DEFAULT}/${kind}`))) as { items: ApiObject[] }).items;
   const members = new Map<string, Supervised>();
   const jobPhases = new Map<string, string>();
 
@@ -34,7 +35,9 @@ function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
     const sources: Record<string, Variables> = {};
     for (const { metadata, data } of await list('configmaps')) sources[`configmap/${metadata.name}`] = data;
     for (const { metadata, data } of await list('secrets'))
-      sources[`secret/${metadata.name}`] = Object.fromEntries(Object.entries(data).map(([key, value]) => [key, atob(value)]));
+      sources[`secret/${metadata.name}`] = Object.fromEntries(
+        Object.entries(data).map(([key, value]) => [key, atob(value)]),
+      );
     const program = programOfPod(metadata.name, spec, sources);
     const claims = new Map((await list('persistentvolumeclaims')).map(({ metadata }) => [metadata.name, metadata.uid]));
     const mounts = Object.entries(program.mounts).map(([path, claim]) => [path, claims.get(claim)]);
@@ -45,13 +48,20 @@ function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
     const { name, uid } = pod.metadata;
     const { image, readinessProbe } = pod.spec.containers[0]!;
     if (pod.spec.restartPolicy === 'Never') {
-      const run = async () => site.run(await resolve(pod)).then(() => 'Succeeded', () => 'Failed');
+      const run = async () =>
+        site.run(await resolve(pod)).then(
+          () => 'Succeeded',
+          () => 'Failed',
+        );
       jobPhases.set(uid, jobPhases.get(uid) ?? (await run()));
       return { phase: jobPhases.get(uid)! };
     }
     if (!members.has(uid)) {
       const program = await resolve(pod);
-      members.set(uid, site.supervise(() => program, image.endsWith(':edited') ? 'edited' : 'correct'));
+      members.set(
+        uid,
+        site.supervise(() => program, image.endsWith(':edited') ? 'edited' : 'correct'),
+      );
     }
     const isReady = (await site.statusOf(Number(name.at(-1)), readinessProbe!.httpGet)) === 200;
     return { phase: 'Running', conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] };
@@ -62,7 +72,7 @@ function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
     for (const [uid, member] of members) if (!pods.some(({ metadata }) => metadata.uid === uid)) await member.stop();
     for (const pod of pods) {
       const status = await statusOf(pod);
-      if (status.phase !== pod.status.phase || status.conditions?.[0]!.status !== pod.status.conditions?.[0]!.status)
+      if (status.phase !== pod.status.phase || status.conditions?.[0]?.status !== pod.status.conditions?.[0]?.status)
         await text(await send('PUT', `${DEFAULT}/pods/${pod.metadata.name}/status`, { ...pod, status }));
     }
   };
@@ -111,9 +121,12 @@ testWith(
     const shell = async (line: string) => (await execute('sh', ['-c', line], { cwd, env })).stdout;
     const edit = (from: string, to: string) =>
       writeFileSync(join(cwd, 'guests.yaml'), readFileSync(join(cwd, 'guests.yaml'), 'utf8').replaceAll(from, to));
-    const add = (CLUSTER: string, ...names: string[]) => site.runClient(KUBERNETES.member(0, site.secrets, { CLUSTER }), names);
+    const add = (CLUSTER: string, ...names: string[]) =>
+      site.runClient(KUBERNETES.member(0, site.secrets, { CLUSTER }), names);
     const tags = async () =>
-      (await shell("kubectl get pods --selector=app=guests --output=jsonpath='{..containers[*].image}'")).match(/(?<=:)\w+/g);
+      (await shell("kubectl get pods --selector=app=guests --output=jsonpath='{..containers[*].image}'")).match(
+        /(?<=:)\w+/g,
+      );
     const gate = () => site.get(2, KUBERNETES.probes[1]);
 
     await shell('./create-cluster.sh');
@@ -134,7 +147,10 @@ testWith(
     await shell('kubectl apply -f guests.yaml && kubectl rollout status statefulset/guests');
     edit('guests:1', 'guests:2');
     await shell('./rolling-update.sh');
-    expect([await tags(), await add('guests')]).toEqual([['2', '2', '2'], ['ada', 'bob']]);
+    expect([await tags(), await add('guests')]).toEqual([
+      ['2', '2', '2'],
+      ['ada', 'bob'],
+    ]);
 
     await shell('kubectl delete statefulset guests && kubectl delete persistentvolumeclaims --selector=app=guests');
     await expect(shell('./create-cluster.sh')).rejects.toThrow('already exists');

@@ -107,7 +107,8 @@ export const KUBERNETES: PlatformWithBackups = {
   name: 'kubernetes',
   probes: [memberPod.containers[0].livenessProbe.httpGet, memberPod.containers[0].readinessProbe.httpGet],
   member: (member, secrets, once) => programOfPod(`guests-${member}`, memberPod, sourcesOf(secrets, once)),
-  backup: (secrets) => programOfPod('backup', objectOf('CronJob').spec.jobTemplate.spec.template.spec, sourcesOf(secrets)),
+  backup: (secrets) =>
+    programOfPod('backup', objectOf('CronJob').spec.jobTemplate.spec.template.spec, sourcesOf(secrets)),
   restore: (secrets, once) => programOfPod('restore', objectOf('Job').spec.template.spec, sourcesOf(secrets, once)),
 };
 

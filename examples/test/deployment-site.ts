@@ -32,7 +32,9 @@ async function installPackages(): Promise<string> {
     platform: 'node',
     format: 'esm',
     conditions: ['@dsys/source'],
-    banner: { js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);" },
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    },
   });
   const manifest = { version: '0.0.0', type: 'module', exports: { './service': './dist/service.js' } };
   writeFileSync(join(raft, 'package.json'), JSON.stringify(manifest));
@@ -70,7 +72,10 @@ export class Site {
       cpSync(EXAMPLE, site.project(release), { recursive: true });
       symlinkSync(await packages, join(site.project(release), 'node_modules'));
     }
-    writeFileSync(join(site.project('edited'), 'guests.mjs'), read('guests.mjs').replace('add(name)', "add(name + '!')"));
+    writeFileSync(
+      join(site.project('edited'), 'guests.mjs'),
+      read('guests.mjs').replace('add(name)', "add(name + '!')"),
+    );
     await execute('./create-secrets.sh', { cwd: site.project() });
     site.secrets = variablesIn(readFileSync(join(site.project(), 'secret.env'), 'utf8'));
     onTestFailed(() => console.error(site.log.slice(-12_000)));
@@ -107,7 +112,10 @@ export class Site {
       TRIAL_SECONDS: release === 'edited' ? '3600' : '0.2',
       RESTART_DELAY_SECONDS: '0',
     };
-    const addresses = Object.values(variables).join().match(/[\w.:[\]-]+:\d+/g) ?? [];
+    const addresses =
+      Object.values(variables)
+        .join()
+        .match(/[\w.:[\]-]+:\d+/g) ?? [];
     const foreign = addresses.find((address) => !address.startsWith('127.0.0.1:'));
     if (foreign !== undefined) throw new Error(`${foreign} has no local replacement`);
     const words = command.map((word) => (/^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));

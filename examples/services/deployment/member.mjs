@@ -40,5 +40,5 @@ db.on('closed', ({ error }) => {
   if (error) throw error; // After a disk failure, exit so that the supervisor restarts the member.
   process.exit(0);
 });
-gate.check(db, env.TRIAL_SECONDS * 1000);
 if (env.ADD_MEMBERS) for (const id of env.ADD_MEMBERS.split(',')) await db.members.add(id, members[id]);
+await gate.check(db, env.TRIAL_SECONDS * 1000);

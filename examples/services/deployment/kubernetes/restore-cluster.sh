@@ -3,11 +3,18 @@
 set -eu
 cd "$(dirname "$0")"
 
-# After a total loss, this creates the volumes. The members wait, because CREATE is "never".
-kubectl apply -f guests.yaml
-kubectl wait --for=create persistentvolumeclaim/data-guests-0 --timeout=5m
-kubectl scale statefulset/guests --replicas=0
+# No member may start under the new name yet, because the restore needs an empty directory.
+sed 's/^  replicas: .*/  replicas: 0/' guests.yaml | kubectl apply -f -
 kubectl wait --for=delete pod --selector=app=guests --timeout=5m
+
+# If the first member's volume is lost, this creates it as the StatefulSet would.
+spec=$(kubectl get statefulset guests --output=jsonpath='{.spec.volumeClaimTemplates[0].spec}')
+kubectl get persistentvolumeclaim data-guests-0 2> /dev/null || kubectl create -f - << EOF
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data-guests-0, labels: { app: guests } }
+spec: $spec
+EOF
 
 ids=$(kubectl get configmap guests --output=jsonpath='{.data.MEMBERS}' | sed 's/=[^,]*//g')
 trap 'kubectl delete configmap guests-once' EXIT
