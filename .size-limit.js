@@ -74,11 +74,11 @@ export default [
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '50.8 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '75.7 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '76 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '184 kB'),
+  row('{ openKv }', '@dsys/kv', '184.4 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
-  nodeRow('{ connect }', '@dsys/raft/service', '38.8 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '50.7 kB'),
+  nodeRow('{ connect }', '@dsys/raft/service', '40.5 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '52.4 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];

@@ -71,11 +71,11 @@ describeWith([OPENSSL], 'new credentials', () => {
     const peer = { cert: cert + sub.ca, key, ca: root.ca };
     const pair = (tls: Credentials) => (side === 'server' ? listen(tls, peer) : listen(peer, tls));
     const close = vi.fn();
-    const connections = new OpenConnections(pemOf(own), close);
+    const connections = new OpenConnections(pemOf(own));
     const { server, dial } = await pair(own);
     const socket = dial();
-    if (side === 'server') connections.addServer(server);
-    else connections.addClient(socket);
+    if (side === 'server') connections.addServer(server, close);
+    else connections.addClient(socket, close);
     expect(await isServed(socket)).toBe(true);
 
     const next = { ...own, ...change(peer) };

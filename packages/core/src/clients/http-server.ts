@@ -327,7 +327,7 @@ interface Outgoing {
 
 interface Server {
   on(event: string, listener: never): unknown;
-  prependListener(event: string, listener: (socket: never) => void): unknown;
+  prependListener(event: string, listener: object): unknown;
   listen(where: { readonly host: string; readonly port: number }, listening: () => void): unknown;
   setSecureContext(options: object): void;
   address(): { readonly port: number };

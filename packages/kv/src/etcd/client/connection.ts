@@ -34,6 +34,8 @@ const DEAD_AFTER_TICKS = 20;
 const MAX_IDLE_MS = 30_000;
 /** nghttp2, and so Node.js, closes a connection after a burst of 1,000 stream resets, with all other calls on it. */
 const MAX_RESETS = 500;
+/** Time for running calls to finish on a server that is no longer trusted, which is normal at the end of a CA rotation. */
+const RETIRE_MS = 2_000;
 
 /** A call, as its connection sees it. */
 export interface OpenCall {
@@ -58,6 +60,7 @@ export class Connection {
   private state: 'open' | 'draining' | 'closed' = 'open';
   private rejectReady: (failure: Failure) => void = () => undefined;
   private cancelTick: (() => void) | null = null;
+  private cancelRetire: (() => void) | null = null;
   private idleSinceMs: number;
   private bytesRead = 0;
   private silentTicks = 0;
@@ -71,7 +74,7 @@ export class Connection {
     this.clock = clock;
     this.onSuspect = onSuspect;
     this.idleSinceMs = clock.now();
-    this.socket = openSocket(endpoint, settings);
+    this.socket = openSocket(endpoint, settings, () => this.retire());
     const onError = (error: Error): void => {
       this.error ??= error;
       this.destroy(`the connection failed: ${error.message}`);
@@ -148,6 +151,7 @@ export class Connection {
     if (this.state === 'closed') return;
     this.state = 'closed';
     this.cancelTick?.();
+    this.cancelRetire?.();
     this.rejectReady(beforeReady ?? failureOfConnect(this.error, this.endpoint.isTls));
     for (const call of this.calls) call.fail(new Failure('interrupted', reason));
     this.clock.nextTurn(() => {
@@ -155,6 +159,12 @@ export class Connection {
       // The session only half-closes its socket, which a silent peer would keep open.
       this.socket.destroy();
     });
+  }
+
+  private retire(): void {
+    this.drain();
+    if (!this.isClosed)
+      this.cancelRetire = this.clock.wakeAfter(RETIRE_MS, () => this.destroy("the server's certificate is no longer trusted"));
   }
 
   private tick(): void {
@@ -187,7 +197,7 @@ export class Connection {
   }
 }
 
-function openSocket({ host, port, isTls }: Endpoint, settings: ClientSettings): Socket {
+function openSocket({ host, port, isTls }: Endpoint, settings: ClientSettings, onUntrusted: () => void): Socket {
   const { secureContext, servername, connections } = settings;
   if (!isTls) return connectTcp({ host, port });
   // Server Name Indication does not allow IP addresses (RFC 6066, section 3).
@@ -199,6 +209,6 @@ function openSocket({ host, port, isTls }: Endpoint, settings: ClientSettings): 
     ...(secureContext && { secureContext }),
     ...(name && { servername: name }),
   });
-  connections.addClient(socket);
+  connections.addClient(socket, onUntrusted);
   return socket;
 }

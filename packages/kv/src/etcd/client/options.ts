@@ -9,8 +9,8 @@ import * as shared from '@dsys/core/service/internal';
 import { checkCredentials, OpenConnections } from '@dsys/transport';
 import { secureContextOf } from '@dsys/transport/port';
 import type { TelemetrySettings } from '../../api/telemetry.js';
-import { issuerOf } from '../issuer.js';
 import { type Endpoint, parseEndpoints } from './endpoints.js';
+import { issuerOf } from './issuer.js';
 
 /** The TLS configuration of a client. Certificates and keys are PEM, as text or bytes, and not file names. */
 export interface ClientTlsOptions {
@@ -191,8 +191,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
         settings.connections.update(checked);
       },
     }),
-    // A socket must not be destroyed while nghttp2 is parsing for it; see `connection.ts`.
-    connections: new OpenConnections(initial, (socket) => setImmediate(() => socket.destroy())),
+    connections: new OpenConnections(initial),
     secureContext: tls === undefined ? undefined : contextOf(tls),
     servername: tls?.servername,
     issuer: issuerOf(initial),

@@ -12,7 +12,6 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { StartupFailed } from '@dsys/core/service';
 import { OpenConnections, type PemCredentials } from '@dsys/transport';
-import { issuerOf } from '../issuer.js';
 import { acceptHttp2, GREETING_BYTES } from './http2-handshake.js';
 import type { Settings } from './options.js';
 
@@ -44,7 +43,6 @@ export class Listener {
   private readonly sessions = new Set<Http2Session>();
   /** Null unless the port requires client certificates. */
   private readonly verified: OpenConnections | null;
-  private issuer: string | undefined;
 
   constructor({ tls, limits }: Settings, protocols: Protocols) {
     // Like etcd, the server keeps idle connections, and a watch's request body may stay open.
@@ -85,10 +83,9 @@ export class Listener {
             },
             (socket) => accept(socket.on('error', ignoreError)),
           ).on('tlsClientError', (_, socket) => socket.destroy());
+    this.verified = tls?.ca ? new OpenConnections(tls) : null;
     // A socket must not be destroyed while nghttp2 is parsing for it.
-    this.verified = tls?.ca ? new OpenConnections(tls, (socket) => setImmediate(() => socket.destroy())) : null;
-    this.verified?.addServer(this.server);
-    this.issuer = issuerOf(tls);
+    this.verified?.addServer(this.server, (socket) => setImmediate(() => socket.destroy()));
     this.server.maxConnections = limits.maxConnections;
     this.server.on('connection', (socket) => track(this.sockets, socket.on('error', ignoreError)));
   }
@@ -115,10 +112,6 @@ export class Listener {
     if (!(this.server instanceof TlsServer)) return;
     this.server.setSecureContext({ ...credentials, ...NO_RESUMPTION });
     this.verified?.update(credentials);
-    const issuer = issuerOf(credentials);
-    // This sends GOAWAY, and lets the open calls finish.
-    if (issuer !== this.issuer) for (const session of this.sessions) setImmediate(() => session.close());
-    this.issuer = issuer;
   }
 
   /** Gives clients a moment to read their last responses, and then closes their connections. */

@@ -35,7 +35,15 @@ interface PeerChain {
 
 /** A `tls.Server`. */
 interface SecureServer {
-  prependListener(event: string, listener: (socket: never) => void): unknown;
+  prependListener(event: string, listener: (socket: SecureSocket) => void): unknown;
+}
+
+type Close = (socket: Pick<Socket, 'destroy'>) => void;
+
+interface Connection {
+  /** The peer's certificates as PEM. The text is empty during the handshake. */
+  chain: string;
+  readonly close: Close;
 }
 
 type Trusted = Pick<PemCredentials, 'ca' | 'crl'>;
@@ -46,35 +54,32 @@ type Trusted = Pick<PemCredentials, 'ca' | 'crl'>;
  * @internal
  */
 export class OpenConnections {
-  /** The peers' certificates as PEM. The text is empty during the handshake. */
-  private readonly chains = new Map<Socket, string>();
-  private readonly close: (socket: Pick<Socket, 'destroy'>) => void;
+  private readonly connections = new Map<Socket, Connection>();
   private trusted: string;
 
-  constructor(credentials: Trusted, close = (socket: Pick<Socket, 'destroy'>): void => void socket.destroy()) {
+  constructor(credentials: Trusted) {
     this.trusted = textOf(credentials);
-    this.close = close;
   }
 
   /** Tracks an outgoing connection. Call it before the handshake has finished. */
-  addClient(socket: SecureSocket): void {
-    this.track(socket, '');
-    socket.once('secureConnect', () => this.chains.has(socket) && this.chains.set(socket, peerChainOf(socket)));
+  addClient(socket: SecureSocket, close: Close = destroy): void {
+    const connection = this.track(socket, { chain: '', close });
+    socket.once('secureConnect', () => (connection.chain = peerChainOf(socket)));
   }
 
   /** Tracks the connections of a server that requires client certificates. */
-  addServer(server: SecureServer): void {
+  addServer(server: SecureServer, close: Close = destroy): void {
     // The server reports a TCP socket before the handshake, and another object with the same addresses after it.
     const handshakes = new Map<string, Socket>();
     server.prependListener('connection', (raw: Socket) => {
       const key = addressesOf(raw);
       handshakes.set(key, raw);
       raw.once('close', () => handshakes.get(key) === raw && handshakes.delete(key));
-      this.track(raw, '');
+      this.track(raw, { chain: '', close });
     });
     server.prependListener('secureConnection', (socket: SecureSocket) => {
       const raw = handshakes.get(addressesOf(socket));
-      if (raw !== undefined && this.chains.delete(raw)) this.track(socket, peerChainOf(socket));
+      if (raw !== undefined && this.connections.delete(raw)) this.track(socket, { chain: peerChainOf(socket), close });
       else socket.destroy();
     });
   }
@@ -84,20 +89,23 @@ export class OpenConnections {
     const trusted = textOf(credentials);
     if (trusted === this.trusted) return;
     this.trusted = trusted;
-    const isAccepted = verifierOf(credentials);
-    const accepted = new Set([...new Set(this.chains.values())].filter(isAccepted));
-    for (const [socket, chain] of this.chains) {
+    const chains = new Set(Array.from(this.connections.values(), ({ chain }) => chain));
+    const accepted = new Set([...chains].filter(verifierOf(credentials)));
+    for (const [socket, { chain, close }] of this.connections) {
       if (accepted.has(chain)) continue;
-      this.chains.delete(socket);
-      this.close(socket);
+      this.connections.delete(socket);
+      close(socket);
     }
   }
 
-  private track(socket: Socket, chain: string): void {
-    this.chains.set(socket, chain);
-    socket.once('close', () => this.chains.delete(socket));
+  private track(socket: Socket, connection: Connection): Connection {
+    this.connections.set(socket, connection);
+    socket.once('close', () => this.connections.delete(socket));
+    return connection;
   }
 }
+
+const destroy: Close = (socket) => socket.destroy();
 
 const textOf = ({ ca = [], crl = [] }: Trusted): string => [...ca, ...crl].join('\n');
 

@@ -1,9 +1,0 @@
-import { X509Certificate } from 'node:crypto';
-import type { PemCredentials } from '@dsys/transport';
-
-/**
- * Returns the name of the CA that signed the certificate. When it changes, a client or server moves its calls to new
- * connections. The other side will cut the old ones once it drops the old CA, and a write on them would have an unknown
- * outcome.
- */
-export const issuerOf = ({ cert }: PemCredentials = {}): string | undefined => cert && new X509Certificate(cert).issuer;
