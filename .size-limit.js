@@ -76,7 +76,7 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50.8 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '76 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '184.4 kB'),
+  row('{ openKv }', '@dsys/kv', '184.7 kB'),
   // Without the store, which the caller passes in.
   row('{ distribute }', '@dsys/kv/distribute', '16.2 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.

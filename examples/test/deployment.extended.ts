@@ -63,7 +63,7 @@ async function rollPods(site: Site, release: Release, restart: Restart): Promise
   }
 }
 
-/** Runs `systemd/rolling-update.sh`. Its `ssh` and `rsync` are stand-ins that act on the local members. */
+/** Runs `systemd/rolling-update.sh`. Its `ssh` and `rsync` are replaced by scripts that act on the local members. */
 async function rollUnits(site: Site, release: Release, restart: Restart): Promise<void> {
   const server = createServer(async (request, response) => {
     const [host, program, ...args] = (await text(request)).split(' ');
