@@ -6,10 +6,11 @@ import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Log, Meter } from '@dsys/core/driver';
 import type { Logger } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { checkCredentials } from '@dsys/transport';
+import { checkCredentials, OpenConnections } from '@dsys/transport';
 import { secureContextOf } from '@dsys/transport/port';
 import type { TelemetrySettings } from '../../api/telemetry.js';
 import { type Endpoint, parseEndpoints } from './endpoints.js';
+import { issuerOf } from './issuer.js';
 
 /** The TLS configuration of a client. Certificates and keys are PEM, as text or bytes, and not file names. */
 export interface ClientTlsOptions {
@@ -103,6 +104,15 @@ export interface ConnectOptions {
    */
   readonly maxResponseBytes?: number | undefined;
   /**
+   * Whether to refuse a cluster that replaces the one to which the client first connected, as when all members start on
+   * empty disks, or after a restore. Calls are then rejected with `NotApplied`,
+   * and the client is not ready until its own cluster returns.
+   * Otherwise the client moves to the new cluster, logs an error, and warns with `cluster-replaced`.
+   *
+   * @defaultValue `false`
+   */
+  readonly pinCluster?: boolean | undefined;
+  /**
    * A callback, or a pino or winston logger. It receives lost locks and leases, and the errors of jobs and other recipes.
    *
    * @defaultValue warnings and errors go to `console.error`
@@ -124,14 +134,17 @@ export interface ConnectOptions {
 
 export interface ClientSettings extends TelemetrySettings {
   readonly endpoints: readonly Endpoint[];
-  /** It replaces `secureContext` and `servername`. */
+  /** It replaces `secureContext`, `servername` and `issuer`. */
   readonly credentials: shared.CredentialMonitor;
+  readonly connections: OpenConnections;
   secureContext: SecureContext | undefined;
   servername: string | undefined;
+  issuer: string | undefined;
   readonly user: { readonly name: string; readonly password: string } | null;
   readonly timeoutMs: number;
   readonly maxQueuedBytes: number | undefined;
   readonly maxResponseBytes: number;
+  readonly pinCluster: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -148,6 +161,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
       timeoutMs: true,
       maxQueuedBytes: true,
       maxResponseBytes: true,
+      pinCluster: true,
       log: true,
       metrics: true,
       signal: true,
@@ -160,6 +174,7 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
     throw outOfRange('maxResponseBytes', `an integer from 1024 to ${2 ** 31 - 1}`, maxResponseBytes);
   shared.checkSignal(signal);
   const log = shared.logOf(options.log);
+  const initial = checkCredentials(tls ?? {}, []);
   const settings: ClientSettings = {
     endpoints,
     credentials: new shared.CredentialMonitor({
@@ -169,17 +184,22 @@ export function clientSettingsOf(given: ConnectOptions): ClientSettings {
       // Omitting `ca` in a renewal would make the client trust the public CAs.
       required: (['cert', 'ca'] as const).filter((field) => tls?.[field] !== undefined),
       log,
-      apply(_, next: ClientTlsOptions) {
+      apply(checked, next: ClientTlsOptions) {
         settings.secureContext = contextOf(next);
         settings.servername = next.servername ?? settings.servername;
+        settings.issuer = issuerOf(checked);
+        settings.connections.update(checked);
       },
     }),
+    connections: new OpenConnections(initial),
     secureContext: tls === undefined ? undefined : contextOf(tls),
     servername: tls?.servername,
+    issuer: issuerOf(initial),
     user: userOf(options, endpoints),
     timeoutMs: shared.timeoutOf(options.timeoutMs ?? 10_000),
     maxQueuedBytes: shared.maxQueuedBytesOf(options.maxQueuedBytes),
     maxResponseBytes,
+    pinCluster: shared.pinClusterOf(options.pinCluster),
     instance: `${hostname()}:${process.pid}`,
     log,
     hasOwnLog: options.log !== undefined,
