@@ -30,8 +30,8 @@ export function crc16(key: Key): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let crc = 0;
     let seen = 0;
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i);
+    for (let i = 0, { length } = key; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(key, i);
       seen |= code;
       crc = ((crc << 8) & 0xffff) ^ table[((crc >>> 8) ^ code) & 0xff]!;
     }
@@ -80,8 +80,8 @@ export function crc32(key: Key, previous = 0): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let crc = ~previous;
     let seen = 0;
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i);
+    for (let i = 0, { length } = key; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(key, i);
       seen |= code;
       crc = (crc >>> 8) ^ table[(crc ^ code) & 0xff]!;
     }

@@ -29,8 +29,8 @@ export function fnv1_32(key: Key, sign: ByteSign = 'unsigned'): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let hash = 0x811c9dc5 | 0;
     let seen = 0;
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i);
+    for (let i = 0, { length } = key; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(key, i);
       seen |= code;
       hash = Math.imul(hash, 0x01000193) ^ code;
     }
@@ -58,8 +58,8 @@ export function fnv1a_32(key: Key, sign: ByteSign = 'unsigned'): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let hash = 0x811c9dc5 | 0;
     let seen = 0;
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i);
+    for (let i = 0, { length } = key; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(key, i);
       seen |= code;
       hash = Math.imul(hash ^ code, 0x01000193);
     }

@@ -32,8 +32,8 @@ export function jenkinsOneAtATime(key: Key, sign: ByteSign = 'unsigned'): number
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let hash = 0;
     let seen = 0;
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i);
+    for (let i = 0, { length } = key; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(key, i);
       seen |= code;
       hash = (hash + code) | 0;
       hash = (hash + (hash << 10)) | 0;

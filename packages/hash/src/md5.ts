@@ -105,20 +105,21 @@ function digest(key: Key): void {
 
 /** Fills `block` with a short ASCII string, its padding and its length. Returns false if the string is not ASCII. */
 function fillFromString(key: string, length: number): boolean {
+  const { charCodeAt } = String.prototype;
   let seen = 0;
   let i = 0;
   let word = 0;
   for (; i + 4 <= length; i += 4) {
-    const a = key.charCodeAt(i);
-    const b = key.charCodeAt(i + 1);
-    const c = key.charCodeAt(i + 2);
-    const d = key.charCodeAt(i + 3);
+    const a = charCodeAt.call(key, i);
+    const b = charCodeAt.call(key, i + 1);
+    const c = charCodeAt.call(key, i + 2);
+    const d = charCodeAt.call(key, i + 3);
     seen |= a | b | c | d;
     block[word++] = a | (b << 8) | (c << 16) | (d << 24);
   }
   let rest = 0x80 << (8 * (length & 3));
   for (let shift = 0; i < length; i++, shift += 8) {
-    const code = key.charCodeAt(i);
+    const code = charCodeAt.call(key, i);
     seen |= code;
     rest |= code << shift;
   }

@@ -54,6 +54,7 @@ export function murmur3_x64_128Lanes(key: Key, out: Uint32Array, seedLow = 0, se
 function ofShortString(key: string, out: Uint32Array, seedLow: number, seedHigh: number): void {
   const kernel = murmurKernel();
   const { length } = key;
+  const { charCodeAt } = String.prototype;
   let a = 0;
   let b = 0;
   let c = 0;
@@ -61,43 +62,43 @@ function ofShortString(key: string, out: Uint32Array, seedLow: number, seedHigh:
   let seen = 0;
   let i = 0;
   if (length >= 4) {
-    const c0 = key.charCodeAt(0);
-    const c1 = key.charCodeAt(1);
-    const c2 = key.charCodeAt(2);
-    const c3 = key.charCodeAt(3);
+    const c0 = charCodeAt.call(key, 0);
+    const c1 = charCodeAt.call(key, 1);
+    const c2 = charCodeAt.call(key, 2);
+    const c3 = charCodeAt.call(key, 3);
     seen = c0 | c1 | c2 | c3;
     a = c0 | (c1 << 8) | (c2 << 16) | (c3 << 24);
     i = 4;
   }
   if (length >= 8) {
-    const c4 = key.charCodeAt(4);
-    const c5 = key.charCodeAt(5);
-    const c6 = key.charCodeAt(6);
-    const c7 = key.charCodeAt(7);
+    const c4 = charCodeAt.call(key, 4);
+    const c5 = charCodeAt.call(key, 5);
+    const c6 = charCodeAt.call(key, 6);
+    const c7 = charCodeAt.call(key, 7);
     seen |= c4 | c5 | c6 | c7;
     b = c4 | (c5 << 8) | (c6 << 16) | (c7 << 24);
     i = 8;
   }
   if (length >= 12) {
-    const c8 = key.charCodeAt(8);
-    const c9 = key.charCodeAt(9);
-    const c10 = key.charCodeAt(10);
-    const c11 = key.charCodeAt(11);
+    const c8 = charCodeAt.call(key, 8);
+    const c9 = charCodeAt.call(key, 9);
+    const c10 = charCodeAt.call(key, 10);
+    const c11 = charCodeAt.call(key, 11);
     seen |= c8 | c9 | c10 | c11;
     c = c8 | (c9 << 8) | (c10 << 16) | (c11 << 24);
     i = 12;
   }
   if (length === 16) {
-    const c12 = key.charCodeAt(12);
-    const c13 = key.charCodeAt(13);
-    const c14 = key.charCodeAt(14);
-    const c15 = key.charCodeAt(15);
+    const c12 = charCodeAt.call(key, 12);
+    const c13 = charCodeAt.call(key, 13);
+    const c14 = charCodeAt.call(key, 14);
+    const c15 = charCodeAt.call(key, 15);
     seen |= c12 | c13 | c14 | c15;
     d = c12 | (c13 << 8) | (c14 << 16) | (c15 << 24);
   } else if (i < length) {
     let rest = 0;
     for (let shift = 0; i < length; i++, shift += 8) {
-      const code = key.charCodeAt(i);
+      const code = charCodeAt.call(key, i);
       seen |= code;
       rest |= code << shift;
     }

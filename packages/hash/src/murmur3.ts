@@ -45,21 +45,22 @@ export function murmur3_x86_32(key: Key, seed = 0): number {
 
 /** Hashes a string by its char codes: see `xxh32.ts`. */
 function ofShortString(key: string, length: number, seed: number): number {
+  const { charCodeAt } = String.prototype;
   let hash = seed;
   let seen = 0;
   let i = 0;
   for (; i + 4 <= length; i += 4) {
-    const a = key.charCodeAt(i);
-    const b = key.charCodeAt(i + 1);
-    const c = key.charCodeAt(i + 2);
-    const d = key.charCodeAt(i + 3);
+    const a = charCodeAt.call(key, i);
+    const b = charCodeAt.call(key, i + 1);
+    const c = charCodeAt.call(key, i + 2);
+    const d = charCodeAt.call(key, i + 3);
     seen |= a | b | c | d;
     hash ^= spread(a | (b << 8) | (c << 16) | (d << 24));
     hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
   }
   let rest = 0;
   for (let shift = 0; i < length; i++, shift += 8) {
-    const code = key.charCodeAt(i);
+    const code = charCodeAt.call(key, i);
     seen |= code;
     rest |= code << shift;
   }

@@ -1,6 +1,6 @@
 /**
  * Computes XXH32 in a WebAssembly module (`kernel/assembly/xxh32.ts`, 0.4 kB). The module is instantiated synchronously
- * for the first string that is long or not ASCII, so a program with only short ASCII keys never compiles it.
+ * for the first key that is long or not ASCII, so a program with only short ASCII keys never compiles it.
  */
 import { isForbidden, wasmExports } from './wasm.js';
 import { KERNEL } from './xxh32.bytes.js';

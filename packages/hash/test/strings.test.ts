@@ -1,4 +1,4 @@
-/** XXH32 and XXH64 choose a code path by a string's length and characters. Every path must agree with `xxhash-wasm`. */
+/** XXH32 and XXH64 choose a code path by a key's type, length and characters. All must agree with `xxhash-wasm`. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import xxhash from 'xxhash-wasm';
 import { withHashKernel } from '../src/batch/index.js';
@@ -16,7 +16,7 @@ const CHARACTERS = [
 const ascii = (length: number): string => ''.padEnd(length, 'https://shop.example/catalogue?page=4');
 const upTo = (last: number): number[] => Array.from({ length: last + 1 }, (_, i) => i);
 
-function isWrong(key: string): boolean {
+function isWrong(key: string | Uint8Array): boolean {
   const bytes = Buffer.from(key);
   hashedLanes(key, lanes);
   if (((BigInt(lanes[1]!) << 32n) | BigInt(lanes[0]!)) !== reference.h64Raw(bytes)) return true;
@@ -27,7 +27,7 @@ function isWrong(key: string): boolean {
 }
 
 describe.each(['wasm', 'typescript'] as const)('with the %s kernel, hashes match the reference', (kernel) => {
-  const firstWrong = (keys: string[]) => withHashKernel(kernel, () => keys.find(isWrong));
+  const firstWrong = (keys: (string | Uint8Array)[]) => withHashKernel(kernel, () => keys.find(isWrong));
 
   test('for ASCII strings of every length up to 300', () => {
     expect(firstWrong(upTo(300).map(ascii))).toBeUndefined();
@@ -48,6 +48,12 @@ describe.each(['wasm', 'typescript'] as const)('with the %s kernel, hashes match
   test('for strings that just fit into an input buffer, or just exceed it', () => {
     const lengths = [1365, 4096, 21_845, 65_536].flatMap((limit) => [limit - 1, limit, limit + 1]);
     const keys = lengths.flatMap((length) => [ascii(length), '字'.repeat(length), `${ascii(length - 2)}😀`]);
+    expect(firstWrong(keys)?.length).toBeUndefined();
+  });
+
+  test('for byte arrays that are short, just fit into an input buffer, or just exceed it', () => {
+    const pool = Buffer.from(ascii(65_540));
+    const keys = [...upTo(140), 4095, 4096, 4097, 65_535, 65_536, 65_537].map((length) => pool.subarray(3, 3 + length));
     expect(firstWrong(keys)?.length).toBeUndefined();
   });
 });

@@ -69,15 +69,15 @@ export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
 
 /** Encodes `text` as UTF-8 at offset `at`, and returns the end offset. */
 function putText(encoder: InstanceType<typeof TextEncoder>, text: string, bytes: Uint8Array, at: number): number {
-  if (text.length <= SHORT_STRING) {
-    let i = 0;
+  const { length } = text;
+  if (length <= SHORT_STRING) {
     let seen = 0;
-    for (; i < text.length; i++) {
-      const code = text.charCodeAt(i);
+    for (let i = 0; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(text, i);
       bytes[at + i] = code;
       seen |= code;
     }
-    if (seen < 0x80) return at + i;
+    if (seen < 0x80) return at + length;
   }
   return at + encoder.encodeInto(text, bytes.subarray(at)).written;
 }
