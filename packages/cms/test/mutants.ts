@@ -5,6 +5,7 @@ const LAWS = ['test/properties.test.ts'];
 const SKETCH = ['test/sketch.test.ts'];
 const BAD_INPUT = ['test/bad-input.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
+const PACKED = ['test/packed-batch.test.ts'];
 const REDIS = ['test/redisbloom.test.ts'];
 const DATASKETCHES = ['test/datasketches.test.ts'];
 
@@ -213,5 +214,21 @@ export const mutants: readonly Mutant[] = [
     find: 'if (seedHash !== seedHashOf(seed))',
     replace: 'if (seedHash < 0)',
     killedBy: DATASKETCHES,
+  },
+  {
+    id: 'C26',
+    sentence: 'A packed batch evicts a queued key whose count has grown since.',
+    file: 'src/top-k/packed-batch.ts',
+    find: 'if (candidates.counts[slot] === floor) return slot;',
+    replace: 'return slot;',
+    killedBy: PACKED,
+  },
+  {
+    id: 'C27',
+    sentence: 'A packed batch leaves the heap out of order.',
+    file: 'src/top-k/packed-batch.ts',
+    find: 'candidates.rebuildHeap();',
+    replace: '',
+    killedBy: PACKED,
   },
 ];

@@ -41,10 +41,7 @@ export abstract class BaseTopK {
       const column = keys as BigUint64Array;
       return this.#addBatch(column, (i) => column[i]!);
     }
-    if (isPacked(keys)) {
-      const { bytes, offsets } = keys;
-      return this.#addBatch(keys, (i) => bytes.subarray(offsets[i]!, offsets[i + 1]!));
-    }
+    if (isPacked(keys)) return this.addPacked(keys);
     // Let `hashBatches` throw the appropriate error for a single key or a non-iterable value.
     if (typeof keys !== 'object' || kind === 'Uint8Array' || typeof keys?.[Symbol.iterator] !== 'function')
       return hashBatches(keys, () => undefined);
@@ -78,6 +75,11 @@ export abstract class BaseTopK {
       count: candidates.counts[slot]!,
       extra: candidates.extras[slot]!,
     });
+  }
+
+  /** @internal */
+  protected addPacked({ bytes, offsets }: PackedKeys): number {
+    return this.#addBatch({ bytes, offsets }, (i) => bytes.subarray(offsets[i]!, offsets[i + 1]!));
   }
 
   /** @internal Adds a key by its hash. The `key` callback supplies the original key in case it must be stored. */

@@ -15,6 +15,9 @@ import { wellFormed } from './stored-key.js';
 /** Maximum number of keys that are tracked. */
 export const MAX_CAPACITY: number = 2 ** 22;
 
+/** A hash table of up to this many entries is kept at most an eighth full, because collisions slow down evictions. */
+const SPARSE_ENTRIES = 8192;
+
 /** Throws `RangeError` for an invalid option. */
 export function checkCapacity(option: string, capacity: number): void {
   if (!(Number.isInteger(capacity) && capacity >= 1 && capacity <= MAX_CAPACITY))
@@ -97,10 +100,42 @@ export class Candidates {
 
   /** Evicts the key with the lowest count and tracks the given key instead. */
   replaceRoot(low: number, high: number, key: Key, count: number, extra: number): void {
-    const slot = this.root;
+    this.replace(this.root, low, high, key, count, extra);
+    this.#down(0);
+  }
+
+  /** Gives a slot to another key, without updating the heap. */
+  replace(slot: number, low: number, high: number, key: Key, count: number, extra: number): void {
     this.#unlink(slot);
     this.#fill(slot, low, high, key, count, extra);
-    this.#down(0);
+  }
+
+  /** Restores the heap's order after calls of `replace`, or writes to `counts`. O(k). */
+  rebuildHeap(): void {
+    for (let at = (this.size >> 1) - 1; at >= 0; at--) this.#down(at);
+  }
+
+  /** Returns the slots with the lowest count, in eviction order. It does not use the heap. Expected O(k). */
+  lowest(): Uint32Array {
+    const { counts, size } = this;
+    const high = this.#high;
+    let least = Infinity;
+    for (let slot = 0; slot < size; slot++) if (counts[slot]! < least) least = counts[slot]!;
+    // A bucket sort by the hashes' top bits, which are uniform. Slots are inserted in order within their bucket.
+    const shift = Math.clz32(size);
+    const starts = new Uint32Array(2 ** (32 - shift) + 1);
+    for (let slot = 0; slot < size; slot++) if (counts[slot] === least) starts[(high[slot]! >>> shift) + 1]!++;
+    for (let bucket = 1; bucket < starts.length; bucket++) starts[bucket]! += starts[bucket - 1]!;
+    const slots = new Uint32Array(starts.at(-1)!);
+    const ends = starts.slice();
+    for (let slot = 0; slot < size; slot++) {
+      if (counts[slot] !== least) continue;
+      const bucket = high[slot]! >>> shift;
+      let at = ends[bucket]!++;
+      for (; at > starts[bucket]! && this.#isBelow(slot, slots[at - 1]!); at--) slots[at] = slots[at - 1]!;
+      slots[at] = slot;
+    }
+    return slots;
   }
 
   /** Raises the count of a slot. The new count must not be lower than the old one. */
@@ -160,7 +195,7 @@ export class Candidates {
     this.#high = longer(this.#high, new Uint32Array(size));
     this.#heap = longer(this.#heap, new Uint32Array(size));
     this.#place = longer(this.#place, new Uint32Array(size));
-    this.#table = new Uint32Array(2 ** Math.ceil(Math.log2(2 * size)));
+    this.#table = new Uint32Array(2 ** Math.ceil(Math.log2(Math.max(2 * size, Math.min(8 * size, SPARSE_ENTRIES)))));
     for (let slot = 0; slot < this.size; slot++) this.#link(slot);
   }
 

@@ -1,9 +1,11 @@
 import { type BytesJson, fromBytesJson, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
+import type { PackedKeys } from '@dsys/hash/batch';
 import { checkSame, resolveOptions } from '../errors.js';
 import type { Count } from '../shape.js';
 import { BaseTopK, checkTotal } from './base.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
+import { addPackedPrefix } from './packed-batch.js';
 import { storedKey } from './stored-key.js';
 import { decodeTopK, encodeTopK } from './top-k-bytes.js';
 
@@ -85,6 +87,13 @@ export class SpaceSaving extends BaseTopK {
    */
   get maxError(): number {
     return this.candidates.floor;
+  }
+
+  /** @internal */
+  protected override addPacked({ bytes, offsets }: PackedKeys): number {
+    const added = addPackedPrefix(this.candidates, { bytes, offsets }, Number.MAX_SAFE_INTEGER - this.#total);
+    this.#total += added;
+    return added + super.addPacked({ bytes, offsets: added === 0 ? offsets : offsets.subarray(added) });
   }
 
   /** @internal */

@@ -39,7 +39,7 @@ export function storedKey(key: Key): Key {
   if (typeof key !== 'object') return key;
   if (!ArrayBuffer.isView(key)) throw wrongType('key', 'an unhashed key, because the list returns its keys', key);
   if (key.length > MAX_KEY_BYTES) throw tooLong(key);
-  return Uint8Array.from(key);
+  return new Uint8Array(key);
 }
 
 /** A key's bytes have U+FFFD for an unpaired surrogate. A list returns that form both before and after it is restored. */
