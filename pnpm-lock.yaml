@@ -328,6 +328,9 @@ importers:
         specifier: 'catalog:'
         version: 4.2.3
     devDependencies:
+      '@dsys/bench-kit':
+        specifier: workspace:^
+        version: link:../../tests/kits/bench-kit
       '@dsys/core':
         specifier: workspace:^
         version: link:../../packages/core

@@ -35,6 +35,32 @@ test('lines are intact for any chunk boundaries', async () => {
   );
 });
 
+test('a text in one chunk gives the same lines as byte by byte, which never takes the fast path', async () => {
+  const piece = fc.constantFrom(
+    'a',
+    'abcde',
+    '\n',
+    '\n',
+    '\r\n',
+    '\r',
+    '\t',
+    ' ',
+    '\0',
+    '\x0e',
+    '\x8a',
+    '\xef\xbb\xbf',
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(piece, { maxLength: 40, size: 'max' }), async (pieces) => {
+      const text = bytes(pieces.join(''));
+      const [whole, single] = [new LineReader('keys.txt'), new LineReader('keys.txt')];
+      const singleBytes = Array.from(text, (byte) => Uint8Array.of(byte));
+      expect(await linesOf([text], whole)).toEqual(await linesOf(singleBytes, single));
+      expect([whole.lineCount, whole.emptyCount]).toEqual([single.lineCount, single.emptyCount]);
+    }),
+  );
+});
+
 test('a batch of lines is not disturbed by what is carried over from the same chunk', async () => {
   const reader = new LineReader('keys.txt');
   const batches = reader.read(Readable.from([bytes('aaaa'), bytes('aa\nbbbbbbbb'), bytes('b\n')]));
@@ -92,6 +118,7 @@ test('accepts a line of the maximum length, and rejects a longer one with its li
   expect(await linesOf([bytes('01234'), bytes('56789'), bytes('\r'), bytes('\n')], longest())).toEqual(['0123456789']);
   const refused = { exitCode: 3, message: 'keys.txt:2: the line is longer than 10 bytes' };
   await expect(linesOf([bytes('a\n0123456789a\n')], longest())).rejects.toMatchObject(refused);
+  await expect(linesOf([bytes('a\n0123456789a\nmore\n')], longest())).rejects.toMatchObject(refused);
   await expect(linesOf([bytes('a\n01234'), bytes('56789'), bytes('a')], longest())).rejects.toMatchObject(refused);
 });
 

@@ -142,6 +142,17 @@ describe('dsys top', () => {
     });
   });
 
+  test('a file of several batches gives the same sketch as the library', { tags: 'extended' }, async () => {
+    const keys = Array.from({ length: 150_000 }, (_, i) => `/catalogue/${(i * i) % 5003}/reviews?language=en`);
+    const expected = TopK.spaceSaving({ capacity: 1000 });
+    for (const key of keys) expected.add(Buffer.from(key));
+    // The long line is skipped, in the middle of a batch.
+    const text = keys.toSpliced(70_000, 0, 'x'.repeat(70_000)).join('\r\n');
+    const { code } = await dsys(`top --keys ${file('batches.txt', text)} --out ${at('batches.top')}`);
+    expect(code).toBe(0);
+    expect(readFileSync(at('batches.top')).equals(expected.toBytes())).toBe(true);
+  });
+
   test('merges sketches from several machines', async () => {
     await dsys(['top', '--out', at('1.top')], { stdin: visits });
     await dsys(['top', '--out', at('2.top')], { stdin: 'b\nb\nb\n' });

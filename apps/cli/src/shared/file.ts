@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { CommandError, inputError, usageError } from './exit.js';
@@ -11,7 +10,8 @@ export async function writeWhole(path: string, content: string | Uint8Array): Pr
   const place = await realpath(path).catch(() => path);
   const before = await stat(place).catch(() => undefined);
   if (before?.isFile() === false) return writeFile(place, content);
-  const unfinished = `${place}.${randomUUID().slice(0, 8)}.tmp`;
+  // Unlike an import of `node:crypto`, the global is loaded only when it is used.
+  const unfinished = `${place}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
     await writeFile(unfinished, content, { mode: (before?.mode ?? 0o666) & 0o777 });
     await rename(unfinished, place);

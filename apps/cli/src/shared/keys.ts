@@ -6,6 +6,7 @@ import { inputError, usageError } from './exit.js';
 import { cannotRead } from './file.js';
 import { type KeyType, type KeyValue, keyOf, keyTypeOption, showKey } from './key.js';
 import { LineReader } from './lines.js';
+import { type PackedLines, TAB, unpack } from './packed-lines.js';
 import { startProgress } from './progress.js';
 import { Source } from './source.js';
 import { plural } from './table.js';
@@ -32,10 +33,12 @@ export const keyOptions = (): Option[] =>
   ]);
 
 export interface KeyBatch {
-  /** The keys. Those that are bytes are views, valid until the next batch. */
+  /** The keys. Reading this may create an array per line, so pass `forSketch` to a sketch instead. */
   readonly keys: readonly KeyValue[];
-  /** The line of each key, unchanged, as a view. */
-  readonly lines: readonly Uint8Array[];
+  /** The same keys for `addMany` and `hasMany`: the packed lines if each key is a whole line, or else `keys`. */
+  readonly forSketch: PackedLines | readonly KeyValue[];
+  /** The line of each key, unchanged. Valid until the next batch. */
+  readonly lines: PackedLines;
   /** Bytes of each key's value, with `--sizes`. */
   readonly sizes: readonly number[] | undefined;
 }
@@ -135,7 +138,7 @@ async function readBatches(
   const hint = source.isStdin ? setTimeout(() => context.note(WAITING), WAITING_AFTER_MS) : undefined;
   let count = 0;
   try {
-    for await (const lines of reader.read(source.text())) {
+    for await (const lines of reader.readPacked(source.text())) {
       clearTimeout(hint);
       context.throwIfStopped();
       const batch = batchOf(
@@ -144,7 +147,7 @@ async function readBatches(
         sizes,
         (index) => `${name}: key ${(count + index + 1).toLocaleString('en-US')}`,
       );
-      count += lines.length;
+      count += lines.offsets.length - 1;
       await onBatch(batch);
       progress.update(source.bytesRead, count);
     }
@@ -159,21 +162,26 @@ async function readBatches(
 const WAITING_AFTER_MS = 2_000;
 const WAITING = 'waiting for keys on stdin (for none: < /dev/null; from a file: --keys FILE)';
 
-function batchOf(
-  lines: readonly Uint8Array[],
-  type: KeyType,
-  sizes: boolean,
-  where: (index: number) => string,
-): KeyBatch {
-  if (!sizes)
-    return {
-      keys: type === 'text' ? lines : lines.map((line, i) => keyOf(line, type, () => where(i))),
-      lines,
-      sizes: undefined,
-    };
+function batchOf(lines: PackedLines, type: KeyType, sizes: boolean, where: (index: number) => string): KeyBatch {
+  if (sizes) return batchWithSizes(lines, type, where);
+  if (type !== 'text') {
+    const keys = unpack(lines).map((line, i) => keyOf(line, type, () => where(i)));
+    return { keys, forSketch: keys, lines, sizes: undefined };
+  }
+  return {
+    get keys() {
+      return unpack(lines);
+    },
+    forSketch: lines,
+    lines,
+    sizes: undefined,
+  };
+}
+
+function batchWithSizes(lines: PackedLines, type: KeyType, where: (index: number) => string): KeyBatch {
   const keys: KeyValue[] = [];
   const bytes: number[] = [];
-  for (const [i, line] of lines.entries()) {
+  for (const [i, line] of unpack(lines).entries()) {
     const tab = line.lastIndexOf(TAB);
     const size = tab < 0 ? Number.NaN : decimal(line, tab + 1);
     if (!Number.isSafeInteger(size)) {
@@ -185,10 +193,8 @@ function batchOf(
     keys.push(keyOf(line.subarray(0, tab), type, () => where(i)));
     bytes.push(size);
   }
-  return { keys, lines, sizes: bytes };
+  return { keys, forSketch: keys, lines, sizes: bytes };
 }
-
-const TAB = 0x09;
 
 /** Reads the digits from `start` to the end as a number; NaN when there are none, or other characters. */
 function decimal(line: Uint8Array, start: number): number {

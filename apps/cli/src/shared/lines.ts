@@ -1,4 +1,5 @@
 import { inputError } from './exit.js';
+import { CARRIAGE_RETURN, isBlank, LINE_FEED, LinePacker, type PackedLines, unpack, wordsOf } from './packed-lines.js';
 
 /**
  * Splits a stream of bytes into lines, in batches and in bounded memory. The lines stay bytes, since a key need not be
@@ -19,6 +20,7 @@ export class LineReader {
   readonly #name: string;
   readonly #maxBytes: number;
   readonly #keepsBlank: boolean;
+  readonly #packer = new LinePacker();
   /** `\n`; or `\r` for a text without any `\n`, as old Macs wrote and some spreadsheets still do. */
   #lineEnd = LINE_FEED;
   /** The beginning of a line whose end has not come yet: `#carriedBytes` of a buffer that grows by doubling. */
@@ -39,33 +41,44 @@ export class LineReader {
     this.#keepsBlank = keepsBlank;
   }
 
-  /**
-   * Reads the lines, without their ends. Each is a view, valid until the next batch; copy it to keep it. Throws
-   * an input error at a line that is too long.
-   */
+  /** Like `readPacked`, but with an array per line, which stays valid. */
   async *read(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array[], void, undefined> {
+    for await (const lines of this.readPacked(source)) yield unpack(lines);
+  }
+
+  /**
+   * Reads the lines, without their ends. A batch is valid until the next one. Throws an input error at a line that is
+   * too long.
+   */
+  async *readPacked(source: AsyncIterable<Uint8Array>): AsyncGenerator<PackedLines, void, undefined> {
+    const packer = this.#packer;
     for await (const chunk of source) {
-      const lines: Uint8Array[] = [];
-      this.#split(chunk, lines);
-      if (lines.length > 0) yield lines;
+      packer.clear();
+      this.#split(chunk);
+      if (packer.count > 0) yield packer.lines;
     }
-    const last: Uint8Array[] = [];
+    packer.clear();
     let rest = this.#completed(EMPTY);
     if (this.#isOfOldMac(rest)) {
-      this.#split(rest, last);
+      this.#split(rest);
       rest = this.#completed(EMPTY);
     }
     // The DOS COPY command appends ^Z to concatenated files.
-    if (rest.length > 0 && !(rest.length === 1 && rest[0] === CONTROL_Z)) this.#push(last, rest, isSuspect(rest));
-    if (last.length > 0) yield last;
+    if (rest.length > 0 && !(rest.length === 1 && rest[0] === CONTROL_Z)) this.#push(rest, isSuspect(rest));
+    if (packer.count > 0) yield packer.lines;
   }
 
-  #split(chunk: Uint8Array, lines: Uint8Array[]): void {
+  #split(chunk: Uint8Array): void {
     const suspect = isSuspect(chunk);
+    // The packer does not look for byte order marks, nor for lines that end in \r alone.
+    const words = this.#lineEnd === LINE_FEED && !(suspect && hasMark(chunk)) ? wordsOf(chunk) : undefined;
     let start = 0;
-    for (let end = chunk.indexOf(this.#lineEnd); end >= 0; end = chunk.indexOf(this.#lineEnd, start)) {
+    for (;;) {
+      if (words !== undefined && this.#carriedBytes === 0) start = this.#pushPlain(words, start);
+      const end = chunk.indexOf(this.#lineEnd, start);
+      if (end < 0) break;
       const line = chunk.subarray(start, end);
-      this.#push(lines, this.#carriedBytes > 0 ? this.#completed(line) : line, suspect);
+      this.#push(this.#carriedBytes > 0 ? this.#completed(line) : line, suspect);
       start = end + 1;
     }
     if (start === chunk.length) return;
@@ -74,7 +87,7 @@ export class LineReader {
     if (this.#carriedBytes + rest.length <= this.#maxBytes + 4) return this.#carry(rest);
     const long = this.#completed(rest);
     if (!this.#isOfOldMac(long)) throw this.#tooLong();
-    this.#split(long, lines);
+    this.#split(long);
   }
 
   /** Whether the first bytes have no `\n`, but lines that end in `\r`. If so, all later lines are split at `\r` too. */
@@ -96,7 +109,15 @@ export class LineReader {
     this.#carriedBytes = bytes;
   }
 
-  #push(lines: Uint8Array[], line: Uint8Array, suspect: boolean): void {
+  /** The fast path, for a run of lines that need none of the rules of `#push`. Returns the offset after the run. */
+  #pushPlain(chunk: DataView, start: number): number {
+    const before = this.#packer.count;
+    const end = this.#packer.addPlain(chunk, start, this.#maxBytes);
+    this.lineCount += this.#packer.count - before;
+    return end;
+  }
+
+  #push(line: Uint8Array, suspect: boolean): void {
     let end = line.length;
     // A program that turned \n into \r\n may have found a \r there already.
     while (end > 0 && line[end - 1] === CARRIAGE_RETURN) end--;
@@ -106,11 +127,11 @@ export class LineReader {
     const bare = start === 0 && end === line.length ? line : line.subarray(start, end);
     if (bare.length > this.#maxBytes) throw this.#tooLong();
     this.lineCount++;
-    if (isBlank(bare)) {
+    if (isBlank(bare, 0, bare.length)) {
       this.emptyCount++;
-      if (this.#keepsBlank) lines.push(EMPTY);
+      if (this.#keepsBlank) this.#packer.add(EMPTY);
     } else {
-      lines.push(bare);
+      this.#packer.add(bare);
       if (suspect) this.remark ??= remarkOn(bare, `${this.#name}:${this.lineCount}`);
     }
   }
@@ -134,30 +155,24 @@ export class LineReader {
 /** 1 MiB is four times the longest key of any store that we know, and small enough to keep in memory. */
 export const MAX_LINE_BYTES: number = 1 << 20;
 
-const LINE_FEED = 0x0a;
-const CARRIAGE_RETURN = 0x0d;
 const CONTROL_Z = 0x1a;
 const EMPTY = new Uint8Array(0);
 const MARK = Buffer.from('\ufeff');
-
-function isBlank(line: Uint8Array): boolean {
-  let at = 0;
-  while (line[at] === 0x20 || line[at] === 0x09) at++;
-  return at === line.length;
-}
 
 /**
  * Whether these bytes have characters that `remarkOn` looks for. Nearly none do, and checking each line would take as
  * long as reading it.
  */
 const isSuspect = (bytes: Uint8Array): boolean =>
-  bytes.includes(0) || bytes.includes(CARRIAGE_RETURN) || viewOf(bytes).includes(MARK);
+  bytes.includes(0) || bytes.includes(CARRIAGE_RETURN) || hasMark(bytes);
+
+const hasMark = (bytes: Uint8Array): boolean => viewOf(bytes).includes(MARK);
 
 function remarkOn(line: Uint8Array, where: string): string | undefined {
   if (line.includes(CARRIAGE_RETURN)) return `${where}: a carriage return within the line was taken as part of it`;
   if (line.includes(0))
     return `${where}: a NUL within the line was taken as part of it; do NULs end the keys (tr '\\0' '\\n'), or was UTF-16 added?`;
-  if (viewOf(line).includes(MARK))
+  if (hasMark(line))
     return `${where}: a byte order mark within the line was taken as part of it; were files joined without a line end between them?`;
   return undefined;
 }

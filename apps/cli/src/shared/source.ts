@@ -1,6 +1,5 @@
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
 import type { Context } from './context.js';
 import { inputError, Stopped } from './exit.js';
 import { cannotRead, nameOf } from './file.js';
@@ -32,7 +31,9 @@ export class Source {
   /** Reads the unpacked bytes. Throws `Stopped` after Ctrl-C, and an input error when they can't be read. */
   async *bytes(): AsyncGenerator<Uint8Array, void, undefined> {
     const { signal } = this.#context;
-    const stream = this.isStdin ? this.#context.takeStdin() : createReadStream(this.#path);
+    const stream = this.isStdin
+      ? this.#context.takeStdin()
+      : createReadStream(this.#path, { highWaterMark: READ_BYTES });
     const stop = (): unknown => stream.destroy();
     signal.addEventListener('abort', stop);
     try {
@@ -68,12 +69,19 @@ export class Source {
   }
 
   async *#counted(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-    for await (const chunk of stream) {
-      this.bytesRead += chunk.length;
-      yield chunk;
-    }
+    for await (const block of stream)
+      for (let at = 0; at < block.length; at += CHUNK_BYTES) {
+        const chunk = block.subarray(at, at + CHUNK_BYTES);
+        this.bytesRead += chunk.length;
+        yield chunk;
+      }
   }
 }
+
+/** A file is read in large blocks, because each read is a round trip to the thread pool. */
+const READ_BYTES = 1 << 20;
+/** The size of a chunk, as from a pipe. The first chunk decides the encoding, and each one advances the progress bar. */
+const CHUNK_BYTES = 1 << 16;
 
 async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Uint8Array, void, undefined> {
   const { head, all } = await begun(source);
@@ -95,6 +103,7 @@ async function* gunzipped(
   source: AsyncIterable<Uint8Array>,
   name: string,
 ): AsyncGenerator<Uint8Array, void, undefined> {
+  const { createGunzip } = await import('node:zlib');
   const gunzip = createGunzip();
   // An error of either stream reaches the loop below through `gunzip`.
   pipeline(source, gunzip).catch(() => undefined);

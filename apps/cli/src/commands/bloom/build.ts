@@ -61,7 +61,7 @@ export const buildCommand: CommandSpec<Options> = {
     }
     filter ??= forExpected(options);
     const into = filter;
-    const read = await source?.each(({ keys }) => void into.addMany(keys));
+    const read = await source?.each(({ forSketch }) => void into.addMany(forSketch));
     await writeSketch(options.out, filter.toBytes());
     const report = {
       kind: 'dsys-bloom-build' as const,

@@ -2,8 +2,9 @@ import { BloomFilter } from '@dsys/bloom';
 import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT, usageError } from '../../shared/exit.js';
-import { type KeyType, keyJson, showKey } from '../../shared/key.js';
+import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.js';
 import { keyOptions, openKeys } from '../../shared/keys.js';
+import { joinMarked, unpack } from '../../shared/packed-lines.js';
 import { readSketch } from '../../shared/sketch-file.js';
 
 interface Options {
@@ -38,23 +39,20 @@ export const filterCommand: CommandSpec<Options> = {
       throw usageError('there are no lines to filter', 'Pipe lines to stdin, or pass a file with --keys FILE.');
     const wanted = options.absent ? 0 : 1;
     const isTerminal = context.io.stdout.isTTY === true;
-    await source.each(async ({ keys, lines }) => {
-      const found = filter.hasMany(keys);
-      const through = lines.filter((_, i) => found[i] === wanted);
-      if (through.length === 0) return;
-      if (options.json)
-        await context.write(
-          keys
-            .filter((_, i) => found[i] === wanted)
-            .map((key) => `${JSON.stringify({ kind: 'dsys-bloom-line', version: 1, ...keyJson(key) })}\n`)
-            .join(''),
-        );
+    await source.each(async (batch) => {
+      const found = filter.hasMany(batch.forSketch);
+      if (!found.includes(wanted)) return;
+      const selected = <T>(items: readonly T[]): T[] => items.filter((_, i) => found[i] === wanted);
+      if (options.json) await context.write(selected(batch.keys).map(jsonLine).join(''));
       // On a terminal, control characters are escaped. A pipe gets the bytes as they are.
-      else if (isTerminal) await context.write(through.map((line) => `${showKey(line, 10_000)}\n`).join(''));
-      else await context.write(Buffer.concat(through.flatMap((line) => [line, LINE_FEED])));
+      else if (isTerminal) await context.write(selected(unpack(batch.lines)).map(terminalLine).join(''));
+      else await context.write(joinMarked(batch.lines, found, wanted));
     });
     return EXIT.ok;
   },
 };
 
-const LINE_FEED = Buffer.from('\n');
+const jsonLine = (key: KeyValue): string =>
+  `${JSON.stringify({ kind: 'dsys-bloom-line', version: 1, ...keyJson(key) })}\n`;
+
+const terminalLine = (line: Uint8Array): string => `${showKey(line, 10_000)}\n`;

@@ -65,7 +65,7 @@ const distinctCommand: CommandSpec<Options> = {
     const sketch = HyperLogLog.create({
       precision: options.precision ?? sketches[0]?.precision ?? DEFAULT_PRECISION,
     });
-    const lines = await source?.each(({ keys }) => void sketch.addMany(keys));
+    const lines = await source?.each(({ forSketch }) => void sketch.addMany(forSketch));
     for (const other of sketches) sketch.merge(other);
     if (options.out !== undefined) await writeSketch(options.out, sketch.toBytes());
     const report = reportOf(sketch, lines, operands.length);

@@ -5,17 +5,10 @@ import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
 import { checkOutput } from '../../shared/file.js';
 import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.js';
-import {
-  type KeyBatch,
-  type KeysRead,
-  keyOptions,
-  type LinesJson,
-  linesJson,
-  openKeys,
-  passedOver,
-} from '../../shared/keys.js';
+import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
 import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
 import { count, percent, plural, table } from '../../shared/table.js';
+import { countLines, MAX_WATCHED_BYTES } from './count-lines.js';
 
 interface Options {
   readonly keys?: string | undefined;
@@ -71,10 +64,7 @@ const topCommand: CommandSpec<Options> = {
     for (const path of operands) sketches.push(await readTop(context, path, sketches[0]?.capacity ?? options.capacity));
     const capacity = sketches[0]?.capacity ?? options.capacity ?? DEFAULT_CAPACITY;
     const top = TopK.spaceSaving({ capacity });
-    let longLines = 0;
-    const read = await source?.each((batch) => {
-      longLines += addLines(top, batch);
-    });
+    const { read, longLines = 0 } = source === undefined ? {} : await countLines(top, source);
     for (const other of sketches) top.merge(other);
     if (options.out !== undefined) await writeSketch(options.out, top.toBytes());
     const report = reportOf(top, options.number, { read, longLines }, operands.length);
@@ -83,22 +73,6 @@ const topCommand: CommandSpec<Options> = {
     return EXIT.ok;
   },
 };
-
-/** Counts the lines. Returns the number that were skipped because they are too long to track. */
-function addLines(top: SpaceSaving, { keys, sizes }: KeyBatch): number {
-  let longLines = 0;
-  const isShort = (key: KeyValue): boolean => typeof key === 'bigint' || key.length <= MAX_WATCHED_BYTES;
-  if (sizes === undefined && keys.every(isShort)) top.addMany(keys);
-  else
-    for (const [i, key] of keys.entries()) {
-      if (isShort(key)) top.add(key, sizes?.[i] ?? 1);
-      else longLines++;
-    }
-  return longLines;
-}
-
-/** Longest key that TopK keeps. */
-const MAX_WATCHED_BYTES = 65_536;
 
 async function readTop(context: Context, path: string, capacity: number | undefined): Promise<SpaceSaving> {
   const top = await readSketch(context, path, 'dsys top --keys FILE', (bytes) => TopK.fromBytes(bytes));

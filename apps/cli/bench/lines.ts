@@ -1,0 +1,100 @@
+/**
+ * Measures the processor time of the commands that read lines, including the start of Node.js. The input is a log
+ * column of 100 MB: URL paths whose frequencies follow Zipf's law. With `--baseline`, a built checkout of another
+ * version takes turns with this one, and the benchmark fails if their outputs differ. It needs `bash`.
+ *
+ *     npm run bench -- cli [--baseline CHECKOUT] [--megabytes 100] [--rounds 3] [--only TEXT] [--quick]
+ */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { appendFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { Bench, ratioSpread, spread } from '@dsys/bench-kit';
+
+interface Run {
+  readonly processorSeconds: number;
+  readonly elapsedSeconds: number;
+  /** A hash of stdout and stderr. */
+  readonly digest: string;
+}
+
+const bench = new Bench('cli', { from: import.meta.url });
+const { values: flags } = parseArgs({
+  options: {
+    baseline: { type: 'string' },
+    megabytes: { type: 'string', default: bench.isQuick ? '2' : '100' },
+    rounds: { type: 'string', default: bench.isQuick ? '1' : '3' },
+  },
+  strict: false,
+});
+const rounds = Number(flags.rounds);
+const programs = [fileURLToPath(new URL('../dist/cli.js', import.meta.url))];
+if (flags.baseline !== undefined) programs.push(resolve(String(flags.baseline), 'apps/cli/dist/cli.js'));
+for (const program of programs)
+  if (!existsSync(program)) throw new Error(`There is no ${program}. Build that checkout, and give its absolute path.`);
+
+const folder = mkdtempSync(join(tmpdir(), 'dsys-bench-'));
+process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+
+/** Writes paths of about 40 bytes, drawn from ten million pages. */
+function writeLog(file: string, minBytes: number): void {
+  let seed = 1;
+  const nextLine = (): string => {
+    seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
+    const rank = Math.floor(1e7 ** (seed / 2 ** 32));
+    return `/catalogue/${(Math.imul(rank, 0x9e3779b1) >>> 0).toString(16)}/reviews?page=${rank % 50}&l=en\n`;
+  };
+  for (let bytes = 0; bytes < minBytes; ) {
+    const text = Array.from({ length: 10_000 }, nextLine).join('');
+    appendFileSync(join(folder, file), text);
+    bytes += text.length;
+  }
+}
+
+/** Node.js does not report a child's processor time, so bash's `time` appends it to stderr. */
+function run(program: string, args: string): Run {
+  const timed = ['-c', 'TIMEFORMAT="%U %S %R"; time "$@"', 'bash', process.execPath, program, ...args.split(' ')];
+  const { status, stdout, stderr, error } = spawnSync('bash', timed, {
+    cwd: folder,
+    // Variables such as NODE_OPTIONS and NODE_EXTRA_CA_CERTS would add to the start-up time.
+    env: { PATH: process.env['PATH'] },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    maxBuffer: Infinity,
+  });
+  if (status !== 0) throw new Error(`${program} ${args} failed: ${error ?? stderr}`);
+  const messages = String(stderr).trimEnd().split('\n');
+  const [user, system, elapsed] = messages.pop()!.split(' ').map(Number);
+  const digest = createHash('sha1').update(stdout).update(messages.join('\n')).digest('hex');
+  return { processorSeconds: user! + system!, elapsedSeconds: elapsed!, digest };
+}
+
+function compare(title: string, args: string, rounds: number): void {
+  if (bench.skips(title)) return;
+  const runs = programs.map((): Run[] => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [i, program] of programs.entries()) runs[i]!.push(run(program, args));
+  if (new Set(runs.flat().map(({ digest }) => digest)).size > 1) throw new Error(`The outputs of dsys ${args} differ.`);
+  const seconds = runs.map((own) => own.map(({ processorSeconds }) => processorSeconds));
+  bench.table(
+    title,
+    runs.map((own, i) => ({
+      name: i === 0 ? 'this checkout' : 'baseline',
+      'processor seconds': spread(seconds[i]!),
+      'elapsed seconds': spread(own.map(({ elapsedSeconds }) => elapsedSeconds)),
+      ...(i === 0 && seconds[1] && { 'processor time ÷ baseline': ratioSpread(seconds[0]!, seconds[1]) }),
+    })),
+  );
+}
+
+writeFileSync(join(folder, 'line.txt'), 'a\n');
+writeLog('log.txt', Number(flags.megabytes) * 1e6);
+run(programs[0]!, 'bloom build --expected 2000000 --keys log.txt --out log.bloom');
+
+compare('start-up: distinct of one line', 'distinct --keys line.txt', 5 * rounds);
+compare(`distinct, ${flags.megabytes} MB`, 'distinct --keys log.txt', rounds);
+compare(`top, ${flags.megabytes} MB`, 'top -n 1000 --keys log.txt', rounds);
+compare(`bloom filter, ${flags.megabytes} MB, every line printed`, 'bloom filter log.bloom --keys log.txt', rounds);
+bench.end();
