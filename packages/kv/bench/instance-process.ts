@@ -10,8 +10,9 @@ export type Settings =
 export interface Job {
   readonly call: 'put' | 'get' | 'lock';
   readonly callers: number;
-  /** Each caller makes one call, and further ones until this time has passed. */
+  /** Each caller makes one call, and further ones until this time has passed and `minCalls` have been made in all. */
   readonly ms: number;
+  readonly minCalls?: number;
 }
 
 export interface Report {
@@ -52,12 +53,12 @@ async function open(settings: Settings): Promise<Store> {
 
 const store = await open(JSON.parse(process.argv[2]!) as Settings);
 
-async function run({ call, callers, ms }: Job): Promise<Report> {
+async function run({ call, callers, ms, minCalls = 0 }: Job): Promise<Report> {
   const startMs = performance.now();
   let calls = 0;
   async function caller(): Promise<void> {
     do await store[call](`key/${calls++ % KEYS}`);
-    while (performance.now() - startMs < ms);
+    while (calls < minCalls || performance.now() - startMs < ms);
   }
   await Promise.all(Array.from({ length: callers }, caller));
   return { calls, elapsedMs: performance.now() - startMs, isLeader: await store.isLeader() };

@@ -3,7 +3,10 @@
  * etcd members. Embedding saves the hop from the application to its member. Both sides flush every write, and values
  * have 256 bytes. etcd is called through `connectKv` and through npm's `etcd3`, and a ratio uses the faster one.
  *
- *     npm run bench -- kv-instances [--rounds 5] [--without-etcd] [--only TEXT] [--quick]
+ * V8 optimizes a function only after thousands of calls. The first puts are therefore reported separately, and every
+ * application makes `--warmup-puts` more before the rounds begin.
+ *
+ *     npm run bench -- kv-instances [--rounds 5] [--warmup-puts 12000] [--without-etcd] [--only TEXT] [--quick]
  */
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,6 +33,8 @@ interface Application {
 const ONE_PUT: Load = { title: 'put, 1 caller', call: 'put', callers: 1 };
 const FREE_LOCK: Load = { title: 'lock, 1 caller', call: 'lock', callers: 1 };
 const HANDOVERS: Load = { title: 'lock, 12 callers', call: 'lock', callers: 12 };
+/** One caller per instance, because any instance may be the follower in a later round. */
+const WARMUP: Load = { title: 'put, 3 callers', call: 'put', callers: 3 };
 const LOADS: readonly Load[] = [
   { title: 'put, 63 callers', call: 'put', callers: 63 },
   { title: 'get, 63 callers', call: 'get', callers: 63 },
@@ -40,10 +45,20 @@ const LOADS: readonly Load[] = [
 ];
 
 const bench = new Bench('kv-instances', { peers: ['etcd3'], from: import.meta.url });
-const { values: flags } = parseArgs({ options: { rounds: { type: 'string', default: '5' } }, strict: false });
+const { values: flags } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' }, 'warmup-puts': { type: 'string', default: '12000' } },
+  strict: false,
+});
 const plan = bench.isQuick
-  ? { warmup: 0, rounds: 2, ms: 200, waiters: 300 }
-  : { warmup: 2, rounds: Number(flags.rounds), ms: 1_000, waiters: 3_000 };
+  ? { warmup: 0, rounds: 2, ms: 200, waiters: 300, coldPuts: 20, warmupPuts: 0 }
+  : {
+      warmup: 2,
+      rounds: Number(flags.rounds),
+      ms: 1_000,
+      waiters: 3_000,
+      coldPuts: 1_000,
+      warmupPuts: Number(flags['warmup-puts']),
+    };
 // Avoid /tmp, which may be in memory.
 const folder = mkdtempSync(join(process.cwd(), '.bench-'));
 const children: ChildProcess[] = [];
@@ -97,19 +112,48 @@ async function run(instance: ChildProcess, job: Job): Promise<Report> {
   return (await once(instance, 'message'))[0] as Report;
 }
 
-async function measure({ instances }: Application, { call, callers }: Load, ms: number) {
+async function followerOf({ instances }: Application): Promise<ChildProcess> {
   // The reads also wait for a leader, which may have changed while the processes were stopped.
   const roles = await Promise.all(instances.map((each) => run(each, { call: 'get', callers: 1, ms: 0 })));
-  const active = callers === 1 ? [instances.find((_, i) => !roles[i]!.isLeader)!] : instances;
-  const reports = await Promise.all(active.map((each) => run(each, { call, callers: callers / active.length, ms })));
+  return instances.find((_, i) => !roles[i]!.isLeader)!;
+}
+
+async function measure(app: Application, { call, callers }: Load, ms: number, minCalls = 0) {
+  const follower = await followerOf(app);
+  const active = callers === 1 ? [follower] : app.instances;
+  const job = { call, callers: callers / active.length, ms, minCalls };
+  const reports = await Promise.all(active.map((each) => run(each, job)));
   const seconds = Math.max(...reports.map(({ elapsedMs }) => elapsedMs)) / 1_000;
   return { seconds, perSecond: reports.reduce((sum, { calls }) => sum + calls, 0) / seconds };
 }
 
+/** Has each application in turn make a number of calls, divided among the load's callers. */
+async function runOnce(apps: readonly Application[], load: Load, calls: number) {
+  const sides = apps.map((app) => ({ pids: app.pids, run: () => measure(app, load, 0, calls / load.callers) }));
+  return (await alternate(sides, { warmup: 0, rounds: 1 })).flat();
+}
+
+/** The processor time of all servers and clients per call, in ms. */
+const processorMs = ({ cores, perSecond }: { cores: number | null; perSecond: number }): number | null =>
+  cores === null ? null : (1_000 * cores) / perSecond;
+
 const embedded = await startEmbedded();
 const loads = LOADS.filter(({ title }) => !bench.skips(title));
 const clients = flags['without-etcd'] || loads.length === 0 ? [] : await startEtcdClients();
-const sides = [embedded, ...clients]
+const apps = [embedded, ...clients];
+for (const app of apps) await followerOf(app);
+const cold = await runOnce(apps, ONE_PUT, plan.coldPuts);
+bench.table(
+  `the first ${plan.coldPuts} puts, 1 caller`,
+  cold.map((round, i) => ({
+    name: apps[i]!.client,
+    'calls/s': Math.round(round.perSecond),
+    'processor ms/call': processorMs(round)?.toFixed(2),
+  })),
+);
+await runOnce(apps, WARMUP, plan.warmupPuts);
+
+const sides = apps
   .flatMap((app) => loads.map((load) => ({ app, load, pids: app.pids, run: () => measure(app, load, plan.ms) })))
   // The lock of `etcd3` has no queue: it fails if the lock is held.
   .filter(({ app, load }) => app.client !== 'etcd3' || load !== HANDOVERS);
@@ -117,6 +161,7 @@ const results = (await alternate(sides, plan)).map((rounds, i) => ({
   ...sides[i]!,
   rates: rounds.map(({ perSecond }) => perSecond),
   cores: rounds.map(({ cores }) => cores),
+  costs: rounds.map(processorMs),
 }));
 
 for (const load of loads) {
@@ -124,10 +169,11 @@ for (const load of loads) {
   const [fastest] = rows.slice(1).sort((a, b) => median(b.rates) - median(a.rates));
   bench.table(
     load.title,
-    rows.map(({ app, rates, cores }) => ({
+    rows.map(({ app, rates, cores, costs }) => ({
       name: app.client,
       'calls/s': spread(rates),
       cores: spread(cores),
+      'processor ms/call': spread(costs),
       ...(app === embedded && fastest && { [`relative to ${fastest.app.client}`]: ratioSpread(rates, fastest.rates) }),
     })),
   );
