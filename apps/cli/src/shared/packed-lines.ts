@@ -5,10 +5,10 @@
  *     bytes      a l i c e b o b
  *     offsets    0         5     8       line i is bytes[offsets[i], offsets[i + 1])
  *
- * Lines are copied a 32-bit word at a time, so a copy may read and write up to three bytes past the end of a line.
+ * Lines are copied in steps of two 32-bit words, so a copy may read and write up to seven bytes past the end of a line.
  */
 
-/** Lines without their ends. `bytes` has at least a word of spare room after the last line. */
+/** Lines without their ends. `bytes` has room for one more step after the last line. */
 export interface PackedLines {
   readonly bytes: Uint8Array;
   readonly offsets: Uint32Array;
@@ -18,13 +18,13 @@ export const LINE_FEED = 0x0a;
 export const CARRIAGE_RETURN = 0x0d;
 export const TAB = 0x09;
 const SPACE = 0x20;
-const WORD_BYTES = 4;
+const STEP_BYTES = 8;
 
 /** Collects lines into batches. All batches share its memory. */
 export class LinePacker {
   /** The number of lines in the current batch. */
   count = 0;
-  private bytes = new Uint8Array(WORD_BYTES);
+  private bytes = new Uint8Array(STEP_BYTES);
   private output = wordsOf(this.bytes);
   private offsets = new Uint32Array(1);
 
@@ -61,45 +61,47 @@ export class LinePacker {
   /**
    * Adds the plain lines of `text` from `start` on, and returns the offset of the first line that it did not add. A
    * plain line ends in `\n` or `\r\n`, is not blank, has at most `maxBytes`, and has no byte up to `\r` except tabs.
-   * A line that ends in the last word of `text` may be left too.
+   * A line that ends in the last eight bytes of `text` may be left too.
    */
   addPlain(text: DataView, start: number, maxBytes: number): number {
     const size = text.byteLength;
     // A plain line takes at least two bytes of the text.
     this.reserve((size - start) >> 1, size - start);
     const { bytes, output, offsets } = this;
-    const lastWord = size - WORD_BYTES;
-    let { count } = this;
+    const lastStep = size - STEP_BYTES;
     let lineStart = start;
     let from = start;
     /** The distance from a byte in `text` to its copy. It shrinks with each line end that is dropped. */
-    let shift = (offsets[count]! - start) | 0;
-    while (from <= lastWord) {
-      const word = text.getInt32(from, true);
-      output.setInt32(from + shift, word, true);
-      const flags = controlFlags(word);
-      if (flags === 0) {
-        from += WORD_BYTES;
+    let shift = this.byteLength - start;
+    while (from <= lastStep) {
+      const first = text.getInt32(from, true);
+      const second = text.getInt32(from + 4, true);
+      output.setInt32(from + shift, first, true);
+      output.setInt32(from + shift + 4, second, true);
+      const firstFlags = controlFlags(first);
+      const secondFlags = controlFlags(second);
+      if ((firstFlags | secondFlags) === 0) {
+        from += STEP_BYTES;
         continue;
       }
-      from += firstFlagged(flags);
+      from += firstFlags !== 0 ? flaggedIndex(firstFlags) : 4 + flaggedIndex(secondFlags);
       const end = from + shift;
       let control = text.getUint8(from++);
       if (control === TAB) continue;
       if (control === CARRIAGE_RETURN && from < size) control = text.getUint8(from++);
-      if (control !== LINE_FEED || end - offsets[count]! > maxBytes || isBlank(bytes, offsets[count]!, end)) break;
-      offsets[++count] = end;
+      const begin = offsets[this.count]!;
+      if (control !== LINE_FEED || end - begin > maxBytes || isBlank(bytes, begin, end)) break;
+      offsets[++this.count] = end;
       shift = end - from;
       lineStart = from;
     }
-    this.count = count;
     return lineStart;
   }
 
   private reserve(moreLines: number, moreBytes: number): void {
     const lines = this.count + 1 + moreLines;
     if (lines > this.offsets.length) this.offsets = copyInto(new Uint32Array(2 * lines), this.offsets);
-    const size = this.byteLength + moreBytes + WORD_BYTES;
+    const size = this.byteLength + moreBytes + STEP_BYTES;
     if (size <= this.bytes.length) return;
     this.bytes = copyInto(new Uint8Array(2 * size), this.bytes);
     this.output = wordsOf(this.bytes);
@@ -118,7 +120,7 @@ function copyInto<A extends Uint8Array | Uint32Array>(larger: A, array: A): A {
 const controlFlags = (word: number): number => (word - 0x0e0e0e0e) & ~word & 0x80808080;
 
 /** Returns the index of the first flagged byte. */
-const firstFlagged = (flags: number): number => (31 - Math.clz32(flags & -flags)) >> 3;
+const flaggedIndex = (flags: number): number => (31 - Math.clz32(flags & -flags)) >> 3;
 
 /** Whether `bytes[start, end)` has only spaces and tabs. */
 export function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
@@ -143,14 +145,17 @@ export function longestLine({ offsets }: PackedLines): number {
 
 /** Returns a text of the lines for which `marks[i]` is `wanted`, each followed by `\n`. */
 export function joinMarked({ bytes, offsets }: PackedLines, marks: Uint8Array, wanted: number): Uint8Array {
-  const text = Buffer.allocUnsafe(offsets.at(-1)! + marks.length + WORD_BYTES);
+  const text = Buffer.allocUnsafe(offsets.at(-1)! + marks.length + STEP_BYTES);
   const [input, output] = [wordsOf(bytes), wordsOf(text)];
   let to = 0;
   for (let i = 0; i < marks.length; i++) {
     if (marks[i] !== wanted) continue;
     const from = offsets[i]!;
     const length = offsets[i + 1]! - from;
-    for (let at = 0; at < length; at += WORD_BYTES) output.setInt32(to + at, input.getInt32(from + at, true), true);
+    for (let at = 0; at < length; at += STEP_BYTES) {
+      output.setInt32(to + at, input.getInt32(from + at, true), true);
+      output.setInt32(to + at + 4, input.getInt32(from + at + 4, true), true);
+    }
     to += length;
     text[to++] = LINE_FEED;
   }

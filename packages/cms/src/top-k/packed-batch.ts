@@ -19,69 +19,88 @@ const MIN_KEYS_PER_SLOT = 4;
  */
 const MAX_VISITS_PER_KEY = 8;
 
+/** Stands for a key until the end of its batch. */
+const NOT_COPIED = '';
+
 /** Counts the first keys of a batch, at most `maxKeys`, and returns their number. The caller must add the others. */
 export function addPackedPrefix(candidates: Candidates, keys: PackedKeys, maxKeys: number): number {
-  const { bytes, offsets } = keys;
-  const { capacity } = candidates;
   // `hashBatches` rejects invalid offsets, here or in the caller.
-  if (!(offsets?.length > MIN_KEYS_PER_SLOT * capacity)) return 0;
-  /** For each slot that got a new key, the key's index plus 1. */
-  const newKeys = new Uint32Array(capacity);
-  let refillsLeft = Math.floor((MAX_VISITS_PER_KEY * offsets.length) / capacity);
-  let queue: Uint32Array = new Uint32Array(0);
-  let next = 0;
-  let floor = 0;
+  if (!(keys.offsets?.length > MIN_KEYS_PER_SLOT * candidates.capacity)) return 0;
+  const batch = new PackedBatch(candidates, keys);
+  let hasStopped = false;
+  hashBatches(keys, (lanes, count) => {
+    if (!hasStopped) hasStopped = batch.addHashes(lanes, Math.min(count, maxKeys - batch.added)) < count;
+  });
+  batch.finish();
+  return batch.added;
+}
 
-  /** Returns the slot to evict, or −1 if the queue may not be filled again. */
-  function victim(): number {
-    while (next < queue.length) {
-      const slot = queue[next++]!;
-      if (candidates.counts[slot] === floor) return slot;
-    }
-    if (refillsLeft-- === 0) return -1;
-    queue = candidates.lowest();
-    floor = candidates.counts[queue[0]!]!;
-    next = 1;
-    return queue[0]!;
+class PackedBatch {
+  /** The number of keys that have been counted. */
+  added = 0;
+  private readonly candidates: Candidates;
+  private readonly keys: PackedKeys;
+  /** For each slot that got a new key, the key's index plus 1. */
+  private readonly newKeys: Uint32Array;
+  private refillsLeft: number;
+  /** The slots whose count was `floor` when the queue was filled. Those before `next` have been taken. */
+  private queue: Uint32Array = new Uint32Array(0);
+  private next = 0;
+  private floor = 0;
+
+  constructor(candidates: Candidates, keys: PackedKeys) {
+    this.candidates = candidates;
+    this.keys = keys;
+    this.newKeys = new Uint32Array(candidates.capacity);
+    this.refillsLeft = Math.floor((MAX_VISITS_PER_KEY * keys.offsets.length) / candidates.capacity);
   }
 
-  /** Returns whether the key was counted. */
-  function add(low: number, high: number, index: number): boolean {
-    let slot = candidates.find(low, high);
-    if (slot >= 0) {
-      candidates.counts[slot]!++;
-      return true;
+  /** Counts the next keys by their hashes, up to one that needs the general path. Returns how many it counted. */
+  addHashes(lanes: Uint32Array, count: number): number {
+    const { candidates } = this;
+    for (let i = 0; i < count; i++, this.added++) {
+      const slot = candidates.find(lanes[2 * i]!, lanes[2 * i + 1]!);
+      if (slot >= 0) candidates.counts[slot]!++;
+      else if (!this.track(lanes, i)) return i;
     }
-    if (offsets[index + 1]! - offsets[index]! > MAX_KEY_BYTES) return false;
-    if (candidates.isFull) {
-      slot = victim();
-      if (slot < 0) return false;
-      candidates.replace(slot, low, high, NOT_COPIED, floor + 1, floor);
-    } else {
-      slot = candidates.size;
-      candidates.insert(low, high, NOT_COPIED, 1, 0);
+    return count;
+  }
+
+  /** Copies the new keys that are still tracked, and restores the heap. */
+  finish(): void {
+    const { bytes, offsets } = this.keys;
+    for (let slot = 0; slot < this.newKeys.length; slot++) {
+      const end = this.newKeys[slot]!;
+      if (end > 0) this.candidates.keys[slot] = new Uint8Array(bytes.subarray(offsets[end - 1], offsets[end]));
     }
-    newKeys[slot] = index + 1;
+    this.candidates.rebuildHeap();
+  }
+
+  /** Starts tracking the next key, whose hash is at index `i` of the lanes. Returns false if it changed nothing. */
+  private track(lanes: Uint32Array, i: number): boolean {
+    const { candidates, added } = this;
+    const { offsets } = this.keys;
+    if (offsets[added + 1]! - offsets[added]! > MAX_KEY_BYTES) return false;
+    const { isFull } = candidates;
+    const slot = isFull ? this.victim() : candidates.size;
+    if (slot < 0) return false;
+    if (isFull) candidates.replace(slot, lanes[2 * i]!, lanes[2 * i + 1]!, NOT_COPIED, this.floor + 1, this.floor);
+    else candidates.insert(lanes[2 * i]!, lanes[2 * i + 1]!, NOT_COPIED, 1, 0);
+    this.newKeys[slot] = added + 1;
     return true;
   }
 
-  let added = 0;
-  let hasStopped = false;
-  hashBatches({ bytes, offsets }, (lanes, count) => {
-    if (hasStopped) return;
-    const most = Math.min(count, maxKeys - added);
-    let i = 0;
-    while (i < most && add(lanes[2 * i]!, lanes[2 * i + 1]!, added + i)) i++;
-    added += i;
-    hasStopped = i < count;
-  });
-  for (let slot = 0; slot < capacity; slot++) {
-    const end = newKeys[slot]!;
-    if (end > 0) candidates.keys[slot] = new Uint8Array(bytes.subarray(offsets[end - 1], offsets[end]));
+  /** Returns the slot to evict, or −1 if the queue may not be filled again. */
+  private victim(): number {
+    const { counts } = this.candidates;
+    while (this.next < this.queue.length) {
+      const slot = this.queue[this.next++]!;
+      if (counts[slot] === this.floor) return slot;
+    }
+    if (this.refillsLeft-- === 0) return -1;
+    this.queue = this.candidates.lowest();
+    this.floor = counts[this.queue[0]!]!;
+    this.next = 1;
+    return this.queue[0]!;
   }
-  candidates.rebuildHeap();
-  return added;
 }
-
-/** Stands for a key until the end of its batch. */
-const NOT_COPIED = '';
