@@ -10,7 +10,7 @@
  * Source: Redis Cluster specification, "Key distribution model" and its appendix; RFC 1952 §8 (CRC-32). The standard
  * check values, for the input '123456789', are 0x31c3 and 0xcbf43926.
  */
-import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, SHORT_STRING } from './key.js';
+import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, knownString, SHORT_STRING } from './key.js';
 
 let table16: Uint16Array | undefined;
 let table32: Int32Array | undefined;
@@ -30,8 +30,9 @@ export function crc16(key: Key): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let crc = 0;
     let seen = 0;
-    for (let i = 0, { length } = key; i < length; i++) {
-      const code = String.prototype.charCodeAt.call(key, i);
+    const text = knownString(key);
+    for (let i = 0, { length } = text; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(text, i);
       seen |= code;
       crc = ((crc << 8) & 0xffff) ^ table[((crc >>> 8) ^ code) & 0xff]!;
     }
@@ -80,8 +81,9 @@ export function crc32(key: Key, previous = 0): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let crc = ~previous;
     let seen = 0;
-    for (let i = 0, { length } = key; i < length; i++) {
-      const code = String.prototype.charCodeAt.call(key, i);
+    const text = knownString(key);
+    for (let i = 0, { length } = text; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(text, i);
       seen |= code;
       crc = (crc >>> 8) ^ table[(crc ^ code) & 0xff]!;
     }

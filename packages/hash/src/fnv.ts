@@ -10,7 +10,16 @@
  * Source: draft-eastlake-fnv (The FNV Non-Cryptographic Hash Algorithm), §2 and §5 for primes and offset bases. The
  * FNV-1a hash of 'a' is 0xe40c292c (32-bit) or 0xaf63dc4c8601ec8c (64-bit).
  */
-import { type ByteSign, byteCount, bytesOf, encodedBytes, type Key, SHORT_STRING, unusedBits } from './key.js';
+import {
+  type ByteSign,
+  byteCount,
+  bytesOf,
+  encodedBytes,
+  type Key,
+  knownString,
+  SHORT_STRING,
+  unusedBits,
+} from './key.js';
 import { checkOut, result, toBigInt } from './lanes.js';
 
 /**
@@ -29,8 +38,9 @@ export function fnv1_32(key: Key, sign: ByteSign = 'unsigned'): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let hash = 0x811c9dc5 | 0;
     let seen = 0;
-    for (let i = 0, { length } = key; i < length; i++) {
-      const code = String.prototype.charCodeAt.call(key, i);
+    const text = knownString(key);
+    for (let i = 0, { length } = text; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(text, i);
       seen |= code;
       hash = Math.imul(hash, 0x01000193) ^ code;
     }
@@ -58,8 +68,9 @@ export function fnv1a_32(key: Key, sign: ByteSign = 'unsigned'): number {
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     let hash = 0x811c9dc5 | 0;
     let seen = 0;
-    for (let i = 0, { length } = key; i < length; i++) {
-      const code = String.prototype.charCodeAt.call(key, i);
+    const text = knownString(key);
+    for (let i = 0, { length } = text; i < length; i++) {
+      const code = String.prototype.charCodeAt.call(text, i);
       seen |= code;
       hash = Math.imul(hash ^ code, 0x01000193);
     }

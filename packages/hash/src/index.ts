@@ -20,5 +20,5 @@ export { murmur3_x86_32 } from './murmur3.js';
 export { murmur3_x64_128, murmur3_x64_128Lanes } from './murmur3-x64-128.js';
 export { murmur3_x86_128, murmur3_x86_128Lanes } from './murmur3-x86-128.js';
 export { xxh3, xxh3_128, xxh3_128Lanes, xxh3Lanes } from './xxh3.js';
-export { xxh32, xxh32Bytes } from './xxh32.js';
+export { xxh32, xxh32Bytes, xxh32Series } from './xxh32.js';
 export { xxh64, xxh64Bytes, xxh64Lanes } from './xxh64.js';

@@ -61,6 +61,9 @@ export function checkSeed(seed: number): void {
 export const SHORT_STRING = 48;
 const COPIED_STRING = 24;
 
+/** Returns its argument as a value that V8's compiler knows to be a string. That saves a tenth in the tightest loops. */
+export const knownString = (key: string): string => `${key}`;
+
 /**
  * The scratch buffer, allocated on first use. A UTF-16 code unit takes at most 3 bytes, so a string of up to a third of
  * the buffer's size always fits. Longer strings are encoded into a temporary array.

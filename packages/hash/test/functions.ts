@@ -47,6 +47,7 @@ export const others: readonly string[] = [
   'murmur3_x86_128Lanes',
   'murmur64aLanes',
   'xxh32Bytes',
+  'xxh32Series',
   'xxh3Lanes',
   'xxh3_128Lanes',
   'xxh64Bytes',

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import xxhash from 'xxhash-wasm';
 import { withHashKernel } from '../src/batch/index.js';
-import { hashedLanes, xxh32, xxh64 } from '../src/index.js';
+import { hashedLanes, xxh32, xxh32Series, xxh64 } from '../src/index.js';
 
 const reference = await xxhash();
 const lanes = new Uint32Array(2);
@@ -56,6 +56,11 @@ describe.each(['wasm', 'typescript'] as const)('with the %s kernel, hashes match
     const keys = [...upTo(140), 4095, 4096, 4097, 65_535, 65_536, 65_537].map((length) => pool.subarray(3, 3 + length));
     expect(firstWrong(keys)?.length).toBeUndefined();
   });
+});
+
+test.each(['', 'a\0', 'größe', ascii(30)])('xxh32Series hashes %j followed by each number', (prefix) => {
+  const numbered = (k: number) => Buffer.concat([Buffer.from(prefix), Uint8Array.of(k & 0xff, k >> 8, 0, 0)]);
+  expect([...xxh32Series(prefix, 300, 7)]).toEqual(upTo(299).map((k) => reference.h32Raw(numbered(k), 7)));
 });
 
 describe('if WebAssembly is forbidden', () => {

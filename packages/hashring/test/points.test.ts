@@ -98,6 +98,28 @@ test('64-bit points with equal upper halves are ordered by their lower halves', 
   );
 });
 
+test.each([
+  ['evenly spread', 0],
+  ['repeated a few times each', 23],
+  ['crowded into one bucket', 30],
+])('sorts a thousand points that are %s', (_, droppedBits) => {
+  const hashed = (i: number): number => Math.imul(i * i + 1, 0x9e3779b1) >>> droppedBits;
+  // Crowded positions stay low. The others are spread over the circle.
+  const position = (i: number): number => (droppedBits === 30 ? hashed(i) : hashed(i) << droppedBits);
+  for (const wide of [false, true])
+    for (const ties of ['first', 'last'] as const) {
+      const nodes = Array.from({ length: 10 }, (_, node) =>
+        Uint32Array.from({ length: wide ? 200 : 100 }, (_, k) => position(200 * node + k)),
+      );
+      const { positions, lows, owners } = contentOf(tableFor(nodes, wide, ties));
+      const points = positions.map((high, i) => ({
+        at: lows ? (BigInt(high) << 32n) | BigInt(lows[i]!) : BigInt(high),
+        owner: owners[i],
+      }));
+      expect(points).toEqual(sorted(nodes, wide, ties));
+    }
+});
+
 test('merging points gives the same table as building from scratch', () => {
   holds(
     fc.property(

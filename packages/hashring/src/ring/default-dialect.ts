@@ -1,4 +1,4 @@
-import { xxh32 } from '@dsys/hash';
+import { xxh32, xxh32Series } from '@dsys/hash';
 import { MAX_WEIGHT } from '../node.js';
 import { RING_SEED, type RingDialect } from './dialect.js';
 import { withMinPoints } from './point-limit.js';
@@ -26,23 +26,10 @@ export const defaultDialect: RingDialect = {
   points: /* @__PURE__ */ withMinPoints(pointCountOf, (members, pointsPerNode) => {
     const counts = members.map(({ weight }) => pointCountOf(weight, pointsPerNode));
     checkPointCount(counts.reduce((sum, count) => sum + count, 0));
-    return members.map((member, i) => pointsOf(member.id, counts[i]!));
+    return members.map((member, i) => xxh32Series(`${member.id}\0`, counts[i]!, RING_SEED));
   }),
 };
 
 function pointCountOf(weight: number, pointsPerNode: number): number {
   return Math.max(1, Math.round(weight * pointsPerNode));
-}
-
-function pointsOf(id: string, count: number): Uint32Array {
-  const idBytes = new TextEncoder().encode(id);
-  const bytes = new Uint8Array(idBytes.length + 5);
-  bytes.set(idBytes);
-  const view = new DataView(bytes.buffer);
-  const points = new Uint32Array(count);
-  for (let k = 0; k < count; k++) {
-    view.setUint32(idBytes.length + 1, k, true);
-    points[k] = xxh32(bytes, RING_SEED);
-  }
-  return points;
 }

@@ -123,43 +123,40 @@ export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>,
     if (lows === null) positions.set(own, begin);
     else for (let k = 0; k < own.length; k++) (k & 1 ? lows : positions)[begin + (k >> 1)] = own[k]!;
   }
-  // Radix sort is stable, so points at the same position keep their initial order: node order, or its reverse if `ties`
-  // is `last`.
-  let order = new Uint32Array(count);
-  for (let i = 0; i < count; i++) order[i] = i;
-  if (ties === 'last') order.reverse();
-  let keys = order;
-  for (const half of [lows, positions]) {
-    if (half === null) continue;
-    keys = taken(half, order);
-    for (let digit = 0; digit < 33; digit += 11) [keys, order] = sortedBy(digit, keys, order);
+  const direction = ties === 'last' ? -1 : 1;
+  const [sorted, order] = bucketSort(
+    positions,
+    (a, b) => positions[a]! - positions[b]! || (lows ? lows[a]! - lows[b]! : 0) || direction * (a - b),
+  );
+  return { positions: sorted, lows: lows && order.map((i) => lows[i]!), owners: order.map((i) => nodes[i]!) };
+}
+
+/**
+ * Returns the positions in ascending order, and their original indices. `compare` orders two indices by position, and
+ * breaks ties. Hashes are spread evenly, so each is inserted into a bucket with about one other, in linear total time.
+ * If a dialect's positions are crowded, insertion would take quadratic time, so a comparison sort takes over.
+ */
+function bucketSort(positions: Uint32Array, compare: (a: number, b: number) => number): [Uint32Array, Uint32Array] {
+  const count = positions.length;
+  const shift = Math.clz32(count | 2) + 1;
+  const next = bucketStarts(positions, count, shift);
+  const sorted = new Uint32Array(count);
+  const order = new Uint32Array(count);
+  let movesLeft = 8 * count;
+  for (let i = 0; i < count; i++) {
+    const position = positions[i]!;
+    let at = next[position >>> shift]!++;
+    // This stops at the start of the bucket, because the entries before it are lower, or still 0.
+    for (; movesLeft > 0 && at > 0 && (sorted[at - 1]! - position || compare(order[at - 1]!, i)) > 0; at--) {
+      sorted[at] = sorted[at - 1]!;
+      order[at] = order[at - 1]!;
+      movesLeft--;
+    }
+    sorted[at] = position;
+    order[at] = i;
   }
-  return { positions: keys, lows: lows && taken(lows, order), owners: taken(nodes, order) };
+  return movesLeft > 0 ? [sorted, order] : [sorted.sort(), order.sort(compare)];
 }
-
-/** One radix sort pass on the 11 bits starting at `digit`. Returns the sorted keys and their original indices. */
-function sortedBy(digit: number, keys: Uint32Array, order: Uint32Array): [Column, Column] {
-  const next = new Uint32Array(2049);
-  for (let i = 0; i < keys.length; i++) next[((keys[i]! >>> digit) & 2047) + 1]!++;
-  for (let b = 1; b < 2048; b++) next[b]! += next[b - 1]!;
-  const sorted = new Uint32Array(keys.length);
-  const places = new Uint32Array(keys.length);
-  for (let i = 0; i < keys.length; i++) {
-    const key = keys[i]!;
-    const to = next[(key >>> digit) & 2047]!++;
-    sorted[to] = key;
-    places[to] = order[i]!;
-  }
-  return [sorted, places];
-}
-
-function taken(column: Uint32Array, order: Uint32Array): Column {
-  const result = new Uint32Array(order.length);
-  for (let i = 0; i < order.length; i++) result[i] = column[order[i]!]!;
-  return result;
-}
-
-type Column = Uint32Array<ArrayBuffer>;
 
 /** A table of the points in `run`, for `size` nodes. Throws `RingError` no-points. */
 export function tableOf(run: PointRun, size: number): PointTable {
@@ -194,10 +191,15 @@ export function mergedTable(
     kept += +(owner >= 0);
   }
   checkPointCount(kept + more);
+  if (kept === 0) {
+    positions.set(added.positions);
+    owners.set(added.owners);
+    lows?.set(added.lows!);
+  }
   // The merge runs from the end, so that each old point moves at most once, in blocks between the new points.
   const direction = ties === 'last' ? -1 : 1;
   let end = kept;
-  for (let j = more - 1; j >= 0; j--) {
+  for (let j = more - 1; j >= 0 && kept > 0; j--) {
     const position = added.positions[j]!;
     const low = added.lows?.[j] ?? 0;
     const owner = added.owners[j]!;

@@ -2,11 +2,13 @@ import { type Explanation, explanationOf, pointsInOrder, type RingPoint } from '
 import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from '../analysis/ownership.js';
 import { expectJson, RingError, resolveOptions } from '../errors.js';
 import { type Member, memberOf, type RingNode, type RingNodeObject } from '../node.js';
+import type { OwnersOptions } from '../placement.js';
 import { Roster } from '../roster.js';
 import { previewOf, type RingChange, type RingPreview } from './change.js';
 import { CoreRing, partsOf, type RingOptions } from './core-ring.js';
 import { defaultDialect } from './default-dialect.js';
 import type { Key, RingDialect } from './dialect.js';
+import { fewOwners } from './few-owners.js';
 import { Recent } from './recent.js';
 import { checkRingJson, fingerprintOf, type RingJson, readRingBytes, ringBytes, ringJson } from './ring-bytes.js';
 import { checkWeightScale } from './weight-scale.js';
@@ -108,6 +110,24 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     const index = super.ownerIndex(key);
     recent.note(key, index);
     return index;
+  }
+
+  /**
+   * Returns the nodes that should store a key: its owner, followed by the next distinct nodes clockwise (the key's
+   * preference list).
+   *
+   * @param options - `n` is the replication factor. Set `spread: 'zone'` to pick nodes from different zones first.
+   * @returns Up to `n` nodes, owner first.
+   * @throws RangeError if `n` is not a positive integer.
+   * @example
+   * ```ts
+   * import { Ring } from '@dsys/hashring';
+   *
+   * const [primary, backup] = Ring.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+   * ```
+   */
+  override owners(key: Key, options: OwnersOptions<N>): N[] {
+    return fewOwners(this, key, options) ?? super.owners(key, options);
   }
 
   /** Returns the exact share of the key space of each node and zone. Cost: one pass over the points. */
