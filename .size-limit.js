@@ -22,13 +22,13 @@ export default [
   // 0.8 kB of it encode long and non-ASCII strings, and hash them in WebAssembly (decision 0111).
   row('{ xxh32 }', '@dsys/hash', '2.2 kB'),
   // XXH64 for strings, bytes and numbers is 4.1 kB of it, of which its WebAssembly is 1.4 kB.
-  row('{ hashBatches }', '@dsys/hash/batch', '6.1 kB'),
+  row('{ hashBatches }', '@dsys/hash/batch', '6.2 kB'),
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
   row('{ openMemory }', '@dsys/wal', '9.1 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
   row('{ Ring }', '@dsys/hashring/lean', '6.6 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '16.1 kB'),
+  row('{ Ring }', '@dsys/hashring', '16.2 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.1 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '10.6 kB'),

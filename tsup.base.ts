@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { defineConfig, type Options } from 'tsup';
 
 type Plugin = NonNullable<Options['esbuildPlugins']>[number];
@@ -49,6 +50,43 @@ function namespacesOfEntries(entry: Record<string, string>): Plugin {
   };
 }
 
+/** The ring, the sketches and their dependencies, whose import costs more than their first calls. */
+const SINGLE_CHUNK = ['codec', 'hash', 'hashring', 'bloom', 'cms', 'hll'];
+
+/**
+ * Puts all code of the main entry point into one chunk, because Node.js needs over a millisecond to load each file.
+ * esbuild makes a chunk for each set of entry points that share code, so this lets every entry point import the main one.
+ * Classes and WebAssembly instances still exist once.
+ */
+function singleChunk(entry: Record<string, string>): Plugin {
+  const main = resolve(entry['index']!);
+  const others = new Set(Object.values(entry).map((file) => resolve(file)));
+  others.delete(main);
+  return {
+    name: 'single-chunk',
+    setup(build) {
+      build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+        const contents = withFoldedConstants(await readFile(path, 'utf8'));
+        return { contents: others.has(path) ? `${contents}import ${JSON.stringify(main)};` : contents, loader: 'ts' };
+      });
+    },
+  };
+}
+
+/**
+ * Replaces arithmetic in top-level constants, such as `64 * 1024`, with its result. esbuild assumes that arithmetic has
+ * side effects, so a user's bundle would keep such constants from the unused parts of a chunk.
+ */
+function withFoldedConstants(source: string): string {
+  const values = new Map<string, string>();
+  return source.replace(/^((?:export )?const ([A-Z_\d]+)(?:: number)? = )(.+);$/gm, (line, start, name, expression) => {
+    const numbers = expression.replace(/\b[A-Z][A-Z_\d]*/g, (other: string) => values.get(other) ?? other);
+    if (!/^[\d_ ()*/+-]+$/.test(numbers)) return line;
+    values.set(name, `(${runInNewContext(numbers)})`);
+    return `${start}${values.get(name)};`;
+  });
+}
+
 /** Maps each file in `dist` that the package's manifest exports, without its extension, to its source. */
 function exportedEntries(): Record<string, string> {
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
@@ -67,6 +105,8 @@ function exportedEntries(): Record<string, string> {
  */
 export function library(moreEntries: Record<string, string> = {}): ReturnType<typeof defineConfig> {
   const entry = { ...exportedEntries(), ...moreEntries };
+  const plugins = [pureTables, namespacesOfEntries(entry)];
+  if (SINGLE_CHUNK.includes(basename(process.cwd()))) plugins.push(singleChunk(entry));
   return defineConfig({
     entry,
     format: 'esm',
@@ -80,7 +120,7 @@ export function library(moreEntries: Record<string, string> = {}): ReturnType<ty
     removeNodeProtocol: false,
     external: [/^node:/],
     silent: true,
-    esbuildPlugins: [pureTables, namespacesOfEntries(entry)],
+    esbuildPlugins: plugins,
     esbuildOptions(options) {
       // The source maps and declaration maps point to `src`, which is published.
       options.sourcesContent = false;

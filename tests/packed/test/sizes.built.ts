@@ -46,6 +46,18 @@ describe('a bundle', () => {
   });
 });
 
+test.each(['hashring', 'bloom', 'cms', 'hll'])('importing @dsys/%s loads at most eight files', async (folder) => {
+  const { metafile } = await build({
+    entryPoints: [join(ROOT, 'packages', folder, 'dist/index.js')],
+    bundle: true,
+    format: 'esm',
+    write: false,
+    metafile: true,
+    logLevel: 'silent',
+  });
+  expect(Object.keys(metafile.inputs).length).toBeLessThanOrEqual(8);
+});
+
 test.each([
   ['shared', '@dsys/core/service'],
   ['sharedTcp', '@dsys/core/service-tcp'],
