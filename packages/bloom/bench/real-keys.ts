@@ -1,31 +1,45 @@
-/** Compares the filter with npm `bloomfilter` on UUIDs, URLs and other keys. Both hold a million keys at 1 %. */
-import { Bench, compareOnRealKeys } from '@dsys/bench-kit';
-import { BloomFilter } from '@dsys/bloom';
+/** Compares the filter with npm `bloomfilter` on a service's keys, and at a cold start. Both fit a million keys at 1 %. */
+import { randomFillSync } from 'node:crypto';
+import { Bench, compareColdStart, compareOnRealKeys } from '@dsys/bench-kit';
+import type * as bloom from '@dsys/bloom';
 // @ts-expect-error It has no types.
 import { BloomFilter as Peer } from 'bloomfilter';
 
 const bench = new Bench('bloom-keys', { peers: ['bloomfilter'], from: import.meta.url });
-const ITEMS = bench.isQuick ? 10_000 : 1_000_000;
-const RATE = 0.01;
+const size = { expected: 1_000_000, falsePositiveRate: 0.01 };
+const PEER_BITS = Math.ceil((-size.expected * Math.log(size.falsePositiveRate)) / Math.LN2 ** 2);
 
-const ours = BloomFilter.forItems({ expected: ITEMS, falsePositiveRate: RATE });
-const peer = new Peer(Math.ceil((-ITEMS * Math.log(RATE)) / Math.LN2 ** 2), 7);
+const create = ({ BloomFilter }: typeof bloom) => BloomFilter.forItems(size);
+const createPeer = () => new Peer(PEER_BITS, 7);
 
-function addToBoth(keys: readonly string[]): void {
-  ours.addMany(keys);
-  for (const key of keys) peer.add(key);
+/** Sets half of the bits, as in a full filter. The peer stops at the first unset bit, so it is faster when empty. */
+function filled<F>(filter: F, wordsOf: (filter: F) => Uint32Array): F {
+  randomFillSync(wordsOf(filter));
+  return filter;
 }
 
-// The peer stops at the first unset bit, so an empty filter would reject absent keys unrealistically fast.
-addToBoth(Array.from({ length: ITEMS }, (_, i) => `${i}`));
-
-const lookups = { BloomFilter: (key: string) => ours.has(key), 'npm bloomfilter': (key: string) => peer.test(key) };
-await compareOnRealKeys(bench, {
-  'has, absent': () => lookups,
-  'has, present'(keys) {
-    addToBoth(keys);
-    return lookups;
+await compareOnRealKeys<typeof bloom>(bench, 'bloom', {
+  has: {
+    create: (library) => filled(create(library), ({ words }) => words),
+    before: 'it.add(key)',
+    call: 'it.has(key)',
+    peers: {
+      bloomfilter: {
+        create: () => filled(createPeer(), ({ buckets }) => buckets),
+        before: 'it.add(key)',
+        call: 'it.test(key)',
+      },
+    },
   },
-  add: () => ({ BloomFilter: (key) => ours.add(key), 'npm bloomfilter': (key) => peer.add(key) }),
+  add: { create, call: 'it.add(key)', peers: { bloomfilter: { create: createPeer, call: 'it.add(key)' } } },
+});
+
+compareColdStart(bench, 'bloom', {
+  calls: `const it = library.BloomFilter.forItems(${JSON.stringify(size)}); it.add('user:42'); it.has('user:42')`,
+  peer: {
+    name: 'bloomfilter',
+    calls: `const it = new library.BloomFilter(${PEER_BITS}, 7); it.add('user:42'); it.test('user:42')`,
+  },
+  from: import.meta.url,
 });
 bench.end();

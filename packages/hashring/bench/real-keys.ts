@@ -1,6 +1,6 @@
-/** Compares lookups of UUIDs, URLs and other keys with the fastest npm rings. Each has 100 nodes of 160 points. */
-import { Bench, compareOnRealKeys } from '@dsys/bench-kit';
-import { Ring } from '@dsys/hashring';
+/** Compares lookups of a service's keys, and a cold start, with the fastest npm rings. */
+import { Bench, compareColdStart, compareOnRealKeys } from '@dsys/bench-kit';
+import type * as hashring from '@dsys/hashring';
 // @ts-expect-error It has no types.
 import ConsistentHash from 'consistent-hash';
 // @ts-expect-error It has no types.
@@ -10,17 +10,40 @@ const POINTS = 160;
 const bench = new Bench('hashring-keys', { peers: ['consistent-hash', 'node-hashring'], from: import.meta.url });
 
 const nodes = Array.from({ length: 100 }, (_, i) => `cache-${i}`);
-const ring = Ring.of(nodes, { pointsPerNode: POINTS });
-const nodeHashRing = new NodeHashRing(nodes, POINTS);
-// Its hash has 29 bits.
-const consistentHash = new ConsistentHash({ range: 2 ** 29 });
-for (const node of nodes) consistentHash.add(node, POINTS);
+const create = ({ Ring }: typeof hashring) => Ring.of(nodes, { pointsPerNode: POINTS });
 
-await compareOnRealKeys(bench, {
-  lookup: () => ({
-    Ring: (key) => ring.owner(key),
-    'npm consistent-hash': (key) => consistentHash.get(key),
-    'npm node-hashring': (key) => nodeHashRing.findNode(key),
-  }),
+function consistentHash(): unknown {
+  // Its hash has 29 bits.
+  const ring = new ConsistentHash({ range: 2 ** 29 });
+  for (const node of nodes) ring.add(node, POINTS);
+  return ring;
+}
+
+await compareOnRealKeys(bench, 'hashring', {
+  lookup: {
+    create,
+    call: 'it.owner(key)',
+    peers: {
+      'consistent-hash': { create: consistentHash, call: 'it.get(key)' },
+      'node-hashring': { create: () => new NodeHashRing(nodes, POINTS), call: 'it.findNode(key)' },
+    },
+  },
+  'three owners': {
+    create,
+    call: 'it.owners(key, { n: 3 })',
+    peers: { 'consistent-hash': { create: consistentHash, call: 'it.get(key, 3)' } },
+    kinds: ['short', 'concatenated', 'sliced', 'UUIDs'],
+  },
+});
+
+// Each ring has its default number of points per node: 512 in ours, and 40 in the peer.
+const tenNodes = JSON.stringify(nodes.slice(0, 10));
+compareColdStart(bench, 'hashring', {
+  calls: `library.Ring.of(${tenNodes}).owner('user:42')`,
+  peer: {
+    name: 'consistent-hash',
+    calls: `const ring = new library.default(); for (const node of ${tenNodes}) ring.add(node); ring.get('user:42')`,
+  },
+  from: import.meta.url,
 });
 bench.end();

@@ -9,6 +9,7 @@
  */
 export { alternate, type Round, type Side } from './alternate.js';
 export { Bench, type BenchOptions } from './bench.js';
+export { compareColdStart } from './cold-start.js';
 export { compileFunction } from './compile.js';
 export { type Comparison, type Contender, type Figure, type Measured, measure } from './measure.js';
 export {
@@ -22,4 +23,4 @@ export {
 } from './native.js';
 export { noOpMachine } from './no-op-machine.js';
 export { heapOf, median, quantile, ratioSpread, spread } from './numbers.js';
-export { compareOnRealKeys } from './real-keys.js';
+export { compareOnRealKeys, type KeyedOperation } from './real-keys.js';

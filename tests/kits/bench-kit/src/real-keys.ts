@@ -1,54 +1,125 @@
-/** Comparisons on the kinds of keys that services have. A hash function's speed depends on their length and alphabet. */
-import { createHash } from 'node:crypto';
+/** Compares operations on the kinds of keys that services have, with npm peers and with another checkout. */
+import { execFileSync } from 'node:child_process';
 import type { Bench } from './bench.js';
+import { entryPoints, OURS } from './checkouts.js';
 import { compileFunction } from './compile.js';
-import type { Contender } from './measure.js';
+import { KEY_KINDS, type KeyKindName, mixedStrings } from './key-kinds.js';
+import { type Figure, measure } from './measure.js';
+import { rounded } from './numbers.js';
 
-const hex = (i: number): string => createHash('sha256').update(`${i}`).digest('hex');
-const uuid = (i: number): string => hex(i).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+/** Calls are source text over `it` and `key`, so that each contender's loop is compiled separately. */
+interface Calls {
+  /** The measured call, such as `it.has(key)`. */
+  readonly call: string;
+  /** A call that runs first on half of the keys, such as `it.add(key)`. */
+  readonly before?: string;
+}
 
-const KINDS: Readonly<Record<string, (i: number) => string>> = {
-  UUIDs: uuid,
-  URLs: (i) => `https://shop.example/catalogue/${uuid(i)}/reviews?page=${i % 50}&ref=${hex(-i).slice(0, 32)}`,
-  '512 characters': (i) => hex(i).repeat(8),
-  accents: (i) => `café:München:${hex(i).slice(0, 10)}`,
-};
+export interface KeyedOperation<Library> extends Calls {
+  /** Creates `it` from the package's exports, once per checkout. */
+  readonly create: (library: Library) => unknown;
+  /** The npm packages by name. They get only strings. */
+  readonly peers?: Readonly<Record<string, Calls & { readonly create: () => unknown }>>;
+  /** Default: all kinds except `512 characters`. */
+  readonly kinds?: readonly KeyKindName[];
+}
 
-type Operation = (key: string) => unknown;
+type Side = Calls & { readonly name: string; readonly it: unknown };
+type Row = Record<string, unknown>;
 
-/** Sets up the contenders for some keys, and returns their operations by name: ours first, and then the baseline. */
-type Setup = (keys: readonly string[]) => Readonly<Record<string, Operation>>;
+const ALL_KINDS = Object.keys(KEY_KINDS) as KeyKindName[];
+const DEFAULT_KINDS = ALL_KINDS.filter((kind) => kind !== '512 characters');
+/** Tells a child process which kind of key to measure. */
+const KIND_VARIABLE = 'DSYS_BENCH_KIND';
 
 /**
- * Runs each setup on each kind of key, by processor time. A comparison's title is the setup's name and the kind, such
- * as `lookup, UUIDs`. All kinds share a process, as in a service with mixed keys, unless `--only` selects one.
+ * Measures the operations of `packages/FOLDER` by processor time, after they have seen every representation of a
+ * string, as in a service. With `--baseline CHECKOUT`, it also compares the checkouts in one process per kind of key.
+ * `--only` selects rows by titles such as `mixed: lookup, UUIDs` and `alone: lookup, UUIDs`.
  */
-export async function compareOnRealKeys(bench: Bench, setups: Readonly<Record<string, Setup>>): Promise<void> {
-  const length = bench.isQuick ? 1_000 : 20_000;
-  for (const [kind, keyOf] of Object.entries(KINDS))
-    for (const [name, setup] of Object.entries(setups)) {
-      const title = `${name}, ${kind}`;
-      if (bench.skips(title)) continue;
-      // Parsing gives flat strings, like those of a request. Concatenated strings are slower to read.
-      const keys = JSON.parse(JSON.stringify(Array.from({ length }, (_, i) => keyOf(i)))) as string[];
-      const contenders = Object.entries(setup(keys)).map((entry) => contender(...entry, keys));
-      await bench.compare({
-        title,
-        unit: 'keys',
-        operations: length,
-        clock: 'cpu',
-        rounds: 5,
-        minRoundSeconds: 0.3,
-        contenders,
-        baseline: contenders[1]!.name,
-      });
+export async function compareOnRealKeys<Library>(
+  bench: Bench,
+  folder: string,
+  operations: Readonly<Record<string, KeyedOperation<Library>>>,
+): Promise<void> {
+  const checkouts = entryPoints(folder);
+  const selected = (mode: string, kind: KeyKindName) =>
+    Object.entries(operations).filter(
+      ([name, { kinds = DEFAULT_KINDS }]) => kinds.includes(kind) && !bench.skips(`${mode}: ${name}, ${kind}`),
+    );
+
+  async function rowsOf(mode: 'mixed' | 'alone', kind: KeyKindName): Promise<Row[]> {
+    const rows: Row[] = [];
+    let inputs: unknown[] | undefined;
+    for (const [name, operation] of selected(mode, kind)) {
+      inputs ??= Array.from({ length: bench.isQuick ? 1_000 : 10_000 }, (_, i) => KEY_KINDS[kind].input(i));
+      const sides: Side[] = [];
+      for (const [checkout, url] of checkouts)
+        sides.push({ ...operation, name: checkout, it: operation.create(await import(url)) });
+      if (mode === 'mixed' && typeof inputs[0] === 'string')
+        for (const [peer, calls] of Object.entries(operation.peers ?? {}))
+          sides.push({ ...calls, name: peer, it: calls.create() });
+      if (mode === 'mixed') for (const { it, call } of sides) loopOf('input', call)(it, mixedStrings());
+      rows.push({ operation: name, keys: kind, ...(await compare(sides, kind, inputs, bench.isQuick)) });
     }
+    return rows;
+  }
+
+  const childKind = process.env[KIND_VARIABLE] as KeyKindName | undefined;
+  if (childKind !== undefined) {
+    console.log(JSON.stringify(await rowsOf('alone', childKind)));
+    process.exit(0);
+  }
+  const mixed: Row[] = [];
+  for (const kind of ALL_KINDS) mixed.push(...(await rowsOf('mixed', kind)));
+  if (mixed.length > 0) bench.table('mixed: a process that has seen all kinds of strings', mixed);
+  if (checkouts.length === 1) return;
+  const alone = ALL_KINDS.filter((kind) => selected('alone', kind).length > 0).flatMap(rowsOfChild);
+  if (alone.length > 0) bench.table('alone: a process per kind of key', alone);
 }
 
-function contender(name: string, operation: Operation, keys: readonly string[]): Contender {
-  const loop = compileFunction<(operation: Operation, keys: readonly string[]) => unknown>(
-    ['operation', 'keys'],
-    'let last; for (let i = 0; i < keys.length; i++) last = operation(keys[i]); return last;',
-  );
-  return { name, run: () => loop(operation, keys) };
+/** Runs this program again for one kind of key. `--json` suppresses its heading. */
+function rowsOfChild(kind: KeyKindName): Row[] {
+  const args = [...process.execArgv, ...process.argv.slice(1), '--json'];
+  const env = { ...process.env, [KIND_VARIABLE]: kind };
+  return JSON.parse(execFileSync(process.execPath, args, { env, encoding: 'utf8' })) as Row[];
 }
+
+async function compare(sides: Side[], kind: KeyKindName, inputs: unknown[], isQuick: boolean): Promise<Row> {
+  const { key } = KEY_KINDS[kind];
+  // Irregular, so that the processor cannot predict which keys are present.
+  const half = inputs.filter((_, i) => Math.imul(i * i, 0x9e3779b1) < 0);
+  const contenders = sides.map(({ name, it, call, before }) => {
+    if (before !== undefined) loopOf(key, before)(it, half);
+    const loop = loopOf(key, call);
+    return { name, run: () => loop(it, inputs) };
+  });
+  const { figures } = await measure({
+    title: kind,
+    unit: 'keys',
+    operations: inputs.length,
+    clock: 'cpu',
+    contenders,
+    baseline: OURS,
+    ...(isQuick ? { warmup: 0, rounds: 1 } : { warmup: 4, rounds: 9, minRoundSeconds: 0.015 }),
+  });
+  const { perSecond, slowest, fastest } = figures[0]!;
+  return {
+    'millions/s': `${rounded(perSecond / 1e6)} (${rounded(slowest / 1e6)} to ${rounded(fastest / 1e6)})`,
+    ...Object.fromEntries(figures.slice(1).map((figure) => [`÷ ${figure.name}`, speedupOver(figure)])),
+  };
+}
+
+/** Formats our rate as a multiple of another side's, whose ratios are relative to ours. */
+function speedupOver({ ratio, ratioRange }: Figure): string {
+  const [least, most] = ratioRange!;
+  return `${rounded(1 / ratio!)} x (${rounded(1 / most)} to ${rounded(1 / least)})`;
+}
+
+const loopOf = (key: string, call: string): ((it: unknown, inputs: readonly unknown[]) => unknown) =>
+  compileFunction(
+    ['it', 'inputs'],
+    `let last;
+    for (let i = 0; i < inputs.length; i++) { const input = inputs[i], key = ${key}; last = ${call}; }
+    return last;`,
+  );
