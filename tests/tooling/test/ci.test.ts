@@ -22,7 +22,7 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'npm start',
       'npm run check',
       'upgrades from the latest release',
-      'seeds of the pool',
+      'seeded tests',
       expect.stringMatching(/^seeds of raft/),
       expect.stringMatching(/^extended \d/),
       expect.stringMatching(/^generated mutants of /),
