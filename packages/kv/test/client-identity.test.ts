@@ -20,14 +20,14 @@ async function endpoint(header: typeof OLD | null) {
   return { ...server, restartAs };
 }
 
-async function setUp(second: typeof OLD | null) {
+async function setUp(second: typeof OLD | null, pinCluster = false) {
   const servers = [await endpoint(OLD), await endpoint(second)] as const;
-  const kv = await connectTo(servers);
+  const kv = await connectTo(servers, { pinCluster, log() {} });
   const read = async (timeoutMs?: number) => (await kv.list({ prefix: '', timeoutMs })).revision;
   /** Makes the client connect to an endpoint, and waits until it has refused it. */
   const untilRefused = (index: number) =>
     until(async () => (await kv.status())[index]!.error?.message.includes('another cluster'));
-  return { servers, read, untilRefused };
+  return { kv, servers, read, untilRefused };
 }
 
 test.each([
@@ -56,6 +56,16 @@ test('a client moves to a cluster that was created again at its endpoint, and ba
     await servers[0].restartAs(header);
     expect(await read()).toBe(header.revision);
   }
+});
+
+test('a pinned client refuses a restored cluster, and continues when its own returns', async () => {
+  const { kv, servers, read } = await setUp(RESTORED, true);
+  await servers[0].restartAs(RESTORED);
+  await expect(read()).rejects.toThrow('pinCluster is set');
+  expect(kv.health().reasons[0]).toMatchObject({ code: 'cluster-replaced' });
+  await servers[0].restartAs(OLD);
+  await until(() => kv.health().ready);
+  expect(await read()).toBe(OLD.revision);
 });
 
 test('a client moves to a restored cluster at an endpoint that it has never used', async () => {
