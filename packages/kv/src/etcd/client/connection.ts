@@ -164,7 +164,9 @@ export class Connection {
   private retire(): void {
     this.drain();
     if (!this.isClosed)
-      this.cancelRetire = this.clock.wakeAfter(RETIRE_MS, () => this.destroy("the server's certificate is no longer trusted"));
+      this.cancelRetire = this.clock.wakeAfter(RETIRE_MS, () =>
+        this.destroy("the server's certificate is no longer trusted"),
+      );
   }
 
   private tick(): void {
