@@ -3,7 +3,7 @@ name: Nightly
 # A push runs one choice from each of the rotations in .ci/run. This runs all of them.
 on:
   schedule:
-    - cron: '17 2 * * *'
+    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:

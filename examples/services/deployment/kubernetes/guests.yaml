@@ -5,11 +5,11 @@ data:
   CLUSTER: guests
   MEMBERS: guests-0=guests-0.guests:7000,guests-1=guests-1.guests:7000,guests-2=guests-2.guests:7000
   CREATE: never
-  TRIAL_SECONDS: '60'
-  RESTART_DELAY_SECONDS: '600'
+  TRIAL_SECONDS: "60"
+  RESTART_DELAY_SECONDS: "600"
   DSYS_RAFT_URL: http://guests-0.guests:9001,http://guests-1.guests:9001,http://guests-2.guests:9001
   BACKUP_DIR: /backups
-  KEEP_DAYS: '14'
+  KEEP_DAYS: "14"
 ---
 apiVersion: v1
 kind: Service
