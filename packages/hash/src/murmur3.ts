@@ -26,7 +26,7 @@ const NOT_ASCII = 2 ** 32;
 export function murmur3_x86_32(key: Key, seed = 0): number {
   checkSeed(seed);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
-    const hash = ofShortString(key, key.length, seed | 0);
+    const hash = ofShortString(key, seed | 0);
     if (hash !== NOT_ASCII) return hash >>> 0;
   }
   const bytes = encodedBytes(key);
@@ -44,7 +44,8 @@ export function murmur3_x86_32(key: Key, seed = 0): number {
 }
 
 /** Hashes a string by its char codes: see `xxh32.ts`. */
-function ofShortString(key: string, length: number, seed: number): number {
+function ofShortString(key: string, seed: number): number {
+  const { length } = key;
   const { charCodeAt } = String.prototype;
   let hash = seed;
   let seen = 0;

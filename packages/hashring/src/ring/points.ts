@@ -29,22 +29,23 @@ export interface PointRun {
  * position, has the same owner as a. Searches therefore need no bounds check.
  */
 export class PointTable {
-  readonly count: number;
+  // `declare` keeps the list of fields out of the bundle.
+  declare readonly count: number;
   /**
    * Positions in ascending order, with the sentinel 2^32 - 1 at index `count`. In this array and the ones below,
    * entries after the sentinel are unused.
    */
-  readonly positions: Uint32Array;
+  declare readonly positions: Uint32Array;
   /** Lower halves in a 64-bit dialect. */
-  readonly lows: Uint32Array | null;
+  declare readonly lows: Uint32Array | null;
   /** Node index of each point. The sentinel has the same node as point 0. */
-  readonly owners: Uint16Array | Uint32Array;
+  declare readonly owners: Uint16Array | Uint32Array;
   /**
    * `start[b]` is the index of the first point at or above `b << shift`. There is one extra entry after the last
    * bucket.
    */
-  readonly start: Uint32Array;
-  readonly shift: number;
+  declare readonly start: Uint32Array;
+  declare readonly shift: number;
 
   /** The arrays must have one extra entry for the sentinel. Throws `RingError` no-points. */
   constructor(count: number, positions: Uint32Array, lows: Uint32Array | null, owners: Uint16Array | Uint32Array) {
@@ -128,7 +129,7 @@ export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>,
     positions,
     (a, b) => positions[a]! - positions[b]! || (lows ? lows[a]! - lows[b]! : 0) || direction * (a - b),
   );
-  return { positions: sorted, lows: lows && order.map((i) => lows[i]!), owners: order.map((i) => nodes[i]!) };
+  return { positions: sorted, lows: lows && taken(lows, order), owners: taken(nodes, order) };
 }
 
 /**
@@ -156,6 +157,12 @@ function bucketSort(positions: Uint32Array, compare: (a: number, b: number) => n
     order[at] = i;
   }
   return movesLeft > 0 ? [sorted, order] : [sorted.sort(), order.sort(compare)];
+}
+
+function taken(column: Uint32Array, order: Uint32Array): Uint32Array {
+  const result = new Uint32Array(order.length);
+  for (let i = 0; i < order.length; i++) result[i] = column[order[i]!]!;
+  return result;
 }
 
 /** A table of the points in `run`, for `size` nodes. Throws `RingError` no-points. */
