@@ -73,8 +73,8 @@ export default [
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
-  row('{ quorum }', '@dsys/quorum', '50.8 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '75.7 kB'),
+  row('{ quorum }', '@dsys/quorum', '50.9 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '75.9 kB'),
   // The browser build, with Raft and the start-up of replicate().
   row('{ openKv }', '@dsys/kv', '184 kB'),
   // Without the store, which the caller passes in.

@@ -6,6 +6,7 @@ import { ROOT } from '../build/paths.js';
 
 const read = (file) => readFileSync(join(ROOT, file), 'utf8');
 const ratiosIn = (text) => text.match(/\d[\d,.]*×/g) ?? [];
+const anchorsIn = (text) => Array.from(text.matchAll(/benchmarks\.md#([\w-]+)/g), ([, anchor]) => anchor);
 
 /** Returns the text under each heading, up to the next heading of any level, by anchor. */
 function sectionsOf(file) {
@@ -24,7 +25,7 @@ const quoting = [
 });
 
 test.each(quoting)('every ratio in $file is in a section of the benchmarks that it links to', ({ text }) => {
-  const anchors = Array.from(text.matchAll(/benchmarks\.md#([\w-]+)/g), ([, anchor]) => anchor);
+  const anchors = anchorsIn(text);
   expect([...benchmarks.keys()]).toEqual(expect.arrayContaining(anchors));
   const published = anchors.flatMap((anchor) => ratiosIn(benchmarks.get(anchor)));
   expect(ratiosIn(text).filter((ratio) => !published.includes(ratio))).toEqual([]);
@@ -34,12 +35,14 @@ test.each(quoting)('$file leaves rates and times to the benchmarks page', ({ tex
   expect(text).not.toMatch(/per second|\/s\b|\d [nµm]s\b/);
 });
 
-test('each of the three claims on the landing page is a ratio from the README that it links to', () => {
+test('each of the three claims on the landing page is a published ratio that its package’s README links to', () => {
   const section = sectionsOf('apps/docs/index.md').get('measured-performance');
   const claims = [...section.matchAll(/^\*\*(\S+×)[^\]]*\]\(\.\/reference\/(\w+)\//gm)];
   expect(claims).toHaveLength(3);
-  for (const [, ratio, folder] of claims)
-    expect(ratiosIn(sectionsOf(`packages/${folder}/README.md`).get('performance'))).toContain(ratio);
+  for (const [, ratio, folder] of claims) {
+    const anchors = anchorsIn(sectionsOf(`packages/${folder}/README.md`).get('performance'));
+    expect(anchors.flatMap((anchor) => ratiosIn(benchmarks.get(anchor)))).toContain(ratio);
+  }
 });
 
 test('the bundle sizes in the README are the budgets that CI enforces', () => {
