@@ -77,7 +77,7 @@ export class Caller {
     });
     const queue = (): shared.CallQueue => new shared.CallQueue(this.admission, WINDOW);
     this.queues = { writes: queue(), reads: queue(), staleReads: queue() };
-    this.pool = new Pool(settings, clock);
+    this.pool = new Pool(settings, clock, this.monitor.replacement);
     this.token = settings.user === null ? null : undefined;
   }
 
@@ -188,6 +188,12 @@ export class Caller {
       throw mayBeApplied ? new OutcomeUnknown(code, message) : new NotApplied(code, `${message}.`);
     };
     return shared.withSignal(this.clock, deadline, retry, this.closing.signal);
+  }
+
+  setCredentials(credentials: unknown): void {
+    const { issuer } = this.settings;
+    this.monitor.methods.setCredentials(credentials);
+    if (this.settings.issuer !== issuer) this.pool.drain();
   }
 
   /** Rejects all pending calls, and closes the connections. */

@@ -1,4 +1,5 @@
 /** One TCP port for HTTP/1.1 and HTTP/2. The first bytes of a connection select the protocol. */
+import { constants } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttp1Server, type RequestListener } from 'node:http';
 import {
@@ -10,7 +11,7 @@ import {
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { StartupFailed } from '@dsys/core/service';
-import type { PemCredentials } from '@dsys/transport';
+import { OpenConnections, type PemCredentials } from '@dsys/transport';
 import { acceptHttp2, GREETING_BYTES } from './http2-handshake.js';
 import type { Settings } from './options.js';
 
@@ -28,6 +29,8 @@ const PREFACE = 'PRI';
  * Node.js 20 ignores these options (https://github.com/nodejs/node/pull/54875).
  */
 const RESET_LIMITS = { streamResetBurst: 100_000, streamResetRate: 10_000 };
+/** A resumed TLS session lacks the client's chain, which `OpenConnections` needs. */
+const NO_RESUMPTION = { secureOptions: constants.SSL_OP_NO_TICKET };
 const CONNECTION_WINDOW_BYTES = 4 * 2 ** 20;
 
 /** A failed stream or socket also emits `close`, which is where it is cleaned up. */
@@ -38,6 +41,8 @@ export class Listener {
   private readonly sockets = new Set<Socket>();
   private readonly http1Sockets = new Set<Socket>();
   private readonly sessions = new Set<Http2Session>();
+  /** Null unless the port requires client certificates. */
+  private readonly verified: OpenConnections | null;
 
   constructor({ tls, limits }: Settings, protocols: Protocols) {
     // Like etcd, the server keeps idle connections, and a watch's request body may stay open.
@@ -70,6 +75,7 @@ export class Listener {
             {
               ...tcp,
               ...tls,
+              ...NO_RESUMPTION,
               requestCert: tls.ca !== undefined,
               rejectUnauthorized: true,
               ALPNProtocols: ['h2', 'http/1.1'],
@@ -77,6 +83,9 @@ export class Listener {
             },
             (socket) => accept(socket.on('error', ignoreError)),
           ).on('tlsClientError', (_, socket) => socket.destroy());
+    this.verified = tls?.ca ? new OpenConnections(tls) : null;
+    // A socket must not be destroyed while nghttp2 is parsing for it.
+    this.verified?.addServer(this.server, (socket) => setImmediate(() => socket.destroy()));
     this.server.maxConnections = limits.maxConnections;
     this.server.on('connection', (socket) => track(this.sockets, socket.on('error', ignoreError)));
   }
@@ -98,9 +107,11 @@ export class Listener {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Applies to new connections, unless the port is plaintext. Earlier TLS sessions cannot be resumed. */
+  /** Replaces the credentials, unless the port is plaintext, and closes the connections that they would refuse. */
   setCredentials(credentials: PemCredentials): void {
-    if (this.server instanceof TlsServer) this.server.setSecureContext(credentials);
+    if (!(this.server instanceof TlsServer)) return;
+    this.server.setSecureContext({ ...credentials, ...NO_RESUMPTION });
+    this.verified?.update(credentials);
   }
 
   /** Gives clients a moment to read their last responses, and then closes their connections. */
