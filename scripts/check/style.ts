@@ -39,8 +39,12 @@ async function biome(root: string): Promise<Finding[]> {
   return findings;
 }
 
-/** Allows dependencies in the root manifest, which npm needs when it installs the repository from its git URL. */
-export const SHERIF: readonly string[] = ['--ignore-rule', 'root-package-dependencies'];
+export const SHERIF: readonly string[] = [
+  // npm needs dependencies in the root manifest when it installs the repository from its git URL.
+  ...['--ignore-rule', 'root-package-dependencies'],
+  // `tests/kits` is a folder of workspaces, and has no manifest itself.
+  ...['--ignore-rule', 'packages-without-package-json'],
+];
 
 async function sherif(root: string): Promise<Finding[]> {
   const ended = await program('sherif', ['--fail-on-warnings', ...SHERIF], { cwd: root });
