@@ -139,13 +139,13 @@ function derivesFrom(polls: Polls, vote: CasVote, ballot: Ballot): boolean {
 /** An acceptor's latest durable ballots by key, and its in-flight writes. */
 interface Disk {
   /** The configuration epoch on disk. */
-  readonly epoch: number;
+  readonly era: number;
   readonly promised: ByKey<Ballot>;
   readonly voted: ByKey<Ballot>;
   readonly writes: readonly { readonly id: number; readonly records: readonly CasRecord[] }[];
 }
 
-const EMPTY: Disk = { epoch: 0, promised: new ByKey(), voted: new ByKey(), writes: [] };
+const EMPTY: Disk = { era: 0, promised: new ByKey(), voted: new ByKey(), writes: [] };
 
 export const disksHold: Monitor<CasTypes, ReadonlyMap<string, Disk>> = {
   name: 'promises and votes are persisted before they are sent',
@@ -173,8 +173,8 @@ export const disksHold: Monitor<CasTypes, ReadonlyMap<string, Disk>> = {
 };
 
 /** After a restart, in-flight writes may or may not have survived. All durable ones must have. */
-function comeBack({ epoch, promised }: Disk, s: CasPaxosCore['state'], report: Report): Disk {
-  const isKept = s.members.era === epoch || keepsState(epoch, s.members, s.id, s.settings.incarnation);
+function comeBack({ era, promised }: Disk, s: CasPaxosCore['state'], report: Report): Disk {
+  const isKept = s.members.era === era || keepsState(era, s.members, s.id, s.settings.incarnation);
   for (const [key, ballot] of isKept ? promised : []) {
     const cell = s.slots.get(key)?.durable.promised ?? s.floor;
     if (cell === null || compareBallots(cell, ballot) < 0)
@@ -182,7 +182,7 @@ function comeBack({ epoch, promised }: Disk, s: CasPaxosCore['state'], report: R
   }
   const voted = Array.from(s.slots, ([key, { durable }]) => [key, durable.vote?.ballot] as const);
   return {
-    epoch: s.members.era,
+    era: s.members.era,
     promised: new ByKey<Ballot>().with(new Map(Array.from(s.slots, ([key, { durable }]) => [key, durable.promised!]))),
     voted: new ByKey<Ballot>().with(new Map(voted.filter((each): each is [string, Ballot] => each[1] !== undefined))),
     writes: [],
@@ -190,7 +190,7 @@ function comeBack({ epoch, promised }: Disk, s: CasPaxosCore['state'], report: R
 }
 
 function written(disk: Disk, id: number): Disk {
-  let { epoch, promised, voted } = disk;
+  let { era, promised, voted } = disk;
   const { writes } = disk;
   const after = { promised: new Map<string, Ballot>(), voted: new Map<string, Ballot>() };
   const raise = (which: 'promised' | 'voted', key: string, ballot: Ballot) => {
@@ -200,15 +200,15 @@ function written(disk: Disk, id: number): Disk {
   for (const write of writes) {
     if (write.id > id) break;
     for (const record of write.records) {
-      if (record.type === 'identity' && record.members.era > epoch) {
+      if (record.type === 'identity' && record.members.era > era) {
         const { identity, members } = record;
         // A newly added node discards its promises from earlier configurations.
-        if (!keepsState(epoch, members, identity.id, identity.incarnation)) {
+        if (!keepsState(era, members, identity.id, identity.incarnation)) {
           promised = voted = new ByKey();
           after.promised.clear();
           after.voted.clear();
         }
-        epoch = members.era;
+        era = members.era;
       }
       if (record.type === 'promise') raise('promised', record.key, record.ballot);
       if (record.type !== 'vote') continue;
@@ -217,7 +217,7 @@ function written(disk: Disk, id: number): Disk {
     }
   }
   return {
-    epoch,
+    era,
     promised: promised.with(after.promised),
     voted: voted.with(after.voted),
     writes: writes.filter((write) => write.id > id),
