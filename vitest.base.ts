@@ -44,7 +44,14 @@ function longFiles(part = 'all', share?: string): string[] {
  * flags make it optimize later and collect garbage less often. Later versions of Node.js reject the first one.
  */
 const SHORT_TEST_FLAGS = process.versions.node.startsWith('20.')
-  ? ['--interrupt-budget=600000', '--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc']
+  ? [
+      '--interrupt-budget=600000',
+      '--min-semi-space-size=64',
+      '--max-semi-space-size=64',
+      '--initial-old-space-size=512',
+      '--single-threaded-gc',
+      '--no-flush-bytecode',
+    ]
   : [];
 
 /**

@@ -65,7 +65,7 @@ describe('keys', () => {
     });
   });
 
-  test('a key with --ttl outlives the command', async () => {
+  test('a key with --ttl outlives the command', { tags: 'extended' }, async () => {
     const { kv, member } = await endpoint();
     const { lease } = JSON.parse((await kv('put k v --ttl 600 --json')).out);
     expect(JSON.parse((await kv('get k --json')).out)).toMatchObject({ key: 'k', value: 'v', lease });

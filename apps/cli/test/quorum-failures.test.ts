@@ -113,7 +113,7 @@ test('removing a joining node that never started cancels its join', async () => 
   expect(nodeOf('n1').status().ring.nodes).toEqual(['n1', 'n2', 'n3']);
 });
 
-test('a second add extends the pending one, and both commands succeed', async () => {
+test('a second add extends the pending one, and both commands succeed', { tags: 'extended' }, async () => {
   await bootstrap('n1', 'n2', 'n3');
   const first = begin('add n4=n4:7000');
   await advanceUntilTarget('n1', 'n2', 'n3', 'n4');

@@ -49,7 +49,9 @@ test('two values are chosen only if an acceptor loses its state, and the page re
   expect(() => end(demo.defaults)).toThrow('can’t happen now');
 });
 
-test('a person who chooses at random breaks nothing that is right, whatever is lost, repeated or crashed', () => {
+test('a person who chooses at random breaks nothing that is right, whatever is lost, repeated or crashed', {
+  tags: 'extended',
+}, () => {
   let decided = 0;
   for (let seed = 1; seed <= 12; seed++) {
     const { stage } = atRandom(paxosScene, { seed, events: 150 });

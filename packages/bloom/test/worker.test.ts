@@ -47,7 +47,7 @@ test('a Bloom filter', { tags: 'extended' }, async () => {
   expect(() => filter.has('here')).toThrow('the buffer of this filter was transferred');
 });
 
-test('a Bloom filter in shared memory is readable from both threads', async () => {
+test('a Bloom filter in shared memory is readable from both threads', { tags: 'extended' }, async () => {
   const plan = BloomFilter.forItems({ expected: 100, falsePositiveRate: 0.01 }).toParts();
   const words = new Uint32Array(new SharedArrayBuffer(plan.words.byteLength));
   const filter = new BloomFilter({ ...plan, words });

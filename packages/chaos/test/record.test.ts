@@ -212,7 +212,9 @@ test('by default, each node is killed, paused and partitioned, from its clients 
     expect(schedule).toEqual(expect.arrayContaining([`kill ${id}`, `pause ${id}`, `partition ${id} ↔ client`]));
 });
 
-test('without /proc, the default schedule names the faults that it leaves out, and an explicit one throws', async () => {
+test('without /proc, the default schedule names the faults that it leaves out, and an explicit one throws', {
+  tags: 'extended',
+}, async () => {
   const own = await start({ a: idle, b: idle });
   pretendPlatform('darwin');
   const { summary } = await run(set(), { faults: randomFaults({ count: 1, durationMs: 0 }) }, own);

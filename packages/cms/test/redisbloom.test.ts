@@ -170,6 +170,7 @@ test('LZF decodes literals and overlapping copies, and stays within bounds', () 
 const redis = spawnSync('redis-server', ['--version']).status === 0;
 test.skipIf(!redis)(
   'a Redis server without the module takes our footer, and misses only the module (redis-server)',
+  { tags: 'extended' },
   () => {
     expect(liveRestore(stream(RedisBloomCountMin.byDim({ width: 64, depth: 3 })).toDump())).toMatch(/Bad data format/);
     const damaged = stream(RedisBloomCountMin.byDim({ width: 64, depth: 3 })).toDump();

@@ -29,27 +29,31 @@ const anyOptions = fc.record({
   spread: fc.constantFrom(undefined, 'zone' as const),
 });
 
-test.each(searches)('a plan agrees with both rings at every position, including range boundaries (%s)', (search) => {
-  holds(
-    fc.property(twoLists, anyOptions, fc.array(fc.nat(CIRCLE - 1)), ([a, b], { replicas, spread }, positions) => {
-      const options = { dialect: dialectOf(search), pointsPerNode: 4 };
-      const before = Ring.of(a, options);
-      const after = Ring.of(b, options);
-      const plan = diff(before, after, { replicas, spread });
-      const ends = plan.ranges
-        .flatMap(({ start, end }) => [start - 1, start, end - 1, end])
-        .filter((at) => at >= 0 && at < CIRCLE);
-      for (const at of [...positions, ...ends]) {
-        const from = ids(before.owners(at, { n: replicas, spread }));
-        const to = ids(after.owners(at, { n: replicas, spread }));
-        const range = plan.moves(at);
-        if ([...from].sort().join() === [...to].sort().join()) expect(range, `position ${at}`).toBeUndefined();
-        else expect(range, `position ${at}`).toMatchObject({ from, to });
-      }
-    }),
-    60,
-  );
-});
+test.each(searches)(
+  'a plan agrees with both rings at every position, including range boundaries (%s)',
+  { tags: 'extended' },
+  (search) => {
+    holds(
+      fc.property(twoLists, anyOptions, fc.array(fc.nat(CIRCLE - 1)), ([a, b], { replicas, spread }, positions) => {
+        const options = { dialect: dialectOf(search), pointsPerNode: 4 };
+        const before = Ring.of(a, options);
+        const after = Ring.of(b, options);
+        const plan = diff(before, after, { replicas, spread });
+        const ends = plan.ranges
+          .flatMap(({ start, end }) => [start - 1, start, end - 1, end])
+          .filter((at) => at >= 0 && at < CIRCLE);
+        for (const at of [...positions, ...ends]) {
+          const from = ids(before.owners(at, { n: replicas, spread }));
+          const to = ids(after.owners(at, { n: replicas, spread }));
+          const range = plan.moves(at);
+          if ([...from].sort().join() === [...to].sort().join()) expect(range, `position ${at}`).toBeUndefined();
+          else expect(range, `position ${at}`).toMatchObject({ from, to });
+        }
+      }),
+      60,
+    );
+  },
+);
 
 test('ranges are in order, apart or different from their neighbours, and add up to what moves', () => {
   holds(

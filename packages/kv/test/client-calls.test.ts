@@ -163,7 +163,9 @@ describe('connecting', () => {
     expect(server.sessions.size).toBe(3);
   });
 
-  test('a burst of aborted calls does not make the server drop a write on the same connection', async () => {
+  test('a burst of aborted calls does not make the server drop a write on the same connection', {
+    tags: 'extended',
+  }, async () => {
     let write: AnyCall;
     const server = await scriptedEtcd({ Put: (call) => (write = call), Range: () => undefined }, { maxStreams: 2_000 });
     const kv = await connectTo([server]);

@@ -89,7 +89,7 @@ describe('restoreKv', () => {
     expect(existsSync(dir)).toBe(false);
   });
 
-  test('dropAuth is required only while authentication is enabled', async () => {
+  test('dropAuth is required only while authentication is enabled', { tags: 'extended' }, async () => {
     const withAuth = (flag: number) => sealed(database({ auth: [item('authEnabled', Buffer.of(flag))] }));
     const dir = newDir();
     await expect(restoreFile(withAuth(1), dir)).rejects.toThrow('dropAuth must be set');
@@ -188,7 +188,7 @@ describe('pages', () => {
     expect(() => load(file)).toThrow('more than 32 levels');
   });
 
-  test('a fuzzed database is refused, or yields a store that a member can load', async () => {
+  test('a fuzzed database is refused, or yields a store that a member can load', { tags: 'extended' }, async () => {
     const seed = Number(process.env['DSYS_SEED'] ?? 1);
     const numRuns = 600;
     const original = sample.subarray(0, -32);

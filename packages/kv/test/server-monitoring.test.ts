@@ -99,7 +99,7 @@ test('a member that loses its majority is live but not ready, and serves every s
 });
 
 describe('listenMetrics', () => {
-  test('serves metrics and probes but no keys, and closes with the server', async () => {
+  test('serves metrics and probes but no keys, and closes with the server', { tags: 'extended' }, async () => {
     const { metricsUrls, member, close } = await serve({ listenMetrics: 'http://127.0.0.1:0' });
     const url = metricsUrls[0]!;
     for (const path of ['metrics', 'health', 'livez', 'readyz']) expect((await get(`${url}/${path}`))[0]).toBe(200);

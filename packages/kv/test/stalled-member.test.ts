@@ -78,7 +78,9 @@ test('K16: a waiter whose watch stays silent finds out within a TTL that it is f
   expect((await finish(acquired)) - releasedMs).toBeLessThanOrEqual(2_000);
 });
 
-test('the etcd endpoint of a stalled member ends watches and keep-alives, and its clients fail over', async () => {
+test('the etcd endpoint of a stalled member ends watches and keep-alives, and its clients fail over', {
+  tags: 'extended',
+}, async () => {
   const { clock, leader, a, b, storage, finish, elapse } = await setUp();
   const servers = [await serve(a), await serve(b)];
   /** Runs the members while a promise waits for sockets. */

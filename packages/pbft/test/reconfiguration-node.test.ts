@@ -112,7 +112,7 @@ test.each<[string, ConfigurationChange, number, string]>([
   expect(() => approvals(change, [signer])).toThrow(message);
 });
 
-test('a retired key cannot become a member key again', async () => {
+test('a retired key cannot become a member key again', { tags: 'extended' }, async () => {
   const node = (await running()).nodes.get('n1')!;
   await node.reconfigure(approvals(REPLACE_N4));
   expect(() => node.approve({ replaceReplica: { id: 'n5', publicKey: publicKeyOf(4) } })).toThrow('retired');

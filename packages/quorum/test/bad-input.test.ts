@@ -150,7 +150,7 @@ test('a step that changes many large records is split into writes that fit the l
   expect(harness.state('n1').shelves.get('n1').size).toBe(200);
 });
 
-test('if the disk fills up after the first batch, the state in memory matches the log', () => {
+test('if the disk fills up after the first batch, the state in memory matches the log', { tags: 'extended' }, () => {
   const harness = new Harness({}, { maxValueBytes: 1_000, compactAfterBytes: 64_000, requestTimeoutMs: 100 });
   const [keys, texts] = [Array.from({ length: 200 }, (_, i) => `key ${i}`), ['a', 'b'].map((text) => text.repeat(900))];
   for (const key of keys) harness.write('n2', key, texts[0], { w: 3 });

@@ -45,7 +45,7 @@ describe.each(RELEASES)('in $release', ({ Cluster, withRefill, isRefilled, messa
   const keyCount = (harness, id) => harness.state(id).shelves.get(id).size;
   const untilRefilled = (harness, id) => harness.until(() => isRefilled(harness.state(id)));
 
-  test('replacing every disk in turn loses no key and waits for no timer', () => {
+  test('replacing every disk in turn loses no key and waits for no timer', { tags: 'extended' }, () => {
     const harness = filledCluster();
     for (const id of IDS) {
       replaceDisk(harness, id);

@@ -64,7 +64,7 @@ test('a client that knows one node discovers the others and survives a leader fa
   for (const each of [authority, stranger]) each.dispose();
 });
 
-test('a client connects over any transport that admits it', async () => {
+test('a client connects over any transport that admits it', { tags: 'extended' }, async () => {
   const network = memoryNetwork();
   for (const node of nodes) {
     const door = createClientHandler(node, { query: query(node.id) });

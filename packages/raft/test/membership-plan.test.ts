@@ -106,7 +106,9 @@ test('the reference implementation detects disjoint quorums when two voters chan
   expect(doMeet(of('a', 'b'), of('a', 'b', 'c'))).toBe(true);
 });
 
-test('random changes of up to nine nodes reach their target, and no ID has two incarnations at once', () => {
+test('random changes of up to nine nodes reach their target, and no ID has two incarnations at once', {
+  tags: 'extended',
+}, () => {
   const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
   const parts = fc.array(fc.constantFrom('', 'v', 'v', 'l', 'V', 'L'), { minLength: 9, maxLength: 9 });
   let replaced = 0;

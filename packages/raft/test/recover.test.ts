@@ -123,7 +123,9 @@ describe('a starting node', () => {
   });
 });
 
-test('a long log that is committed at once is applied completely and in order over many steps', () => {
+test('a long log that is committed at once is applied completely and in order over many steps', {
+  tags: 'extended',
+}, () => {
   const bytes = encodeConfiguration({ voters: MEMBERS.slice(0, 1), outgoing: null, learners: [] });
   const log = Array.from({ length: 50_000 }, (_, i) =>
     i === 0

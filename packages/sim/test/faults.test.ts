@@ -62,7 +62,7 @@ describe('a single kind of fault', () => {
     },
   );
 
-  test('gives the same run with and without recording, including corrupted frames', () => {
+  test('gives the same run with and without recording, including corrupted frames', { tags: 'extended' }, () => {
     const profile = { ...NO_FAULTS, garbleOneIn: 10, stalledLink: often };
     const { traceHash, events } = simulate(randomPings, { ...BRIEF, profile });
     expect(simulate(randomPings, { ...BRIEF, profile, record: false })).toMatchObject({ traceHash, events });

@@ -5,10 +5,14 @@ import { OPTIONS, RIGHT } from './systems/all.js';
 import { comingRight } from './systems/convergence.js';
 
 describe('after the recovery phase', () => {
-  test.each(RIGHT.map((system) => [system.name, comingRight(system)] as const))('%s has recovered', (_name, system) => {
-    const options = { ...OPTIONS, operations: 100_000, maxUs: 800_000, clients: 4 };
-    for (const { end } of allHold(system, options, seeds(31, 34))) expect(end).toBe('peace');
-  });
+  test.each(RIGHT.map((system) => [system.name, comingRight(system)] as const))(
+    '%s has recovered',
+    { tags: 'extended' },
+    (_name, system) => {
+      const options = { ...OPTIONS, operations: 100_000, maxUs: 800_000, clients: 4 };
+      for (const { end } of allHold(system, options, seeds(31, 34))) expect(end).toBe('peace');
+    },
+  );
 
   // For each liveness check, a state that clearly violates it.
   test.each([

@@ -107,18 +107,22 @@ describe('faults', () => {
     ['clocks that differ', { driftPpm: 100_000 }],
     ['frames lost', { lossOneIn: 5 }],
     ['frames repeated', { repeatOneIn: 5 }],
-  ] as [string, Partial<Profile>][])('%s occurs alone, is counted, tolerated and reverted', (kind, rates) => {
-    const profile: Profile = { ...NO_FAULTS, ...rates };
-    const options = { ...BRIEF, operations: 1_000, maxUs: 3_000_000, profile, record: true };
-    const simulation = new Simulation(randomPings, { ...options, seed: 5 });
-    const result = simulation.run();
-    expect(Object.keys(result.faults)).toEqual([kind]);
-    expect(result).toMatchObject({ violation: null, end: 'peace' });
-    expect(result.acknowledgedAfterRecovery).toBeGreaterThan(0);
-    expect([...simulation.world.nodes.values()].map(({ state }) => state)).toEqual(['up', 'up', 'up']);
-    expect(simulation.world.network.cutLinks()).toEqual([]);
-    expect(replayActions(randomPings, result.options, result.actions).skipped).toEqual([]);
-  });
+  ] as [string, Partial<Profile>][])(
+    '%s occurs alone, is counted, tolerated and reverted',
+    { tags: 'extended' },
+    (kind, rates) => {
+      const profile: Profile = { ...NO_FAULTS, ...rates };
+      const options = { ...BRIEF, operations: 1_000, maxUs: 3_000_000, profile, record: true };
+      const simulation = new Simulation(randomPings, { ...options, seed: 5 });
+      const result = simulation.run();
+      expect(Object.keys(result.faults)).toEqual([kind]);
+      expect(result).toMatchObject({ violation: null, end: 'peace' });
+      expect(result.acknowledgedAfterRecovery).toBeGreaterThan(0);
+      expect([...simulation.world.nodes.values()].map(({ state }) => state)).toEqual(['up', 'up', 'up']);
+      expect(simulation.world.network.cutLinks()).toEqual([]);
+      expect(replayActions(randomPings, result.options, result.actions).skipped).toEqual([]);
+    },
+  );
 
   test('that overlap on one node are all reverted, and disabled actions are not recorded', () => {
     const profile: Profile = { ...NO_FAULTS, crash: often, pause: often, partition: often };

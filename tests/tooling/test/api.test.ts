@@ -57,7 +57,7 @@ export declare class Ring<N> { #private; private secret; private constructor(); 
     expect(text).toContain('function f(a: string): string;\n\nfunction f(a: number): number;');
   });
 
-  test('names the package that another export comes from', () => {
+  test('names the package that another export comes from', { tags: 'extended' }, () => {
     const more = {
       'node_modules/@dsys/codec/package.json': {
         name: '@dsys/codec',

@@ -18,7 +18,7 @@ describe('docs', () => {
     expect(await docs.run(folder(site({ site: 'node -e 0' })), () => {})).toEqual([]);
   });
 
-  test('includes the build output when the build fails', async () => {
+  test('includes the build output when the build fails', { tags: 'extended' }, async () => {
     const script = `node -e "console.log('Ring.owner does not have any documentation'); process.exit(1)"`;
     const [finding] = await docs.run(folder(site({ site: script })), () => {});
     expect(finding!.what).toContain('Ring.owner does not have any documentation');

@@ -53,7 +53,7 @@ function leaving(file: string, ...statuses: string[]): (root: string) => string 
 const last = (ended: Ended): string => ended.stdout.trimEnd().split('\n').at(-1)!;
 
 describe('npm test', () => {
-  test('ends with the totals of every kind of test', async () => {
+  test('ends with the totals of every kind of test', { tags: 'extended' }, async () => {
     const { run } = checkout(
       (root) =>
         `${leaving('test.json', 'passed', 'passed')(root)}\n${leaving('test-built.json', 'passed', 'pending')(root)}`,
@@ -65,14 +65,14 @@ describe('npm test', () => {
     expect(ended.status).toBe(0);
   });
 
-  test("fails and names the failed test, regardless of turbo's exit code", async () => {
+  test("fails and names the failed test, regardless of turbo's exit code", { tags: 'extended' }, async () => {
     const ended = await checkout(leaving('test.json', 'passed', 'failed')).run('test');
     expect(last(ended)).toBe('1 passed, 1 failed, 0 skipped');
     expect(ended.stdout).toContain('• failed: packages/a/test/x.test.ts: failed 2');
     expect(ended.status).toBe(1);
   });
 
-  test('counts a file that could not be loaded as a failure', async () => {
+  test('counts a file that could not be loaded as a failure', { tags: 'extended' }, async () => {
     const ended = await checkout(leaving('test.json')).run('test');
     expect(last(ended)).toBe('0 passed, 1 failed, 0 skipped');
     expect(ended.stdout).toContain('(could not be loaded)');

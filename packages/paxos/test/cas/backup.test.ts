@@ -26,7 +26,9 @@ async function threeNodes() {
   return Promise.all(options.members.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-test('a restored cluster has the old values, accepts changes, and migrates keys to joining nodes', async () => {
+test('a restored cluster has the old values, accepts changes, and migrates keys to joining nodes', {
+  tags: 'extended',
+}, async () => {
   const [a, b, c] = await threeNodes();
   await a.set('flag', bytes('on'));
   await b.add('hits', 3);

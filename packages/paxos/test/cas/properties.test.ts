@@ -1,9 +1,8 @@
 /** Protocol conformance tests for CASPaxos, with small limits that force message splitting and compaction. */
 
 import { below } from '@dsys/core';
-import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
-import { nodeIds } from '@dsys/scenario-kit/conformance';
-import { test } from 'vitest';
+import type { ProtocolUnderTest } from '@dsys/core/testing';
+import { nodeIds, testConformance } from '@dsys/scenario-kit/conformance';
 import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
 
 const CHANGES = ['get', 'set', 'delete', 'add'];
@@ -29,8 +28,4 @@ const subject: ProtocolUnderTest<CasTypes> = {
   appliesProposals: false,
 };
 
-/** These properties inspect each step several times and take about a second each. */
-const SLOW = /^(?:the same state|a clone|a core never modifies|a fingerprint|a run is reproducible)/;
-
-for (const { name, run } of protocolCases(subject, { seeds: 1 }))
-  test(name, { tags: SLOW.test(name) ? 'extended' : [] }, run);
+testConformance({ 'three nodes': subject });

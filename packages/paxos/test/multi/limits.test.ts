@@ -15,7 +15,7 @@ test('a record of recovered votes stays within the size limit, even with long no
   expect(Math.max(...records.map(({ length }) => length))).toBeLessThanOrEqual(RECORD_BYTES);
 });
 
-test('a leader has no more unchosen slots than a candidate accepts', () => {
+test('a leader has no more unchosen slots than a candidate accepts', { tags: 'extended' }, () => {
   const harness = new Harness(undefined, { maxUnchosenBytes: 1 << 30 });
   harness.elect('n1', ['n2']);
   const ballot = harness.state('n1').promised!;

@@ -7,12 +7,16 @@ import { describe, test } from 'vitest';
 export const nodeIds = (count: number): string[] =>
   ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~', '~Leslie~'].slice(0, count);
 
+/** These properties inspect each step several times, and are too slow for `npm test`. */
+const SLOW = /^(?:the same state|a clone|a core never modifies|a fingerprint|a run is reproducible)/;
+
 /** Defines one test per property and cluster. */
 export function testConformance<V extends ProtocolTypes>(
   subjects: Readonly<Record<string, ProtocolUnderTest<V>>>,
 ): void {
   for (const [title, subject] of Object.entries(subjects))
     describe(`conformance: ${title}`, () => {
-      for (const { name, run } of protocolCases(subject, { seeds: 1 })) test(name, run);
+      for (const { name, run } of protocolCases(subject, { seeds: 1 }))
+        test(name, { tags: SLOW.test(name) ? 'extended' : [] }, run);
     });
 }
