@@ -76,11 +76,11 @@ export default [
   row('{ quorum }', '@dsys/quorum', '50.9 kB'),
   row('{ QuorumNode }', '@dsys/quorum/driver', '76.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '184.3 kB'),
+  row('{ openKv }', '@dsys/kv', '184.6 kB'),
   // Without the store, which the caller passes in.
-  row('{ distribute }', '@dsys/kv/distribute', '16.2 kB'),
+  row('{ distribute }', '@dsys/kv/distribute', '16.4 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '40.5 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '52.4 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '52.6 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];

@@ -743,9 +743,6 @@ importers:
       '@dsys/kernel-kit':
         specifier: workspace:^
         version: link:../../tests/kits/kernel-kit
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../../tests/kits/machine-kit
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.4.0
@@ -1286,9 +1283,6 @@ importers:
         specifier: 'catalog:'
         version: 0.28.2
     devDependencies:
-      '@dsys/machine-kit':
-        specifier: workspace:^
-        version: link:../machine-kit
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
