@@ -54,7 +54,8 @@ type Trusted = Pick<PemCredentials, 'ca' | 'crl'>;
  * @internal
  */
 export class OpenConnections {
-  private readonly connections = new Map<Socket, Connection>();
+  /** Hidden from `util.inspect`, because a socket shows its private key. */
+  readonly #connections = new Map<Socket, Connection>();
   private trusted: string;
 
   constructor(credentials: Trusted) {
@@ -79,7 +80,7 @@ export class OpenConnections {
     });
     server.prependListener('secureConnection', (socket: SecureSocket) => {
       const raw = handshakes.get(addressesOf(socket));
-      if (raw !== undefined && this.connections.delete(raw)) this.track(socket, { chain: peerChainOf(socket), close });
+      if (raw !== undefined && this.#connections.delete(raw)) this.track(socket, { chain: peerChainOf(socket), close });
       else socket.destroy();
     });
   }
@@ -89,18 +90,18 @@ export class OpenConnections {
     const trusted = textOf(credentials);
     if (trusted === this.trusted) return;
     this.trusted = trusted;
-    const chains = new Set(Array.from(this.connections.values(), ({ chain }) => chain));
+    const chains = new Set(Array.from(this.#connections.values(), ({ chain }) => chain));
     const accepted = new Set([...chains].filter(verifierOf(credentials)));
-    for (const [socket, { chain, close }] of this.connections) {
+    for (const [socket, { chain, close }] of this.#connections) {
       if (accepted.has(chain)) continue;
-      this.connections.delete(socket);
+      this.#connections.delete(socket);
       close(socket);
     }
   }
 
   private track(socket: Socket, connection: Connection): Connection {
-    this.connections.set(socket, connection);
-    socket.once('close', () => this.connections.delete(socket));
+    this.#connections.set(socket, connection);
+    socket.once('close', () => this.#connections.delete(socket));
     return connection;
   }
 }
