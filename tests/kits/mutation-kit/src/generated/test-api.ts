@@ -110,6 +110,8 @@ export const describe = withModifiers((title, body) => {
 export const beforeEach = (hook: Body): void => void suites.at(-1)!.before.push(hook);
 export const afterEach = (hook: Body): void => void suites.at(-1)!.after.push(hook);
 export const onTestFinished = (hook: Body): void => void cleanups.push(hook);
+/** These hooks print diagnostics, which would be noise for the failures that mutants cause. */
+export const onTestFailed = (): void => undefined;
 // Each test runs alone, so the hooks of its suite run around it.
 export { afterEach as afterAll, beforeEach as beforeAll };
 
