@@ -61,6 +61,13 @@ test.each(FAMILIES)('dsys %s status sends the token from the environment or a fi
   expect(await dsys([...call, '--token-file', file('token', `${token}\n`)], wrong)).toMatchObject({ code: 0, err: '' });
 });
 
+test('a backup with the metrics token asks for the admin token', async () => {
+  const metricsToken = 'secret-of-the-scraper';
+  const call = ['raft', 'backup', 'unused.backup', '--url', await serve('raft', {}, { token, metricsToken })];
+  const { err } = await dsys(call, { env: { DSYS_ADMIN_TOKEN: metricsToken } });
+  expect(err).toContain('if this is the metrics token, pass the admin token');
+});
+
 test.each(['', 'two\nsecrets'])('a token file that contains %j is rejected, and is not printed', async (text) => {
   const { code, err } = await dsys([
     'raft',

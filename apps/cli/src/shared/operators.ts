@@ -106,7 +106,10 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     const found = await Promise.all(
       urls.map(async (url): Promise<Found<S>> => {
         try {
-          const status = (await this.ask(url, 'status')) as unknown as S;
+          const answer = await this.ask(url, 'status');
+          if (answer.httpStatus === 403 && this.token !== null)
+            throw new Error('the server refused access (HTTP 403): if this is the metrics token, pass the admin token');
+          const status = answer as unknown as S;
           if (!this.kinds.includes(status.kind)) return { url, status: null, problem: otherThan(status.kind) };
           const name = this.names.get(url);
           if (name === undefined || name.split(', ').includes(`DNS:${status.id}`)) return { url, status };
