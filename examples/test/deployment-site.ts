@@ -60,9 +60,10 @@ export function startServer(program: string, args: readonly string[]): void {
 export class Site {
   readonly folder = newFolder('deployment-');
   secrets: Variables = {};
+  /** The output of all supervised programs. */
+  log = '';
   private readonly ports: number[] = [];
   private readonly running = new Set<Supervised>();
-  private log = '';
 
   static async open(): Promise<Site> {
     const site = new Site();

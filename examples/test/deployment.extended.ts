@@ -4,9 +4,10 @@ import { cpSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } 
 import { createServer } from 'node:http';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { CURL, newFolder, OPENSSL, PROMETHEUS, pathOf, SYSTEMD, testWith } from '@dsys/machine-kit';
 import { freePort, portOf } from '@dsys/machine-kit/ports';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import {
   EXAMPLE,
   KUBERNETES,
@@ -69,8 +70,8 @@ async function rollUnits(site: Site, release: Release, restart: Restart): Promis
     const [host, program, ...args] = (await text(request)).split(' ');
     const local = args.map((word) => site.withLocalAddresses(word, Number(host)));
     try {
-      if (program === 'systemctl') await restart(Number(host), release);
-      else await execute(pathOf(CURL), local, { env: {} });
+      if (program === 'curl') response.write((await execute(pathOf(CURL), local, { env: {} })).stdout);
+      else if (args[0] === 'restart') await restart(Number(host), release);
       response.end();
     } catch (error) {
       response.writeHead(500).end((error as { stdout?: string }).stdout);
@@ -80,9 +81,37 @@ async function rollUnits(site: Site, release: Release, restart: Restart): Promis
   await once(server, 'listening');
   const bin = site.volume('bin');
   writeScript(join(bin, 'rsync'), 'true');
-  writeScript(join(bin, 'ssh'), `exec ${pathOf(CURL)} -s --fail-with-body -d "$*" 127.0.0.1:${portOf(server)} >&2`);
-  await execute('systemd/rolling-update.sh', ['2', '1', '0'], { cwd: site.project(release), env: { PATH: bin } });
+  writeScript(join(bin, 'ssh'), `exec ${pathOf(CURL)} -s --fail-with-body -d "$*" 127.0.0.1:${portOf(server)}`);
+  const env = { PATH: `${bin}:/usr/bin:/bin` };
+  await execute('systemd/rolling-update.sh', ['2', '1', '0'], { cwd: site.project(release), env });
 }
+
+/** Replacements for each platform's programs. They report a member that keeps exiting after its update. */
+const CRASH_LOOPS = {
+  systemd: {
+    rsync: 'true',
+    ssh: `case "$*" in
+      *NRestarts*) echo >> restarts; wc -l < restarts ;;
+      *journalctl*) echo replay-mismatch ;;
+      'guests-2 curl'*) exit 7 ;;
+    esac`,
+  },
+  kubernetes: {
+    kubectl: `case "$*" in
+      rollout*) exit 1 ;;
+      get*) printf '%s\\n' 'guests-1 1/1 Running 0 1d' 'guests-2 0/1 CrashLoopBackOff 1 9s' ;;
+      'logs guests-2'*) echo replay-mismatch ;;
+    esac`,
+  },
+};
+
+test.each(Object.entries(CRASH_LOOPS))('%s: an update stops at a member that exits', async (name, programs) => {
+  const cwd = newFolder('crash-loop-');
+  for (const [program, script] of Object.entries(programs)) writeScript(join(cwd, program), script);
+  const options = { cwd, env: { PATH: `${cwd}:/usr/bin:/bin` } };
+  const update = execute(join(EXAMPLE, name, 'rolling-update.sh'), ['guests-2', 'guests-1'], options);
+  await expect(update).rejects.toThrow(/replay-mismatch\nThe update stopped at guests-2: The member exited/);
+});
 
 for (const [platform, roll] of [
   [KUBERNETES, rollPods],
@@ -97,6 +126,11 @@ for (const [platform, roll] of [
     const start = (member: number, release?: Release) => site.supervise(() => programOf(member), release);
     const isReady = (member: number) => expect.poll(() => site.statusOf(member, gate), POLLING).toBe(200);
     const add = (...names: string[]) => site.runClient(programOf(0), names);
+    const restore = (once: Variables) => site.run(platform.restore(site.secrets, once));
+    const { CLIENT_SECRET: _, ...otherSecrets } = site.secrets;
+    await expect(site.run(platform.member(0, otherSecrets))).rejects.toThrow('CLIENT_SECRET is not set');
+    await expect(restore({ CLUSTER: 'guests-2' })).rejects.toThrow('no backup in BACKUP_DIR');
+
     let members: Supervised[] = ALL.map((member) => start(member));
     await Promise.all(ALL.map(isReady));
     variables = {};
@@ -116,7 +150,8 @@ for (const [platform, roll] of [
     for (const name of ['1999-expired.backup', '2000-kept.backup']) writeFileSync(join(backups, name), '');
     utimesSync(join(backups, '1999-expired.backup'), 0, 0);
     await site.run(platform.backup(site.secrets));
-    expect(readdirSync(backups).sort()).toEqual(['2000-kept.backup', expect.stringMatching(/Z-guests-.*\.backup$/)]);
+    const files = readdirSync(backups).sort();
+    expect(files).toEqual(['2000-kept.backup', expect.stringMatching(/Z-guests-.*\.backup$/), 'guests.index']);
     members[0] = start(0);
     await isReady(0);
 
@@ -150,12 +185,26 @@ for (const [platform, roll] of [
     members = ALL.map((member) => start(member));
     const health = async () => (await site.get(0, { port: 9001, path: '/ready' })).text;
     await expect.poll(health, POLLING).toContain('never');
+    await expect.poll(() => site.log, POLLING).toContain('start all members once with CREATE=if-all-empty');
     await Promise.all(members.map((member) => member.stop()));
+    expect(await restore({ CLUSTER: 'guests-trial' })).toContain('from    cluster guests,');
 
-    // The restore refuses the old name, and returns every write that the newest backup covered.
-    await expect(site.run(platform.restore(site.secrets, {}))).rejects.toThrow();
+    // With CREATE left set, they do create one. Its backups never displace the real one, even once its log is longer.
+    variables = { CREATE: 'if-all-empty' };
+    members = ALL.map((member) => start(member));
+    await Promise.all(ALL.map(isReady));
+    utimesSync(join(backups, files[1]!), 0, 0);
+    await expect(site.run(platform.backup(site.secrets))).rejects.toThrow('not the one in the earlier backups');
+    await add(...covered, ...covered);
+    await setTimeout(1000); // A backup's name has a resolution of one second.
+    await expect(site.run(platform.backup(site.secrets))).rejects.toThrow('not the one in the earlier backups');
+    await Promise.all(members.map((member) => member.stop()));
+    await expect(restore({ CLUSTER: 'guests-2' })).rejects.toThrow('Name a file in BACKUP');
+
+    // The restore refuses the old name, and returns every write that the backup covered.
+    await expect(restore({})).rejects.toThrow('Give CLUSTER a new name');
     variables = { CLUSTER: 'guests-2', ADD_MEMBERS: programOf(0).env['MEMBERS']!.replace(/=[^,]*/g, '') };
-    await site.run(platform.restore(site.secrets, variables));
+    await restore({ ...variables, BACKUP: files[1]! });
     members = ALL.map((member) => start(member));
     await Promise.all(ALL.map(isReady));
     await members[0]!.stop();

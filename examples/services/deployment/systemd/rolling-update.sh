@@ -1,8 +1,32 @@
 #!/bin/sh
-# Usage: rolling-update.sh HOST HOST HOST, in the project's folder. It stops at the first member that fails its trial.
+# Usage: rolling-update.sh HOST HOST HOST, in the project's folder. It stops at the first member that exits or fails its trial.
 # To roll back, run it with the previous code, and name that member's host first.
 set -eu
 gate=http://127.0.0.1:9002/ready
+
+# NRestarts counts the restarts that Restart= causes (https://github.com/systemd/systemd/pull/6495).
+restarts() { ssh "$host" systemctl show --property=NRestarts --value guests; }
+
+fail() {
+  ssh "$host" journalctl --unit=guests --lines=40 --no-pager >&2 || true
+  echo "The update stopped at $host: $*" >&2
+  exit 1
+}
+
+await_trial() {
+  before=$(restarts)
+  for _ in $(seq 900); do
+    answer=$(ssh "$host" curl --silent --max-time 10 --write-out '%{http_code}' "$gate") || true
+    case $answer in
+      *200) return 0 ;;
+      *409) fail "${answer%409}" ;;
+    esac
+    now=$(restarts)
+    [ "$now" = "$before" ] || fail 'The member exited. Its log is above. Correct the cause, or roll back.'
+    sleep 2
+  done
+  fail 'The member is not ready after 30 minutes. Its log is above.'
+}
 
 for host in "$@"; do
   # With a member down, restarting another would leave no majority.
@@ -11,6 +35,5 @@ for host in "$@"; do
   done
   rsync --recursive --links --perms --checksum --delete --exclude=secret.env --exclude=metrics-token ./ "$host:/opt/guests/"
   ssh "$host" systemctl restart guests
-  # curl retries after 503, but not after 409, which means that the trial failed.
-  ssh "$host" curl --silent --fail-with-body --retry 900 --retry-delay 2 --retry-connrefused "$gate"
+  await_trial
 done
