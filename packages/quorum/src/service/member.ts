@@ -21,7 +21,7 @@ import {
 import type { Settings } from './options.js';
 import { checkPeers, viewOf } from './peer-checks.js';
 import { awaitedBy } from './readiness.js';
-import { isFounder, separateStores } from './restored.js';
+import { isSoleInitialMember, separateStores } from './restored.js';
 import type { StoreEvents, StoreMemberInfo } from './types.js';
 
 const READY_POLL_MS = 20;
@@ -220,7 +220,7 @@ export class Member {
   /** See `restored.ts`. */
   private async checkRestoreAtStart(): Promise<void> {
     const { node, settings, sender } = this;
-    const isFirstStart = this.record === null && settings.members.length > 1 && isFounder(node);
+    const isFirstStart = this.record === null && settings.members.length > 1 && isSoleInitialMember(node);
     if (!isFirstStart && !isRestored(this.record)) return;
     const others = await separateStores(node, settings, sender);
     this.signal.throwIfAborted();
@@ -268,7 +268,8 @@ export class Member {
           shared.mergePeers(this.settings.id, this.list(), this.settings.members),
         );
         // The other listed nodes may still run the store from which the backup was taken.
-        if (!isRestored(this.record) || !isFounder(this.node)) shared.checkAccepted(this.settings.name, answers);
+        if (!isRestored(this.record) || !isSoleInitialMember(this.node))
+          shared.checkAccepted(this.settings.name, answers);
         problems = shared.problemsIn(answers);
         askAt = this.clock.now() + CHECK_INTERVAL_MS;
       }

@@ -11,7 +11,7 @@ import type { QuorumNode } from '../driver/quorum-node.js';
 import type { Settings } from './options.js';
 
 /** Whether the node is the only member, and has never begun to add another. */
-export function isFounder(node: QuorumNode): boolean {
+export function isSoleInitialMember(node: QuorumNode): boolean {
   const { epoch, version, nodes, next } = node.status().ring;
   return epoch === 0 && version === 1 && next === null && nodes.length === 1 && nodes[0] === node.id;
 }
@@ -22,11 +22,11 @@ export async function separateStores(
   { id, members }: Settings,
   sender: shared.Sender,
 ): Promise<(Peer & { readonly size: number })[]> {
-  if (!isFounder(node)) return [];
+  if (!isSoleInitialMember(node)) return [];
   const others = shared.mergePeers(id, members);
   const answers = await shared.askAll(sender, others, { type: 'status' });
   // The node may have added one of them meanwhile.
-  if (!isFounder(node)) return [];
+  if (!isSoleInitialMember(node)) return [];
   return others.flatMap((other) => {
     const answer = answers.get(other.id)!;
     return answer.type === 'ring' && !answer.isEmpty ? [{ ...other, size: answer.nodes.length }] : [];
