@@ -3,7 +3,7 @@ import { POSTGRES, REDIS, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-const outputOf = async (example: string): Promise<string> => (await run(`${example}/main.ts`)).join('\n');
+const outputOf = async (example: string): Promise<string> => (await run(`testing/${example}/main.ts`)).join('\n');
 
 testWith([REDIS], 'paused-lock loses no update with a fencing token', async () => {
   expect(await outputOf('paused-lock')).toMatch(/^fenced → ok/m);
