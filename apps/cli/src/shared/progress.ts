@@ -1,5 +1,4 @@
-import { createRequire } from 'node:module';
-import type { Options, SingleBar } from 'cli-progress';
+import { type Options, SingleBar } from 'cli-progress';
 import type { Io } from './io.js';
 import { showText } from './key.js';
 
@@ -38,7 +37,7 @@ export function startProgress(io: Io, { name, unit, totalBytes }: ProgressOption
       if (bar === undefined) {
         const format =
           totalBytes === undefined ? `{name}  ${COUNTED}` : `{name}  {bar} {percentage} %  ${COUNTED}  {left} s left`;
-        bar = createBar({ ...LOOK, stream: io.stderr, format: format.replaceAll('UNIT', unit) });
+        bar = new SingleBar({ ...LOOK, stream: io.stderr, format: format.replaceAll('UNIT', unit) });
         bar.start(Math.max(totalBytes ?? 0, bytes, 1), bytes, payload);
       } else bar.update(Math.min(bytes, bar.getTotal()), payload);
     },
@@ -46,13 +45,6 @@ export function startProgress(io: Io, { name, unit, totalBytes }: ProgressOption
       bar?.stop();
     },
   };
-}
-
-/** Loads `cli-progress` on first use, because most runs never show a bar. */
-function createBar(options: Options): SingleBar {
-  const require = createRequire(import.meta.url);
-  const { SingleBar } = require('cli-progress') as typeof import('cli-progress');
-  return new SingleBar(options);
 }
 
 const SHOW_AFTER_SECONDS = 1;

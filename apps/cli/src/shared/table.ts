@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module';
+import stringWidth from 'string-width';
 import type { Context } from './context.js';
 
 export interface Column {
@@ -8,11 +8,11 @@ export interface Column {
 
 /** Aligns rows in columns, without lines and indented by two spaces. Widths are those on a terminal. */
 export function table(context: Context, columns: readonly Column[], rows: readonly (readonly string[])[]): string {
-  const widths = columns.map(({ title }) => widthOf(title));
-  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i]!, widthOf(cell));
+  const widths = columns.map(({ title }) => stringWidth(title));
+  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i]!, stringWidth(cell));
   const line = (cells: readonly string[], show: (cell: string) => string): string => {
     const padded = cells.map((cell, i) => {
-      const gap = ' '.repeat(widths[i]! - widthOf(cell));
+      const gap = ' '.repeat(widths[i]! - stringWidth(cell));
       return columns[i]!.align === 'right' ? gap + show(cell) : show(cell) + gap;
     });
     return `  ${padded.join('  ').trimEnd()}\n`;
@@ -23,16 +23,6 @@ export function table(context: Context, columns: readonly Column[], rows: readon
   );
   return head + rows.map((row) => line(row, (cell) => cell)).join('');
 }
-
-/** The width of a text on a terminal. Printable ASCII needs no Unicode tables, so they are loaded on first use. */
-function widthOf(text: string): number {
-  if (/^[ -~]*$/.test(text)) return text.length;
-  stringWidth ??= require('string-width') as (text: string) => number;
-  return stringWidth(text);
-}
-
-const require = createRequire(import.meta.url);
-let stringWidth: ((text: string) => number) | undefined;
 
 /** `1,234,567`. Integers are grouped here, because the first `toLocaleString` of a process takes about 20 ms. */
 export const count = (n: number): string =>
