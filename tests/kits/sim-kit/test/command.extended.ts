@@ -23,25 +23,25 @@ export const systems = {
   'examples/testing/never/system.ts': `${BRIEF}${LOCK}
     export const options = OPTIONS;
     export const system = { ...lock, monitors: [{ name: 'm', init: 0, sometimes: ['it snows'], observe: (n) => n }] };`,
-  'examples/moody/system.ts': `${BRIEF}${LOCK}
+  'examples/testing/moody/system.ts': `${BRIEF}${LOCK}
     let mood = 0;
     export const options = OPTIONS;
     export const system = { ...lock, workload: { ...lock.workload, next: (...from) => mood++ + lock.workload.next(...from) } };`,
-  'examples/judged/system.ts': `${BRIEF}${LOCK}
+  'examples/testing/judged/system.ts': `${BRIEF}${LOCK}
     export const options = OPTIONS;
     export const judge = (history) => ({ verdict: history.length > 5 ? 'illegal' : 'ok', detail: 'stale' });
     export const system = lock;`,
-  'examples/throws/system.ts': `${BRIEF}${LOCK}
+  'examples/testing/throws/system.ts': `${BRIEF}${LOCK}
     export const options = OPTIONS;
     export const system = { ...lock, workload: { ...lock.workload, next() { throw new Error('no idea'); } } };`,
-  'examples/promises/system.ts': `
+  'examples/testing/promises/system.ts': `
     import { counterSystem } from 'SIM/test/services.js';
     export const system = counterSystem();
     export const variants = { hasty: { ...counterSystem(true), name: 'hasty' } };
     export const options = { operations: 40, maxUs: 8_000_000 };
     export const show = { service: ({ value }) => \`value \${value}\` };`,
-  'examples/typo/system.ts': 'export const sistem = 1;',
-  'examples/syntax/system.ts': 'export const = 1;',
+  'examples/testing/typo/system.ts': 'export const sistem = 1;',
+  'examples/testing/syntax/system.ts': 'export const = 1;',
 });
 afterAll(() => checkout.remove());
 

@@ -34,7 +34,7 @@ test('a mistake that no seed finds is named', async () => {
   // On a busy machine, progress lines may also appear.
   expect(found.stderr).not.toContain('No seed');
   checkout.write(
-    'examples/right/system.ts',
+    'examples/testing/right/system.ts',
     `
     import { OPTIONS } from 'SIM/test/systems/all.js';
     import { lock } from 'SIM/test/systems/lock.js';
