@@ -18,7 +18,17 @@ const DESKTOP = { width: 1400, colorScheme: 'dark' } as const;
 
 /** Every guide in these groups of the sidebar explains a concept, unless it is listed as a manual. */
 const CONCEPT_GROUPS = ['Hash ring', 'Sketches', 'Transport and consensus', 'Theory', 'Testing'];
-const MANUALS = ['chaos', 'cli', 'dialects', 'load-balancer', 'pool', 'sketches', 'testing', 'transports'];
+const MANUALS = [
+  'chaos',
+  'cli',
+  'dialects',
+  'distribute',
+  'load-balancer',
+  'pool',
+  'sketches',
+  'testing',
+  'transports',
+];
 const OTHER_CONCEPTS = [
   'distributed-lock',
   'how-a-protocol-runs',
