@@ -277,7 +277,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/file/holder.ts',
     find: "env: { TZ: 'UTC0', LC_ALL: 'C' },",
     replace: '',
-    killedBy: ['test/lock-platforms.test.ts'],
+    killedBy: ['test/lock-imitated.test.ts'],
   },
   {
     id: 'W34',
@@ -293,7 +293,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/file/lock.ts',
     find: "byPipe === 'unknown' ?",
     replace: "byPipe !== 'alive' ?",
-    killedBy: ['test/lock-platforms.test.ts'],
+    killedBy: ['test/lock-imitated.test.ts'],
   },
   {
     id: 'W35',
