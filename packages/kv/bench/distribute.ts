@@ -11,8 +11,8 @@ import { IDS, Members } from './members.js';
 
 const isQuick = process.argv.includes('--quick');
 const [MANY, LOCKS] = isQuick ? [1_000, 100] : [10_000, 1_000];
-/** One default TTL, which includes three renewals and one check for unclaimed items. */
-const IDLE_MS = isQuick ? 1_000 : 10_000;
+/** Three default TTLs. Each has three renewals and one check for unclaimed items. */
+const IDLE_MS = isQuick ? 1_000 : 30_000;
 const MAX_IDLE_PERCENT = 2;
 const folder = await mkdtemp(join(process.cwd(), '.bench-'));
 const members = await Members.start(folder);
@@ -20,7 +20,7 @@ const members = await Members.start(folder);
 /** Returns the processor time of the three processes together, in percent of a core. */
 async function measureIdle(title: string, ms: number): Promise<number> {
   // The garbage collection after the previous step is not part of the idle cost.
-  await sleep(IDLE_MS / 10);
+  await sleep(IDLE_MS);
   const [before, startMs] = [await members.statuses(), performance.now()];
   await sleep(ms);
   const after = await members.statuses();
@@ -81,11 +81,11 @@ try {
   await handovers(MANY, isQuick ? 1 : 3);
   const idle = await measureIdle(`with ${MANY} idle items`, IDLE_MS);
   await leaveAll();
-  const baseline = await measureIdle('the idle store', IDLE_MS / 2);
+  const baseline = await measureIdle('the idle store', IDLE_MS);
   console.log(`the items add ${(idle - baseline).toFixed(2)} % of a core`);
   if (!isQuick && idle - baseline >= MAX_IDLE_PERCENT) process.exitCode = 1;
   await members.run('n1', 'holdLocks', LOCKS);
-  await measureIdle(`with ${LOCKS} idle locks`, (2 * IDLE_MS) / 3);
+  await measureIdle(`with ${LOCKS} idle locks`, IDLE_MS / 3);
 } finally {
   await members.close();
   await rm(folder, { recursive: true, force: true });
