@@ -10,7 +10,7 @@
  * stop its work before the next one starts.
  *
  * A revocation never overtakes the writes that this process has started before it. It waits until they have succeeded or
- * failed, while the lease is still renewed, and then goes ahead of all later writes.
+ * failed, while the lease is still renewed, and then goes ahead of the later writes that are still waiting.
  */
 import { BrandedError, type OptionNames, outOfRange } from '@dsys/codec';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
