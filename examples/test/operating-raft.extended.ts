@@ -32,7 +32,9 @@ beforeAll(async () => {
     platform: 'node',
     format: 'esm',
     conditions: ['@dsys/source'],
-    banner: { js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);" },
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    },
   });
 });
 afterAll(() => rmSync(programs, { recursive: true, force: true }));

@@ -35,7 +35,9 @@ function bundle(file: string): Promise<Uint8Array> {
     format: 'esm',
     conditions: ['@dsys/source'],
     // CommonJS packages such as `ws` load Node.js modules with `require`.
-    banner: { js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);" },
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    },
     sourcemap: 'inline',
     sourcesContent: false, // Parsing them took a quarter of the startup time.
     logLevel: 'warning',

@@ -90,8 +90,8 @@ test.each([
   [['lock', '--out', 'x'], /--out needs --table/],
   [['lock', '--bogus'], /unknown option '--bogus'/],
   [['lock', '--replay', 'none.json'], /none.json can't be read/],
-  [['typo'], /examples\/typo\/system.ts: system must be a System, with name, nodes and protocol, or/],
-  [['syntax'], /examples\/syntax\/system.ts: .*Expected identifier/s],
+  [['typo'], /examples\/testing\/typo\/system.ts: system must be a System, with name, nodes and protocol, or/],
+  [['syntax'], /examples\/testing\/syntax\/system.ts: .*Expected identifier/s],
 ])('%j is rejected with a remedy', async (argv, message) => {
   const { code, stdout, stderr } = await checkout.sim(...argv);
   expect(stderr).toMatch(message);
@@ -178,7 +178,7 @@ describe('a batch', () => {
     const { code, stderr } = await checkout.sim('throws', '--seeds', '1');
     expect(code).toBe(1);
     expect(stderr).toMatch(
-      /the system threw where nothing may: seed 1: Error: no idea\n.*examples\/throws\/system\.ts/s,
+      /the system threw where nothing may: seed 1: Error: no idea\n.*examples\/testing\/throws\/system\.ts/s,
     );
   });
 
