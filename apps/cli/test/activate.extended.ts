@@ -45,7 +45,7 @@ test.each([
 test('dsys raft activate names a missing field before it asks for confirmation', async () => {
   const admin = await freeAddress();
   const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/field` };
-  const options = { ...where, create: 'if-all-empty', maxFormatLevel: 6, log() {} } as const;
+  const options = { ...where, create: 'if-all-empty', log() {} } as const;
   const first = await raft.replicate({ ...options, state: {}, commands: { v1 } });
   await expect.poll(() => first.status().formatLevel.active, { timeout: 60_000 }).toBe(6);
   await first.call.v1();

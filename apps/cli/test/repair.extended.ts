@@ -28,7 +28,6 @@ test.each([
       dir: `${folder}/${family}-${id}`,
       members,
       admin: { listen: admins[id]!, token: TOKEN },
-      maxFormatLevel: 6,
       log() {},
       state: { fees: 0 },
       commands: { pay: (state) => (state.fees += fee) },

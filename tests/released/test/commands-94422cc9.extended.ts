@@ -33,7 +33,6 @@ async function releasedCluster(protocol: (typeof PROTOCOLS)[number]) {
       id,
       dir: `${folder}/${id}`,
       members: addresses,
-      maxFormatLevel: version === 'current' ? 6 : 5,
       timeoutMs: NO_TIMEOUT_MS,
       log: (_, message) => void (/excluded|differ/.test(message) && divergences.push(message)),
     });

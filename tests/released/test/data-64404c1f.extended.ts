@@ -59,7 +59,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     expect(await n1.read(toJson)).toEqual(expected);
     await n1.call.deposit(1);
     expect(await n1.query.balance()).toBe(expected.balance + 2);
-    await until(() => n1.status().formatLevel.active === 5);
+    await until(() => n1.status().formatLevel.active >= 5);
   });
 });
 

@@ -50,7 +50,7 @@ test('no correct member is excluded during or after the upgrade, but an edited o
     expect(n1.status().formatLevel.active).toBeLessThan(5);
     await restart(position);
   }
-  await until(() => n1.status().formatLevel.active === 5);
+  await until(() => n1.status().formatLevel.active >= 5);
   await writeAndCheck();
   expect(events).toEqual([]);
 

@@ -21,7 +21,6 @@ describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol)
     const start = async (id: string, version: Version, plan: object = PLAN) => {
       const member = await apis[version][protocol as 'replicateOnRaft']({
         ...definitionWith(plan),
-        ...(version === 'current' && { maxFormatLevel: 6 }),
         name: 'plans',
         id,
         dir: `${folder}/${id}`,

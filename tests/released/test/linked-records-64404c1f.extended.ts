@@ -53,7 +53,7 @@ test('it can roll back until format level 5, and then compacts its log again', a
   expect(await (await restart(0, 'released')).read(lengthOf)).toBe(1_002);
 
   for (const at of [0, 1, 2]) await restart(at, 'current');
-  await until(() => running.every((member) => member.status().formatLevel.active === 5));
+  await until(() => running.every((member) => member.status().formatLevel.active >= 5));
   // A failed snapshot is retried at the first write after a pause.
   while (running.some(({ node }) => node.status().snapshotIndex <= stuckIndex)) await running[0]!.call.grow(0);
   expect(await (await restart(1, 'current')).read(lengthOf)).toBe(1_006);

@@ -20,12 +20,13 @@ import {
 } from './rolling-upgrade.js';
 
 const RELEASED: Deployment = { version: 'released' };
-const CURRENT: Deployment = { version: 'current', maxFormatLevel: 4 };
+const CURRENT: Deployment = { version: 'current' };
+const VERSION_3: Deployment = { version: 'current', maxFormatLevel: 3 };
 
 /**
  * When the primary stops, the next member takes over. So n2 leads members of the release after the second step, and n3
- * leads current members after the fourth. The last upgrade switches to format version 4, and a member then
- * reopens what the upgraded cluster has written.
+ * leads current members after the fourth. n4 keeps the cluster at format version 3, so it can be rolled back after all
+ * members have been upgraded. Its default then switches to version 4, and n2 reopens what that version has written.
  */
 const UPGRADE: Plan = {
   apis,
@@ -36,6 +37,8 @@ const UPGRADE: Plan = {
     ['n2', RELEASED],
     ['n2', CURRENT],
     ['n3', CURRENT, 3],
+    ['n4', VERSION_3, 3],
+    ['n4', RELEASED, 3],
     ['n4', CURRENT, 4],
     ['n2', CURRENT, 4],
   ],

@@ -1,4 +1,4 @@
-/** Rolling upgrades from release 64404c1f, and rollbacks to it, which must work below format level 5. */
+/** Rolling upgrades from release 64404c1f, and rollbacks to it, which must work below format level 6. */
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, test, vi } from 'vitest';
 import { apis } from './apis-64404c1f.js';
@@ -9,7 +9,7 @@ import { testServices } from './upgrade-tests-64404c1f.js';
 
 const RELEASED: Deployment = { version: 'released' };
 const LEVEL_4: Deployment = { version: 'current', maxFormatLevel: 4 };
-const LEVEL_5: Deployment = { version: 'current', hasNewCommand: true };
+const CURRENT: Deployment = { version: 'current', hasNewCommand: true };
 
 /** n1 is rolled back after the whole cluster has been upgraded. It then keeps the others at level 4 until it returns. */
 const UPGRADE: Plan<typeof apis.current> = {
@@ -20,13 +20,13 @@ const UPGRADE: Plan<typeof apis.current> = {
     ['n2', LEVEL_4, 4],
     ['n3', LEVEL_4, 4],
     ['n1', RELEASED, 4],
-    ['n2', LEVEL_5, 4],
-    ['n3', LEVEL_5, 4],
-    ['n1', LEVEL_5, 5],
+    ['n2', CURRENT, 4],
+    ['n3', CURRENT, 4],
+    ['n1', CURRENT, 6],
   ],
 };
 
-describe('an upgrade, a rollback of one member, and a raise to level 5', () => testServices(UPGRADE));
+describe('an upgrade, a rollback of one member, and a raise to level 6', () => testServices(UPGRADE));
 
 test('members of both versions detect a real divergence between them', () => checkDivergence(apis, 'raft'));
 

@@ -3,13 +3,13 @@ import { gate, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario }
 import { IDS } from './virtual-cluster.js';
 
 const HELD = { maxFormatLevel: 1 };
-const UNHELD = { maxFormatLevel: 5 };
+const UNHELD = { maxFormatLevel: undefined };
 /** Longer than the pause between two rounds. */
 const ROUND_MS = 2_500;
 
 const levels = (s: Scenario, ids = IDS) => ids.map((id) => s.member(id).status().formatLevel.active);
 const waitingFor = (s: Scenario) => s.member(s.leader()).status().formatLevel.waitingFor;
-const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === 5));
+const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === 6));
 const warnings = (s: Scenario, id: string) => s.health(id).warnings.filter(({ code }) => code.startsWith('format'));
 const hasGuard = async (s: Scenario, id: string) =>
   (await s.storage(id).snapshots.list()).some(({ name }) => name.endsWith('Infinity'));
@@ -31,7 +31,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     return { s, old, other };
   }
 
-  test('a new cluster rises to level 5, which survives a snapshot and reaches an emptied disk', async () => {
+  test('a new cluster rises to level 6, which survives a snapshot and reaches an emptied disk', async () => {
     const s = await scenario(protocol, { nodeOptions: { keepBytes: 0 } });
     await raised(s);
     for (const id of IDS) s.member(id).node.takeSnapshot();
@@ -41,8 +41,8 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await s.run(s.start('n1', HELD));
     await s.wipe('n2');
     await s.run(s.start('n2', HELD));
-    expect(levels(s)).toEqual([5, 5, 5]);
-    expect(s.member('n3').status().formatLevel).toEqual({ active: 5, supported: 6, max: 5, waitingFor: [] });
+    expect(levels(s)).toEqual([6, 6, 6]);
+    expect(s.member('n3').status().formatLevel).toEqual({ active: 6, supported: 6, max: 6, waitingFor: [] });
     expect(warnings(s, 'n3')).toEqual([]);
     expect(warnings(s, 'n1')).toMatchObject([{ code: 'format-level-exceeded' }]);
   });
@@ -83,7 +83,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     expect(warnings(s, old)).toEqual([]);
   });
 
-  test('a member that has announced level 5 and then stops can return with release 0.1', async () => {
+  test('a member that has announced level 6 and then stops can return with release 0.1', async () => {
     const { s, other } = await mixedCluster();
     await s.advance(500);
     await s.run(s.crash(other));
@@ -157,27 +157,27 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     expect(db.node.status().lastIndex).toBe(lastIndex);
   });
 
-  test.each(['n4', 'n3'])('at level 5, the empty disk of %s is admitted only after an upgrade', async (id) => {
+  test.each(['n4', 'n3'])('at level 6, the empty disk of %s is admitted only after an upgrade', async (id) => {
     const s = await scenario(protocol);
     await raised(s);
     if (id === 'n4') await s.run(s.member('n1').members.add(id, id));
     else await s.wipe(id);
     actAsFirstRelease(s, id);
     const node = s.startInBackground(id);
-    const problem = `the cluster uses format level 5, but "${id}" runs an older release. Upgrade "${id}"`;
+    const problem = `the cluster uses format level 6, but "${id}" runs an older release. Upgrade "${id}"`;
     await s.until(() => s.logs.some((line) => line.startsWith('waiting for') && line.includes(problem)));
     await s.advance(500);
     expect(node.isReady).toBe(false);
     expect(s.logs.filter((line) => line.startsWith(`refused a node: ${problem}`))).toHaveLength(1);
     actAsFirstRelease(s);
-    expect((await s.run(node.started)).status().formatLevel.active).toBe(5);
+    expect((await s.run(node.started)).status().formatLevel.active).toBe(6);
   });
 
   test.each([
     ['does not answer', null, 'the leader cannot reach "n2" at n2'],
     ['is not the process that answers', { diskId: 'another' }, 'the leader cannot reach "n2" at n2'],
     ['supports only an earlier level', { supported: 2 }, '"n2" runs an older release'],
-  ])('at level 5, a new node is not admitted if it %s', async (_, change, problem) => {
+  ])('at level 6, a new node is not admitted if it %s', async (_, change, problem) => {
     const s = await scenario(protocol, { ids: ['n1'] });
     await raised(s, ['n1']);
     await s.run(s.member('n1').members.add('n2', 'n2'));

@@ -66,7 +66,7 @@ describe.each([
     const s = await scenario('Raft', { ids: ['n1'] });
     await s.run(s.member('n1').members.invite('n7'));
     const diskId = 'ab'.repeat(12);
-    s.faults.intercept = () => ({ type: 'level', diskId, supported: 5, announced: 5 });
+    s.faults.intercept = () => ({ type: 'level', diskId, supported: 6, announced: 6 });
     const claim = { type: 'membership', address: 'n7', diskId, isEmpty: true, mayReplace: true, waitedMs: 0 };
     expect(await send(s, claim)).toMatchObject(isMember ? { type: 'member' } : { reason: 'not-a-member' });
   });

@@ -18,7 +18,7 @@ const REFUSED = { cause: { code: 'replay-mismatch' } };
 
 /** Starts members with these fees, of which n1 leads. */
 async function withFees(fees: number[], protocol: Protocol = 'Raft', options: object = {}) {
-  const shared = { isStarted: false, maxFormatLevel: 6, checkIntervalMs: 200, nodeOptions: { keepBytes: 0 } };
+  const shared = { isStarted: false, checkIntervalMs: 200, nodeOptions: { keepBytes: 0 } };
   const s = await scenario(protocol, { ...shared, ...options });
   const lead = async (id: string) => {
     if (s.leader() !== id) await s.run(s.member(s.leader()).node.transferLeadership(id));
@@ -206,8 +206,8 @@ test('a repair also replaces the state of a member with allowReplayMismatch', as
 
 test('a repair is refused with the remedy below format level 6, and for a wrong ID', async () => {
   const s = await withFees([0, 0, 0], 'Raft', { maxFormatLevel: 5 });
-  await expect(s.repair('n1')).rejects.toThrow('set maxFormatLevel to 6 on all members');
-  await s.run(Promise.all(IDS.map((id) => s.start(id, { maxFormatLevel: 6 }))));
+  await expect(s.repair('n1')).rejects.toThrow('remove the maxFormatLevel option');
+  await s.run(Promise.all(IDS.map((id) => s.start(id, { maxFormatLevel: undefined }))));
   await s.until(() => s.member('n1').status().formatLevel.active === 6);
   await expect(s.repair('n4', 'n1')).rejects.toThrow('from must be a voter (n1, n2, n3), but it is "n4"');
   await expect(s.member('n1').repair({} as never)).rejects.toThrow(TypeError);
@@ -266,11 +266,11 @@ describe('a replay that fails a check of format level 5', () => {
     await s.run(s.member('n3').snapshot());
     await s.run(s.member('n1').call.add(0));
     await s.run(s.member('n3').checkState());
-    await expect(s.run(s.start('n3', storing(plan)))).rejects.toThrow('set maxFormatLevel to 6');
-    const starting = s.startInBackground('n3', { ...storing(plan), maxFormatLevel: 6 });
+    await expect(s.run(s.start('n3', storing(plan)))).rejects.toThrow('remove the maxFormatLevel option');
+    const starting = s.startInBackground('n3', { ...storing(plan), maxFormatLevel: undefined });
     await s.advance(500);
     expect([starting.isReady, s.health('n3').reasons]).toMatchObject([false, [{ code: 'excluded' }]]);
-    for (const id of ['n1', 'n2']) await s.run(s.start(id, { maxFormatLevel: 6 }));
+    for (const id of ['n1', 'n2']) await s.run(s.start(id, { maxFormatLevel: undefined }));
     return s.run((await s.run(starting.started)).query.count());
   }
 

@@ -3,7 +3,7 @@
  *
  *     startRepair ──► the donor confirms ──► each other member confirms ──► complete
  *
- * A member confirms once a snapshot of the chosen state is on its disk. Nobody copies that state before the donor has
+ * A member confirms once a snapshot of the chosen state is on its disk. No member copies that state before the donor has
  * confirmed, so no crash can change it. The repair is cancelled on request, or if the donor loses its disk or is removed.
  */
 import * as f from '@dsys/codec/schema';

@@ -38,7 +38,6 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
     ...settingsOf({
       ...defaults,
       ...options,
-      maxFormatLevel: options.maxFormatLevel ?? shared.FORMAT_LEVEL,
       name,
       id,
       members: shared.addressesOf(members),
@@ -55,7 +54,6 @@ export async function openInMemory(given: InMemoryOptions = {}): Promise<KvMembe
   const id = 'local';
   const settings = settingsOf({
     ...options,
-    maxFormatLevel: options.maxFormatLevel ?? shared.FORMAT_LEVEL,
     name: 'kv',
     id,
     members: { [id]: id },

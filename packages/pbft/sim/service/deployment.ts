@@ -50,7 +50,7 @@ export class Deployment {
     const { cluster, consents, initialFormatVersion } = this;
     const id = machine.transport.self;
     const nodeOptions = { threads: 0, ...options.nodeOptions };
-    return startMember(memberSettingsOf({ accept: () => true, log, maxFormatVersion: 4, ...options, nodeOptions }), {
+    return startMember(memberSettingsOf({ accept: () => true, log, ...options, nodeOptions }), {
       ...{ ...machine, id, cluster, initialFormatVersion },
       clientTransport: watched(machine.clientTransport),
       clients: new Map(CLIENTS.map((name) => [name, publicKeyOf(name)])),

@@ -97,7 +97,7 @@ export class FormatUpgrader {
     const consents = await Promise.all(cluster.ids.map((_, position) => this.consentOf(cluster, position, signal)));
     const missing = cluster.ids.filter((_, position) => consents[position] === NO_CONSENT);
     if (missing.length > 0)
-      return `it lacks the consent of ${missing.join(', ')}. Run every member with maxFormatVersion ${UPGRADE_VERSION}, and replace any that is lost.`;
+      return `it lacks the consent of ${missing.join(', ')}. Run this release on every member, without the maxFormatVersion option, and replace any that is lost.`;
     const request = upgradeRequest(cluster.epoch, consents);
     const { outcome } = await node.request(encodeRequest(request), { signal });
     if (outcome === 'too-large')

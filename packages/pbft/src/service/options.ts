@@ -7,9 +7,6 @@ import { FIRST_SERVICE_VERSION, UPGRADE_VERSION } from '../codec/limits.js';
 import { pbftHandlersOf } from './replicated/definition.js';
 import type { PbftMemberOptions } from './types.js';
 
-/** The default of `maxFormatVersion` on disk. Later versions may still change, so they are opt-in. */
-const STABLE_FORMAT_VERSION = 3;
-
 export const MEMBER_OPTION_NAMES: Readonly<Record<keyof (PbftMemberOptions & UncheckedDefinition), true>> = {
   ...DEFINITION_NAMES,
   accept: true,
@@ -37,7 +34,7 @@ export interface MemberSettings
 }
 
 export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinition): MemberSettings {
-  const { accept, nodeOptions = {}, metrics, maxFormatVersion = STABLE_FORMAT_VERSION } = options;
+  const { accept, nodeOptions = {}, metrics, maxFormatVersion = UPGRADE_VERSION } = options;
   const handlers = pbftHandlersOf(options);
   if (Object.prototype.toString.call(accept) !== '[object Function]')
     throw wrongType('accept', 'a synchronous function (caller, name, args) that returns true for a valid call', accept);

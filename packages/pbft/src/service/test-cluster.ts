@@ -17,7 +17,6 @@ import { memoryNetwork, type NodeId } from '@dsys/transport';
 import { sha256Bytes } from '../authentication/sha256.js';
 import { PbftClient } from '../clients/client.js';
 import { checkCluster, type PbftCluster } from '../cluster.js';
-import { UPGRADE_VERSION } from '../codec/limits.js';
 import { SigningKey } from '../keys/index.js';
 import { newCheckpointSlots } from './checkpoint-interval.js';
 import { serviceClientOf } from './client.js';
@@ -118,9 +117,9 @@ export async function testCluster<S extends object, C extends PbftFunctions<S>, 
   const { name = 'test', members = ['n1', 'n2', 'n3', 'n4'], strict = false, requestBytes } = options;
   if (!Array.isArray(members)) throw wrongType('members', 'an array of node IDs', members);
   if (typeof strict !== 'boolean') throw wrongType('strict', 'a boolean', strict);
-  const shared = { log: mistakeLog(), ...options, maxFormatVersion: options.maxFormatVersion ?? UPGRADE_VERSION };
+  const shared = { log: mistakeLog(), ...options };
   const { checkpointSlots = newCheckpointSlots(members.length) } = options;
-  const { handlers, log } = memberSettingsOf(shared);
+  const { handlers, log, maxFormatVersion } = memberSettingsOf(shared);
   const timeoutMs = timeoutOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const maxQueuedBytes = maxQueuedBytesOf(options.maxQueuedBytes);
   const keys = new Map<NodeId, SigningKey>(members.map((id) => [id, keyOf(id)]));
@@ -157,7 +156,7 @@ export async function testCluster<S extends object, C extends PbftFunctions<S>, 
           transport: intercepted(transport, options.intercept),
           exposeState: (read) => states.set(id, read),
           history: [],
-          initialFormatVersion: shared.maxFormatVersion,
+          initialFormatVersion: maxFormatVersion,
           consents: {
             serve: (consent) => void consents.set(id, consent),
             request: async (position) => consents.get(members[position]!)?.() ?? NO_CONSENT,

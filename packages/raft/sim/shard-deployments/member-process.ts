@@ -3,7 +3,6 @@
 import { between, chance, nextUint32 } from '@dsys/core';
 import { hasCode, NODE_OPTIONS } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv } from '@dsys/sim';
-import { FORMAT_LEVEL } from '../../../core/src/replicated/format-level.js';
 import type { Registry } from '../../../core/src/replicated/registry.js';
 import { shardService } from '../../../core/src/replicated/shards/definition.js';
 import type { ShardState } from '../../../core/src/replicated/shards/state.js';
@@ -96,7 +95,6 @@ export class MemberProcess {
       members: addressesOf(site.shards[shard]!),
       create: 'if-all-empty',
       activation: site.activation,
-      maxFormatLevel: FORMAT_LEVEL,
       checkIntervalMs: 1_500,
       nodeOptions: { ...NODE_OPTIONS, snapshotAfterBytes: 8_000 },
       log: (level, message, fields) => this.onLog(level, message, fields),

@@ -80,7 +80,7 @@ export const serveOptions = (): Option[] => [
     ),
     integerOption(
       '--max-format-level <n>',
-      'highest format level to allow; level N keeps a rollback to release 0.N possible; 6 is not final (default: 5)',
+      'highest format level to allow; level N keeps a rollback to release 0.N possible (default: 6)',
       1,
       6,
     ),

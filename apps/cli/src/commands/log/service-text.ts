@@ -26,9 +26,6 @@ function releaseText(nodes: Nodes): string {
   return lines.map((line) => `  ${line}\n`).join('');
 }
 
-/** A member that keeps the default does not hold the level back. */
-const DEFAULT_MAX_FORMAT_LEVEL = 5;
-
 function formatLevelText(nodes: Nodes): string {
   const levels = nodes.flatMap(({ id, service }) => (service === undefined ? [] : [{ id, ...service.formatLevel }]));
   if (levels.length === 0) return '';
@@ -37,7 +34,7 @@ function formatLevelText(nodes: Nodes): string {
   const reasons = new Map([
     ...levels.flatMap(({ waitingFor }) => waitingFor.map(({ id, reason }) => [id, reason] as const)),
     ...levels
-      .filter(({ max, supported }) => max === active && max < Math.min(supported, DEFAULT_MAX_FORMAT_LEVEL))
+      .filter(({ max, supported }) => max === active && max < supported)
       .map(({ id, max }) => [id, `sets maxFormatLevel to ${max}`] as const),
   ]);
   const held = Array.from(reasons, ([id, reason]) => `${showText(id)} ${showText(reason, 100)}`).join('; ');

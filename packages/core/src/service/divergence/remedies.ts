@@ -5,7 +5,7 @@ import type { HealthIssue } from '../protocol.js';
 import type { Stage } from './quarantine.js';
 
 export const EDITED = 'A command was edited without a new version, or is not deterministic.';
-export const RAISE_LEVEL: string = `upgrade the library and set maxFormatLevel to ${REPAIR_LEVEL} on all members`;
+export const RAISE_LEVEL = 'upgrade the library on all members, and remove the maxFormatLevel option';
 export const STORED_CONSTANT: string = `Below format level ${REPAIR_LEVEL}, a command that stores a large constant has this effect too. So if the code is correct, ${RAISE_LEVEL}.`;
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
 

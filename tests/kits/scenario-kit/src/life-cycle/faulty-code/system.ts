@@ -1,7 +1,7 @@
 /** A life-cycle simulation of `replicate()` in which the operator deploys faulty code. */
 import { nextUint32, pick } from '@dsys/core';
 import type { ServiceProtocol } from '@dsys/core/service';
-import { addressesOf, FORMAT_LEVEL, Member, networkOver, serviceOf, settingsOf } from '@dsys/core/service/internal';
+import { addressesOf, Member, networkOver, serviceOf, settingsOf } from '@dsys/core/service/internal';
 import type { Judge, SystemModule } from '@dsys/sim';
 import { type Op, replicatedService } from '../service/application.js';
 import type { LogNode } from '../service/definition.js';
@@ -31,7 +31,6 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
         members: addressesOf(members),
         activation,
         log,
-        maxFormatLevel: FORMAT_LEVEL,
         nodeOptions: NODE_OPTIONS,
         timeoutMs: 5_000,
       });
