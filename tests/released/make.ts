@@ -85,6 +85,7 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     parts: ['data'],
     dataWriter: [
       'write-data-0.5.0.ts',
+      'writer-steps.ts',
       'data-writer.ts',
       'clusters-0.5.0.ts',
       'clusters-64404c1f.ts',
@@ -100,6 +101,23 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     parts: ['node', 'programs', 'exports'],
     node: { module: 'service-api-94422cc9.ts' },
     earlier: ['35d365c', '89dfd511', '0ece5630', '64404c1f'],
+    compiledSnippets: true,
+  },
+  '0.6.0': {
+    commit: '735f47fb',
+    parts: ['data'],
+    dataWriter: [
+      'write-data-0.6.0.ts',
+      'writer-steps.ts',
+      'data-writer.ts',
+      'clusters-0.6.0.ts',
+      'clusters-0.5.0.ts',
+      'clusters-64404c1f.ts',
+      'clusters-0ece5630.ts',
+      'clusters-89dfd511.ts',
+      'service-api.ts',
+    ],
+    earlier: ['35d365c', '89dfd511', '0ece5630', '64404c1f', '94422cc9'],
     compiledSnippets: true,
   },
 };

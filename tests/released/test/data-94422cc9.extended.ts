@@ -2,11 +2,9 @@
 import { rm } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { openKv, restoreKv } from '@dsys/kv';
-import { openBackup, restoreReplica } from '@dsys/pbft/driver';
 import * as pbft from '@dsys/pbft/service';
 import { replayData } from '@dsys/raft/service';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
-import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
 import {
   CLOCKED_IDLE_SECONDS,
@@ -16,18 +14,19 @@ import {
   migratedLists,
   PAGES,
   PBFT_MEMBER,
-  PBFT_VISITS,
   RESULT_BYTES,
   VISITS_1,
   VISITS_2,
 } from './clusters-0.5.0.js';
 import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0ece5630.js';
-import { FOUR, must, THREE, until } from './clusters-89dfd511.js';
+import { must, THREE, until } from './clusters-89dfd511.js';
 import { SHARD_IDS, SHARDS, TTL_SECONDS } from './clusters-64404c1f.js';
 import { useReleasedData } from './released-data.js';
+import { pbftClusterIn } from './released-pbft.js';
 import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 
-const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.5.0');
+const data = useReleasedData('0.5.0');
+const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = data;
 
 const FORMS = ['log', 'snapshot'];
 /** With manual activation, only the stored data can start a migration. */
@@ -175,15 +174,7 @@ describe.each(FORMS)('shards, from a %s', (form) => {
 });
 
 describe('@dsys/pbft/service', () => {
-  type Cluster = string | pbft.ClusterFile;
-  const own = (name: string, cluster: Cluster = dirOf('cluster.json')) => {
-    const { dir, log } = optionsOf('pbft', name, []);
-    return { cluster, dir, log };
-  };
-  const startAll = (cluster?: Cluster) =>
-    Promise.all(FOUR.map((id) => pbft.replicate({ ...PBFT_MEMBER, ...own(id, cluster) }).then(closedLater)));
-  const connect = (name: string, cluster?: Cluster) =>
-    pbft.connect({ definition: PBFT_VISITS, ...own(name, cluster), timeoutMs: NO_TIMEOUT_MS }).then(closedLater);
+  const { connect, own, restore, startAll } = pbftClusterIn(data);
 
   test('members restart with the checkpoint and the later calls, and serve the initial and the added client', async () => {
     await unpackCluster('pbft');
@@ -204,21 +195,7 @@ describe('@dsys/pbft/service', () => {
   });
 
   test('a backup restores into directories whose keys are unused', async () => {
-    const source = pbft.checkClusterFile(await recorded('pbft/cluster')).cluster;
-    const { checkpoint, bytes } = await openBackup(backup('pbft.backup'), source);
-    await buffer(bytes);
-    await unpackCluster('pbft-unused');
-    const file = {
-      ...(await recorded<pbft.ClusterFile>('pbft-unused/cluster')),
-      name: 'restored',
-      restoredFrom: checkpoint,
-      checkpointSlots: source.checkpointSlots,
-    };
-    for (const id of FOUR) {
-      const storage = await openLog(dirOf(`${id}/log`));
-      await restoreReplica(storage, backup('pbft.backup'), { cluster: pbft.checkClusterFile(file).cluster, id });
-      await storage.close();
-    }
+    const file = await restore('pbft');
     await startAll(file);
     await expectVisits(await connect('alice', file), 'pbft.backup');
   });

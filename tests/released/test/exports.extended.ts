@@ -12,8 +12,8 @@ beforeAll(() => {
   current = new Set(listExports(ROOT));
 });
 
-/** `0.5.0` has only data. Its exports are those of 94422cc9. */
-const RELEASES = Object.entries(VECTORS).filter(([release]) => release !== '0.5.0');
+/** A release that is named by its version has only data. */
+const RELEASES = Object.entries(VECTORS).filter(([release]) => !['0.5.0', '0.6.0'].includes(release));
 
 test.each(RELEASES)('every export of %s still exists, with all its members', (_, vectors) => {
   const released = `${gunzipSync(readFileSync(join(vectors, EXPORTS_FILE)))}`.trimEnd().split('\n');

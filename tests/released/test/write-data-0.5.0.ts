@@ -3,8 +3,7 @@
  * `make.ts` runs this program in a checkout of that release. The README describes the output.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
@@ -24,13 +23,12 @@ import {
   VISITS_1,
   VISITS_2,
 } from './clusters-0.5.0.js';
-import { addressesOf, addressOf, type ClusterName, PROTOCOLS, type Protocol, REPLICATE } from './clusters-0ece5630.js';
+import { addressesOf, PROTOCOLS, type Protocol, REPLICATE } from './clusters-0ece5630.js';
 import { FOUR, must, THREE, until } from './clusters-89dfd511.js';
 import { SHARD_IDS, SHARDS, TTL_SECONDS } from './clusters-64404c1f.js';
 import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
 import { connect, openKv } from './service-api.js';
-
-type Member = Pick<Awaited<ReturnType<typeof replicateShard>>, 'node' | 'snapshot' | 'close' | 'health'>;
+import { closeAll, copyLogAndSnapshot, crash, initPbft, reports } from './writer-steps.js';
 
 const MANUAL = { create: 'if-all-empty', activation: 'manual' } as const;
 
@@ -222,15 +220,6 @@ async function writeVotes(): Promise<void> {
   removeSample('shards');
 }
 
-/** Runs `dsys pbft init`, whose certificates never expire, and returns the cluster file. */
-function initPbft(name: ClusterName): pbft.ClusterFile {
-  const program = ['--conditions=@dsys/source', '--import=tsx', 'apps/cli/src/cli.ts', 'pbft', 'init'];
-  const port = addressOf(name, 'n1').split(':')[1]!;
-  const options = ['--local', '4', '--clients', 'alice,bob', '--port', port, '--dir', join(folder, name)];
-  execFileSync(process.execPath, [...program, ...options], { cwd: new URL('../../..', import.meta.url) });
-  return JSON.parse(readFileSync(join(folder, name, 'cluster.json'), 'utf8'));
-}
-
 /** A reconfiguration adds the client bob. The backup forces a checkpoint, and the same calls precede and follow it. */
 async function writePbft(): Promise<void> {
   await record('pbft-unused', pbft.checkClusterFile(initPbft('pbft-unused')).clusterId);
@@ -261,13 +250,6 @@ async function writePbft(): Promise<void> {
   await sleep(1_000);
 }
 
-/** Copies a cluster before and after its members take snapshots. */
-async function copyLogAndSnapshot(members: readonly Member[], from: string, to: string) {
-  copySample(from, `${to}-log`);
-  for (const member of members) await member.snapshot();
-  copySample(from, `${to}-snapshot`);
-}
-
 /** Copies a directory between the activation of state version 2 and the snapshot that follows it. */
 async function copyAtActivation(
   member: Pick<Awaited<ReturnType<typeof startOfThree>>, 'status'>,
@@ -286,18 +268,4 @@ async function skipMinute(): Promise<void> {
   const now = performance.now.bind(performance);
   performance.now = () => now() + 61_000;
   await sleep(1_500);
-}
-
-function reports(member: Member, text: string): boolean {
-  return JSON.stringify(member.health()).includes(text);
-}
-
-/** Stops a member without the snapshot that `close()` takes. */
-async function crash(member: Member): Promise<void> {
-  await member.node.close();
-  await member.close();
-}
-
-async function closeAll(all: readonly Pick<Member, 'close'>[]): Promise<void> {
-  await Promise.all(all.map((each) => each.close()));
 }

@@ -1,0 +1,44 @@
+/** Starts and restores the frozen clusters of `@dsys/pbft/service`. */
+import { buffer } from 'node:stream/consumers';
+import { openBackup, restoreReplica } from '@dsys/pbft/driver';
+import * as pbft from '@dsys/pbft/service';
+import { openLog } from '@dsys/wal/file';
+import { extractCluster, frozenFile } from './archive.js';
+import { PBFT_MEMBER, PBFT_VISITS } from './clusters-0.5.0.js';
+import { FOUR } from './clusters-89dfd511.js';
+import type { useReleasedData } from './released-data.js';
+import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
+
+export function pbftClusterIn({ backup, closedLater, dirOf, optionsOf, recorded }: ReturnType<typeof useReleasedData>) {
+  type Cluster = string | pbft.ClusterFile;
+  const own = (name: string, cluster: Cluster = dirOf('cluster.json')) => {
+    const { dir, log } = optionsOf('pbft', name, []);
+    return { cluster, dir, log };
+  };
+  const startAll = (cluster?: Cluster, more = {}) =>
+    Promise.all(FOUR.map((id) => pbft.replicate({ ...PBFT_MEMBER, ...own(id, cluster), ...more }).then(closedLater)));
+  const connect = (name: string, cluster?: Cluster) =>
+    pbft.connect({ definition: PBFT_VISITS, ...own(name, cluster), timeoutMs: NO_TIMEOUT_MS }).then(closedLater);
+
+  /** Restores the backup of this sample into directories whose keys are unused, and returns their cluster file. */
+  async function restore(sample: string): Promise<pbft.ClusterFile> {
+    const source = pbft.checkClusterFile(await recorded(`${sample}/cluster`)).cluster;
+    const { checkpoint, bytes } = await openBackup(backup('pbft.backup'), source);
+    await buffer(bytes);
+    await extractCluster('0.5.0', 'pbft-unused', dirOf('.'));
+    const file = {
+      ...(JSON.parse(`${frozenFile('0.5.0', 'pbft-unused/cluster.json')}`) as pbft.ClusterFile),
+      name: 'restored',
+      restoredFrom: checkpoint,
+      checkpointSlots: source.checkpointSlots,
+    };
+    for (const id of FOUR) {
+      const storage = await openLog(dirOf(`${id}/log`));
+      await restoreReplica(storage, backup('pbft.backup'), { cluster: pbft.checkClusterFile(file).cluster, id });
+      await storage.close();
+    }
+    return file;
+  }
+
+  return { connect, own, restore, startAll };
+}
