@@ -23,7 +23,7 @@ import { SIM_IN_VITEST, simInVitest } from './sim-in-vitest.js';
 
 const RAFT_README = new URL('../../../packages/raft/README.md', import.meta.url);
 const RAFT_TEXT = readFileSync(RAFT_README, 'utf8');
-const RAFT_INSTALLS = /add\.mjs (.+)$/m.exec(RAFT_TEXT)![1]!.split(' ');
+const RAFT_INSTALLS = /(?:add\.mjs|npm install) (@dsys.+)$/m.exec(RAFT_TEXT)![1]!.split(' ');
 const members = published(readMembers(ROOT));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-packed-'));
 const own = (member: Member): string => member.manifest.name.slice(SCOPE.length);

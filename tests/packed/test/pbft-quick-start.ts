@@ -9,7 +9,7 @@ import type { Project, Wanted } from './consumer.js';
 
 const README = readFileSync(join(ROOT, 'packages/pbft/README.md'), 'utf8');
 
-export const PBFT_QUICK_START: Wanted = { ours: /add\.mjs (.+)$/m.exec(README)![1]!.split(' ') };
+export const PBFT_QUICK_START: Wanted = { ours: /(?:add\.mjs|npm install) (@dsys.+)$/m.exec(README)![1]!.split(' ') };
 
 export function pbftQuickStart(project: () => Project): void {
   test('the quick start of @dsys/pbft is a durable counter in one command and at most 12 lines', async () => {
