@@ -1,6 +1,8 @@
 /** Creates a package and registers it in every file that lists packages. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isPage, withNpmInstall } from '../release/install-text.js';
+import { readSettings } from '../release/settings.js';
 import { packageFiles } from './template.js';
 
 /**
@@ -18,7 +20,9 @@ export function newPackage(root: string, name: string, description: string): str
     writeFileSync(join(root, file), text);
     written.push(file);
   };
-  for (const [file, text] of Object.entries(packageFiles(name, description))) write(`${here}/${file}`, text);
+  const isOnNpm = readSettings(root).installFrom === 'npm';
+  for (const [file, text] of Object.entries(packageFiles(name, description)))
+    write(`${here}/${file}`, isOnNpm && isPage(file) ? withNpmInstall(text) : text);
   copyFileSync(join(root, 'LICENSE'), join(root, here, 'LICENSE'));
   written.push(`${here}/LICENSE`);
   write(`.changeset/${name}-arrives.md`, `---\n'@dsys/${name}': minor\n---\n\nFirst release: ${description}\n`);

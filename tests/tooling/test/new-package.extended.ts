@@ -122,6 +122,16 @@ describe('the generator', () => {
     discard();
   });
 
+  test('writes npm install once the packages are on npm', () => {
+    const { root, discard } = fresh();
+    writeFileSync(join(root, 'package.json'), JSON.stringify({ config: { installFrom: 'npm' } }));
+    newPackage(root, 'novel', DESCRIPTION);
+    const readme = readFileSync(join(root, 'packages/novel/README.md'), 'utf8');
+    expect(readme).toContain('npm install @dsys/novel');
+    expect(readme).not.toContain('not on npm');
+    discard();
+  });
+
   test('leaves the row of a package that was foreseen', () => {
     const { root, discard } = fresh();
     const before = readFileSync(join(root, 'scripts/check/dependencies.ts'), 'utf8');
