@@ -2,7 +2,8 @@
  * Whole members and clients of a service. `npm run sim -- pbft-ledger`
  *
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
- * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3.
+ * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3, and
+ * switch under concurrent calls.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
@@ -119,8 +120,18 @@ async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Pro
   return true;
 }
 
+/** Keeps bundles of calls pending while the members switch, so that the upgrade request shares a batch with them. */
+async function callDuringUpgrade(env: ServiceEnv, db: Client): Promise<void> {
+  const { run, deployment, members } = env.shared as Shared;
+  do {
+    await Promise.all([randomCall(env, db, false), randomCall(env, db, false)]);
+    deployment.isConsentGiven = true;
+  } while (run.nowUs() < FAULTS_US && [...members.values()].every(({ formatVersion }) => formatVersion < 4));
+}
+
 async function runClient(env: ServiceEnv, db: Client): Promise<void> {
-  const { run, audit, finished } = env.shared as Shared;
+  const { run, audit, deployment, finished } = env.shared as Shared;
+  if (deployment.initialFormatVersion === 3) await callDuringUpgrade(env, db);
   for (let round = 0; round < ROUNDS && run.nowUs() < FAULTS_US; round++) {
     await Promise.all(Array.from({ length: pick(env.random, [1, 1, 3]) }, () => randomCall(env, db, true)));
     await env.clock.sleep(below(env.random, 1_000));
@@ -161,6 +172,7 @@ export const system: ServiceSystem<unknown> = {
     const links = chance(random, 0.5) ? { ...randomLinks(random, [1, 5, 10, 100]), reportsActivity: false } : null;
     const limits = { checkpointSlots: CHECKPOINT_SLOTS, requestBytes: chance(random, 0.2) ? 1 << 20 : 1 << 16 };
     const deployment = new Deployment(limits, chance(random, 0.25) ? 3 : 4);
+    deployment.isConsentGiven = false;
     const audit = new Audit();
     audits.set(run.nodes, audit);
     const [liar, other] = shuffle(random, [...MEMBERS]) as [string, string];

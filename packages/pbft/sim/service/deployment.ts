@@ -39,6 +39,8 @@ export class Deployment {
   /** The functions with which the members answer requests for their consent. */
   readonly consents = new Map<string, () => Uint8Array>();
   readonly initialFormatVersion: number;
+  /** While it is false, requests for consent get no answer. */
+  isConsentGiven = true;
 
   constructor(limits: Partial<PbftCluster>, initialFormatVersion = 4) {
     const replicas = MEMBERS.map((id) => ({ id, publicKey: publicKeyOf(id) }));
@@ -60,7 +62,7 @@ export class Deployment {
       markKeyUsed: async () => undefined,
       consents: {
         serve: (consent) => void consents.set(id, consent),
-        request: async (position) => consents.get(MEMBERS[position]!)?.() ?? NO_CONSENT,
+        request: async (position) => (this.isConsentGiven && consents.get(MEMBERS[position]!)?.()) || NO_CONSENT,
       },
       credentials: new CredentialMonitor(),
       release: () => machine.clientTransport.close(),

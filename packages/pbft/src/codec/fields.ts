@@ -25,7 +25,7 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import { continuesBundle, isBundled } from '../bundles/bundle.js';
+import { continuesBundle } from '../bundles/bundle.js';
 import type {
   Certificate,
   Checkpoint,
@@ -148,7 +148,7 @@ function readRequest(reader: ByteReader): Request {
 export const REQUEST: f.Plain<Request> = { write: writeRequest, read: readRequest };
 
 /**
- * In format version 3, each request of a batch starts with its form:
+ * From format version 3, each request of a batch starts with its form:
  *
  *     0 │ request                    with its own signature
  *     1 │ request │ count │ digests  with the signature of this bundle
@@ -204,10 +204,10 @@ function readAfter(reader: ByteReader, previous: Request | undefined): Request {
 
 export const BATCH: f.Plain<readonly Request[]> = {
   write: (writer, batch) =>
-    batch.some(isBundled) ? writeWithBundles(writer, batch) : writeList(writer, batch, writeRequest),
+    writer.formatVersion >= BUNDLE_VERSION ? writeWithBundles(writer, batch) : writeList(writer, batch, writeRequest),
   read(reader) {
     const batch =
-      reader.formatVersion === BUNDLE_VERSION
+      reader.formatVersion >= BUNDLE_VERSION
         ? readWithBundles(reader)
         : readList(reader, 'batch', { maxCount: MAX_BATCH_REQUESTS, minItemBytes: 3 + SIGNATURE_BYTES }, readRequest);
     const bytes = batch.reduce((sum, { operation }) => sum + operation.length, 0);

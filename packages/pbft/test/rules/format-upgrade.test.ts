@@ -3,13 +3,19 @@ import { expect, test } from 'vitest';
 import { batchDigest } from '../../src/authentication/digest.js';
 import { signaturesOfRequests } from '../../src/authentication/signing.js';
 import { consentText } from '../../src/authentication/statement.js';
+import { decodeRequests, encodeBundle } from '../../src/codec/bundles.js';
 import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
+import { decodeRecord, encodeRecords } from '../../src/codec/records.js';
 import { isUpgrade, upgradeRequest } from '../../src/reconfiguration/format-upgrade.js';
 import { reconfigurationRequest } from '../../src/reconfiguration/request.js';
 import { Replica, signature, signers } from './replica.js';
 
 const consents = (count: number) => Array.from({ length: count }, (_, i) => new Uint8Array(64).fill(i + 1));
 const UPGRADE = upgradeRequest(0, consents(4));
+const CHANGE = reconfigurationRequest(0, {
+  change: { replaceReplica: null, addClients: [], removeClients: ['c1'] },
+  signatures: [],
+});
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 
 test('an upgrade needs the signature of each replica', () => {
@@ -44,8 +50,25 @@ test('a message with an upgrade has version 4, so that earlier releases refuse i
   const { cluster } = new Replica();
   const message = { type: 'requests', requests: [UPGRADE] } as const;
   const bytes = encodeMessage(cluster, message);
-  expect(hex(bytes.subarray(0, 16))).toBe('04942163e9ff00010100008102040101');
+  expect(hex(bytes.subarray(0, 16))).toBe('04942163e9ff00010100000081020401');
   expect(decodeMessage(cluster, bytes)).toEqual(message);
+});
+
+test('a batch with any mix of request kinds reads back from a message and from a log record', () => {
+  const { cluster } = new Replica();
+  const calls = [1, 2].map((timestamp) => ({ timestamp, operation: Uint8Array.of(timestamp) }));
+  const bundled = decodeRequests(
+    cluster,
+    encodeBundle(cluster, 'c1', calls, () => signature),
+  );
+  const kinds = [[], [{ ...calls[0]!, client: 'c2', signature }], bundled, [CHANGE], [UPGRADE]];
+  for (const batch of kinds.flatMap((a) => kinds.flatMap((b) => kinds.map((c) => [...a, ...b, ...c])))) {
+    const vote = { view: 0, sequence: 1, digest: batchDigest(cluster, batch), replica: 0, signature };
+    const message = { type: 'prePrepare', vote, batch } as const;
+    expect(decodeMessage(cluster, encodeMessage(cluster, message))).toEqual(message);
+    const record = { type: 'proposal', vote, batch } as const;
+    expect(encodeRecords([record]).map(decodeRecord)).toEqual([record]);
+  }
 });
 
 test('after an upgrade, a backup drops its replay, and still accepts a configuration change', () => {
@@ -63,10 +86,6 @@ test('after an upgrade, a backup drops its replay, and still accepts a configura
   const entries = replica.node(replica.id).outputs.flatMap((output) => (output.type === 'apply' ? output.entries : []));
   expect(entries.map((entry) => 'isUpgrade' in entry)).toEqual([true, false]);
   replica.runTo(500);
-  const change = reconfigurationRequest(0, {
-    change: { replaceReplica: null, addClients: [], removeClients: ['c1'] },
-    signatures: [],
-  });
-  replica.receive(1, { type: 'requests', requests: [UPGRADE, change] });
-  expect(Array.from(replica.s.waiting.values(), ({ request }) => request)).toEqual([change]);
+  replica.receive(1, { type: 'requests', requests: [UPGRADE, CHANGE] });
+  expect(Array.from(replica.s.waiting.values(), ({ request }) => request)).toEqual([CHANGE]);
 });
