@@ -104,7 +104,7 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     compiledSnippets: true,
   },
   '0.6.0': {
-    commit: '735f47fb',
+    commit: '2a92511d',
     parts: ['data'],
     dataWriter: [
       'write-data-0.6.0.ts',
