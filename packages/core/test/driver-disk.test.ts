@@ -69,6 +69,14 @@ describe('a disk failure', () => {
     expect(driver.status().state).toBe('failed');
   });
 
+  test('stops a node that is only receiving a snapshot, and so appends nothing', async () => {
+    const one = await stage();
+    const failures = failuresOf(one);
+    one.disk.failNextFlush();
+    await perform(one, [{ type: 'writeSnapshot', name: 's1', offset: 0, bytes: bytes('x'), isLast: true }]);
+    expect(failures).toMatchObject([{ part: 'storage', cause: { code: 'log-failed' } }]);
+  });
+
   test('is thrown if there is no listener', async () => {
     const one = await stage();
     one.disk.failNextFlush();

@@ -171,7 +171,12 @@ export class Driver<V extends ProtocolTypes> {
       onFailed: (error) => this.fail(partAtFault(error, 'storage'), error),
     });
     const { snapshots } = storage;
-    const onSnapshotFailed = (name: string, error: unknown) => observer.snapshotFailed(name, error);
+    const onSnapshotFailed = (name: string, error: unknown): void => {
+      observer.snapshotFailed(name, error);
+      // A node that waits for a snapshot appends nothing, so no flush would reveal that the whole storage has failed.
+      const { failure } = storage.status();
+      if (failure) this.fail('storage', failure);
+    };
     this.work = new ApplyWorker<V>({
       stateMachine,
       snapshots,
