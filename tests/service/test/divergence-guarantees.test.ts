@@ -84,7 +84,7 @@ test('C38: a repaired member stays excluded, also on disk, until a snapshot of t
   const disk = gate();
   let isWriting = false;
   snapshots.create = async (name) => {
-    if (/^(excluded|replaced-state)/.test(name)) return create(name);
+    if (!name.startsWith('taken')) return create(name);
     isWriting = true;
     await disk.opened;
     return create(name);
