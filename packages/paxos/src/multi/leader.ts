@@ -143,26 +143,30 @@ export function hasCapacity(s: Readonly<LogState>): boolean {
   return !isFull && isHalfFree && !isStopped(s);
 }
 
-/**
- * Steps down if no quorum responds, if the disk hangs, or if this disk is full while the others could form a quorum. If
- * their disks are full too, it remains leader and serves reads. Otherwise sends any heartbeats that are due.
- */
+/** Steps down if necessary, and otherwise sends any heartbeats that are due. */
 export function onLeaderTimeout(s: LogState, now: number, out: Outputs): void {
-  const reason = isDiskHung(s, now)
-    ? 'disk hangs'
-    : !hasRecentQuorum(s, now)
-      ? 'no quorum'
-      : s.isFull && haveOthersSpace(s)
-        ? 'disk full'
-        : null;
+  const reason = reasonToStepDown(s, now);
   if (reason !== null) becomeFollower(s, null, reason, now, out);
   else if (now >= nextHeartbeatAt(s)) sendHeartbeats(s, now, out);
 }
 
-function hasRecentQuorum(s: LogState, now: number): boolean {
+/** A leader with a full disk or an unreadable snapshot can still serve reads, so it stays unless the others have a quorum. */
+function reasonToStepDown(s: LogState, now: number): string | null {
   const since = now - s.settings.electionTimeoutMs.max;
-  return canChooseNext(s, (peer) => lastContactAt(peer) > since, true);
+  const isRecent = (peer: Peer): boolean => lastContactAt(peer) > since;
+  if (isDiskHung(s, now)) return 'disk hangs';
+  if (!canChooseNext(s, isRecent, true)) return 'no quorum';
+  if (s.isFull && haveOthersSpace(s)) return 'disk full';
+  const isBlocked = !canChooseNext(s, (peer) => isRecent(peer) && canCatchUp(s, peer), true);
+  return isBlocked && canChooseNext(s, isRecent, false) ? 'snapshot unreadable' : null;
 }
+
+/**
+ * False if the peer needs compacted slots, and the snapshot could not be read. All followers can need them at once,
+ * because a restart loses the latest chosen index. They still have their votes, from which another leader recovers.
+ */
+const canCatchUp = ({ log }: LogState, { nextIndex, sending }: Peer): boolean =>
+  nextIndex > log.baseIndex || sending !== null;
 
 /**
  * Whether the voters that satisfy `is` contain a phase 2 quorum for the next slot. `own` is the value for this node.

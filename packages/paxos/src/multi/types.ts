@@ -67,7 +67,7 @@ export type MultiPaxosEvent =
       readonly leader: NodeId | null;
       /**
        * Cause of the transition, such as `election timeout`, `heard a leader`, `higher ballot`, `no quorum`, `disk
-       * hangs`, `disk full` or `handed over`.
+       * hangs`, `disk full`, `snapshot unreadable` or `handed over`.
        */
       readonly reason: string;
     }

@@ -173,6 +173,52 @@ test('responses from a replacement disk do not keep a leader in office', () => {
   expect(roleOf(harness, 'n1')).toBe('follower: no quorum');
 });
 
+/** These followers restart, and so forget that slot 1 is chosen. n1 has compacted it, and leads in a new ballot. */
+function needingSnapshot(followers: string[], ids = THREE): Harness {
+  const harness = led({ electionTimeoutMs: { min: 300, max: 320 } }, ids);
+  harness.takeSnapshot('n1');
+  harness.settle();
+  for (const id of ['n1', ...followers]) harness.restart(id);
+  harness.elect('n1', ['n2', 'n3']);
+  return harness;
+}
+
+test('a leader that cannot read the snapshot that all its followers need lets one of them lead', () => {
+  const harness = needingSnapshot(['n2', 'n3']);
+  harness.node('n1').snapshots.clear();
+  runFor(harness, 2_000, THREE);
+  harness.propose(harness.state('n2').leader!, 'b');
+  runFor(harness, 100, THREE);
+  expect(THREE.map((id) => harness.applied(id).join(''))).toEqual(['ab', 'ab', 'ab']);
+  expect(eventsOf(harness, 'n1', 'role').map(({ reason }) => reason)).toContain('snapshot unreadable');
+});
+
+test('a member that is down does not keep a leader with an unreadable snapshot in office', () => {
+  const harness = needingSnapshot(['n2', 'n3'], FIVE);
+  harness.node('n1').snapshots.clear();
+  runFor(harness, 400, [...THREE, 'n4']);
+  expect(roleOf(harness, 'n1')).toBe('follower: snapshot unreadable');
+});
+
+test.each([
+  ['a quorum does not need it', THREE],
+  ['the others have no quorum', ['n1', 'n2']],
+])('a leader that cannot read its snapshot stays if %s', (_, among) => {
+  const harness = needingSnapshot(['n2']);
+  const changes = eventsOf(harness, 'n1', 'role');
+  harness.node('n1').snapshots.clear();
+  runFor(harness, 2_000, among);
+  expect([harness.applied('n2'), eventsOf(harness, 'n1', 'role')]).toEqual([[], changes]);
+});
+
+test('a leader stays while it reads the snapshot that all its followers need', () => {
+  const harness = needingSnapshot(['n2', 'n3']);
+  const changes = eventsOf(harness, 'n1', 'role');
+  harness.slow.add('n1');
+  runFor(harness, 2_000, THREE);
+  expect([harness.applied('n2'), eventsOf(harness, 'n1', 'role')]).toEqual([[], changes]);
+});
+
 test('a new leader gives its followers one election timeout for their first response', () => {
   const harness = new Harness();
   harness.elect('n1', ['n2']);
