@@ -154,6 +154,7 @@ describe('deploying a type', () => {
     expect(active()).toEqual({ stateVersion: 1, commands: { visit: 1 } });
     await s.run(s.member('n1').members.remove('n4'));
     await s.until(() => active().stateVersion === 2);
+    expect(await s.run(s.member('n1').activate())).toEqual(active());
     expect((await s.run(s.member('n1').as(approximate).query.users())).toBytes()).toEqual(visitorsOf('ann').toBytes());
   });
 
