@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
     id: 'C8',
     sentence: 'A local snapshot that finishes late replaces a newer one that was received.',
     file: 'src/executor/executor.ts',
-    find: 'const isOvertaken = index <= this.applies.installedIndex;',
+    find: 'const isOvertaken = this.applies.isOvertaken(index, name);',
     replace: 'const isOvertaken = false as boolean;',
     killedBy: APPLY,
   },

@@ -27,6 +27,7 @@
 
 import { unreachable } from '@dsys/codec';
 import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename, type SlowLinkHooks } from '@dsys/core';
+import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { RaftStateInit } from './deprecated-state.js';
 import {
@@ -85,7 +86,7 @@ import {
   sendHeartbeats,
 } from './replication/replication.js';
 import { acknowledge, send } from './send.js';
-import { onSnapshotted, removeOutdated, takeSnapshot } from './snapshots/compaction.js';
+import { onSnapshotted, onSnapshotUnreadable, removeOutdated, takeSnapshot } from './snapshots/compaction.js';
 import { onInstallSnapshot, onSnapshotWritten } from './snapshots/install-snapshot.js';
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots/snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
@@ -234,7 +235,10 @@ function handleInput(s: RaftState, input: Input<RaftTypes>, now: number, out: Ou
       return takeSnapshot(s, out);
     case 'snapshotted':
       return onSnapshotted(s, input.name, input.info, now, out);
+    case 'snapshotUnreadable':
+      return onSnapshotUnreadable(s, input.name, now, out);
     case 'snapshotRead':
+      if (isFailedRead(s, input)) onSnapshotUnreadable(s, input.name, now, out);
       return onSnapshotRead(s, input, now, out);
     case 'snapshotWritten':
       return onSnapshotWritten(s, input, out);

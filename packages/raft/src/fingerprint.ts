@@ -123,11 +123,12 @@ const state = structural<RaftState>(
     // These are the last of `configurations` and `versions`.
     configuration: omit,
     version: omit,
-    durable: structural({ votedFor: node, id: omit, since: omit, isEssential: omit }),
+    durable: structural({ votedFor: node, id: omit, snapshotName: omit, since: omit, isEssential: omit }),
     inFlight: byWrite(
       structural({
         votedFor: node,
         id: omit,
+        snapshotName: omit,
         since: (since: number, at) => past(since, at, hungDiskMsOf(stateIn(at))),
       }),
     ),

@@ -149,6 +149,8 @@ export type RaftInput =
   | { readonly type: 'leaderDown'; readonly leader: NodeId; readonly leaseFreeTerm: number }
   /** A hint that a frame from a peer is in transit, which postpones timeouts. The hint may be false. */
   | SlowLinkHint
+  /** Reports that a backup could not read this snapshot. The node replaces it. */
+  | { readonly type: 'snapshotUnreadable'; readonly name: string }
   /** Takes a snapshot now, if anything was applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 

@@ -284,15 +284,45 @@ describe('snapshots', () => {
     expect([...harness.node('n1').snapshots.keys()]).toEqual([snapshot!.name]);
   });
 
+  test('that cannot be read are replaced, and the replacement is sent', () => {
+    const harness = behind();
+    harness.restart('n1');
+    harness.elect('n1', ['n1', 'n2']);
+    harness.node('n1').snapshots.clear();
+    for (let i = 0; i < 4; i++) harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
+  });
+
   test('that cannot be read are never sent as complete (R41)', () => {
     const harness = behind();
     harness.restart('n1');
     harness.elect('n1', ['n1', 'n2']);
     harness.node('n1').snapshots.clear();
+    harness.node('n1').snapshotSpace = 0; // It cannot be replaced either.
     harness.heartbeat('n1');
     harness.heartbeat('n1');
     expect(harness.node('n1').outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
     expect(harness.applied('n3')).toEqual([]);
     expect(harness.state('n3').receiving).toBeNull();
   });
+});
+
+test.each<[string, (harness: Harness) => void, boolean]>([
+  ['before its record is written', () => undefined, false],
+  ['after a full disk has rejected its record', (harness) => harness.node('n1').refuse(), false],
+  ['in the middle of its write to the log', (harness) => harness.node('n1').tear(2), false],
+  ['before the old file is removed', (harness) => harness.node('n1').tear(3), true],
+  ['after the old file is removed', (harness) => harness.flush('n1'), true],
+])('a node that replaces a snapshot at the same index survives a crash %s', (_, proceed, isReplaced) => {
+  const harness = behind();
+  harness.restart('n1');
+  const old = harness.state('n1').snapshot!;
+  harness.step('n1', { type: 'snapshotUnreadable', name: old.name });
+  const replacement = harness.state('n1').snapshot!;
+  expect(replacement).toEqual({ ...old, name: expect.not.stringMatching(old.name) });
+
+  proceed(harness);
+  harness.restart('n1');
+  expect([...harness.node('n1').snapshots.keys()]).toEqual([(isReplaced ? replacement : old).name]);
+  expect(harness.applied('n1')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
 });

@@ -4,6 +4,7 @@
  */
 import { requireOptions, wrongType } from '@dsys/codec';
 import type { SnapshotStore } from '@dsys/wal';
+import { refusedReads } from '../executor/failure-marks.js';
 import type { SnapshotHead } from '../snapshots/snapshot-head.js';
 import type { CallOptions } from './admission.js';
 import type { ReadResult } from './log-node.js';
@@ -34,6 +35,8 @@ export interface BackupParts<S extends SnapshotHead> {
   readonly snapshots: Pick<SnapshotStore, 'read'>;
   /** Returns the header that precedes the snapshot in the backup file. */
   readonly headOf: (snapshot: S) => Uint8Array;
+  /** @internal Called if the snapshot cannot be read, so that the node can replace it before the next backup. */
+  readonly onUnreadable?: (name: string) => void;
   /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
 }
@@ -82,11 +85,20 @@ export async function backUpLog<S extends SnapshotHead>(
   if (found === 'ended') return { outcome: 'unknown' };
 
   // Start reading immediately, so that the snapshot stays readable even if a newer one replaces it.
-  const chunks = snapshots.read(found.name)[Symbol.asyncIterator]();
+  const chunks = chunksOf(found.name);
   const first = await chunks.next();
   const head = headOf(found);
   const byteLength = head.length + found.bytes;
   return { outcome: 'backed-up', snapshot: found, byteLength, bytes: fileOf(head, first, chunks) };
+
+  async function* chunksOf(name: string): AsyncGenerator<Uint8Array> {
+    try {
+      yield* snapshots.read(name);
+    } catch (error) {
+      if (!refusedReads.has(error as object) && node.status?.().state === 'running') parts.onUnreadable?.(name);
+      throw error;
+    }
+  }
 
   async function snapshotFrom(index: number): Promise<S | 'failed' | 'ended'> {
     for (;;) {

@@ -1,6 +1,7 @@
 /** Chunked snapshot I/O: reads for a lagging peer, and writes of a snapshot that a peer is sending. */
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
+import { refusedReads } from '../executor/failure-marks.js';
 import type { ReadSnapshot, WriteSnapshot } from '../protocol/output.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { codeOf } from './load.js';
@@ -71,6 +72,7 @@ export class SnapshotChunks<V extends ProtocolTypes> {
   private async readChunk({ name, offset, maxBytes }: ReadSnapshot): Promise<void> {
     let bytes: Uint8Array | null = null;
     let isLast = false;
+    let isRefused = false;
     try {
       const reading = this.takeRead(name, offset);
       const parts = [reading.rest];
@@ -92,12 +94,13 @@ export class SnapshotChunks<V extends ProtocolTypes> {
       if (!isLast) this.keepRead({ ...reading, offset: offset + bytes.length, rest: all.subarray(maxBytes) });
     } catch (error) {
       bytes = null;
+      isRefused = refusedReads.has(error as object);
       this.options.onFailed(name, error);
     }
 
     const read = { type: 'snapshotRead', name, offset, bytes, isLast } as const;
     this.options.post(
-      completion(read, (executor, now) => executor.snapshotRead(now, name, offset, read.bytes, isLast)),
+      completion(read, (executor, now) => executor.snapshotRead(now, name, offset, read.bytes, isLast, isRefused)),
     );
   }
 

@@ -41,7 +41,9 @@ export class ApplyQueue {
   private lastIndex: number;
   private handedIndex: number;
   /** The index of the last snapshot that was, or will be, installed; −1 before the first. */
-  installedIndex = -1;
+  private installedIndex = -1;
+  /** The latest snapshot that was requested since that installation was queued. */
+  private requestedName: string | null = null;
   /** Number and total size of the entries that are queued or in flight. */
   private lagEntries = 0;
   private lagBytes = 0;
@@ -65,8 +67,14 @@ export class ApplyQueue {
       this.waiting.push(...splitWork(work, this.limits.maxEntries));
     } else {
       assert(work.index === this.lastIndex, 'a snapshot must be taken at the index of the last apply output');
+      this.requestedName = work.name;
       this.waiting.push(work);
     }
+  }
+
+  /** Whether a snapshot is covered by one whose installation was queued after it. */
+  isOvertaken(index: number, name: string): boolean {
+    return index <= this.installedIndex && name !== this.requestedName;
   }
 
   /** Queues a snapshot for installation, and drops the queued work that it covers. */
@@ -98,6 +106,7 @@ export class ApplyQueue {
     this.waiting = [{ type: 'install', index, name }, ...kept];
     this.lastIndex = Math.max(this.lastIndex, index);
     this.installedIndex = index;
+    this.requestedName = null;
     return { refs, snapshots, installs };
   }
 
@@ -135,6 +144,7 @@ export class ApplyQueue {
     copy.inFlight = this.inFlight;
     copy.lastIndex = this.lastIndex;
     copy.installedIndex = this.installedIndex;
+    copy.requestedName = this.requestedName;
     copy.lagEntries = this.lagEntries;
     copy.lagBytes = this.lagBytes;
     return copy;

@@ -220,17 +220,24 @@ export class Executor<V extends ProtocolTypes> {
   snapshotted(now: number, name: string, index: number, info: SnapshotInfo | null): void {
     this.guarded(now, () => {
       // A snapshot that was installed in the meantime is newer, so this one must not replace it.
-      const isOvertaken = index <= this.applies.installedIndex;
+      const isOvertaken = this.applies.isOvertaken(index, name);
       if (isOvertaken && info !== null) this.removeSnapshot(name);
       this.stepCore({ type: 'snapshotted', name, index, info: isOvertaken ? null : info }, now);
     });
   }
 
-  /** A `readSnapshot` is done; `bytes` is null when the chunk could not be read. */
-  snapshotRead(now: number, name: string, offset: number, bytes: Uint8Array | null, isLast: boolean): void {
+  /** A `readSnapshot` is done; `bytes` is null when the chunk could not be read, or if the storage refused it. */
+  snapshotRead(
+    now: number,
+    name: string,
+    offset: number,
+    bytes: Uint8Array | null,
+    isLast: boolean,
+    isRefused = false,
+  ): void {
     this.guarded(now, () => {
       this.unpin(name);
-      this.stepCore({ type: 'snapshotRead', name, offset, bytes, isLast }, now);
+      this.stepCore({ type: 'snapshotRead', name, offset, bytes, isLast, ...(isRefused && { isRefused }) }, now);
     });
   }
 

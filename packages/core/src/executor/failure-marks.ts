@@ -8,3 +8,6 @@ export function withRemedy<E extends Error>(error: E): E {
 }
 
 export class SnapshotRefused extends Error {}
+
+/** The errors with which a storage withholds an intact snapshot. Writing a new snapshot would not help. */
+export const refusedReads: WeakSet<object> = /* @__PURE__ */ new WeakSet<object>();

@@ -56,6 +56,8 @@ export type CommonInput<Message> =
       readonly bytes: Uint8Array | null;
       /** Whether this chunk ends the snapshot. */
       readonly isLast: boolean;
+      /** Set if `bytes` is null because the storage withholds the snapshot, which is not damaged. */
+      readonly isRefused?: boolean;
     }
   /**
    * The result of `writeSnapshot`. The next chunk starts at `offset`. After the last chunk, the snapshot is durable and

@@ -67,6 +67,9 @@ export type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 // Internal exports, which are not a stable API.
 
 export { DEFAULT_SNAPSHOT_AFTER_ENTRIES, isSnapshotDue, responsivePeers, snapshotThreshold } from './log-limits.js';
+export { supersedesSnapshot } from './retention.js';
+export { isFailedRead, requestRewrite } from './rewrite.js';
+export type { ChunkRead } from './sending.js';
 
 // Deprecated exports.
 

@@ -18,7 +18,17 @@ export interface SnapshotState<S extends SnapshotHead = SnapshotHead> {
   outdated: readonly string[];
   /** The snapshot that is being taken. */
   taking: Omit<S, 'bytes' | 'checksum' | 'digest'> | null;
+  /** @internal The latest attempt to replace an unreadable snapshot, which `name` identifies. See `rewrite.ts`. */
+  rewrite?: { readonly name: string; readonly attemptedAt: number; readonly backoffMs: number };
 }
+
+/**
+ * Returns whether a snapshot at `index` would supersede the newest one. At the same index, that must be unreadable.
+ *
+ * @internal
+ */
+export const supersedesSnapshot = ({ snapshot, rewrite }: SnapshotState, index: number): boolean =>
+  index === snapshot?.index ? rewrite?.name === snapshot.name : index > (snapshot?.index ?? 0);
 
 /**
  * Returns a snapshot name that is unique on this disk.
@@ -74,7 +84,7 @@ export function snapshotTaken<S extends SnapshotHead>(
   if (taking?.name !== name) return 'overtaken';
   keeper.taking = null;
   if (info === null) return 'failed';
-  if (taking.index <= (keeper.snapshot?.index ?? 0)) {
+  if (!supersedesSnapshot(keeper, taking.index)) {
     out.push({ type: 'removeSnapshot', name }); // A snapshot that was received in the meantime is newer.
     return 'overtaken';
   }

@@ -57,6 +57,19 @@ export interface SendingOptions {
   readonly retryMs: number;
 }
 
+/** @internal A `snapshotRead` input. */
+export interface ChunkRead {
+  readonly name: string;
+  readonly offset: number;
+  readonly bytes: Uint8Array | null;
+  readonly isLast: boolean;
+  readonly isRefused?: boolean;
+}
+
+/** Returns whether a chunk was read, and agrees with the snapshot's length. */
+export const isValidChunk = (point: SnapshotHead, { offset, bytes, isLast }: ChunkRead): boolean =>
+  bytes !== null && isLast === (offset + bytes.length === point.bytes) && (isLast || bytes.length > 0);
+
 const STALLED_RETRIES = 20;
 
 /** Returns the transfer with another extension of its timeout, if it has large chunks. */
@@ -139,7 +152,7 @@ export function chunkRead<S extends SnapshotHead>(
   now: number,
   round: number | null = null,
 ): { readonly point: S; readonly to: readonly NodeId[] } | null {
-  const { name, offset, bytes, isLast } = read;
+  const { name, offset, bytes } = read;
   sender.chunkReads = sender.chunkReads.filter((each) => each.name !== name || each.offset !== offset);
   const to: NodeId[] = [];
   let sent: S | null = null;
@@ -148,15 +161,13 @@ export function chunkRead<S extends SnapshotHead>(
     if (sending?.stage !== 'reading' || sending.point.name !== name || sending.offset !== offset) continue;
 
     const { point } = sending;
-    const isValid =
-      bytes !== null && isLast === (offset + bytes.length === point.bytes) && (isLast || bytes.length > 0);
-    if (!isValid) {
+    if (!isValidChunk(point, read)) {
       peer.sending = null; // `retrySending` restarts the transfer.
       continue;
     }
 
     peer.sending = { ...sending, stage: 'sent', since: now };
-    if (maxTransferMs(bytes.length) > 0) {
+    if (maxTransferMs(bytes!.length) > 0) {
       peer.sending = { ...peer.sending, backoff: { ms: sending.backoff?.ms ?? 0, round } };
     }
 

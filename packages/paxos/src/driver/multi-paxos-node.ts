@@ -345,7 +345,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    */
   async backup(options: CallOptions = {}): Promise<MultiPaxosBackupResult> {
     const { driver, snapshots } = this;
-    const parts = { node: this, newest: () => this.core.state.snapshot, snapshots, ended: driver.ended };
+    const onUnreadable = (name: string): void => driver.tell({ type: 'snapshotUnreadable', name });
+    const parts = { node: this, newest: () => this.core.state.snapshot, snapshots, onUnreadable, ended: driver.ended };
     const headOf = (snapshot: LogSnapshot): Uint8Array => encodeLogBackupHead(this.core.state, snapshot);
     const backup = await backUpLog<LogSnapshot>({ ...parts, headOf }, callOptions('MultiPaxosNode.backup', options));
     if (backup.outcome !== 'backed-up') return backup;

@@ -23,6 +23,7 @@
 
 import { unreachable } from '@dsys/codec';
 import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename, type SlowLinkHooks } from '@dsys/core';
+import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { type LogStateInit, withLogAliases } from '../deprecated-state.js';
 import { onAccept, onPrepare, sendDurable } from './acceptor.js';
@@ -47,6 +48,7 @@ import {
   maybeTakeSnapshot,
   onChunk,
   onSnapshotted,
+  onSnapshotUnreadable,
   onSnapshotWritten,
   takeSnapshot,
 } from './snapshotting.js';
@@ -163,7 +165,10 @@ function handleInput(s: LogState, input: Input<MultiPaxosTypes>, now: number, ou
       return;
     case 'snapshotted':
       return onSnapshotted(s, input.name, input.info, now, out);
+    case 'snapshotUnreadable':
+      return onSnapshotUnreadable(s, input.name, now, out);
     case 'snapshotRead':
+      if (isFailedRead(s, input)) onSnapshotUnreadable(s, input.name, now, out);
       return onSnapshotRead(s, input, now, out);
     case 'snapshotWritten':
       return onSnapshotWritten(s, input, out);

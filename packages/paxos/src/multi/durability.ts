@@ -53,6 +53,8 @@ export interface Written {
   readonly promised: Ballot | null;
   /** 0 for none. */
   readonly snapshotIndex: number;
+  /** The name of that snapshot. The replacement of an unreadable snapshot can have the same index. */
+  readonly snapshotName?: string | undefined;
   /** The slot at which the current configuration took effect, as far as the persisted chosen index shows. */
   readonly inForce: number;
 }
@@ -96,7 +98,7 @@ const lastWritten = ({ inFlight, durable }: LogState): Written =>
 export function persistChanges(s: LogState, now: number, out: Outputs): void {
   if (s.isEssentialRefused) return;
   const last = lastWritten(s);
-  if (last.snapshotIndex !== snapshotIndexOf(s)) {
+  if (last.snapshotName !== s.snapshot?.name) {
     persistSnapshot(s, now, out);
   } else if (last.mark !== storedConfigurationHash(s) || last.promised !== s.promised) {
     issue(s, headOf(s, last), 0, null, now, out);
@@ -186,6 +188,7 @@ function issue(
     mark: storedConfigurationHash(s),
     promised,
     snapshotIndex,
+    snapshotName: s.snapshot?.name,
     inForce,
     highestSlot,
     isEssential,

@@ -68,7 +68,7 @@ const RULES = {
 const value: Print<unknown> = structural(RULES);
 const message = labeled(RULES);
 const byNode = unordered(entry(node, value));
-const WRITE = { id: omit, highestSlot: omit, promised: ballot };
+const WRITE = { id: omit, highestSlot: omit, snapshotName: omit, promised: ballot };
 
 const LEADING: Rules<Leading> = {
   peers: byNode,

@@ -129,7 +129,13 @@ export function* recovering(
       durableIndex: chosenIndex,
       durable:
         damage === null
-          ? { mark: past.identity && configurationHash, promised, snapshotIndex: snapshot?.index ?? 0, inForce: 0 }
+          ? {
+              mark: past.identity && configurationHash,
+              promised,
+              snapshotIndex: snapshot?.index ?? 0,
+              snapshotName: snapshot?.name,
+              inForce: 0,
+            }
           : { mark: null, promised: null, snapshotIndex: 0, inForce: 0 },
       inFlight: [],
       lastId: 0,

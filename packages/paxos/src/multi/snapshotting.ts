@@ -9,10 +9,12 @@ import {
   isSnapshotDue,
   receiveChunk,
   removeOutdated as removeUnused,
+  requestRewrite,
   responsivePeers,
   retentionIndex,
   snapshotName,
   snapshotTaken,
+  supersedesSnapshot,
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -24,7 +26,7 @@ import { answerUnknown } from './leader.js';
 import { epochsAfter } from './members.js';
 import { learnSnapshotEpochs } from './membership.js';
 import type { LogMessage } from './message.js';
-import { isPromiseDurable, type LogState, type Outputs, snapshotIndexOf } from './state.js';
+import { isPromiseDurable, type LogState, type Outputs } from './state.js';
 
 /** The fields of a node's state for snapshots. */
 export interface SnapshotFields extends SnapshotState<LogSnapshot>, Receiver<LogSnapshot>, Sender {
@@ -39,17 +41,22 @@ export function maybeTakeSnapshot(s: LogState, now: number, out: Outputs): void 
   if (now >= s.snapshotRetryAt && isSnapshotDue(s.log, s.snapshot, s.applyingIndex, s.settings)) takeSnapshot(s, out);
 }
 
-/** Takes a snapshot of everything passed to the state machine, unless the latest snapshot already covers it. */
+/** Takes a snapshot of everything passed to the state machine, unless a readable snapshot already covers it. */
 export function takeSnapshot(s: LogState, out: Outputs): void {
   const { applyingIndex: index, applyingTimeMs: timeMs } = s;
   // After corruption, the state machine may be ahead of the chosen index.
-  if (s.taking !== null || index <= snapshotIndexOf(s) || index > s.chosenIndex || index < s.log.baseIndex) return;
+  if (s.taking !== null || !supersedesSnapshot(s, index) || index > s.chosenIndex || index < s.log.baseIndex) return;
   // Exclude reconfigurations from later slots.
   const epochs = epochsAfter(
     s.epochs.filter((epoch) => epoch.index <= index),
     index,
   );
   take(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs, eras: epochs }, out);
+}
+
+/** Replaces a snapshot that could not be read, unless the previous attempt was too recent. */
+export function onSnapshotUnreadable(s: LogState, name: string, now: number, out: Outputs): void {
+  if (requestRewrite(s, name, now)) takeSnapshot(s, out);
 }
 
 /** Handles the completion or failure of a snapshot. */
@@ -123,7 +130,7 @@ function cover(s: LogState, snapshot: LogSnapshot, out: Outputs): void {
 /** Installs the latest snapshot once its record is durable, unless the state machine is already past it. */
 export function maybeInstall(s: LogState, out: Outputs): void {
   const { snapshot, durable } = s;
-  if (snapshot === null || durable.snapshotIndex !== snapshot.index) return;
+  if (snapshot === null || durable.snapshotName !== snapshot.name) return;
   if (s.outdated.length > 0) removeUnused(s, s.leading?.peers.values() ?? [], out);
   const { index, name, timeMs } = snapshot;
   if (index <= s.applyingIndex) return;

@@ -120,6 +120,8 @@ export type MultiPaxosInput =
   | { readonly type: 'leaderDown'; readonly leaseFreeBallot: Ballot }
   /** A hint that a frame from a peer is in transit, which postpones timeouts. The hint may be false. */
   | SlowLinkHint
+  /** Reports that a backup could not read this snapshot. The node replaces it. */
+  | { readonly type: 'snapshotUnreadable'; readonly name: string }
   /** Takes a snapshot if anything has been applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 

@@ -183,9 +183,22 @@ function needingSnapshot(followers: string[], ids = THREE): Harness {
   return harness;
 }
 
+/** Deletes the snapshot of n1, and leaves no space for a replacement. */
+function loseSnapshot(harness: Harness): void {
+  harness.node('n1').snapshots.clear();
+  harness.node('n1').snapshotSpace = 0;
+}
+
+test('a leader that cannot read its snapshot sends a new one', () => {
+  const harness = needingSnapshot(['n2']);
+  harness.node('n1').snapshots.clear();
+  runFor(harness, 400, ['n1', 'n2']);
+  expect(harness.applied('n2')).toEqual(['a']);
+});
+
 test('a leader that cannot read the snapshot that all its followers need lets one of them lead', () => {
   const harness = needingSnapshot(['n2', 'n3']);
-  harness.node('n1').snapshots.clear();
+  loseSnapshot(harness);
   runFor(harness, 2_000, THREE);
   harness.propose(harness.state('n2').leader!, 'b');
   runFor(harness, 100, THREE);
@@ -195,7 +208,7 @@ test('a leader that cannot read the snapshot that all its followers need lets on
 
 test('a member that is down does not keep a leader with an unreadable snapshot in office', () => {
   const harness = needingSnapshot(['n2', 'n3'], FIVE);
-  harness.node('n1').snapshots.clear();
+  loseSnapshot(harness);
   runFor(harness, 400, [...THREE, 'n4']);
   expect(roleOf(harness, 'n1')).toBe('follower: snapshot unreadable');
 });
@@ -206,7 +219,7 @@ test.each([
 ])('a leader that cannot read its snapshot stays if %s', (_, among) => {
   const harness = needingSnapshot(['n2']);
   const changes = eventsOf(harness, 'n1', 'role');
-  harness.node('n1').snapshots.clear();
+  loseSnapshot(harness);
   runFor(harness, 2_000, among);
   expect([harness.applied('n2'), eventsOf(harness, 'n1', 'role')]).toEqual([[], changes]);
 });

@@ -27,6 +27,7 @@ export interface BackupParts {
   readonly node: Pick<RaftNode, 'read' | 'status' | 'takeSnapshot' | 'on'>;
   readonly state: () => RaftState;
   readonly snapshots: Pick<SnapshotStore, 'read'>;
+  readonly onUnreadable: (name: string) => void;
   /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
 }

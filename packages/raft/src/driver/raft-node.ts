@@ -278,7 +278,9 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
    */
   async backup(options: CallOptions = {}): Promise<BackupResult> {
     const { driver, snapshots } = this;
-    return backUp({ node: this, state: () => this.core.state, snapshots, ended: driver.ended }, callOptions(options));
+    const onUnreadable = (name: string): void => driver.tell({ type: 'snapshotUnreadable', name });
+    const parts = { node: this, state: () => this.core.state, snapshots, onUnreadable, ended: driver.ended };
+    return backUp(parts, callOptions(options));
   }
 
   /**

@@ -5,10 +5,12 @@
 import {
   isSnapshotDue,
   removeOutdated as removeUnused,
+  requestRewrite,
   responsivePeers,
   retentionIndex,
   snapshotName,
   snapshotTaken,
+  supersedesSnapshot,
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
@@ -17,24 +19,27 @@ import { configurationAt, configurationsTrimmed } from '../membership/membership
 import type { Outputs, RaftState } from '../state.js';
 import { versionAt } from '../upgrades/version.js';
 
-const snapshotIndex = (s: RaftState): number => s.snapshot?.index ?? 0;
-
 /** Takes a snapshot if the entries applied since the last one exceed the threshold. */
 export function maybeTakeSnapshot(s: RaftState, now: number, out: Outputs): void {
   if (now >= s.snapshotRetryAt && isSnapshotDue(s.log, s.snapshot, s.applyingIndex, s.settings)) takeSnapshot(s, out);
 }
 
-/** Takes a snapshot of all entries passed to the state machine, unless the last snapshot already covers them. */
+/** Takes a snapshot of all entries passed to the state machine, unless a readable snapshot already covers them. */
 export function takeSnapshot(s: RaftState, out: Outputs): void {
   const { log, applyingIndex: index } = s;
   // After corruption, the state machine may be ahead of the commit index.
-  if (s.taking !== null || index <= snapshotIndex(s) || index < log.baseIndex || index > s.commitIndex) return;
+  if (s.taking !== null || !supersedesSnapshot(s, index) || index < log.baseIndex || index > s.commitIndex) return;
   const { configuration, index: configurationIndex } = configurationAt(s, index);
   const term = log.termAt(index);
   const timeMs = index === log.baseIndex ? log.base.timeMs : log.at(index).timeMs;
   const name = newSnapshotName(s, 'taken', index, uidAt(s, index));
   const point = { name, index, term, timeMs, configuration, configurationIndex, version: versionAt(s, index) };
   take(s, point, out);
+}
+
+/** Replaces a snapshot that could not be read, unless the previous attempt was too recent. */
+export function onSnapshotUnreadable(s: RaftState, name: string, now: number, out: Outputs): void {
+  if (requestRewrite(s, name, now)) takeSnapshot(s, out);
 }
 
 /** Handles a snapshot write that has completed or failed. */
@@ -66,6 +71,6 @@ export function newSnapshotName(
 
 /** Removes snapshots that no record refers to, unless they are being sent to a follower. */
 export function removeOutdated(s: RaftState, out: Outputs): void {
-  if (s.outdated.length === 0 || s.durable.snapshotIndex !== snapshotIndex(s)) return;
+  if (s.outdated.length === 0 || s.durable.snapshotName !== s.snapshot?.name) return;
   removeUnused(s, s.progress.values(), out);
 }

@@ -1,6 +1,6 @@
 /** The state of log compaction and snapshot transfer (Raft §7). */
 
-import type { Receiving as ReceivingOf, Sending as SendingOf } from '@dsys/core/snapshots';
+import type { Receiving as ReceivingOf, Sending as SendingOf, SnapshotState } from '@dsys/core/snapshots';
 import type { SnapshotPoint } from './snapshot-point.js';
 
 /** The fields of a node's state for snapshots. */
@@ -11,6 +11,8 @@ export interface SnapshotFields {
   taking: Omit<SnapshotPoint, 'bytes' | 'checksum'> | null;
   /** @internal The earliest time to retry after a failed snapshot, in ms. */
   snapshotRetryAt: number;
+  /** @internal The latest attempt to replace an unreadable snapshot. */
+  rewrite?: NonNullable<SnapshotState['rewrite']>;
   /** @internal A counter that makes snapshot names unique within a boot. */
   snapshotNumber: number;
   /** @internal Snapshots to remove once their successor is durable and no follower is receiving them. */

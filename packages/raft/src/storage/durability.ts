@@ -34,7 +34,7 @@ export function persistChanges(s: RaftState, now: number, out: Outputs): void {
   let last = lastSaved(s);
   if (!last.isSound) last = rewriteCorruptedLog(s, now, out);
   if (isBootstrapping(s, last)) last = persistInitialEntry(s, now, out);
-  if (s.snapshot !== null && last.snapshotIndex !== s.snapshot.index) last = persistSnapshot(s, last, now, out);
+  if (s.snapshot !== null && last.snapshotName !== s.snapshot.name) last = persistSnapshot(s, last, now, out);
 
   const isSaved = last.term === s.term && last.votedFor === s.votedFor && last.hasIdentity;
   const isRecoverySaved = last.isInDoubt === (s.recovery !== null);
@@ -212,6 +212,7 @@ function issue(
     lastIndex,
     writtenIndex,
     snapshotIndex,
+    snapshotName: s.snapshot?.name,
     hasIdentity: true,
     hasNumber,
     isInDoubt: s.recovery !== null,

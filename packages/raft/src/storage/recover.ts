@@ -207,6 +207,7 @@ function stateFrom(
       lastIndex,
       writtenIndex: lastIndex,
       snapshotIndex: covered,
+      snapshotName: past.snapshot?.name,
       hasIdentity: isKnown,
       hasNumber: false,
       isInDoubt: wasRecovering,

@@ -52,6 +52,8 @@ export interface Saved {
   readonly writtenIndex: number;
   /** The index of the snapshot that the records refer to, or 0. */
   readonly snapshotIndex: number;
+  /** The name of that snapshot. The replacement of an unreadable snapshot can have the same index. */
+  readonly snapshotName?: string | undefined;
   readonly hasIdentity: boolean;
   /** Whether the disk marks the cluster UID as settled. */
   readonly hasNumber: boolean;

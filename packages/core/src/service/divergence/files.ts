@@ -7,6 +7,7 @@
  *     replaced-state-INDEX-BOOT    a snapshot of the state that a repair replaced, which only an operator deletes
  */
 import type { SnapshotStore, Storage } from '@dsys/wal';
+import { refusedReads } from '../../executor/failure-marks.js';
 import { delegateTo } from '../cluster/disk-record.js';
 
 export const MARKERS = { outvoted: 'excluded-at-', disputed: 'disputed-at-', copied: 'copied-at-' } as const;
@@ -48,7 +49,10 @@ export function withGuardedSnapshots(
     if (options?.from === undefined && isRestoring()) return yield* snapshots.read(name, options);
     for await (const chunk of snapshots.read(name, options)) {
       const error = refusal();
-      if (error !== null) throw error;
+      if (error !== null) {
+        refusedReads.add(error);
+        throw error;
+      }
       yield chunk;
     }
   };
