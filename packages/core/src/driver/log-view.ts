@@ -12,6 +12,9 @@ export interface LogView {
   readonly handedIndex: number;
   /** The newest snapshot. */
   readonly snapshot: { readonly index: number } | null;
+  /** The snapshot that is being written. */
+  readonly taking: { readonly name: string } | null;
+  readonly settings: { readonly snapshotAfterBytes: number | null };
   /** `snapshotIndex` is the index from which the node would replay after a crash. */
   readonly durable: { readonly snapshotIndex: number };
 }

@@ -39,6 +39,8 @@ export interface ServiceNodeStatus {
   readonly commitIndex?: number;
   /** In Multi-Paxos, the index up to which this node knows all entries to be chosen. */
   readonly chosenIndex?: number;
+  /** Bytes written so far of the snapshot that is being taken. */
+  readonly snapshotWrittenBytes?: number;
   /** On the leader, each other member's progress and the time since its last response. */
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: number; readonly silentMs: number }[];
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { integerWithin, isError, resolveOptions } from '@dsys/codec';
+import { integerWithin, isError, joinBytes, resolveOptions } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import {
   decodeSnapshotTrailer,
@@ -20,10 +20,15 @@ import {
   type SnapshotStore,
   type SnapshotWriter,
 } from '../snapshot.js';
-import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
+import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists } from './filesystem.js';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
+/**
+ * About 1 MiB. Each call to the file system takes a turn of the event loop, in which a busy log can grow by megabytes, so
+ * a snapshot with smaller writes falls behind it.
+ */
+const BLOCKS_PER_WRITE = 16;
 
 /** Stores snapshots as files. Each is written under a temporary name, synced, and then renamed. */
 export class FileSnapshots implements SnapshotStore {
@@ -177,8 +182,8 @@ class FileSnapshotWriter implements SnapshotWriter {
   private readonly parts: WriterParts;
   private readonly digest = new SnapshotDigest();
   private offset = 0;
-  /** Bytes written since the last sync. */
-  private unsynced = 0;
+  /** The pieces of the next write, which starts at `offset`. */
+  private readonly buffered: Uint8Array[] = [encodeSnapshotHeader()];
   private state: 'open' | 'finished' | 'ended' = 'open';
   /** Whether `finish` has been called. Later chunks are rejected. */
   private isComplete = false;
@@ -208,7 +213,7 @@ class FileSnapshotWriter implements SnapshotWriter {
       const pieces: Uint8Array[] = [];
       const checksum = this.digest.finish((sealed) => pieces.push(sealed.slice()));
       await this.put([...pieces, encodeSnapshotTrailer(this.bytes, checksum)]);
-      await file.sync();
+      await this.flush();
       await file.close();
       await files.rename(path, join(folder, `${name}${SUFFIX}`));
 
@@ -230,17 +235,20 @@ class FileSnapshotWriter implements SnapshotWriter {
     await this.discard();
   }
 
+  /** Buffers the pieces. Each full buffer is synced, so that the log's flushes never queue behind more than one. */
   private async put(pieces: readonly Uint8Array[]): Promise<void> {
-    const { file } = this.parts;
-    // Callers need not await `write`, so the first chunk can be identified only here.
-    for (const piece of this.offset === 0 ? [encodeSnapshotHeader(), ...pieces] : pieces) {
-      await file.write(piece, this.offset);
-      this.offset += piece.length;
-      this.unsynced += piece.length;
-      if (this.unsynced < SYNC_BYTES) continue;
-      this.unsynced = 0;
-      await file.sync();
+    for (const piece of pieces) {
+      if (this.buffered.length === BLOCKS_PER_WRITE) await this.flush();
+      this.buffered.push(piece);
     }
+  }
+
+  private async flush(): Promise<void> {
+    const { file } = this.parts;
+    const bytes = joinBytes(this.buffered.splice(0));
+    await file.write(bytes, this.offset);
+    this.offset += bytes.length;
+    await file.sync();
   }
 
   private enqueue<T>(work: () => Promise<T>): Promise<T> {
