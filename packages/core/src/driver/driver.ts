@@ -20,6 +20,7 @@ import {
   type InputOptions,
 } from './admission.js';
 import { ApplyWorker } from './apply-worker.js';
+import { BatchSizer } from './batch-sizer.js';
 import { type Clock, isSystemClock, systemClock } from './clock.js';
 import type { DriverEvents } from './events.js';
 import { type FailedPart, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
@@ -146,8 +147,10 @@ export class Driver<V extends ProtocolTypes> {
     this.outstanding = new Outstanding<V>(now, (outcome, tookMs) => observer.answered(outcome, tookMs));
     this.admission = new Admission(this.outstanding, this.limits);
 
+    const sizer = new BatchSizer();
     this.loop = new Loop<V>({
       clock,
+      sizer,
       lastInputs: this.limits.lastInputs,
       proposalBytes: Math.min(this.limits.flushBytes, Math.ceil(storage.maxAppendBytes / 2)),
       isWithdrawn: (ref) => this.outstanding.withdrawn(ref),
@@ -189,6 +192,7 @@ export class Driver<V extends ProtocolTypes> {
       stateMachine,
       snapshots,
       clock,
+      sizer,
       post,
       onApplied: (entries, tookMs) => observer.applied(entries, tookMs),
       onFailed: (error) => this.fail(partAtFault(error, isOfSnapshot(error) ? 'storage' : 'state-machine'), error),

@@ -13,6 +13,7 @@ import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.js';
 import type { Command, Input } from '../protocol/input.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { bindContext } from './async-context.js';
+import type { BatchSizer } from './batch-sizer.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
 import { SuspendDetector } from './suspend-detector.js';
@@ -36,6 +37,7 @@ export const completion = <V extends ProtocolTypes>(
 /** The clock, the limits and the callbacks of a loop. */
 export interface LoopOptions<V extends ProtocolTypes> {
   readonly clock: Clock;
+  readonly sizer: BatchSizer;
   readonly lastInputs: number;
   /**
    * Maximum bytes per `propose` input, counted like a flush. A core may persist them all at once, which must fit in one
@@ -51,7 +53,7 @@ export interface LoopOptions<V extends ProtocolTypes> {
   readonly onThrow: (error: unknown) => void;
 }
 
-/** Maximum rounds per turn. A synchronous state machine gets further batches in the same turn, up to this limit. */
+/** Maximum rounds per turn. A synchronous state machine gets further batches until the turn's time slice ends. */
 const ROUNDS = 8;
 
 /** Schedules turns, and steps the queued inputs in each. */
@@ -160,6 +162,9 @@ export class Loop<V extends ProtocolTypes> {
 
   /** Steps and pumps until the inbox is empty, in a few rounds at most. Returns whether another turn is wanted. */
   private rounds(executor: Executor<V>): boolean {
+    const { sizer } = this.options;
+    sizer.startTurn();
+
     let needsAnotherTurn = false;
     for (let round = 0; round < ROUNDS; round++) {
       this.stepInbox(executor);
@@ -168,10 +173,10 @@ export class Loop<V extends ProtocolTypes> {
       if (this.isStopped) return false;
       needsAnotherTurn ||= this.stepTimeout(executor);
       if (this.isStopped) return false;
-      executor.pump();
+      executor.pump(sizer.maxEntries);
       if (this.inbox.length === 0) break;
     }
-    return needsAnotherTurn;
+    return needsAnotherTurn || sizer.maxEntries === 0;
   }
 
   /** Steps `timeout` if it is due. Returns true if a poll phase must run first. */

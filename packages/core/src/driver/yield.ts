@@ -2,7 +2,7 @@
 import { type Clock, systemClock } from './clock.js';
 
 /** Duration of a time slice, in milliseconds. Even with an overrun, it stays far below a heartbeat interval. */
-const SLICE_MS = 10;
+export const SLICE_MS = 10;
 
 /** Tracks the current time slice. */
 export class TimeSlicer {
@@ -47,5 +47,40 @@ export class TimeSlicer {
       if (done) return value;
       if (this.isDue) await this.turn();
     }
+  }
+}
+
+/** Reading the clock after every call would slow small calls down, so at least this many share a reading. */
+const CALLS_PER_READING = 4;
+
+/**
+ * Divides a batch of typed commands into time slices. Virtual time stands still during a computation, so a simulation
+ * yields only if it charges time for a command.
+ */
+export class CallSlicer {
+  private readonly clock: Clock;
+  private readonly onYield: (() => void) | undefined;
+  private endMs = 0;
+  private calls = 0;
+
+  constructor(clock: Clock, onYield?: () => void) {
+    this.onYield = onYield;
+    this.clock = clock;
+  }
+
+  start(): void {
+    this.endMs = this.clock.now() + SLICE_MS;
+    this.calls = 0;
+  }
+
+  /** Call it after an entry with this many calls. If the slice is used up, it returns a promise of the next turn. */
+  after(calls: number): Promise<void> | undefined {
+    this.calls += calls;
+    if (this.calls < CALLS_PER_READING) return undefined;
+
+    this.calls = 0;
+    if (this.clock.now() < this.endMs) return undefined;
+    this.onYield?.();
+    return new Promise((resolve) => this.clock.nextTurn(resolve));
   }
 }

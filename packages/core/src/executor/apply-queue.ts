@@ -110,10 +110,11 @@ export class ApplyQueue {
     return { refs, snapshots, installs };
   }
 
-  /** Dequeues the next item. Returns null if another item is in flight or the queue is empty. */
-  next(): ApplyWork | null {
+  /** Dequeues the next item. Returns null if another item is in flight, the queue is empty or the limit is 0. */
+  next(maxEntries: number = this.limits.maxEntries): ApplyWork | null {
+    if (maxEntries === 0) return null;
     if (this.inFlight !== null || this.waiting.length === 0) return null;
-    this.inFlight = this.waiting[0]!.type === 'entries' ? this.batch() : this.waiting.shift()!;
+    this.inFlight = this.waiting[0]!.type === 'entries' ? this.batch(maxEntries) : this.waiting.shift()!;
     this.handedIndex = this.inFlight.index;
     return this.inFlight;
   }
@@ -157,12 +158,13 @@ export class ApplyQueue {
   }
 
   /** Dequeues as many entries as fit in one batch. */
-  private batch(): Entries {
-    const { maxEntries, maxBytes } = this.limits;
+  private batch(limit: number): Entries {
+    const { maxBytes } = this.limits;
+    const maxEntries = Math.min(limit, this.limits.maxEntries);
     const first = this.waiting[0] as Entries;
 
-    // In the common case a single item waits and fits into one batch. `splitWork` has already bounded its entries.
-    if (this.waiting.length === 1 && this.lagBytes <= maxBytes) {
+    // In the common case a single item waits and fits into one batch.
+    if (this.waiting.length === 1 && this.lagBytes <= maxBytes && this.lagEntries <= maxEntries) {
       this.waiting.pop();
       return first;
     }

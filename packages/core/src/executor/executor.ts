@@ -141,13 +141,17 @@ export class Executor<V extends ProtocolTypes> {
     return true;
   }
 
-  /** Starts the next flush and the next item for the state machine, unless one is already in flight. */
-  pump(): void {
+  /**
+   * Starts the next flush and the next item for the state machine, unless one is already in flight.
+   *
+   * @param maxEntries - A limit below `applyEntries` for this batch. With 0, the state machine gets no work.
+   */
+  pump(maxEntries?: number): void {
     this.begin(this.lastNow);
     try {
       const flush = this.persists.next();
       if (flush !== null) this.host.flush(flush);
-      const work = this.applies.next();
+      const work = this.applies.next(maxEntries);
       if (work !== null) this.host.apply(work);
     } catch (error) {
       throw this.markFailed(error);

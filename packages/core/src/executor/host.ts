@@ -42,7 +42,8 @@ export interface ExecutorLimits {
    */
   readonly flushBytes?: number;
   /**
-   * Maximum number of entries in one batch for the state machine.
+   * Maximum number of entries in one batch for the state machine. The driver passes fewer at first, and if they would
+   * block the event loop for more than about 10 ms.
    *
    * @defaultValue 1,024
    */

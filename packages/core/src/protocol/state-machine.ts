@@ -16,6 +16,9 @@ export interface StateMachine {
    * Applies committed entries in order, and returns one result for each. A pending promise delays the next batch, but
    * not the protocol.
    *
+   * Batches differ between nodes, so no result may depend on where one ends. They are sized so that the synchronous part
+   * of this call takes about 10 ms.
+   *
    * Return an error result for an invalid command, and never throw for one. The entry is already committed, so it would
    * stop every node, and again after each restart, until the nodes run a state machine that handles it.
    */

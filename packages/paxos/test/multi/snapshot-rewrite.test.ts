@@ -9,7 +9,7 @@ test.each<[string, (harness: Harness) => void, boolean]>([
   ['after the old file is removed', (harness) => harness.flush('n1'), true],
 ])('a node that replaces a snapshot at the same index survives a crash %s', (_, proceed, isReplaced) => {
   const harness = new Harness();
-  harness.elect('n1');
+  harness.elect('n1', ['n2', 'n3']);
   harness.propose('n1', 'a');
   harness.settle();
   harness.takeSnapshot('n1');

@@ -14,6 +14,7 @@ import type { Clock } from '@dsys/core/driver';
 import { type ServiceEvents, StartupFailed } from '@dsys/core/service';
 import {
   afterFirstWrite,
+  CallSlicer,
   type CredentialMonitor,
   Emitter,
   hasLog,
@@ -95,7 +96,8 @@ export async function startMember(settings: MemberSettings, environment: MemberE
 
   const verifier = file && new ReplayVerifier(executor, { id, file, clock, log });
   const addedFields = new AddedFields(executor.runner, id, log, file?.dir);
-  const machine = observeCatchUp(verifier?.machine ?? stateMachineOf(executor), () => environment.poison?.finish());
+  const executing = verifier?.machine ?? stateMachineOf(executor, new CallSlicer(clock));
+  const machine = observeCatchUp(executing, () => environment.poison?.finish());
   const stateMachine = addedFields.observe(machine);
   const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine });
   await verifier?.start(node, environment.signal);

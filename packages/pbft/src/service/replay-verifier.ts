@@ -9,7 +9,7 @@
  */
 import type { Clock, Log } from '@dsys/core/driver';
 import { StartupFailed } from '@dsys/core/service';
-import { withRemedy, withResetAdvice } from '@dsys/core/service/internal';
+import { CallSlicer, withRemedy, withResetAdvice } from '@dsys/core/service/internal';
 import type { PbftNode } from '../driver/pbft-node.js';
 import { slotUpTo } from '../ordering/slots.js';
 import { STORED_CONSTANT_REMEDY } from './remedies.js';
@@ -53,7 +53,7 @@ export class ReplayVerifier {
   constructor(executor: Executor, context: Context) {
     this.context = context;
     this.checksums = context.file.saved;
-    this.machine = stateMachineOf(executor, {
+    this.machine = stateMachineOf(executor, new CallSlicer(context.clock), {
       expected: new Map(this.checksums.map(({ index, checksum }) => [index, checksum])),
       onMismatch: (index) => this.refuse(index),
       onChecksum: (checksum) => this.save(checksum),

@@ -1,4 +1,5 @@
-import { decodeCallResult, encodeCall } from '@dsys/core/service/internal';
+import { ManualClock } from '@dsys/core/driver';
+import { CallSlicer, decodeCallResult, encodeCall } from '@dsys/core/service/internal';
 import { expect, test } from 'vitest';
 import { defineService, pbftHandlersOf } from '../../src/service/replicated/definition.js';
 import { Executor } from '../../src/service/replicated/executor.js';
@@ -38,10 +39,10 @@ const nested = (depth: number, wrap = (inner: unknown): unknown => [inner]): unk
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const REFUSAL = '026772656675736564';
 
-function member(accept: Accept = () => true) {
+function member(accept: Accept = () => true, slicer?: CallSlicer) {
   const executor = new Executor({ handlers: pbftHandlersOf(definition), accept, clusterName: 'test' });
   const run = (bytes: Uint8Array, client?: string) => executor.execute(entry(bytes, client));
-  return { run, machine: stateMachineOf(executor), state: () => executor.runner.state };
+  return { run, machine: stateMachineOf(executor, slicer), state: () => executor.runner.state };
 }
 
 async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
@@ -173,4 +174,22 @@ test.each([
   [{ queries: { get: { signature: 2, run: () => 1 } } }, /queries\.get.*signatures/],
 ])('a definition with an unsupported feature is refused by name (%#)', (feature, message) => {
   expect(() => pbftHandlersOf({ ...definition, ...feature })).toThrow(message);
+});
+
+test('slow calls yield between entries, with the same results and checkpoint as without a pause', async () => {
+  const clock = new ManualClock();
+  const acceptSlowly = () => {
+    clock.stall(3);
+    return true;
+  };
+  const [slow, fast] = [member(acceptSlowly, new CallSlicer(clock)), member()];
+  const entries = Array.from({ length: 10 }, (_, i) => entry(command('keep', i)));
+
+  const results = slow.machine.apply(entries);
+  const checkpoint = bytesOf(slow.machine.snapshot());
+  expect(slow.state()).toHaveLength(4);
+
+  await clock.settle();
+  expect(await results).toEqual(fast.machine.apply(entries));
+  expect(await checkpoint).toEqual(await bytesOf(fast.machine.snapshot()));
 });

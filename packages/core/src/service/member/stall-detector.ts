@@ -54,7 +54,7 @@ export class StallDetector {
     };
   }
 
-  /** Records that a part of the state was encoded, hashed or restored. */
+  /** Records that a part of a batch was applied, or that a part of the state was encoded, hashed or restored. */
   noteProgress(): void {
     this.hasMovedChunk = true;
   }

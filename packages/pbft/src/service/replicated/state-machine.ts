@@ -6,6 +6,7 @@
  * have other shared references. Every member therefore continues from its decoded checkpoint.
  */
 import type { Entry, StateMachine } from '@dsys/core';
+import type { CallSlicer } from '@dsys/core/service/internal';
 import { sha256 } from '@dsys/core/snapshots';
 import type { PbftEntry } from '../../types.js';
 import type { Executor } from './executor.js';
@@ -30,12 +31,12 @@ export interface ServiceMachine extends StateMachine {
   reportChecksum(): Promise<void>;
 }
 
-export function stateMachineOf(executor: Executor, hooks?: ReplayHooks): ServiceMachine {
+export function stateMachineOf(executor: Executor, slicer?: CallSlicer, hooks?: ReplayHooks): ServiceMachine {
   const { runner } = executor;
   /** The entry that produced the state. Null if the state was decoded, or if that entry has stopped the member. */
   let index: number | null = null;
 
-  /** Pending while the state is encoded or replaced, which takes many time slices. It never rejects. */
+  /** Pending while the state is encoded, replaced or changed in several time slices. It never rejects. */
   let busy: Promise<void> | null = null;
 
   function exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -79,15 +80,27 @@ export function stateMachineOf(executor: Executor, hooks?: ReplayHooks): Service
     return result;
   }
 
+  /** Executes the entries that have no result yet. It returns a promise only if they take more than a time slice. */
+  function executeFrom(entries: readonly Entry[], results: Uint8Array[]): Uint8Array[] | Promise<Uint8Array[]> {
+    slicer?.start();
+    while (results.length < entries.length) {
+      results.push(execute(entries[results.length]!));
+      const turn = slicer?.after(1);
+      if (turn !== undefined) return turn.then(() => executeFrom(entries, results));
+    }
+    return results;
+  }
+
   async function executeAndVerify(entries: readonly Entry[], { expected, onMismatch }: ReplayHooks) {
     const results: Uint8Array[] = [];
-    for (const entry of entries) {
-      results.push(execute(entry));
-      if (!expected.has(entry.index) || expected.get(entry.index) === (await currentChecksum())) continue;
+    for (const [i, entry] of entries.entries()) {
+      if (!expected.has(entry.index)) continue;
+      await executeFrom(entries.slice(0, i + 1), results);
+      if (expected.get(entry.index) === (await currentChecksum())) continue;
       index = null;
       onMismatch(entry.index);
     }
-    return results;
+    return executeFrom(entries, results);
   }
 
   async function reportChecksum(): Promise<void> {
@@ -109,7 +122,9 @@ export function stateMachineOf(executor: Executor, hooks?: ReplayHooks): Service
       if (hooks !== undefined && entries.some((entry) => hooks.expected.has(entry.index))) {
         return exclusively(() => executeAndVerify(entries, hooks));
       }
-      return busy === null ? entries.map(execute) : busy.then(() => entries.map(execute));
+      if (busy !== null) return exclusively(async () => executeFrom(entries, []));
+      const results = executeFrom(entries, []);
+      return 'then' in results ? exclusively(() => results) : results;
     },
     async *snapshot() {
       yield* await exclusively(checkpoint);
