@@ -167,13 +167,17 @@ test('a large file is synced incrementally, so that it does not delay log flushe
   const log = await openLogOn(new TestMachine(files), '/log', { segmentBytes: 4 << 20 });
   const made = files.calls.filter((call) => /^(write|sync) .*spare-1\.tmp$/.test(call));
   expect(made.map((call) => call.split(' ')[0])).toEqual(Array(4).fill(['write', 'sync']).flat());
-  const before = files.undecided;
+  await log.close();
+});
+
+test.each([40, 1])('a snapshot of 2.5 MiB in %i chunks takes three writes, each with a sync', async (chunks) => {
+  const files = new CrashFiles();
+  const log = await openLogOn(new TestMachine(files), '/log', SMALL);
   const writer = await log.snapshots.create('state');
-  for (let n = 0; n < 16; n++) {
-    await writer.write(new Uint8Array(64 * 1024));
-    expect((files.undecided - before) * 512).toBeLessThan(SYNC_BYTES);
-  }
+  for (let n = 0; n < chunks; n++) await writer.write(new Uint8Array((2.5 * SYNC_BYTES) / chunks));
   await writer.finish();
+  const made = files.calls.filter((call) => /^(write|sync) .*state\.snap\.tmp$/.test(call));
+  expect(made.map((call) => call.split(' ')[0])).toEqual(Array(3).fill(['write', 'sync']).flat());
   await log.close();
 });
 

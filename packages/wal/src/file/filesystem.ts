@@ -30,7 +30,7 @@ export interface FileSystem {
  * Number of bytes between syncs of a large file. It is synced in steps because the log's flushes queue behind pending
  * writeback. Syncing 16 MiB at once delayed them by 90 ms with three nodes on one machine.
  */
-export const SYNC_BYTES: number = 256 * 1024;
+export const SYNC_BYTES: number = 1024 * 1024;
 
 /** An open file. */
 export interface DiskFile {

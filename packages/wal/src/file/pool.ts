@@ -35,8 +35,6 @@ export interface PoolOptions {
 }
 
 const READY = 2;
-/** Preallocation syncs in larger steps than a snapshot does, because a fast writer may be waiting for the segment. */
-const PIECE_BYTES = 4 * SYNC_BYTES;
 const LOCK_RESERVE_BYTES = 512 * 1024;
 
 export class SegmentPool {
@@ -250,7 +248,7 @@ export class SegmentPool {
     try {
       const file = await files.open(draft, 'create');
       try {
-        const zeros = new Uint8Array(Math.min(PIECE_BYTES, segmentBytes));
+        const zeros = new Uint8Array(Math.min(SYNC_BYTES, segmentBytes));
         for (let at = 0; at < segmentBytes; at += zeros.length) {
           await file.write(zeros.subarray(0, Math.min(zeros.length, segmentBytes - at)), at);
           await file.sync();

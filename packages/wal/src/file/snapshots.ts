@@ -20,15 +20,15 @@ import {
   type SnapshotStore,
   type SnapshotWriter,
 } from '../snapshot.js';
-import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists } from './filesystem.js';
+import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
 /**
- * About 1 MiB. Each call to the file system takes a turn of the event loop, in which a busy log can grow by megabytes, so
+ * Each call to the file system takes a turn of the event loop, in which a busy log can grow by megabytes, so
  * a snapshot with smaller writes falls behind it.
  */
-const BLOCKS_PER_WRITE = 16;
+const BLOCKS_PER_WRITE = SYNC_BYTES / SNAPSHOT_BLOCK_BYTES;
 
 /** Stores snapshots as files. Each is written under a temporary name, synced, and then renamed. */
 export class FileSnapshots implements SnapshotStore {
