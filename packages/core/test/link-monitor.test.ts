@@ -3,8 +3,9 @@ import type { LinkActivityListener, Transport } from '@dsys/transport';
 import { expect, test } from 'vitest';
 import { LinkMonitor } from '../src/driver/link-monitor.js';
 import { ManualClock } from '../src/driver/manual-clock.js';
+import { Wake } from '../src/driver/wake.js';
 
-function setup() {
+function setup({ reportsEveryRead = false, wasPaused = () => false } = {}) {
   const clock = new ManualClock();
   const hints: string[] = [];
   const [activity, losses] = [new Set<LinkActivityListener>(), new Set<(peer: string) => void>()];
@@ -15,10 +16,15 @@ function setup() {
       return () => void listeners.delete(listener);
     };
   const monitor = new LinkMonitor({
-    transport: { onLinkActivity: subscribeTo(activity), onPeerLost: subscribeTo(losses) } as unknown as Transport,
+    transport: {
+      onLinkActivity: subscribeTo(activity),
+      onPeerLost: subscribeTo(losses),
+      reportsEveryRead,
+    } as unknown as Transport,
     clock,
     hooks: { timeoutMs: 400, expectsFrames: (peer) => peer !== 'n4' },
     isPeer: (id) => id !== 'x',
+    wasPaused,
     onHint: ({ peer, maxSilenceMs }) => hints.push(`${peer} ${maxSilenceMs}`),
   });
   for (const peer of ['n2', 'n3', 'n4', 'x']) monitor.arrived(peer, 10);
@@ -33,7 +39,12 @@ function setup() {
     clock.advance(ms);
     return hints.splice(0);
   };
-  return { clock, monitor, activity, losses, reportAfter, hintsWithin };
+  /** Two such frames arrive. Returns the hints that the second causes. */
+  const twice = (ms: number, peer: string, bytes: number): string[] => {
+    reportAfter(ms, peer, bytes);
+    return reportAfter(ms, peer, bytes);
+  };
+  return { twice, clock, monitor, activity, losses, reportAfter, hintsWithin };
 }
 
 test('a frame that stays unfinished gives four hints per timeout, and starts no backoff', () => {
@@ -43,12 +54,71 @@ test('a frame that stays unfinished gives four hints per timeout, and starts no 
   expect(clock.pending.wakers).toBe(0);
 });
 
-test('a late large frame gives hints for all expected peers, which decay within a minute', () => {
-  const { reportAfter, hintsWithin, clock } = setup();
+test('a second late frame gives hints for all expected peers, which decay within an idle minute', () => {
+  const { reportAfter, hintsWithin, clock, losses } = setup();
+  expect([reportAfter(1_000, 'n2', 50_000), clock.pending.wakers]).toEqual([[], 0]);
   expect(reportAfter(1_000, 'n2', 50_000)).toEqual(['n2 2000', 'n3 2000']);
   expect(hintsWithin(30_000).at(-1)).toBe('n3 1000');
   hintsWithin(30_000);
-  expect(clock.pending.wakers).toBe(0);
+  expect([clock.pending.wakers, losses.size]).toEqual([0, 0]);
+});
+
+test.each([
+  [60_000, false, true],
+  [60_001, false, false],
+  [100, true, true],
+  [101, true, false],
+])('silences %i ms apart, with reportsEveryRead %s, start a backoff: %s', (gapMs, reportsEveryRead, expected) => {
+  const { reportAfter } = setup({ reportsEveryRead });
+  reportAfter(1_000, 'n2', 50_000);
+  reportAfter(gapMs, 'n2', 10);
+  expect(reportAfter(1_000, 'n2', 50_000).length > 0).toBe(expected);
+});
+
+test('late frames from two peers after the same silence start no backoff', () => {
+  const { reportAfter } = setup();
+  reportAfter(900, 'n2', 50_000);
+  expect(reportAfter(1, 'n3', 50_000)).toEqual([]);
+});
+
+test('late frames with a prompt one between them start no backoff', () => {
+  const { reportAfter } = setup();
+  for (const ms of [1_000, 150, 150, 150]) reportAfter(ms, 'n2', 50_000);
+  expect(reportAfter(1_000, 'n2', 50_000)).toEqual([]);
+});
+
+test('frames that waited for a pause of this process start no backoff', () => {
+  expect(setup({ wasPaused: () => true }).twice(1_000, 'n2', 50_000)).toEqual([]);
+});
+
+test.each([
+  [49, [false, false, false]],
+  [50, [true, true, false]],
+])('a timer that is %i ms late reveals a pause before it fires, just after, and later: %j', (lateMs, expected) => {
+  let [now, fire] = [0, () => {}];
+  const clock = { now: () => now, wakeAfter: (_: number, task: () => void) => (fire = task) };
+  const wake = new Wake(clock as never, () => {});
+  wake.arm(400, now);
+  now = 400 + lateMs;
+  const before = wake.wasPaused();
+  fire();
+  const after = wake.wasPaused();
+  now += 50;
+  expect([before, after, wake.wasPaused()]).toEqual(expected);
+});
+
+test.each([
+  ['of a similar size ends', 400, 'n2', 37_500, 0],
+  ['that is smaller does not end', 400, 'n2', 37_499, 1],
+  ['from another peer does not end', 400, 'n3', 50_000, 1],
+  ['just after a late one does not end', 399, 'n2', 50_000, 1],
+])('a prompt frame %s the backoff', (_, ms, peer, bytes, remaining) => {
+  const { twice, reportAfter, hintsWithin, clock, losses } = setup();
+  twice(1_000, 'n2', 50_000);
+  reportAfter(ms, peer, 10);
+  reportAfter(0, peer, bytes);
+  hintsWithin(100);
+  expect([clock.pending.wakers, losses.size]).toEqual([remaining, remaining]);
 });
 
 test('a longer delay raises the backoff, and a shorter one does not lower it', () => {
@@ -64,19 +134,19 @@ test.each([
   ['was not expected', 1_000, 'n4', 1_000_000],
   ['is not from a peer', 1_000, 'x', 1_000_000],
 ])('a frame that %s starts no backoff', (_, ms, peer, bytes) => {
-  expect(setup().reportAfter(ms, peer, bytes)).toEqual([]);
+  expect(setup().twice(ms, peer, bytes)).toEqual([]);
 });
 
 test('a peer that the transport has lost gets no more hints', () => {
-  const { reportAfter, hintsWithin, losses } = setup();
-  reportAfter(300, 'n2', 16_384);
+  const { twice, hintsWithin, losses } = setup();
+  twice(300, 'n2', 16_384);
   for (const listener of losses) listener('n2');
   expect(hintsWithin(100)).toEqual(['n3 599']);
 });
 
 test('stop ends the timer and the subscriptions', () => {
-  const { reportAfter, monitor, clock, activity, losses } = setup();
-  reportAfter(1_000, 'n2', 50_000);
+  const { twice, monitor, clock, activity, losses } = setup();
+  twice(1_000, 'n2', 50_000);
   monitor.stop();
   expect([clock.pending.wakers, activity.size, losses.size]).toEqual([0, 0, 0]);
 });

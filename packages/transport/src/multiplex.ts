@@ -201,6 +201,7 @@ interface Host {
 class Channel implements Transport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
+  readonly reportsEveryRead: boolean | undefined;
   /** Defined only if the transport has `setPeers`. The transport receives the union of all channels' peers. */
   readonly setPeers?: (peers: ReadonlyMap<NodeId, string>) => void;
   /** Defined only if the transport reports warnings. Returns the warnings about this node and the channel's peers. */
@@ -228,6 +229,7 @@ class Channel implements Transport {
     this.head = head;
     this.host = host;
     this.self = transport.self;
+    this.reportsEveryRead = transport.reportsEveryRead;
     this.parentEvents = eventSourceOf(transport);
     this.maxFrameBytes = transport.maxFrameBytes - head.length;
 

@@ -169,6 +169,14 @@ export interface Transport {
    */
   onLinkActivity?(listener: LinkActivityListener): () => void;
 
+  /**
+   * Whether `onLinkActivity` reports bytes as soon as they arrive, rather than in large fragments. Raft and Multi-Paxos
+   * then do not take occasional late frames for a slow link. It is true for TCP, and for channels on it.
+   *
+   * @defaultValue false
+   */
+  readonly reportsEveryRead?: boolean | undefined;
+
   /** Closes the transport. Queued frames may be lost; see {@link Flushable}. Idempotent. */
   close(): Promise<void>;
 }

@@ -41,3 +41,9 @@ test('TCP reports the parts of a frame on the control lane, but not on the bulk 
   await until(() => frames === 2);
   expect(reports[0]).toEqual(['n1', expect.any(Number), 0]);
 });
+
+test('a channel reports every read only if the underlying transport does', async () => {
+  const nested = (transport: Transport) => multiplex(multiplex(transport).channel('outer')).channel('inner');
+  expect(nested(await network.open('n1', {}, new ManualClock())).reportsEveryRead).toBe(true);
+  expect(nested(memoryNetwork().join('n1')).reportsEveryRead).toBeUndefined();
+});

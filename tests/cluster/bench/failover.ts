@@ -3,8 +3,13 @@
  * this with an application that blocks every member's event loop half of the time, and counts the elections that such
  * an application causes by itself. Another built checkout takes a turn in every second round.
  *
+ * With `--frozen`, it instead freezes the leader with SIGSTOP, over TLS. Three clusters take turns: an undisturbed one,
+ * and two in which the receiver or the sender of a large write was paused shortly before.
+ *
+ *     npm run bench:failover -- --frozen [--baseline FOLDER] [--rounds 20] [kv|raft|paxos …]
  *     npm run bench:failover -- [--baseline FOLDER] [--rounds 20] [--busy-rounds 5] [--busy-seconds 4] [kv|raft|paxos …]
  */
+import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '@dsys/bench-kit';
@@ -24,9 +29,17 @@ const SHORT_BLOCK_MS = 50;
 const LONG_BLOCK_MS = 500;
 const SIDES = ['this checkout', 'baseline'];
 
+const PAUSES = ['no pause', 'receiver paused', 'sender paused'] as const;
+const PAUSE_MS = 1_100;
+/** A slow link could need as long as the pause for this size. */
+const LARGE_BYTES = 60_000;
+/** Election timeouts are random, so the medians of equal clusters differ too. */
+const MAX_PAUSE_RATIO = 1.5;
+
 const { values, positionals } = parseArgs({
   options: {
     baseline: { type: 'string' },
+    frozen: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '20' },
     'busy-rounds': { type: 'string', default: '5' },
     'busy-seconds': { type: 'string', default: '4' },
@@ -72,8 +85,56 @@ async function spuriousElections(cluster: FailoverCluster, blockMs: number, seco
   return (await total()) - before;
 }
 
+async function waitAfterFreeze(cluster: FailoverCluster, pause: (typeof PAUSES)[number]): Promise<number> {
+  const followerOf = (leader: string) => IDS.find((id) => id !== leader)!;
+  for (const id of IDS) await cluster.run(id, 'write');
+  const sender = await cluster.leader();
+  const pid = cluster.pid(pause === 'sender paused' ? sender : followerOf(sender));
+
+  if (pause !== 'no pause') process.kill(pid, 'SIGSTOP');
+  const writing = cluster.run(sender, 'write', LARGE_BYTES);
+  await sleep(PAUSE_MS);
+  process.kill(pid, 'SIGCONT');
+  await writing;
+  await sleep(300);
+
+  const leader = await cluster.leader();
+  const waitMs = await cluster.run(followerOf(leader), 'writeThroughKill', cluster.pid(leader), 'SIGSTOP');
+  await cluster.start(leader);
+  return waitMs;
+}
+
+/** Prints the waits after each kind of pause, and returns the highest ratio to the undisturbed cluster. */
+async function reportFreezes(service: Service, checkout?: string): Promise<number> {
+  const secret = randomBytes(32).toString('hex');
+  const clusters = await Promise.all(PAUSES.map(() => FailoverCluster.create(service, checkout, secret)));
+  const waits = PAUSES.map((): number[] => []);
+  try {
+    await Promise.all(clusters.flatMap((cluster) => IDS.map((id) => cluster.start(id))));
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const [i, pause] of PAUSES.entries()) waits[i]!.push(await waitAfterFreeze(clusters[i]!, pause));
+    }
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.close()));
+  }
+
+  const ratios = waits.map((own) => median(own) / median(waits[0]!));
+  for (const [i, own] of waits.entries()) {
+    const [middle, min, max] = [median(own), Math.min(...own), Math.max(...own)].map(Math.round);
+    const title = `${service}, ${PAUSES[i]}, ${SIDES[checkout === undefined ? 0 : 1]}`;
+    console.log(`${title}: ${middle} ms (${min} to ${max}), ${ratios[i]!.toFixed(2)} × the wait without a pause`);
+  }
+  return Math.max(...ratios);
+}
+
 for (const service of (positionals.length > 0 ? positionals : Object.keys(SERVICES)) as Service[]) {
   if (!(service in SERVICES)) throw new Error(`Unknown service "${service}". Use ${Object.keys(SERVICES).join(', ')}.`);
+  if (values.frozen) {
+    if ((await reportFreezes(service)) > MAX_PAUSE_RATIO) process.exitCode = 1;
+    if (values.baseline !== undefined) await reportFreezes(service, resolve(values.baseline));
+    continue;
+  }
+
   const clusters = [await FailoverCluster.create(service)];
   if (values.baseline !== undefined) clusters.push(await FailoverCluster.create(service, resolve(values.baseline)));
   try {

@@ -13,20 +13,20 @@ import { until } from './waiting.js';
 export const IDS = ['n1', 'n2', 'n3'];
 const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 
-type Shared = Pick<Setup, 'service' | 'checkout' | 'members'>;
+type Shared = Pick<Setup, 'service' | 'checkout' | 'members' | 'secret'>;
 
 export class FailoverCluster {
   private readonly folder: string;
   private readonly shared: Shared;
   private readonly processes = new Map<string, { child: ChildProcess; exited: Promise<null> }>();
 
-  static async create(service: Setup['service'], checkout = THIS_CHECKOUT): Promise<FailoverCluster> {
+  static async create(service: Setup['service'], checkout = THIS_CHECKOUT, secret?: string): Promise<FailoverCluster> {
     const folder = await mkdtemp(join(tmpdir(), 'dsys-failover-'));
     const entryPoints = [fileURLToPath(new URL('failover-member.ts', import.meta.url))];
     await build({ entryPoints, outfile: join(folder, 'member.mjs'), bundle: true, platform: 'node', format: 'esm' });
     const members: Setup['members'] = {};
     for (const id of IDS) members[id] = `127.0.0.1:${await freePort()}`;
-    return new FailoverCluster(folder, { service, checkout, members });
+    return new FailoverCluster(folder, { service, checkout, members, secret });
   }
 
   private constructor(folder: string, shared: Shared) {

@@ -13,6 +13,8 @@ export interface Setup {
   readonly id: string;
   readonly dir: string;
   readonly members: Record<string, string>;
+  /** Enables TLS. */
+  readonly secret: string | undefined;
   readonly nodeOptions: object;
 }
 
@@ -33,11 +35,15 @@ async function open() {
   const options = { ...given, name: 'failover', log() {} };
   if (service === 'kv') {
     const kv = await (await load<typeof Kv>('index')).openKv(options);
-    return { node: kv.node, write: (): Promise<unknown> => kv.put('key', 'value') };
+    return { node: kv.node, write: (value = 'value'): Promise<unknown> => kv.put('key', value) };
   }
   const { replicate } = await load<typeof Raft>('service');
-  const db = await replicate({ ...options, state: { count: 0 }, commands: { add: (state) => ++state.count } });
-  return { node: db.node, write: (): Promise<unknown> => db.call.add() };
+  const db = await replicate({
+    ...options,
+    state: { count: 0 },
+    commands: { add: (state, _value: string) => ++state.count },
+  });
+  return { node: db.node, write: (value = ''): Promise<unknown> => db.call.add(value) };
 }
 
 const { node, write } = await open();
@@ -48,17 +54,17 @@ node.on('role', ({ role }) => {
 });
 
 const jobs = {
-  write: async () => void (await write()),
+  write: async (bytes = 1) => void (await write('x'.repeat(bytes))),
   transferLeadership: async (to: string) => void (await node.transferLeadership(to)),
   async status() {
     const { leader, term, ballot } = node.status() as { leader: string | null; term?: number; ballot?: object };
     return { leader, epoch: JSON.stringify(term ?? ballot), electionsWon };
   },
 
-  /** Writes continuously, kills the leader's process meanwhile, and returns the duration of the longest write. */
-  async writeThroughKill(pid: number) {
+  /** Writes continuously, kills or freezes the leader meanwhile, and returns the duration of the longest write. */
+  async writeThroughKill(pid: number, signal: 'SIGKILL' | 'SIGSTOP' = 'SIGKILL') {
     let isKilled = false;
-    void sleep(30).then(() => (isKilled = process.kill(pid, 'SIGKILL')));
+    void sleep(30).then(() => (isKilled = process.kill(pid, signal)));
     let longestMs = 0;
     for (let writesAfterKill = 0; writesAfterKill < 2; ) {
       if (isKilled) writesAfterKill++;

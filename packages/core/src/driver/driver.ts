@@ -426,8 +426,14 @@ export class Driver<V extends ProtocolTypes> {
 
     const hooks = core.slowLinkHooks?.();
     if (hooks !== undefined) {
-      const isPeer = (peer: NodeId) => this.peers.has(peer);
-      this.links = new LinkMonitor({ transport, clock: this.clock, hooks, isPeer, onHint: (hint) => loop.post(hint) });
+      this.links = new LinkMonitor({
+        transport,
+        clock: this.clock,
+        hooks,
+        isPeer: (peer) => this.peers.has(peer),
+        wasPaused: () => loop.wasPaused(),
+        onHint: (hint) => loop.post(hint),
+      });
     }
 
     this.stopReceiving = transport.receive((from, frame) => {

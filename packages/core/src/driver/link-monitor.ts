@@ -2,21 +2,17 @@
  * Gives a core slow-link hints (`algorithms/slow-links.ts`). It has two kinds of evidence:
  *
  * - The transport reports that a frame has been arriving for a while. This prevents even the first election.
- * - A large frame ends a silence that its size explains. The peer was alive, so the monitor sets a *backoff*: it gives
- *   hints for all peers, for silences of up to twice that length. This works on every transport.
- *
- * The backoff decays with time. Commits are no evidence against it, because small entries commit on any link.
+ * - Large frames have been arriving late (`link-backoff.ts`). Until that backoff ends, the monitor gives hints for all
+ *   peers. This works on every transport.
  */
 import type { NodeId, Transport } from '@dsys/transport';
 import { maxTransferMs, type SlowLinkHint } from '../algorithms/slow-links.js';
 import type { SlowLinkHooks } from '../protocol/core.js';
 import type { Clock } from './clock.js';
+import { type Arrival, LinkBackoff } from './link-backoff.js';
 
 /** Heartbeats are less than half a timeout apart, so a hint arrives in time at this rate. */
 const HINTS_PER_TIMEOUT = 4;
-/** A backoff falls to 0 within this time, or within `DECAY_BACKOFFS` times its length if that is longer. */
-const DECAY_MS = 60_000;
-const DECAY_BACKOFFS = 10;
 /**
  * Time for which a heartbeat may wait behind earlier frames. It is limited because those may belong to other channels,
  * and go on after the peer's node has stopped.
@@ -28,6 +24,8 @@ export interface LinkMonitorOptions {
   readonly clock: Clock;
   readonly hooks: SlowLinkHooks;
   readonly isPeer: (id: NodeId) => boolean;
+  /** Whether this process has just resumed from a pause. */
+  readonly wasPaused: () => boolean;
   readonly onHint: (hint: SlowLinkHint) => void;
 }
 
@@ -42,15 +40,17 @@ export class LinkMonitor {
   private readonly options: LinkMonitorOptions;
   private readonly intervalMs: number;
   private readonly links = new Map<NodeId, Link>();
-  private readonly subscriptions: ((() => void) | undefined)[];
-  private backoff = { ms: 0, since: 0 };
+  private readonly backoff: LinkBackoff;
+  private readonly stopReports: (() => void) | undefined;
+  private stopLossReports: (() => void) | undefined;
   private cancelTick: (() => void) | null = null;
 
   constructor(options: LinkMonitorOptions) {
     const { transport, hooks } = options;
     this.options = options;
     this.intervalMs = Math.ceil(hooks.timeoutMs / HINTS_PER_TIMEOUT);
-    this.subscriptions = [transport.onLinkActivity?.((...report) => this.arrived(...report))];
+    this.backoff = new LinkBackoff(hooks.timeoutMs, transport.reportsEveryRead === true);
+    this.stopReports = transport.onLinkActivity?.((...report) => this.arrived(...report));
   }
 
   /** Records a frame, or a report of `Transport.onLinkActivity`. */
@@ -64,7 +64,8 @@ export class LinkMonitor {
     }
 
     const now = clock.now();
-    if (link.silentSince !== null) this.backOffIfLate(now - link.silentSince, bytes, now);
+    const { silentSince } = link;
+    if (silentSince !== null && maxTransferMs(bytes) > 0) this.measure({ peer, bytes, silentSince, at: now });
     link.silentSince = hooks.expectsFrames(peer) ? now : null;
     if (unfinishedMs < this.intervalMs / 2 || now < link.nextHintAt) return;
 
@@ -73,33 +74,37 @@ export class LinkMonitor {
   }
 
   stop(): void {
-    this.cancelTick?.();
-    for (const unsubscribe of this.subscriptions.splice(0)) unsubscribe?.();
+    this.stopTicks();
+    this.stopReports?.();
   }
 
-  private backOffIfLate(silentMs: number, bytes: number, now: number): void {
-    const { transport, hooks } = this.options;
-    // A longer silence had another cause, such as a partition, which must not delay the next failover.
-    if (silentMs < hooks.timeoutMs / 2 || silentMs > maxTransferMs(bytes)) return;
+  private measure(arrival: Arrival): void {
+    const { transport, wasPaused } = this.options;
+    if (wasPaused()) return;
+
+    this.backoff.record(arrival);
+    if (this.cancelTick !== null || this.backoff.currentMs(arrival.at) === 0) return;
+
     // A peer whose process has stopped gets no hints. TCP redials sooner with a subscriber, so subscribe only now.
-    if (this.backoff.ms === 0) this.subscriptions.push(transport.onPeerLost?.((peer) => this.links.delete(peer)));
-    if (2 * silentMs > this.backoffMs(now)) this.backoff = { ms: 2 * silentMs, since: now };
-    if (this.cancelTick === null) this.tick();
-  }
-
-  private backoffMs(now: number): number {
-    const { ms, since } = this.backoff;
-    return Math.ceil(ms * (1 - (now - since) / Math.max(DECAY_MS, DECAY_BACKOFFS * ms)));
+    this.stopLossReports = transport.onPeerLost?.((peer) => this.links.delete(peer));
+    this.tick();
   }
 
   private tick(): void {
     const { clock, hooks, onHint } = this.options;
-    const maxSilenceMs = this.backoffMs(clock.now());
-    this.cancelTick = null;
-    if (maxSilenceMs <= 0) return;
+    const maxSilenceMs = this.backoff.currentMs(clock.now());
+    if (maxSilenceMs === 0) return this.stopTicks();
+
     for (const peer of this.links.keys()) {
       if (hooks.expectsFrames(peer)) onHint({ type: 'slowLink', peer, maxSilenceMs });
     }
     this.cancelTick = clock.wakeAfter(this.intervalMs, () => this.tick());
+  }
+
+  private stopTicks(): void {
+    this.cancelTick?.();
+    this.cancelTick = null;
+    this.stopLossReports?.();
+    this.stopLossReports = undefined;
   }
 }

@@ -87,6 +87,11 @@ export class Loop<V extends ProtocolTypes> {
     return this.lastNow;
   }
 
+  /** Whether the process has just resumed from a pause, such as a long garbage collection. */
+  wasPaused(): boolean {
+    return this.wake.wasPaused();
+  }
+
   /**
    * Schedules the first turn, in which the disk and the state machine start. `resumeInput`, unless null, is stepped
    * after each system suspend.

@@ -10,6 +10,9 @@
  */
 import type { Clock } from './clock.js';
 
+/** A timer that is this late reveals a pause. The frames that waited meanwhile are read within the same time. */
+const PAUSE_MS = 50;
+
 /** The timer for the core's deadline. */
 export class Wake {
   private readonly clock: Clock;
@@ -20,6 +23,8 @@ export class Wake {
   /** Whether the timeout for this deadline has already been deferred until after a poll phase. */
   private hasWaited = false;
   private armedFor = Number.POSITIVE_INFINITY;
+  /** When a timer last fired after a pause. */
+  private resumedAt = Number.NEGATIVE_INFINITY;
   private disarm: (() => void) | null = null;
 
   /** `onWake` schedules a turn. */
@@ -52,6 +57,12 @@ export class Wake {
     this.disarm = this.clock.wakeAfter(Math.max(0, Math.ceil(deadline - this.clock.now())), () => this.fired());
   }
 
+  /** Whether the process has just resumed. A pause that ends before the timer is due goes unnoticed. */
+  wasPaused(): boolean {
+    const now = this.clock.now();
+    return now - this.armedFor >= PAUSE_MS || now - this.resumedAt < PAUSE_MS;
+  }
+
   /** Cancels the timer. */
   stop(): void {
     this.disarm?.();
@@ -61,11 +72,13 @@ export class Wake {
   }
 
   private fired(): void {
+    const now = Math.floor(this.clock.now());
+    if (now - this.armedFor >= PAUSE_MS) this.resumedAt = now;
+
     this.disarm = null;
     this.armedFor = Number.POSITIVE_INFINITY;
     const { deadline } = this;
     if (deadline === null) return;
-    const now = Math.floor(this.clock.now());
     // The deadline has moved on, or the timer was a little early.
     if (now < deadline) return this.arm(deadline, now);
     // The turn runs after the poll phase, so queued frames are stepped before the deadline is checked.

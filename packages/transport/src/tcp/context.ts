@@ -32,6 +32,7 @@ import { type Credentials, TLS_OPTION_NAMES, type TlsOptions, type TlsPolicy } f
 export class TcpTransportImpl implements TcpTransport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
+  readonly reportsEveryRead = true;
   private readonly settings: Settings;
   private readonly machine: Machine;
   private readonly tls: TlsPolicy | null;

@@ -175,7 +175,7 @@ export function narrowed(transport: Transport, clock: Clock, shape: LinkShape): 
         await new Promise<void>((resolve) => clock.wakeAfter(PART_INTERVAL_MS, resolve));
       }
     },
-    ...(shape.reportsActivity && { onLinkActivity }),
+    ...(shape.reportsActivity && { onLinkActivity, reportsEveryRead: true }),
     close() {
       isClosed = true;
       for (const link of links.values()) link.stop();
