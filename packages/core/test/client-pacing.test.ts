@@ -5,6 +5,7 @@ import { portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { AttemptTimer } from '../src/clients/attempt-timer.js';
 import { CongestionWindow } from '../src/clients/congestion-window.js';
+import { openClient } from '../src/clients/client.js';
 import { httpTransport } from '../src/clients/http.js';
 import { ManualClock } from '../src/driver/manual-clock.js';
 
@@ -114,6 +115,29 @@ describe('an attempt with a timeout of 2 s', () => {
     expect([start(1_000_000).expiry(), start(1_000_000).expiry()]).toEqual([2_000, 8_000]);
   });
 
+  test('gets no more time on a fast link after many requests have met one outage', () => {
+    const { clock, start } = setUp();
+    start(100_000).answer();
+    const delayed = Array.from({ length: 20 }, () => start(20_000));
+    clock.advance(1_900);
+    for (const attempt of delayed) attempt.answer();
+    expect(start(1_000_000).expiry()).toBe(2_000);
+  });
+
+  test.each([
+    ['lasts for a while', 59_999, false, 8_000],
+    ['ends after an idle minute', 60_000, false, 4_000],
+    ['ends with a fast request', 0, true, 2_000],
+  ])('gets more time from a low estimate, which %s', (_, idleMs, hasFastRequest, ms) => {
+    const { clock, start } = setUp();
+    const slow = start(20_000);
+    clock.advance(1_900);
+    slow.answer();
+    clock.advance(idleMs);
+    if (hasFastRequest) start(20_000).answer();
+    expect(start(125_000).expiry()).toBe(ms);
+  });
+
   test.each([
     ['waits for a large one ahead of it', [124_000, 'n1'], 10, 4_000],
     ['ignores a large one to another node', [124_000, 'n2'], 10, 2_000],
@@ -150,4 +174,35 @@ describe('an attempt with a timeout of 2 s', () => {
     }
     expect(attempt.expiry()).toBe(ms);
   });
+});
+
+test.each([
+  [['n1'], [0]],
+  [
+    ['n1', 'n2', 'n3'],
+    [0, 5_000],
+  ],
+  [
+    ['n1', 'n2', 'n3', 'n4', 'n5'],
+    [0, 5_000, 7_500],
+  ],
+])('a first large request of openClient tries a majority of the silent nodes %j', async (ids, expected) => {
+  const clock = new ManualClock();
+  const startsMs: number[] = [];
+  async function request(_id: string, _url: string, _bytes: Uint8Array, signal: AbortSignal) {
+    // The rounding removes the random pauses between attempts.
+    startsMs.push(500 * Math.floor(clock.now() / 500));
+    await once(signal, 'abort');
+    return { type: 'lost', reason: 'no response' } as const;
+  }
+
+  const nodes = Object.fromEntries(ids.map((id) => [id, '']));
+  const client = openClient({ nodes, clock, transport: { request, isAuthenticated: false } });
+  const reading = client.read(new Uint8Array(500_000));
+  while (clock.now() <= 10_000) {
+    await clock.settle();
+    clock.advance(100);
+  }
+  await reading;
+  expect(startsMs).toEqual(expected);
 });

@@ -34,7 +34,8 @@ async function setUp() {
       while (!isDone()) await new Promise((resolve) => sockets[0]!.write('x', () => setImmediate(resolve)));
     },
     isClosed: () => sockets[0]!.destroyed,
-    connection: async () => (await requester.request(to, Uint8Array.of(1), new AbortController().signal))[0],
+    fork: () => requester.fork(),
+    connection: async (via = requester) => (await via.request(to, Uint8Array.of(1), new AbortController().signal))[0],
     async timeOut(afterMs: number) {
       nowMs++;
       const timeout = new AbortController();
@@ -95,4 +96,12 @@ test('a connection that replies between two timeouts stays open', async () => {
     expect(await connection()).toBe(1);
     await timeOut(1_000);
   }
+});
+
+test('a fork has its own connection, and closing it leaves the first one open', async () => {
+  const { connection, fork } = await setUp();
+  const forked = fork();
+  expect([await connection(), await connection(forked)]).toEqual([1, 2]);
+  forked.close();
+  expect(await connection()).toBe(1);
 });

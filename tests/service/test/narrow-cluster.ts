@@ -44,6 +44,10 @@ export function narrowLinks(mbitsPerSecond: number, lanes: 1 | 2 = 2) {
       onTestFinished(() => run(member.abandon()));
       return serviceOf(member, await member.start(protocol)) as unknown as Service<unknown, C, Q, RaftNode>;
     }
+    function dial() {
+      const transport = join(`c${transports.size - IDS.length + 1}`);
+      return new TransportRequests(transport, multiplex(transport), random);
+    }
     const members = await run(Promise.all(IDS.map(start)));
     await advance(500);
     const follower = members.find(({ id, leader }) => id !== leader)!;
@@ -54,13 +58,12 @@ export function narrowLinks(mbitsPerSecond: number, lanes: 1 | 2 = 2) {
       /** Returns the bytes that one node, or all of them, have sent. */
       sentBytes: (...ids: string[]) =>
         (ids.length > 0 ? ids : [...transports.keys()]).reduce((sum, id) => sum + transports.get(id)!.sentBytes(), 0),
-      /** The client starts at a follower, which is the longest path. */
-      connect(timeoutMs = 30_000) {
-        const transport = join(`c${transports.size - IDS.length + 1}`);
+      /** The client starts at a follower, which is the longest path. With `canFork`, it pings as it does on TCP. */
+      connect(timeoutMs = 30_000, canFork = false) {
         return startClient<C, Q>({
           name,
           members: IDS.map((id) => ({ id, address: id })),
-          network: new TransportRequests(transport, multiplex(transport), random),
+          network: Object.assign(dial(), canFork && { fork: dial }),
           clock,
           random: () => IDS.indexOf(follower.id),
           timeoutMs,

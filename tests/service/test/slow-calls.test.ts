@@ -185,6 +185,25 @@ test.each([
   expect(links.clock.now() - sinceMs).toSatisfy((ms: number) => ms > 2_000 && ms < 3_000);
 });
 
+test('a first large call that pings its member leaves it within 5 s if it is cut off from the others', async () => {
+  const links = narrowLinks(1_000);
+  const { connect, network, follower } = await service(links);
+  const client = await links.run(connect(30_000, true));
+  await links.run(client.call.put(new Uint8Array(1)));
+  network.lose(({ from, to }) => IDS.includes(from) && IDS.includes(to) && [from, to].includes(follower.id));
+  const sinceMs = links.clock.now();
+  await links.run(client.call.put(new Uint8Array(500_000)));
+  expect(links.clock.now() - sinceMs).toSatisfy((ms: number) => ms > 2_000 && ms < 5_000);
+});
+
+test('a call of the maximum size that pings its member is sent once at 1 Mbit/s', EXTENDED, async () => {
+  const links = narrowLinks(1);
+  const { connect, sentBytes } = await service(links, RAISED_MS);
+  const client = await links.run(connect(RAISED_MS, true));
+  await links.run(client.call.put(new Uint8Array(MAX_BYTES)));
+  expect(sentBytes('c2') / MAX_BYTES).toBeCloseTo(1, 1);
+});
+
 test.each([
   [10, undefined],
   [1, RAISED_MS],

@@ -6,6 +6,9 @@
  * - Delayed replies keep arriving from the node, whole or in part, and its own may be queued behind them.
  *
  * Neither applies to small requests on a node that has failed, so they fail over after the plain timeout.
+ *
+ * A low estimate of the throughput delays a failover, by at most the time that the caller grants. It ends with the next
+ * large request that completes quickly. After `ESTIMATE_MS` without a large request, it is no lower than a new client's.
  */
 import type { Clock } from '../driver/clock.js';
 
@@ -13,6 +16,7 @@ import type { Clock } from '../driver/clock.js';
 export const SMALL_BYTES: number = 16 * 1_024;
 /** The throughput before the first measurement: 1 Mbit/s. */
 const INITIAL_BYTES_PER_MS = 125;
+const ESTIMATE_MS = 60_000;
 /** A call crosses up to three links in turn, and the throughput varies. */
 const MARGIN = 4;
 
@@ -31,8 +35,12 @@ export interface TimedAttempt {
   readonly transferMs: number;
   /** Records that a part of its reply has arrived. */
   readonly onProgress: () => void;
-  /** Calls `expire` after `timeoutMs`, or later in the cases above, until `latestMs`. Returns a function that cancels. */
-  expireAfter(timeoutMs: number, latestMs: number, expire: () => void): () => void;
+  /**
+   * Calls `expire` after `timeoutMs`, or later in the cases above, until `latestMs`. Returns a function that cancels.
+   *
+   * @param hasFailed - Whether the node is known to have failed, which ends the time granted for the size.
+   */
+  expireAfter(timeoutMs: number, latestMs: number, expire: () => void, hasFailed?: () => boolean): () => void;
   end(isAnswered: boolean): void;
 }
 
@@ -42,6 +50,7 @@ export class AttemptTimer {
   private readonly tickMs: number;
   private readonly links = new Map<string, Link>();
   private bytesPerMs = INITIAL_BYTES_PER_MS;
+  private measuredAtMs = 0;
 
   constructor(clock: Clock, attemptTimeoutMs: number) {
     this.clock = clock;
@@ -60,8 +69,10 @@ export class AttemptTimer {
     const sentMs = clock.now();
     link.bytesInFlight += bytes;
 
+    if (sentMs - this.measuredAtMs >= ESTIMATE_MS) this.bytesPerMs = Math.max(this.bytesPerMs, INITIAL_BYTES_PER_MS);
+    const estimate = this.bytesPerMs;
     const backlog = bytes === 0 || link.bytesInFlight < SMALL_BYTES ? 0 : link.bytesInFlight;
-    const transferMs = Math.min((MARGIN * backlog) / this.bytesPerMs, maxTransferMs);
+    const transferMs = Math.min((MARGIN * backlog) / estimate, maxTransferMs);
 
     const onProgress = (): void => {
       const now = clock.now();
@@ -73,10 +84,10 @@ export class AttemptTimer {
     return {
       transferMs,
       onProgress,
-      expireAfter: (timeoutMs, latestMs, expire) => {
+      expireAfter: (timeoutMs, latestMs, expire, hasFailed) => {
         const check = (): void => {
           const now = clock.now();
-          const isSending = now < sentMs + transferMs && link.expiredAtMs <= sentMs;
+          const isSending = now < sentMs + transferMs && link.expiredAtMs <= sentMs && !hasFailed?.();
           // If much later requests are being answered, this one was lost.
           const isReceiving = this.isProgressing(link) && link.progressSentMs < sentMs + timeoutMs;
           if ((isSending || isReceiving) && now < latestMs) {
@@ -95,12 +106,13 @@ export class AttemptTimer {
         if (isAnswered) onProgress();
         if (backlog === 0) return;
 
-        const measured = backlog / Math.max(1, clock.now() - sentMs);
+        this.measuredAtMs = clock.now();
+        const measured = backlog / Math.max(1, this.measuredAtMs - sentMs);
         if (isAnswered) {
-          this.bytesPerMs = measured;
-        }
-        // The link may have become slower. The limit keeps an outage from lengthening the attempts without end.
-        else {
+          // The delay may have been an outage. All the requests that met it together only halve the estimate.
+          this.bytesPerMs = Math.max(measured, estimate / 2);
+        } else {
+          // The link may have become slower. The limit keeps an outage from lengthening the attempts without end.
           this.bytesPerMs = Math.min(this.bytesPerMs, Math.max(measured, INITIAL_BYTES_PER_MS));
         }
       },

@@ -411,7 +411,8 @@ export class Client implements Renewable {
   /** Sends one attempt to the presumed leader, and uses the reply to choose the next node. */
   private async attempt(request: WireRequest, over: CancelSignal): Promise<Attempt> {
     const { id, url } = this.nodes.next();
-    const result = await this.deadlines.attempt(this.transport, id, url, encodeRequest(request), over);
+    const failovers = Math.floor(this.nodes.count / 2);
+    const result = await this.deadlines.attempt(this.transport, id, url, encodeRequest(request), over, failovers);
     if (result.type !== 'reply') {
       this.nodes.failed(id);
       return result;

@@ -20,6 +20,8 @@ export class Deadlines {
   /** One abort function per request. They share no signal, whose listeners take linear time to add and remove. */
   private readonly requests = new RequestTable<() => void>();
   private readonly attempts: AttemptTimer;
+  /** The number of each request's attempts that have expired. */
+  private readonly expirations = new WeakMap<CancelSignal, number>();
   private readonly window: CongestionWindow;
   /** The requests that wait for the window, oldest first. */
   private readonly waiting = new Set<() => void>();
@@ -73,7 +75,7 @@ export class Deadlines {
   /**
    * Sends one attempt to a node, and aborts it when `over` does or when the {@link AttemptTimer} expires.
    *
-   * @param canFailOver - Whether a large request must leave time for an attempt on another node.
+   * @param failovers - Number of silent nodes that a large request must outlast. Each gets half of the remaining time.
    */
   async attempt(
     transport: ClientTransport,
@@ -81,16 +83,18 @@ export class Deadlines {
     url: string,
     request: Uint8Array,
     over: CancelSignal,
-    canFailOver = true,
+    failovers = 1,
   ): Promise<AttemptResult> {
     if (over.aborted) return { type: 'unsent', reason: GIVEN_UP };
 
     const asking = new Cancellation();
     const giveUp = (): void => asking.abort(over.reason);
-    const timed = this.attempts.start(id, request.length, canFailOver ? this.timeoutMs / 2 : this.timeoutMs);
-    const cancel = timed.expireAfter(this.attemptTimeoutMs, Number.POSITIVE_INFINITY, () =>
-      asking.abort(new Error(`${id} gave no answer in time`)),
-    );
+    const expirations = this.expirations.get(over) ?? 0;
+    const timed = this.attempts.start(id, request.length, this.timeoutMs / 2 ** Math.min(expirations + 1, failovers));
+    const cancel = timed.expireAfter(this.attemptTimeoutMs, Number.POSITIVE_INFINITY, () => {
+      this.expirations.set(over, expirations + 1);
+      asking.abort(new Error(`${id} gave no answer in time`));
+    });
     over.addEventListener('abort', giveUp);
 
     let result: AttemptResult | undefined;

@@ -34,6 +34,10 @@ export class Nodes {
     this.mayFollow = mayFollow;
   }
 
+  get count(): number {
+    return this.urls.size;
+  }
+
   /** The node for the next attempt. */
   next(): { readonly id: string; readonly url: string } {
     return { id: this.preferred, url: this.urls.get(this.preferred)! };

@@ -18,6 +18,7 @@ export const requesterOf = (requester: PortRequester): Requester => ({
     requester.request(to, body, signal, onProgress).catch(({ code, message }: PortError) => {
       throw new RequestFailed(code === 'lost' || code === 'unauthorized' ? code : 'unreachable', message);
     }),
+  fork: () => requesterOf(requester.fork()),
   close: async () => requester.close(),
 });
 

@@ -311,7 +311,7 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
   ): Promise<Attempt> {
     const encoded = encodeRequest({ type: 'propose', bytes });
     try {
-      const result = await deadlines.attempt(transport, id, url, encoded, over, canFailOver);
+      const result = await deadlines.attempt(transport, id, url, encoded, over, canFailOver ? 1 : 0);
       const attempt = result.type === 'reply' ? decodeReply(result.bytes) : result;
       if (attempt.type === 'answered') monitor.reached();
       return attempt;

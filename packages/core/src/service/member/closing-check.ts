@@ -37,7 +37,8 @@ function untilNoMajority({ id, node }: Replica, sender: Sender): Promise<void> {
 async function untilNotServing(peer: Peer, sender: Sender): Promise<void> {
   while (!sender.signal.aborted) {
     const answer = await ask(sender, peer, { type: 'ping' }, QUERY_TIMEOUT_MS);
-    if (answer.type !== 'result') return;
+    const isElecting = answer.type === 'refused' && answer.reason === 'not-leader';
+    if (answer.type !== 'result' && !isElecting) return;
     await pause(sender.clock, PING_INTERVAL_MS, sender.signal);
   }
 }

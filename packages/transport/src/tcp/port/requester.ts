@@ -66,6 +66,11 @@ export class PortRequester {
     return connection.request(body, signal, onProgress);
   }
 
+  /** Returns a requester with its own connections. It shares this one's credentials, also after they are replaced. */
+  fork(): PortRequester {
+    return new PortRequester(this.tls && { policy: this.tls }, null);
+  }
+
   /** Replaces the credentials, and closes the connections that they would refuse. */
   setCredentials(credentials: Credentials): void {
     this.tls?.replace(credentials);
