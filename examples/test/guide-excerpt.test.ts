@@ -12,6 +12,11 @@ test('the protocol guide’s excerpt of the ping counter matches its source', ()
     for (const line of lines!.trimEnd().split('\n')) expect(worked).toContain(`${line}\n`);
 });
 
+test('the SQLite guide shows the operation that its example runs', () => {
+  const [, excerpt] = /in orders\.ts\n([\s\S]*?)^```/m.exec(read('../../apps/docs/guide/sqlite.md'))!;
+  expect(read('../advanced/sqlite/orders.ts')).toContain(excerpt);
+});
+
 test.each([
   ['shard-a-cache', 'hash-ring/shard-a-cache/cache.ts'],
   ['shard-a-cache', 'hash-ring/shard-a-cache/node-redis.ts'],
