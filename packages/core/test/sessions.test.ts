@@ -300,7 +300,9 @@ describe('a command without a session', () => {
 describe('misuse', () => {
   test('a durable state machine is rejected, because it must store its own sessions', () => {
     const durable: StateMachine = { ...asStateMachine(new Diary()), appliedIndex: () => 7 };
-    expect(() => withSessions(durable)).toThrow('stateMachine must be a state machine without appliedIndex');
+    expect(() => withSessions(durable)).toThrow(
+      'stateMachine must be a state machine without appliedIndex that starts empty',
+    );
   });
 
   for (const [options, message] of [

@@ -151,6 +151,7 @@ describe('the reply cache', () => {
   test('rejects a durable state machine', () => {
     const durable = Object.assign(new Ledger(), { appliedIndex: () => 0 });
     expect(() => withClients(durable)).toThrow(expect.objectContaining({ code: 'bad-option' }));
+    expect(() => withClients(durable)).toThrow('starts empty');
     expect(() => withClients({} as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   });
 });

@@ -121,6 +121,14 @@ describe('a service over TCP', () => {
     [{ admin: '0.0.0.0:9101' }, '{ listen, token }'],
     [{ secret: secretOf('a'), clientSecret: secretOf('a') }, 'different from secret'],
     [{ dir: undefined }, 'data directory'],
+    [
+      {
+        state: undefined,
+        commands: undefined,
+        stateMachine: { apply() {}, snapshot() {}, restore() {}, appliedIndex() {} },
+      },
+      'starts empty',
+    ],
     [{ state: { at: new URL('http://a.example') } }, 'state.at cannot be serialized'],
     [{ commands: { add: async () => 1 } }, 'commands.add must be a synchronous function'],
     [{ nodes: {} }, 'members'],

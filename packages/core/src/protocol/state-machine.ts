@@ -43,7 +43,8 @@ export interface StateMachine {
   restore(chunks: AsyncIterable<Uint8Array>, point?: { readonly index: number }): Promise<void>;
   /**
    * Returns the last index whose effects are durable. Implement it only if the state machine persists its own state.
-   * Entries up to this index are not applied again after a restart.
+   * Entries up to this index are not applied again after a restart. Without this method, the state machine must start
+   * empty, or entries are applied twice. `replicate` requires that; the guide "Replicated SQLite" has an example.
    *
    * Also store the `point.index` that `snapshot` and `restore` receive as the applied index. A snapshot can end at an
    * entry that `apply` never receives, such as a new leader's no-op. A state machine that reports a lower index is

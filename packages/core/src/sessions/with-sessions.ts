@@ -49,7 +49,7 @@ export interface SessionOptions {
  * cost is one lookup per command, and memory for each unacknowledged result.
  *
  * @throws TypeError if the state machine has `appliedIndex`. A durable state machine would recover without the cached
- * results, so it must store sessions itself.
+ * results, so it must store sessions itself. The wrapped one must start empty, as in the guide "Replicated SQLite".
  * @throws RangeError if an option is out of range.
  * @example
  * ```ts
@@ -67,7 +67,7 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
   if (stateMachine.appliedIndex !== undefined) {
     throw wrongType(
       'stateMachine',
-      'a state machine without appliedIndex, because a durable one must store sessions itself',
+      'a state machine without appliedIndex that starts empty, because each start rebuilds the sessions from the log (see the guide "Replicated SQLite")',
       stateMachine,
     );
   }

@@ -19,7 +19,7 @@ export function withClients(
   if (stateMachine.appliedIndex !== undefined) {
     throw wrongType(
       'stateMachine',
-      'a state machine without appliedIndex, because the reply cache is stored only in snapshots',
+      'a state machine without appliedIndex that starts empty, because each start rebuilds the reply cache from the log (see the guide "Replicated SQLite")',
       stateMachine,
     );
   }
