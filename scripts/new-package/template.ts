@@ -52,6 +52,7 @@ function manifest(name: string, description: string): string {
     engines: { node: '>=20.19' },
     files: ['dist', 'src'],
     exports: { '.': { '@dsys/source': './src/index.ts', types, default: main }, ...own },
+    types,
     publishConfig: { access: 'public', exports: { '.': { types, default: main }, ...own } },
     scripts: {
       build: 'tsup && tsc -p tsconfig.build.json --customConditions null --singleThreaded',

@@ -192,7 +192,7 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
       );
     }
 
-    findings.push(...exportsAgree(member));
+    findings.push(...exportsAgree(member), ...typesAgree(member));
   }
   return findings;
 }
@@ -230,6 +230,21 @@ function exportsAgree({ folder, manifest, path }: Member): Finding[] {
     findings.push({ at, what: 'publishConfig.exports does not match exports', todo });
   }
   return findings;
+}
+
+/**
+ * In TypeScript 5, `"module": "commonjs"` implies the resolution mode `node10`, which ignores `exports`. It finds the
+ * declarations of the main entry point through `types`, and the others through `typesVersions`.
+ */
+function typesAgree({ folder, manifest }: Member): Finding[] {
+  return codeExports(manifest).flatMap(([subpath, { types }]) => {
+    const name = subpath.slice('./'.length);
+    const declared = subpath === '.' ? manifest.types : manifest.typesVersions?.['*']?.[name]?.[0];
+    if (declared === types) return [];
+
+    const todo = subpath === '.' ? `set "types" to "${types}"` : `add "${name}": ["${types}"] to typesVersions["*"]`;
+    return { at: `${folder}/package.json`, what: `CommonJS projects cannot find the types of "${subpath}"`, todo };
+  });
 }
 
 function sameExports(a: Exports, b: Exports): boolean {

@@ -1,7 +1,9 @@
 /** Empty projects outside the checkout, into which tarballs are installed as a user would install packages. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
+import { type Ended, inParallel, program, ROOT } from '../../../scripts/check/program.js';
+import type { Member } from '../../../scripts/check/workspace.js';
+import { pack } from '../../../scripts/pack.js';
 
 export interface Project {
   readonly folder: string;
@@ -13,6 +15,12 @@ export interface Project {
 export interface Wanted {
   readonly ours: readonly string[];
   readonly others?: Readonly<Record<string, string>>;
+}
+
+/** Packs packages below `folder`, and returns the path of each tarball by its package's name. */
+export async function packAll(members: readonly Member[], folder: string): Promise<Map<string, string>> {
+  const paths = await inParallel(2, members, (member) => pack(member, join(folder, 'tarballs')));
+  return new Map(members.map(({ manifest }, i) => [manifest.name, paths[i]!]));
 }
 
 /**

@@ -7,10 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { inParallel, ROOT } from '../../../scripts/check/program.js';
+import { ROOT } from '../../../scripts/check/program.js';
 import { codeExports, published, readMembers } from '../../../scripts/check/workspace.js';
-import { pack } from '../../../scripts/pack.js';
-import { install, type Project } from './consumer.js';
+import { install, type Project, packAll } from './consumer.js';
 
 const JEST_VERSION = '30.5.2';
 
@@ -138,10 +137,7 @@ const [fields, commonJsFields] = [...guide.matchAll(/^```json$(.*?)^```$/gms)].m
 
 let projects: Record<'app' | 'commonjs', Project>;
 beforeAll(async () => {
-  const tarballs = new Map<string, string>();
-  await inParallel(2, members, async (member) => {
-    tarballs.set(member.manifest.name, await pack(member, join(folder, 'tarballs')));
-  });
+  const tarballs = await packAll(members, folder);
   const app = { ours: [...tarballs.keys()], others: { jest: JEST_VERSION } };
   const commonjs = { ...app, others: { ...app.others, 'ts-jest': '29.4.6', typescript: '5.9.3' } };
   projects = await install(join(folder, 'projects'), { app, commonjs }, tarballs);

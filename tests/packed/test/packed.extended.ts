@@ -12,11 +12,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { callsOf, Shell } from '../../../examples/test/page.js';
 import { importsOf } from '../../../scripts/check/conventions/imports.js';
 import { NODE_ENTRIES, NODE_LIBRARIES, SCOPE } from '../../../scripts/check/dependencies.js';
-import { inParallel, ROOT } from '../../../scripts/check/program.js';
+import { ROOT } from '../../../scripts/check/program.js';
 import { extract } from '../../../scripts/check/snippets/extract.js';
 import { codeExports, type Member, published, readMembers } from '../../../scripts/check/workspace.js';
-import { pack } from '../../../scripts/pack.js';
-import { install, type Project } from './consumer.js';
+import { install, type Project, packAll } from './consumer.js';
 import { PBFT_QUICK_START, pbftQuickStart } from './pbft-quick-start.js';
 import { BROWSER, bundleEntry, importAll, requireAll } from './programs.js';
 import { SIM_IN_VITEST, simInVitest } from './sim-in-vitest.js';
@@ -30,10 +29,7 @@ const own = (member: Member): string => member.manifest.name.slice(SCOPE.length)
 let projects: Readonly<Record<string, Project>>;
 
 beforeAll(async () => {
-  const tarballs = new Map<string, string>();
-  await inParallel(2, members, async (member) => {
-    tarballs.set(member.manifest.name, await pack(member, join(folder, 'tarballs')));
-  });
+  const tarballs = await packAll(members, folder);
   const wanted = members.map((member) => {
     const asked = readmePrograms(member).flatMap((program) => program.packages);
     return [own(member), { ours: [...new Set([member.manifest.name, ...asked])] }] as const;

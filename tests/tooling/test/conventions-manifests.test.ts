@@ -65,6 +65,16 @@ describe('exports', () => {
     expect(complaints(library('hash', {}, { exports, publishConfig }))).toEqual([]);
   });
 
+  test.each([
+    ['.', { types }],
+    ['./lean', { typesVersions: { '*': { lean: [types] } } }],
+  ])('must repeat the types of "%s" for CommonJS projects', (subpath, fields) => {
+    const manifest = { exports: { [subpath]: { types, default: main } }, types: undefined };
+    const complaint = `packages/hash/package.json: CommonJS projects cannot find the types of "${subpath}"`;
+    expect(complaints(library('hash', {}, manifest))).toContain(complaint);
+    expect(complaints(library('hash', {}, { ...manifest, ...fields }))).not.toContain(complaint);
+  });
+
   test('without ./package.json are reported', () => {
     const exports = { '.': { '@dsys/source': './src/index.ts', types, default: main } };
     expect(complaints(library('hash', {}, { exports }))).toContain(

@@ -54,6 +54,7 @@ export function library(name: string, more: Files = {}, manifest: object = {}): 
       engines: { node: '>=20.19' },
       files: ['dist', 'src'],
       exports: { '.': { '@dsys/source': './src/index.ts', ...published['.'] }, ...OWN_MANIFEST },
+      types: published['.'].types,
       publishConfig: { access: 'public', exports: published },
       scripts: { build: 'tsup', typecheck: 'tsc', test: 'vitest run' },
       ...manifest,
