@@ -1,27 +1,43 @@
-/** Links a packed package to its repository, because the files that its README refers to are not in the tarball. */
+/** Links a packed package to the site and the repository, because its tarball lacks the files that its README names. */
 import { posix } from 'node:path';
 import type { PackageFiles } from '../pack.js';
+import { CHANGELOG_PAGE, demoPageOf, fixedPageOf, pageUrl } from './site-pages.js';
 
 /** Matches code, which stays unchanged, or the text and the target of a relative link. */
 const CODE_OR_LINK = /^```[\s\S]*?^```|`[^`\n]*`|\[((?:`[^`\n]*`|[^[\]`])*)\]\((?![a-z]+:|#)([^)\s]+)\)/gm;
 
 /**
- * Makes the README's links absolute, and adds the repository to the manifest. If the repository has no address yet, each
- * link becomes its text and the path of its target.
+ * Makes the README's links absolute, and adds the site's main pages below its title and the addresses to the manifest. If
+ * the repository has no address yet, each link becomes its text and the path of its target.
  */
 export function linkedToRepository(files: PackageFiles, folder: string, repository: string | undefined): PackageFiles {
-  const url = `https://github.com/${repository}`;
   const readme = files.readme.replace(CODE_OR_LINK, (code, text: string, target?: string) => {
     if (target === undefined) return code;
     const path = posix.join(folder, target);
-    return repository === undefined ? `${text} (\`${path}\`)` : `[${text}](${url}/blob/main/${path})`;
+    return repository === undefined ? `${text} (\`${path}\`)` : `[${text}](${urlOf(repository, path)})`;
   });
   if (repository === undefined) return { ...files, readme };
 
+  // A command has a guide in place of an API reference.
+  const reference = fixedPageOf(folder);
+  const homepage = pageUrl(repository, reference ?? `guide/${posix.basename(folder)}.md`);
+  const links = [
+    `[${reference === undefined ? 'Guide' : 'API reference'}](${homepage})`,
+    `[Demo](${pageUrl(repository, demoPageOf(files.manifest.name))})`,
+    `[Changelog](${pageUrl(repository, CHANGELOG_PAGE)})`,
+  ];
   const fields = {
-    repository: { type: 'git', url: `git+${url}.git`, directory: folder },
-    homepage: `${url}/tree/main/${folder}#readme`,
-    bugs: { url: `${url}/issues` },
+    repository: { type: 'git', url: `git+https://github.com/${repository}.git`, directory: folder },
+    homepage,
+    bugs: { url: `https://github.com/${repository}/issues` },
   };
-  return { manifest: { ...files.manifest, ...fields }, readme };
+  return { manifest: { ...files.manifest, ...fields }, readme: readme.replace(/^# .*/, `$&\n\n${links.join(' · ')}`) };
+}
+
+/** Returns the address of a file's page on the site, or else that of the file on GitHub. A fragment is kept. */
+function urlOf(repository: string, target: string): string {
+  return target.replace(/^[^#]*/, (path) => {
+    const page = fixedPageOf(path);
+    return page === undefined ? `https://github.com/${repository}/blob/main/${path}` : pageUrl(repository, page);
+  });
 }

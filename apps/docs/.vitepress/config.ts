@@ -1,6 +1,8 @@
 /** The site: from a static folder, under any path, with no request that leaves its host. */
 import { defineConfig, type Plugin } from 'vitepress';
+import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';
 import { GENERATED_FOLDERS } from '../build/generated-folders.js';
+import { readText } from '../build/page-files.js';
 import { accessLog } from '../demos/hashring/data/access-log.js';
 import { codeLinks } from './code-links.js';
 import { startHighlighter } from './highlighting.js';
@@ -21,6 +23,9 @@ import { guideWidgets } from './widgets.js';
 /** Inline, since a link in the head would not know how deep its page lies. */
 const icon =
   "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='-8 -8 16 16'%3E%3Cg fill='none' stroke-width='4'%3E%3Cpath stroke='%232f6db5' d='M0-5.5A5.5 5.5 0 0 1 4.8 2.7'/%3E%3Cpath stroke='%23c98a1b' d='M4.8 2.7A5.5 5.5 0 0 1-4.8 2.7'/%3E%3Cpath stroke='%232f8f6b' d='M-4.8 2.7A5.5 5.5 0 0 1 0-5.5'/%3E%3C/g%3E%3C/svg%3E";
+
+/** The version that all packages share. */
+const { version } = JSON.parse(readText('packages/core/package.json'));
 
 /** Guides and demos alone, while the reference is being built: see `build/site.ts`. */
 const isFirst = process.env['VITE_FIRST_PAGES'] === '1';
@@ -77,7 +82,8 @@ export default defineConfig({
       { text: 'Demos', link: '/demos/', activeMatch: '/demos/(?!playground)' },
       { text: 'Playground', link: '/demos/playground/' },
       { text: 'Examples', link: '/examples/', activeMatch: '^/examples/' },
-      { text: 'Reference', link: '/reference/', activeMatch: '/reference/' },
+      { text: 'Reference', link: '/reference/', activeMatch: '/reference/(?!changelog)' },
+      { text: `v${version}`, link: `/${CHANGELOG_PAGE}` },
     ],
     sidebar: { '/guide/': guideSidebar(), '/course/': courseSidebar() },
     outline: { level: [2, 3], label: 'On this page' },

@@ -18,6 +18,10 @@ export function resolveLink(href: string, page: string): { href: string } | { pa
   const [target = '', fragment] = href.split('#');
   const folder = posix.dirname(page);
   const path = posix.join(DOCS_FOLDER, folder, target);
+
+  // The reference is not in the repository. A link to it names a source file for GitHub, and the page in its fragment.
+  if (fragment?.startsWith('reference/')) return { href: posix.relative(`/${folder}`, `/${fragment}.md`) };
+
   const [shown, anchor = fragment] = pageOf(path)?.split('#') ?? [];
   if (shown === undefined) return { path };
   const relative = posix.relative(`/${folder}`, `/${shown}`);

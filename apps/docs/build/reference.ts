@@ -10,11 +10,14 @@ import {
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
+import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';
+import { changelogPage } from './changelog.js';
 import { undocumentedCodes } from './error-codes.js';
 import { listingsOf } from './listings.js';
 import { mainExports } from './main-exports.js';
 import { arrange } from './outline.js';
 import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.js';
+import { writePage } from './page-files.js';
 import { DOCS, ROOT } from './paths.js';
 import type { ReferenceRouter } from './typedoc-router.js';
 
@@ -86,12 +89,19 @@ async function writePages(app: Application, project: ProjectReflection): Promise
   rmSync(join(DOCS, 'reference'), { recursive: true, force: true });
   await app.generateOutputs(project);
   for (const pkg of packages) writeFrontPage(pkg, router);
+  writePage(CHANGELOG_PAGE, changelogPage());
   const items = packages.map((pkg) => ({
     text: pkg.name,
     link: `/reference/${router.getFullUrl(pkg).replace('index.md', '')}`,
   }));
   const sidebars = [
-    ['/reference/', [{ text: 'Packages', items }]],
+    [
+      '/reference/',
+      [
+        { text: 'Packages', items },
+        { text: 'Changelog', link: `/${CHANGELOG_PAGE}` },
+      ],
+    ],
     ...packages.flatMap((pkg) => sidebarsOf(pkg, router)),
   ];
   writeFileSync(join(DOCS, 'reference/sidebars.json'), JSON.stringify(Object.fromEntries(sidebars)));

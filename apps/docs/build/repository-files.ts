@@ -1,6 +1,7 @@
 /** Maps files of the repository to the pages that show them. Paths are relative to the root, and pages to the site. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { fixedPageOf } from '../../../scripts/release/site-pages.js';
 import { ROOT } from './paths.js';
 
 /** The language for syntax highlighting, by file extension. Other files have no page. */
@@ -19,19 +20,10 @@ export const LANGUAGES: Readonly<Record<string, string>> = {
   '.yml': 'yaml',
 };
 
-/** Files that have a page outside `source/`. */
-const PAGES: readonly [file: RegExp, page: string][] = [
-  [/^apps\/docs\/(index\.md|(?:guide|course|demos|examples|reference)\/(?:.*\.(?:md|html)|[^.]*))$/, '$1'],
-  [/^packages\/([^/]+)(?:\/|\/README\.md)?$/, 'reference/$1/index.md'],
-  [/^docs\/(benchmarks|glossary)\.md$/, 'guide/$1.md'],
-  [/^README\.md$/, 'guide/getting-started.md'],
-  [/^examples(?:\/|\/README\.md)?$/, 'examples/index.md'],
-];
-
 /** Returns the page that shows a file or folder, with a fragment if the page shows several files. */
 export function pageOf(path: string): string | undefined {
-  const fixed = PAGES.find(([file]) => file.test(path));
-  if (fixed) return path.replace(...fixed).replace(/\/$/, '/index.md');
+  const fixed = fixedPageOf(path);
+  if (fixed !== undefined) return fixed;
   if (!existsSync(join(ROOT, path))) return undefined;
   const entry = exampleEntries().find((each) => `${path}/`.startsWith(`examples/${each}/`));
   if (entry !== undefined) {

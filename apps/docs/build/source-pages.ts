@@ -4,10 +4,13 @@ import { linksIn, moved } from './manual.js';
 import { listing, readText, WIDE_LAYOUT } from './page-files.js';
 import { entriesOf, isFolder, pageOf } from './repository-files.js';
 
+/** On the site, such a link leads to the reference, so its file needs no page. */
+const REFERENCE_LINK = /\]\([^)\s]+#reference\//g;
+
 /** Returns the pages of `source/` that the given Markdown files link to, directly or through each other. */
 export function sourcePages(documents: readonly string[]): Map<string, string> {
   const linkedFrom = (file: string): string[] =>
-    linksIn(readText(file)).map((link) => posix.join(posix.dirname(file), link));
+    linksIn(readText(file).replace(REFERENCE_LINK, '')).map((link) => posix.join(posix.dirname(file), link));
   const pages = new Map<string, string>();
   const folders = new Map<string, string>();
   const paths = documents.flatMap(linkedFrom);

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { linkedToRepository } from '../../../scripts/release/repository-links.js';
 import { demos, guides } from '../.vitepress/pages.js';
 import { linksIn } from '../build/manual.js';
 import { readText } from '../build/page-files.js';
@@ -46,6 +47,15 @@ test('every link from a guide, demo or README to a section finds it without a re
       .map((url) => `${path} → ${url.pathname}${url.hash}`);
   });
   expect(dead).toEqual([]);
+});
+
+const PUBLISHED = [...entriesOf('packages').map((name) => `packages/${name}`), 'apps/cli'];
+
+test.each(PUBLISHED)('the published README of %s links to pages that exist', (folder) => {
+  const files = { manifest: JSON.parse(readText(`${folder}/package.json`)), readme: readText(`${folder}/README.md`) };
+  const { readme } = linkedToRepository(files, folder, 'example/x');
+  const paths = readme.match(/(?<=https:\/\/example\.github\.io\/x\/)[^)]*/g)!;
+  expect(paths.filter((path) => !exists(new URL(path, BASE)))).toEqual([]);
 });
 
 test('llms.txt has the specified format, and lists Markdown copies whose links work', () => {

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { createMarkdownRenderer } from 'vitepress';
 import { describe, expect, test } from 'vitest';
 import { inGroups } from '../.vitepress/groups.js';
@@ -5,9 +7,11 @@ import { repositoryLinks, resolveLink } from '../.vitepress/repository-links.js'
 import { sectionsOf } from '../.vitepress/search/sections.js';
 import { exampleSidebar, guideSidebar } from '../.vitepress/sidebars.js';
 import { thumbnail } from '../.vitepress/theme/thumbnails.js';
+import { isGenerated } from '../build/generated-folders.js';
 import { linksIn } from '../build/manual.js';
 import { readText } from '../build/page-files.js';
 import { DOCS } from '../build/paths.js';
+import { entriesOf } from '../build/repository-files.js';
 
 const md = await createMarkdownRenderer(DOCS, { highlight: (code) => code, config: repositoryLinks });
 
@@ -40,13 +44,26 @@ test.each(['transport', 'raft', 'paxos', 'pbft', 'hashring', 'bloom', 'cms', 'hl
   'the landing page and the README link to the guide, demo and reference of %s',
   (name) => {
     const rowIn = (file) => new RegExp(`^\\| \`@dsys/${name}\` .*`, 'm').exec(readText(file))![0];
-    const [guide, demo, reference] = linksIn(rowIn('apps/docs/index.md')).map((link) => `apps/docs${link.slice(1)}`);
+    const [guide, demo, reference] = linksIn(rowIn('apps/docs/index.md')).map((link) => posix.join('apps/docs', link));
     expect(readText(guide!)).toContain(`@dsys/${name}`);
     expect(readText(demo!)).toMatch(new RegExp(`^package: .@dsys/${name}`, 'm'));
-    expect(reference).toBe(`apps/docs/reference/${name}/index.md`);
-    expect(linksIn(rowIn('README.md'))).toEqual([guide, demo, `packages/${name}/README.md`]);
+    expect(reference).toBe(`packages/${name}/README.md`);
+    expect(linksIn(rowIn('README.md'))).toEqual([guide, demo, reference]);
   },
 );
+
+test('the links of handwritten pages work on GitHub, which has no generated pages', () => {
+  const isHandwritten = (path) =>
+    existsSync(join(DOCS, path)) && !isGenerated(`/${path}`) && !/^guide\/(benchmarks|glossary)\.md/.test(path);
+  const each = (folder, file = '') => entriesOf(`apps/docs/${folder}`).map((name) => `${folder}/${name}${file}`);
+  const pages = ['index.md', ...each('guide'), ...each('course'), ...each('demos'), ...each('demos', '/index.md')];
+
+  for (const page of pages.filter((path) => path.endsWith('.md') && isHandwritten(path))) {
+    const targets = linksIn(readText(`apps/docs/${page}`)).map((link) => posix.join(posix.dirname(page), link));
+    const dead = targets.filter((path) => !isHandwritten(path));
+    expect.soft(dead, `${page}: see "Add a guide" in apps/docs/README.md`).toEqual([]);
+  }
+});
 
 describe('links from a guide', () => {
   test.each([
@@ -54,6 +71,7 @@ describe('links from a guide', () => {
     ['../demos/raft/', { href: '../demos/raft/index.md' }],
     ['https://a.example/b', { href: 'https://a.example/b' }],
     ['../../../packages/raft/README.md#limits', { href: '../reference/raft/index.md#limits' }],
+    ['../../../packages/wal/src/log.ts#reference/wal/classes/Log', { href: '../reference/wal/classes/Log.md' }],
     ['../../../docs/glossary.md', { href: 'glossary.md' }],
     ['../../../docs/benchmarks.md#pbft', { href: 'benchmarks.md#pbft' }],
     ['../../../README.md#install', { href: 'getting-started.md#install' }],

@@ -85,7 +85,9 @@ test('an error lists only the codes that it can have, each with its own descript
 });
 
 test('every symbol shows the version, and links to a guide and to the line that declares it', () => {
-  const symbols = pagesIn('reference').filter((path) => !/(index|types)\.html/.test(path) && !redirectOf(path));
+  const symbols = pagesIn('reference').filter(
+    (path) => !/(index|types|changelog)\.html/.test(path) && !redirectOf(path),
+  );
   expect(symbols.length).toBeGreaterThan(500);
   for (const path of symbols) {
     const [origin] = /<p class="origin">.*/.exec(htmlOf(path))!;

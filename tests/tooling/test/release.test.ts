@@ -58,19 +58,41 @@ test('each package is ordered after its dependencies', () => {
 
 describe('a packed README', () => {
   const unchanged = '[b](#api) [c](https://example.com/c) `list[0](x)`\n```js\nlist[0](x)\n```\n';
-  const files = { manifest: { name: '@dsys/hash' }, readme: `[\`a[]\`](../wal/README.md#api) ${unchanged}` };
+  const files = { manifest: { name: '@dsys/hash' }, readme: `[\`a[]\`](../wal/api.md#api) ${unchanged}` };
 
   test('links to the repository, and keeps its code and other links', () => {
     const { manifest, readme } = linkedToRepository(files, 'packages/hash', 'example/x');
-    expect(readme).toBe(`[\`a[]\`](https://github.com/example/x/blob/main/packages/wal/README.md#api) ${unchanged}`);
+    expect(readme).toBe(`[\`a[]\`](https://github.com/example/x/blob/main/packages/wal/api.md#api) ${unchanged}`);
     expect(manifest.repository).toMatchObject({
       url: 'git+https://github.com/example/x.git',
       directory: 'packages/hash',
     });
   });
 
+  test.each([
+    ['../../apps/docs/guide/raft.md#reads', 'guide/raft.html#reads'],
+    ['../../docs/benchmarks.md', 'guide/benchmarks.html'],
+    ['../wal/README.md#limits', 'reference/wal/#limits'],
+  ])('links to the site for %s', (link, page) => {
+    const { readme } = linkedToRepository({ ...files, readme: `[a](${link})` }, 'packages/hash', 'example/x');
+    expect(readme).toBe(`[a](https://example.github.io/x/${page})`);
+  });
+
+  test.each([
+    ['Example/My.Repo', 'https://example.github.io/My.Repo'],
+    ['Example/example.github.io', 'https://example.github.io'],
+  ])('of %s starts with links to the reference, the demo and the changelog on %s', (repository, site) => {
+    const kv = { manifest: { name: '@dsys/kv' }, readme: '# kv\n\nText.' };
+    const { manifest, readme } = linkedToRepository(kv, 'packages/kv', repository);
+    expect(manifest.homepage).toBe(`${site}/reference/kv/`);
+    expect(readme).toBe(
+      `# kv\n\n[API reference](${site}/reference/kv/) · [Demo](${site}/demos/lock/) · ` +
+        `[Changelog](${site}/reference/changelog.html)\n\nText.`,
+    );
+  });
+
   test('gives paths while the repository has no address', () => {
-    const readme = `\`a[]\` (\`packages/wal/README.md#api\`) ${unchanged}`;
+    const readme = `\`a[]\` (\`packages/wal/api.md#api\`) ${unchanged}`;
     expect(linkedToRepository(files, 'packages/hash', undefined)).toEqual({ ...files, readme });
   });
 });

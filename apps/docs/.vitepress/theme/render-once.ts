@@ -7,9 +7,9 @@ type Props = Record<string, unknown>;
 /** `ids[1]` is the counter of Vue's `useId`, which must advance as it will in the browser. */
 type Instance = ComponentInternalInstance & { ids: [string, number] };
 
-/** The navigation bar is the same on all pages of one generated folder. */
+/** The navigation bar is the same on all pages of one generated folder. The changelog has its own item in it. */
 export function VPNav(original: Component): Component {
-  return renderOnce(original, (page) => /^(reference|source)\//.exec(page)?.[0] ?? page);
+  return renderOnce(original, (page) => /^(reference|source)\/(?!changelog)/.exec(page)?.[0] ?? page);
 }
 
 /** A sidebar item is the same on all pages to which it does not link. */

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { changelogPage } from '../build/changelog.js';
+
+function releasesOf(changelogs: Record<string, string>): string[] {
+  const page = changelogPage(new Map(Object.entries(changelogs)));
+  return page.slice(page.indexOf('## ')).split('\n').filter(Boolean);
+}
+
+test('each change appears once with its packages, and the newest release comes first', () => {
+  const lines = releasesOf({
+    'packages/a': '# a\n## 0.10.0\n## 0.9.0\n### Patch Changes\n- Shared.\n  - A detail.\n- Everywhere.\n',
+    'packages/b': '# b\n## 0.9.0\n### Minor Changes\n- Shared.\n  - A detail.\n### Patch Changes\n- Everywhere.\n',
+    'apps/c': '# c\n## 0.10.0\n### Patch Changes\n- Newer.\n## 0.9.0\n### Patch Changes\n- Everywhere.\n',
+  });
+  expect(lines).toEqual([
+    '## 0.10.0',
+    '### Fixes and small changes',
+    '- **c:** Newer.',
+    '## 0.9.0',
+    '### Features',
+    '- **b, a:** Shared.',
+    '  - A detail.',
+    '### Fixes and small changes',
+    '- **All packages:** Everywhere.',
+  ]);
+});
+
+test("a package's first release is one item, whose links lead to the site's pages", () => {
+  const lines = releasesOf({ 'packages/a': '# a\n## 0.1.0\nNew.\n\n[More](../../apps/docs/guide/a.md)', 'apps/b': '' });
+  expect(lines).toEqual(['## 0.1.0', '### New packages', '- **a:** New.', '  [More](../guide/a.md)']);
+});
+
+test('an unknown heading is an error, so that its changes are not dropped', () => {
+  expect(() => releasesOf({ 'packages/a': '## 0.1.0\n### Notes\n- One.' })).toThrow('unknown heading "Notes"');
+});
