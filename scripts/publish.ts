@@ -2,8 +2,8 @@
  * `npm run release` publishes every built package whose version is not in the registry yet, from a workstation or from
  * the release job. `tests/packed/test/release.long.ts` rehearses it.
  *
- * A package is published only after its dependencies, and the first refusal ends the run. Whatever is in the registry
- * can therefore be installed, and the next run continues with the rest.
+ * A package is uploaded only after its dependencies, and the first refusal ends the run. The next run continues with the
+ * rest, even if npm is still scanning the earlier uploads and does not list them yet.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,6 +30,9 @@ Publishes the packages whose versions are not in the registry yet. See docs/rele
 
 /** The pause between requests that npm recommends (https://docs.npmjs.com/cli/v11/commands/npm-trust#bulk-usage). */
 const TRUST_PAUSE_MS = 2000;
+
+const SCAN_NOTICE =
+  'npm lists a new version only after a malware scan, which usually takes 5 minutes, and sometimes 15 or more.';
 
 interface Run {
   readonly registry: Registry;
@@ -80,7 +83,8 @@ async function release(run: Run, members: readonly Member[]): Promise<void> {
   const created = members.filter((_, i) => versions[i]!.length === 0).map(nameOf);
   if (run.user === undefined && created.length > 0) {
     throw new Error(
-      `Trusted publishing cannot create ${created.join(', ')}. Run \`npm run release\` on a workstation.`,
+      `Trusted publishing cannot create ${created.join(', ')}. Run \`npm run release\` on a workstation.\n` +
+        `If you have just done so, wait and run this job again. ${SCAN_NOTICE}`,
     );
   }
 
@@ -96,7 +100,7 @@ async function release(run: Run, members: readonly Member[]): Promise<void> {
   console.log(await output(ROOT, 'changeset', 'tag'));
   if (run.user === undefined) return;
 
-  console.log('• All packages are published. Next steps:\n    git push --follow-tags');
+  console.log('• All packages are uploaded. Next steps:\n    git push --follow-tags');
   if (readSettings(ROOT).installFrom === 'clone') {
     console.log('    npm pkg set config.installFrom=npm && npm run fix\n    npm run release -- --trust');
   } else if (created.length > 0) {
@@ -116,12 +120,18 @@ async function publish({ registry, repository }: Run, members: readonly Member[]
   );
 
   for (const [i, member] of members.entries()) {
-    if (registry.publish(tarballs[i]!)) continue;
+    const upload = registry.publish(tarballs[i]!);
+    if (upload === 'already-uploaded') console.log(`• ${idOf(member)} was uploaded earlier, but is not listed yet.`);
+    if (upload !== 'refused') continue;
+
     throw new Error(
       `Stopped at ${idOf(member)}, after publishing ${i} of ${members.length} packages. ` +
-        'Fix the cause that npm reports above, and run the command again to publish the rest.',
+        'Fix the cause that npm reports above, and run the command again to publish the rest.\n' +
+        `If an earlier run uploaded this version, wait first. ${SCAN_NOTICE}`,
     );
   }
+
+  console.log(`• ${SCAN_NOTICE}\n  Wait until \`npm run release -- --dry-run\` finds all packages.`);
 }
 
 async function trust(run: Run, members: readonly Member[]): Promise<void> {

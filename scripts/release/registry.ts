@@ -8,6 +8,15 @@ import { spawnSync } from '../spawn.mjs';
 
 const ORGANIZATION = SCOPE.slice(1, -1);
 
+/**
+ * npm's answer to a second upload of a version that it does not list yet. The delay is documented
+ * (https://github.blog/changelog/2026-07-28-npm-publish-time-malware-scanning-and-dual-use-metadata), but this answer is
+ * known only from reports (https://github.com/npm/cli/issues/9889).
+ */
+const ALREADY_UPLOADED = /Cannot publish over previously staged version/i;
+
+type Upload = 'accepted' | 'already-uploaded' | 'refused';
+
 /** A refusal by the registry, with npm's error code, such as `E404`. */
 type Answer<T> = { readonly value: T; readonly code?: undefined } | { readonly code: string };
 
@@ -25,7 +34,7 @@ export class Registry {
     return new Registry(scoped === 'undefined' ? await get('registry') : scoped);
   }
 
-  /** Returns the name of the user who is logged in. Throws unless that user owns the scope or is in its organization. */
+  /** Returns the name of the user who is logged in. Throws if the scope's organization does not include that user. */
   async authorizedUser(): Promise<string> {
     const user = await this.query<string>('whoami');
     if (user.code !== undefined) {
@@ -36,9 +45,17 @@ export class Registry {
     const roles = await this.query<object>('org', 'ls', ORGANIZATION);
     if (roles.code === undefined && Object.hasOwn(roles.value, user.value)) return user.value;
 
+    // Registries such as Verdaccio have no organizations. If npm lacks this one, it refuses the first package.
+    if (roles.code === 'E404') {
+      console.log(
+        `• This registry has no organization "${ORGANIZATION}". If it is npm, create that organization first.`,
+      );
+      return user.value;
+    }
+
     throw new Error(
       `${user.value} cannot publish under @${ORGANIZATION} (${roles.code ?? 'not a member'}). ` +
-        `Create the organization "${ORGANIZATION}" on npm, or ask its owner to add you.`,
+        `Ask the owner of the organization "${ORGANIZATION}" to add you.`,
     );
   }
 
@@ -51,21 +68,34 @@ export class Registry {
   }
 
   /**
-   * Returns whether the registry accepted the tarball. With trusted publishing, npm adds provenance by itself
+   * Uploads a tarball. With trusted publishing, npm adds provenance by itself
    * (https://docs.npmjs.com/trusted-publishers#automatic-provenance-generation).
    */
-  publish(tarball: string): boolean {
-    return this.runInTerminal('publish', tarball, '--access=public', '--loglevel=warn');
+  publish(tarball: string): Upload {
+    const { isOk, errors } = this.runInTerminal('publish', tarball, '--access=public', '--loglevel=warn');
+    if (!isOk && ALREADY_UPLOADED.test(errors)) return 'already-uploaded';
+
+    process.stderr.write(errors);
+    return isOk ? 'accepted' : 'refused';
   }
 
   /** Lets the release job publish a package that exists (https://docs.npmjs.com/cli/v11/commands/npm-trust). */
   trust(name: string, repository: string): boolean {
     const job = [`--repository=${repository}`, '--file=ci.yml', '--environment=npm'];
-    return this.runInTerminal('trust', 'github', name, ...job, '--allow-publish', '--yes');
+    const { isOk, errors } = this.runInTerminal('trust', 'github', name, ...job, '--allow-publish', '--yes');
+    process.stderr.write(errors);
+    return isOk;
   }
 
-  private runInTerminal(...args: string[]): boolean {
-    return spawnSync('npm', [...args, `--registry=${this.url}`], { cwd: ROOT, stdio: 'inherit' }).status === 0;
+  /** Captures only stderr, because npm asks for a second factor only if stdin and stdout are a terminal. */
+  private runInTerminal(...args: string[]): { isOk: boolean; errors: string } {
+    const { status, stderr, error } = spawnSync('npm', [...args, `--registry=${this.url}`], {
+      cwd: ROOT,
+      stdio: ['inherit', 'inherit', 'pipe'],
+      encoding: 'utf8',
+    });
+    if (error) throw error;
+    return { isOk: status === 0, errors: stderr };
   }
 
   /** Throws if the registry cannot be reached, which must not be mistaken for a missing package or login. */

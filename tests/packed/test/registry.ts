@@ -22,6 +22,9 @@ export async function listen(server: Server): Promise<string> {
 export async function startRegistry(folder: string) {
   const verdaccio = await startVerdaccio(folder);
   const refused = new Set<string>();
+  /** Packages that npm has received, but does not list yet. */
+  const scanning = new Set<string>();
+  const organizations = new Set(['dsys']);
   const trusted = new Map<string, unknown>();
   const uploads: string[] = [];
   const front = createServer(async (request, response) => {
@@ -32,10 +35,12 @@ export async function startRegistry(folder: string) {
     const path = decodeURIComponent(request.url!);
     const [name = ''] = /@dsys\/\w+/.exec(path) ?? [];
     if (path === '/-/whoami') return reply(200, { username: user });
-    if (path === '/-/org/dsys/user') return reply(200, { owner: 'owner' });
+    if (path === '/-/org/dsys/user' && organizations.has('dsys')) return reply(200, { owner: 'owner' });
     if (path.startsWith('/id-token')) return reply(200, { value: 'id-token' });
     if (path.includes('/oidc/token/')) return trusted.has(name) ? reply(201, { token: 'workflow' }) : reply(404);
     if (request.method !== 'GET' && (refused.has(name) || (user !== 'owner' && user !== 'workflow'))) return reply(403);
+    if (scanning.has(name) && request.method === 'GET') return reply(404);
+    if (scanning.has(name)) return reply(409, { error: 'Cannot publish over previously staged version.' });
     if (path.endsWith('/trust')) return reply(201, trusted.set(name, await json(request)).get(name));
     if (request.method === 'PUT') uploads.push(name);
     const upstream = forward(verdaccio.url + request.url, { method: request.method, headers, agent: false }, (answer) =>
@@ -48,7 +53,7 @@ export async function startRegistry(folder: string) {
     front.close();
     if (verdaccio.child.kill()) await once(verdaccio.child, 'exit');
   }
-  return { address, url: `http://${address}/`, refused, trusted, uploads, close };
+  return { address, url: `http://${address}/`, refused, scanning, organizations, trusted, uploads, close };
 }
 
 async function startVerdaccio(cwd: string) {

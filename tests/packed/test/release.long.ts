@@ -97,14 +97,26 @@ if (hasRecentNode())
       expect(registry.uploads).toEqual([]);
     });
 
-    test('stops at a refused package, and the next run publishes the rest', async () => {
+    test('accepts a registry that has no organizations', async () => {
+      registry.organizations.clear();
+      const plan = { status: 0, stdout: expect.stringMatching(/has no organization.*dry run/s) };
+      expect(await release('--dry-run')).toMatchObject(plan);
+    });
+
+    test('stops at a refused package, and the next run publishes the rest while npm scans the first', async () => {
       registry.refused.add('@dsys/codec');
       expect(await release('--yes')).toMatchObject(refusal('Stopped at @dsys/codec'));
       expect(registry.uploads).toEqual(['@dsys/hash']);
       expect(await shell('git tag')).toBe('');
 
       registry.refused.clear();
-      expect(await release('--yes')).toMatchObject({ status: 0 });
+      registry.scanning.add('@dsys/hash');
+      const resumed = {
+        status: 0,
+        stdout: expect.stringMatching(/@dsys\/hash@\S+ was uploaded earlier.*malware scan/s),
+      };
+      expect(await release('--yes')).toMatchObject(resumed);
+      registry.scanning.clear();
       expect(registry.uploads.toSorted()).toEqual(names.toSorted());
       expect((await shell('git tag')).trim().split('\n')).toHaveLength(names.length);
       expect(await shell('git status --porcelain')).toBe('');
@@ -129,13 +141,15 @@ if (hasRecentNode())
 
     test.each(members)('publishes $manifest.name with its install command and working links', (member) => {
       const installed = join(project, 'node_modules', member.manifest.name);
-      const { version, repository } = JSON.parse(read(installed, 'package.json'));
+      const { version, repository, homepage } = JSON.parse(read(installed, 'package.json'));
       expect(repository.url).toBe(`git+https://github.com/${REPOSITORY}.git`);
       expect(read(copy, member.folder, 'CHANGELOG.md')).toContain(`\n## ${version}\n`);
       expect(version).toBe(JSON.parse(read(copy, 'packages/core/package.json')).version);
 
       const readme = read(installed, 'README.md');
       expect(readme).toContain(`npm install ${member.manifest.name}`);
+      expect(homepage).toContain('https://example.github.io/packages/');
+      expect(readme).toContain(`](${homepage})`);
       expect(readme).not.toMatch(/not on npm|add\.mjs/);
       for (const [, link = ''] of readme.replace(/^```[\s\S]*?^```|`[^`\n]*`/gm, '').matchAll(/\]\(([^)\s]+)\)/g)) {
         expect(link).toMatch(/^(?:https?:|#)/);
