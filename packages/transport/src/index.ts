@@ -57,6 +57,7 @@ export type {
 export { checkCredentials, type PemCredentials } from './credentials.js';
 export { OpenConnections } from './driver/certificates/open-connections.js';
 export { CredentialReport } from './driver/certificates/report.js';
+export { dnsDelayOf, sharedLookup } from './driver/system-dns.js';
 export { sendOtherType } from './frame-type.js';
 /** @internal */
 export { isLoopbackHost } from './loopback.js';

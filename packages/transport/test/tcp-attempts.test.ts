@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { alternating, connectToAny, type SocketApi, withPreviousAddresses } from '../src/tcp/happy-eyeballs.js';
+import { alternating, connectToAny } from '../src/tcp/happy-eyeballs.js';
 import { ManualMachine } from './manual-harness.js';
 import { isUp, Network, until } from './tcp-network.js';
 
@@ -98,27 +98,6 @@ describe('a peer whose name has several addresses', () => {
 describe('a name', () => {
   const network = new Network();
   afterEach(() => network.dispose());
-
-  test('keeps its previous addresses while a lookup is slow, until a lookup changes them or fails', () => {
-    const machine = new ManualMachine();
-    let respond: Parameters<SocketApi['lookup']>[1];
-    const wires = withPreviousAddresses(machine, { lookup: (_host, done) => void (respond = done) } as SocketApi);
-    const lookUp = (host: string, takesMs: number, found: string | null): string[] => {
-      const results: string[] = [];
-      wires.lookup(host, (error, addresses) => results.push(error?.message ?? addresses.join()));
-      machine.pass(takesMs);
-      if (found === null) respond(new Error('not found'), []);
-      else respond(null, [found]);
-      machine.pass(1000);
-      return results;
-    };
-    expect(lookUp('n2', 900, 'a')).toEqual(['a']);
-    expect(lookUp('n2', 200, 'b')).toEqual(['b']);
-    expect(lookUp('n2', 900, 'c')).toEqual(['b']);
-    expect(lookUp('n2', 900, null)).toEqual(['c']);
-    expect(lookUp('n2', 900, 'd')).toEqual(['d']);
-    expect(lookUp('n3', 900, null)).toEqual(['not found']);
-  });
 
   test('is looked up', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];

@@ -20,6 +20,7 @@ import {
 } from './batch-format.js';
 import { acceptingCancelSignal } from './cancellation.js';
 import type { ConnectionPool, Exchange, ResponseHead } from './connection-pool.js';
+import { GIVEN_UP } from './deadlines.js';
 import { CONTENT_TYPE, isRejection } from './http-response.js';
 import { describeError } from './network-errors.js';
 import type { AttemptResult, ClientTransport } from './transport.js';
@@ -186,8 +187,12 @@ export function batchingTransport(pool: ConnectionPool, mayBatch: boolean): Omit
     request: acceptingCancelSignal(
       (id, url, body, signal, onProgress) =>
         new Promise((resolve) => {
-          const onAbort = (): void =>
-            call.settle({ type: call.withdraw?.() ? 'lost' : 'unsent', reason: describeError(signal.reason) });
+          const onAbort = (): void => {
+            const reason = describeError(signal.reason);
+            if (call.withdraw?.()) return call.settle({ type: 'lost', reason });
+            const delay = reason === GIVEN_UP ? null : pool.dnsDelayOf(url);
+            call.settle({ type: 'unsent', reason: delay ?? reason });
+          };
 
           const settle = (result: AttemptResult): void => {
             call.isSettled = true;

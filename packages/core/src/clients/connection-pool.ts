@@ -12,12 +12,13 @@
  * A Node.js server sends `100 Continue` by default (https://nodejs.org/api/http.html#event-checkcontinue).
  */
 import { joinBytes } from '@dsys/codec';
-import { checkCredentials } from '@dsys/transport';
+import { checkCredentials, dnsDelayOf, sharedLookup } from '@dsys/transport';
 import { systemClock } from '../driver/clock.js';
 import type { ClientCredentials } from './credentials.js';
 import type { HeaderMap } from './headers.js';
 import { MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.js';
 import { describeError } from './network-errors.js';
+import { isUrl } from './nodes.js';
 import { nodeModule } from './runtime.js';
 import type { AttemptResult } from './transport.js';
 
@@ -55,6 +56,8 @@ export interface Exchange {
 /** The connections of one client. Idle connections do not keep the process alive. */
 export interface ConnectionPool {
   post(post: Post): Exchange;
+  /** Returns a message if a connection to this URL is waiting for DNS. */
+  dnsDelayOf(url: string): string | null;
   /** Uses new connections with these credentials. The old ones finish their requests, and get no others. */
   setCredentials(tls: ClientCredentials): void;
   close(): void;
@@ -223,6 +226,7 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
       outgoing = scheme.request({
         method: 'POST',
         headers,
+        lookup: sharedLookup,
         ...targetOf(url),
         ...scheme.optionsFor(id),
       });
@@ -239,6 +243,7 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
 
   return {
     post: (post) => start(post, canExpect),
+    dnsDelayOf: (url) => (isUrl(url) ? dnsDelayOf(`${targetOf(url).hostname}`) : null),
     setCredentials(next) {
       secure = secureSchemeOf(next);
     },

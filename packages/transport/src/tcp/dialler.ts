@@ -10,9 +10,10 @@
 import { isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Backoff } from '../backoff.js';
+import { dnsDelayOf } from '../driver/system-dns.js';
 import type { Machine } from '../piped/machine.js';
 import type { Address } from './address.js';
-import { type AttemptsParts, abandon, connectToAny, type SocketApi, withPreviousAddresses } from './happy-eyeballs.js';
+import { type AttemptsParts, abandon, connectToAny } from './happy-eyeballs.js';
 import { encodeHandshake, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
 import { awaitHandshake } from './socket.js';
@@ -50,7 +51,6 @@ export interface DiallerParts {
 
 export class Dialler {
   private readonly parts: DiallerParts;
-  private readonly socketApi: SocketApi;
   private stage: 'idle' | 'waiting' | 'connecting' | 'introducing' = 'idle';
   private readonly backoff = new Backoff();
   /** Time at which this node sent its latest hello. */
@@ -60,7 +60,6 @@ export class Dialler {
 
   constructor(parts: DiallerParts) {
     this.parts = parts;
-    this.socketApi = withPreviousAddresses(parts.machine);
   }
 
   /**
@@ -105,6 +104,7 @@ export class Dialler {
   private dial(): void {
     this.stage = 'connecting';
     const { machine, tls, connectTimeoutMs } = this.parts;
+    const address = this.parts.address();
 
     const fail = (reason: Reason, detail: string): void => {
       this.undo?.();
@@ -112,7 +112,10 @@ export class Dialler {
     };
 
     const cancel = machine.after(connectTimeoutMs, () =>
-      fail('connect-timeout', `the connection attempt timed out after ${connectTimeoutMs} ms`),
+      fail(
+        'connect-timeout',
+        dnsDelayOf(address.host) ?? `the connection attempt timed out after ${connectTimeoutMs} ms`,
+      ),
     );
 
     const sendHello = (socket: Socket): void => {
@@ -120,7 +123,6 @@ export class Dialler {
       this.sendHello(socket);
     };
 
-    const address = this.parts.address();
     const attempts: AttemptsParts = {
       machine,
       onConnected: (socket) => {
@@ -134,7 +136,7 @@ export class Dialler {
       onFailed: (detail) => fail('broken', detail),
     };
 
-    const giveUp = connectToAny(address, attempts, this.socketApi);
+    const giveUp = connectToAny(address, attempts);
     this.undo = () => {
       cancel();
       giveUp();

@@ -7,8 +7,8 @@
  * Node.js abandons an address after `autoSelectFamilyAttemptTimeout`, 250 ms, before it tries the next
  * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that behavior, a peer 300 ms away is unreachable if a dead address follows its working one.
  */
-import { lookup } from 'node:dns';
 import { connect, isIP, type Socket } from 'node:net';
+import { systemResolver } from '../driver/system-dns.js';
 import type { Machine } from '../piped/machine.js';
 import type { Address } from './address.js';
 
@@ -16,47 +16,19 @@ import type { Address } from './address.js';
 const ATTEMPT_DELAY_MS = 250;
 /** Further addresses of a name are ignored. */
 const MAX_ADDRESSES = 8;
-const SLOW_LOOKUP_MS = 250;
 
 /** DNS lookup and socket creation. Tests inject fakes. */
-export interface SocketApi {
+interface SocketApi {
   /** The addresses of a name, in the order in which they should be tried. */
   lookup(host: string, done: (error: Error | null, addresses: readonly string[]) => void): void;
   connect(address: Address): Socket;
 }
 
 const SYSTEM: SocketApi = {
-  lookup: (host, done) =>
-    lookup(host, { all: true }, (error, found) =>
-      done(error, error === null ? found.map(({ address }) => address) : []),
-    ),
+  // An outdated address is harmless, however old it is, because the handshake checks who answers.
+  lookup: (host, done) => systemResolver.lookup(host, done),
   connect: (address) => connect({ ...address, noDelay: true }),
 };
-
-/**
- * Returns wires that use a name's previous addresses if its lookup is slow. Lookups run in libuv's thread pool, so a
- * busy application could otherwise keep a node from reconnecting. An outdated address is harmless, because the handshake
- * checks who answers.
- */
-export function withPreviousAddresses(machine: Machine, socketApi: SocketApi = SYSTEM): SocketApi {
-  let previous: { readonly host: string; readonly addresses: readonly string[] } | null = null;
-  return {
-    connect: socketApi.connect,
-    lookup(host, done) {
-      let isDone = false;
-      const cancel = machine.after(SLOW_LOOKUP_MS, () => {
-        if (previous?.host !== host) return;
-        isDone = true;
-        done(null, previous.addresses);
-      });
-      socketApi.lookup(host, (error, addresses) => {
-        cancel();
-        previous = error === null ? { host, addresses } : null;
-        if (!isDone) done(error, addresses);
-      });
-    },
-  };
-}
 
 export interface AttemptsParts {
   readonly machine: Machine;
@@ -67,7 +39,7 @@ export interface AttemptsParts {
 }
 
 /** Calls either `onConnected` or `onFailed`, once. The returned function cancels all attempts. */
-export function connectToAny({ host, port }: Address, parts: AttemptsParts, socketApi: SocketApi): () => void {
+export function connectToAny({ host, port }: Address, parts: AttemptsParts, socketApi: SocketApi = SYSTEM): () => void {
   const { machine, onConnected, onFailed } = parts;
   const inProgress = new Set<Socket>();
   const errors: string[] = [];

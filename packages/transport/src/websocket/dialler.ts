@@ -95,7 +95,7 @@ export class Dialler {
 
     // The timeout also covers fetching the token, which can be as slow as connecting.
     const cancelTimer = machine.after(handshakeTimeoutMs, () =>
-      giveUp(`the connection attempt timed out after ${handshakeTimeoutMs} ms`),
+      giveUp(socket?.explainDelay?.() ?? `the connection attempt timed out after ${handshakeTimeoutMs} ms`),
     );
     this.cancel = () => {
       if (!isInProgress) return;

@@ -28,6 +28,12 @@ export interface WebSocketLike {
   readonly extensions?: string;
   /** Closes the socket without a closing handshake. Provided by `ws`. */
   terminate?(): void;
+  /**
+   * Returns the reason why the socket has not opened yet, if it is known.
+   *
+   * @internal
+   */
+  explainDelay?(): string | null;
 }
 
 /** Maximum decompressed message size of Node's built-in client, minus the framing overhead. */

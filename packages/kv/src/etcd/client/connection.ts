@@ -15,6 +15,7 @@ import {
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Clock } from '@dsys/core/driver';
+import { sharedLookup } from '@dsys/transport';
 import type { Endpoint } from './endpoints.js';
 import { Failure, failureOfConnect } from './failure.js';
 import type { ClientSettings } from './options.js';
@@ -212,13 +213,14 @@ export class Connection {
 
 function openSocket({ host, port, isTls }: Endpoint, settings: ClientSettings, onUntrusted: () => void): Socket {
   const { secureContext, servername, connections } = settings;
-  if (!isTls) return connectTcp({ host, port });
+  if (!isTls) return connectTcp({ host, port, lookup: sharedLookup });
 
   // Server Name Indication does not allow IP addresses (RFC 6066, section 3).
   const name = servername ?? (isIP(host) === 0 ? host : undefined);
   const socket = connectTls({
     host,
     port,
+    lookup: sharedLookup,
     ALPNProtocols: ['h2'],
     ...(secureContext && { secureContext }),
     ...(name && { servername: name }),

@@ -99,7 +99,7 @@ export function failureOfConnect(
   const permanent = (message: string): Failure => new Failure('rejected', message);
   if (code === 'ECONNREFUSED') return transient('connection refused (check that a server listens on this port)');
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') {
-    return transient('the host name does not resolve (check its spelling)');
+    return transient('the host name does not resolve (check its spelling and the DNS server)');
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return permanent(

@@ -1,6 +1,7 @@
 /** Chooses the endpoint for each attempt. All calls use one endpoint until it fails, and then the next one in the list. */
 import type { Clock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
+import { dnsDelayOf } from '@dsys/transport';
 import type { ResponseOf } from '../proto/index.js';
 import { Call, encodeRequest } from './call.js';
 import { ClusterIdentity, type ClusterInfo } from './cluster-identity.js';
@@ -70,11 +71,11 @@ export class Pool {
   async connect(endpoint: Endpoint, signal: AbortSignal, mayGiveUp: boolean): Promise<void> {
     const slot = this.slots.get(endpoint)!;
     if (slot.failure !== null && this.clock.now() - slot.failedAtMs < RECONNECT_DELAY_MS) throw slot.failure;
-    if (signal.aborted) throw noResponse();
+    if (signal.aborted) throw noResponse(endpoint);
     const { done } = slot.opening ?? this.open(slot);
     const deadline = shared.deadlineIn(this.clock, mayGiveUp ? CONNECT_STAGGER_MS : CONNECT_TIMEOUT_MS, signal);
     const failure = await shared.withSignal(this.clock, deadline, (over) =>
-      Promise.race([done, shared.whenAborted(over).then(noResponse)]),
+      Promise.race([done, shared.whenAborted(over).then(() => noResponse(endpoint))]),
     );
     if (failure !== null) throw failure;
   }
@@ -94,7 +95,7 @@ export class Pool {
   private open(slot: Slot): NonNullable<Slot['opening']> {
     const connection = new Connection(slot.endpoint, this.settings, this.clock, () => this.demote(slot.endpoint));
     const cancelTimeout = this.clock.wakeAfter(CONNECT_TIMEOUT_MS, () =>
-      connection.destroy('no response', noResponse()),
+      connection.destroy('no response', noResponse(slot.endpoint)),
     );
 
     const finish = (failure: Failure | null): Failure | null => {
@@ -167,8 +168,8 @@ function statusOf(connection: Connection): Promise<ResponseOf<'Status'>> {
   return call.exchange(encodeRequest('Status', {}));
 }
 
-const noResponse = (): Failure =>
+const noResponse = ({ host }: Endpoint): Failure =>
   new Failure(
     'unavailable',
-    'no response to the handshake (check the address, firewalls, and that the cluster has started)',
+    dnsDelayOf(host) ?? 'no response to the handshake (check the address, firewalls, and that the cluster has started)',
   );

@@ -2,7 +2,7 @@
  * Reads a certificate revocation list (RFC 5280 §5.1), for which Node.js has no API. The result only serves to detect
  * configuration mistakes, and to close connections. OpenSSL decides whether a connection is accepted.
  */
-import { type Bytes, builtin, type Certificate } from './node-modules.js';
+import { type Bytes, builtin, type Certificate } from '../node-modules.js';
 import type { Validity } from './validity.js';
 
 const INTEGER = 0x02;

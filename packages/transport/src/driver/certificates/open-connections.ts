@@ -9,9 +9,9 @@
  * certificate keeps the connections of the old one.
  */
 import type { PemCredentials } from '../../credentials.js';
+import type { Certificate } from '../node-modules.js';
 import { certificatesIn, chainOf } from './chain.js';
 import type { RevocationList } from './crl.js';
-import type { Certificate } from './node-modules.js';
 import { trustOf } from './trust.js';
 
 /** A `net.Socket`. */

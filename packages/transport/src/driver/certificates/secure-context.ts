@@ -1,6 +1,6 @@
 import { outOfRange } from '@dsys/codec';
 import type { PemCredentials } from '../../credentials.js';
-import { builtin } from './node-modules.js';
+import { builtin } from '../node-modules.js';
 
 /**
  * Loads the result of `checkCredentials`.

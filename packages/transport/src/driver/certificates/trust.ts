@@ -6,9 +6,9 @@
  * `X509_V_FLAG_CRL_CHECK_ALL` (`SecureContext::SetCRL` in its source).
  */
 import type { PemCredentials } from '../../credentials.js';
+import type { Certificate } from '../node-modules.js';
 import { certificatesIn, chainOf } from './chain.js';
 import { type RevocationList, revocationListOf } from './crl.js';
-import type { Certificate } from './node-modules.js';
 
 /** A member dials and accepts peers that trust the same CAs as it does. The other roles have one direction. */
 export type Role = 'member' | 'client' | 'server';

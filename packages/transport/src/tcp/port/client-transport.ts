@@ -5,6 +5,7 @@
 import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.js';
 import type { WatchedTransport } from '../../events.js';
 import type { NodeId } from '../../transport.js';
 import type { WebSocketLike } from '../../websocket/socket.js';
@@ -32,9 +33,13 @@ export function acceptClients(options: Options): { transport: WatchedTransport }
 /** Opens a client's side. The addresses in `setPeers` have the form `id@host:port`. */
 export function dialPorts(options: Options, tls: TlsPolicy): WebSocketTransport {
   class Dialled extends MessageSocket {
+    readonly explainDelay: () => string | null;
+
     constructor(url: string) {
       const at = url.lastIndexOf('@');
-      super(connect({ ...parseAddress('address', url.slice(at + 1), { lowestPort: 1 }), ...SOCKET_OPTIONS }));
+      const { host, port } = parseAddress('address', url.slice(at + 1), { lowestPort: 1 });
+      super(connect({ host, port, lookup: sharedLookup, ...SOCKET_OPTIONS }));
+      this.explainDelay = () => dnsDelayOf(host);
       this.handshake(url.slice(0, at), tls);
     }
   }

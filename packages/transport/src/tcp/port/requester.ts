@@ -3,6 +3,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { isUint8Array } from '@dsys/codec';
+import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.js';
 import type { NodeId } from '../../transport.js';
 import { parseAddress } from '../address.js';
 import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.js';
@@ -90,6 +91,7 @@ interface Pending {
 }
 
 class Connection {
+  private readonly host: string;
   private readonly onEnd: () => void;
   private readonly pending = new Map<number, Pending>();
   private readonly timer: NodeJS.Timeout;
@@ -103,11 +105,16 @@ class Connection {
   private silentSince = Number.POSITIVE_INFINITY;
 
   constructor(id: NodeId, address: string, tls: TlsPolicy | null, onEnd: () => void) {
-    const raw = connect({ ...parseAddress('address', address, { lowestPort: 1 }), ...SOCKET_OPTIONS });
+    const { host, port } = parseAddress('address', address, { lowestPort: 1 });
+    const raw = connect({ host, port, lookup: sharedLookup, ...SOCKET_OPTIONS });
+    this.host = host;
     this.onEnd = onEnd;
     this.runtimeHint = runtimeHintFor(tls);
     this.socket = this.watched(raw);
-    this.timer = setTimeout(() => this.end('unreachable', `connecting to ${address} timed out`), HANDSHAKE_TIMEOUT_MS);
+    this.timer = setTimeout(
+      () => this.end('unreachable', dnsDelayOf(host) ?? `connecting to ${address} timed out`),
+      HANDSHAKE_TIMEOUT_MS,
+    );
 
     raw.write(prefaceOf(tls), (error) => {
       if (error || this.state === 'ended') return;
@@ -153,7 +160,9 @@ class Connection {
         if (!isOpen && this.hasStartedHandshake && this.runtimeHint !== '') {
           return this.end('unauthorized', `the TLS handshake did not finish${this.runtimeHint}`);
         }
-        settle(failure(isOpen ? 'lost' : 'unreachable', 'no response'));
+        settle(
+          isOpen ? failure('lost', 'no response') : failure('unreachable', dnsDelayOf(this.host) ?? 'no response'),
+        );
         if (!isOpen || this.receivedAt > sentAt || this.isBehindUpload(sentAt)) return;
         this.silentSince = Math.min(this.silentSince, sentAt);
         if (performance.now() - this.silentSince > SILENCE_MS) this.end('lost', 'no response');

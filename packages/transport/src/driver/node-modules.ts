@@ -1,4 +1,4 @@
-/** The parts of Node.js that read certificates. They load on first use, because clients that run in browsers import them. */
+/** The parts of Node.js for certificates and DNS. They load on first use, because clients for browsers import them. */
 
 /** An `X509Certificate` from `node:crypto`. */
 export interface Certificate {
@@ -29,12 +29,19 @@ interface Modules {
     readonly X509Certificate: new (pem: string) => Certificate;
     verify(digest: string | null, data: Bytes, key: object, signature: Bytes): boolean;
   };
+  'node:dns': {
+    lookup(
+      host: string,
+      options: { all: true },
+      done: (error: Error | null, found: { address: string }[]) => void,
+    ): void;
+  };
   'node:tls': { createSecureContext(options: object): { context: unknown } };
 }
 
 export function builtin<Name extends keyof Modules>(name: Name): Modules[Name] {
   const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
   const found = process?.getBuiltinModule?.(name);
-  if (found === undefined) throw new Error(`this runtime has no ${name}: the tls option requires Node.js`);
+  if (found === undefined) throw new Error(`this runtime has no ${name}: TCP and the tls option require Node.js`);
   return found as Modules[Name];
 }
