@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { AdmissionControl } from '../src/tcp/admission.js';
 import { AuthorizationLimit } from '../src/websocket/authorization-limit.js';
 import type { WebSocketOptions } from '../src/websocket/index.js';
@@ -57,6 +57,70 @@ test('timely checks do not lower the limit', async () => {
     const results = await Promise.all(Array.from({ length: 41 }, () => limit.run(async () => true)));
     expect(results.indexOf('too-many')).toBe(40);
   }
+});
+
+test.each([30_000, 32_000, 34_000, 36_000, 38_000])(
+  'after %i ms in which checks fail slowly, all pages connect within 6 s',
+  { tags: 'extended' },
+  async (outageMs) => {
+    const network = new VirtualNetwork();
+    const fail = () => network.sleep(10_000).then(() => Promise.reject(new Error('the database is down')));
+    await storm(network, 200, () => (network.now() < outageMs ? fail() : network.sleep(400)), {});
+    expect(network.now() - outageMs).toBeLessThanOrEqual(6_000);
+  },
+);
+
+describe('a limit that late results have lowered', () => {
+  async function lowered() {
+    const network = new VirtualNetwork();
+    const limit = new AuthorizationLimit(network, 100, 1000);
+    /** Runs as many checks as the limit allows, and returns their number. */
+    async function round(ms: number, verdict = true): Promise<number> {
+      let count = 0;
+      while (limit.run(() => network.sleep(ms).then(() => verdict)) !== 'too-many') count++;
+      await network.pass(ms + 10);
+      return count;
+    }
+    expect(await round(1000)).toBe(100);
+    return { network, round };
+  }
+
+  test.each([
+    ['quick approvals', [16, 48, 100], 240, true],
+    ['slow approvals', [16, 17, 18], 250, true],
+    ['quick refusals', [16, 17, 18], 10, false],
+  ])('after rounds of %s, is %j', async (_, expected, ms, verdict) => {
+    const { round } = await lowered();
+    for (const count of expected) expect(await round(ms, verdict)).toBe(count);
+  });
+
+  test.each([
+    [3_980, 16],
+    [3_990, 100],
+  ])('after %i ms without clients, is %i', async (idleMs, expected) => {
+    const { network, round } = await lowered();
+    await network.pass(idleMs);
+    expect(await round(10)).toBe(expected);
+  });
+});
+
+test('if a server awaits before accept, both sides name that cause', async () => {
+  const network = new VirtualNetwork();
+  const server = network.openServer();
+  const rejections: string[] = [];
+  server.on('rejected', ({ detail }) => rejections.push(detail));
+  const accept = (socket: VirtualSocket) => network.after(300, () => server.accept(socket));
+  const page = network.openPage('page', { accept } as never);
+  await network.pass(6_000);
+  for (const detail of [rejections[0], page.warnings()[0]?.detail]) expect(detail).toContain('before accept(socket)');
+});
+
+test('if authorize hangs, the server names it and not accept', async () => {
+  const network = new VirtualNetwork();
+  const server = network.openServer({ authorize: () => new Promise(() => {}), handshakeTimeoutMs: 1_000 });
+  const page = network.openPage('page', server);
+  await network.pass(6_000);
+  expect(page.warnings()[0]?.detail).toMatch(/after 1000 ms, because authorize has not returned$/);
 });
 
 test('checks that never end give up their slots', async () => {

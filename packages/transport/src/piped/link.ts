@@ -91,6 +91,8 @@ export interface LinkOptions {
   readonly serial?: number;
   /** Handshake timeout in milliseconds, or 0 for none. */
   readonly handshakeTimeoutMs: number;
+  /** The likely cause if the remote hello does not arrive in time. It is appended to the message. */
+  readonly timeoutHint?: string;
   /** Whether a handshake timeout is expected. If so, the link closes without a goodbye or a `rejected` event. */
   readonly isQuiet?: boolean;
   readonly sendWindow?: SendWindow;
@@ -141,7 +143,8 @@ export class Link {
     this.cancelTimer?.();
     if (options.handshakeTimeoutMs > 0) {
       this.cancelTimer = host.machine.after(options.handshakeTimeoutMs, () => {
-        const detail = `the handshake timed out after ${options.handshakeTimeoutMs} ms`;
+        const hint = this.state === 'judging' ? ', because authorize has not returned' : (options.timeoutHint ?? '');
+        const detail = `the handshake timed out after ${options.handshakeTimeoutMs} ms${hint}`;
         if (options.isQuiet === true) {
           this.onEnd(detail);
         } else {

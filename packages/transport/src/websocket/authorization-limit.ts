@@ -3,7 +3,10 @@
  * begun keeps its slot, even if its client has left, and clients beyond the limit are refused and retry.
  *
  * If the checks queue, for example for a database, all of them could finish after their deadline. Each late result
- * therefore lowers the limit, and timely results raise it again.
+ * therefore lowers the limit, and timely results raise it again. Quick approvals show that there is no queue, so they
+ * restore it within a few rounds. On an idle server, it is restored when no result has been late for `MAX_TIMEOUTS`.
+ *
+ * After an outage, checks that are bound to fail still hold all slots. A few *probes* may therefore exceed a lowered limit.
  */
 import type { Machine } from '../piped/machine.js';
 
@@ -11,6 +14,11 @@ import type { Machine } from '../piped/machine.js';
 const MIN_LIMIT = 16;
 /** Number of timely results that outweigh a late one. */
 const TIMELY_PER_LATE = 20;
+/** An approval within this share of the timeout adds this many slots. A queue of three times the length is still timely. */
+const QUICK_SHARE = 1 / 4;
+const SLOTS_PER_QUICK = 2;
+/** It is below `MIN_LIMIT`, so probes alone cannot sustain a queue. */
+const PROBES_PER_TIMEOUT = 10;
 /** A check that never ends loses its slot after this many timeouts. */
 const MAX_TIMEOUTS = 4;
 
@@ -20,6 +28,8 @@ export class AuthorizationLimit {
   private readonly timeoutMs: number;
   private readonly running = new Set<{ readonly startedAt: number }>();
   private limit: number;
+  private restoreAt = Infinity;
+  private probeAt = -Infinity;
 
   constructor(machine: Machine, maxChecks: number, timeoutMs: number) {
     this.machine = machine;
@@ -33,18 +43,32 @@ export class AuthorizationLimit {
     const slot = { startedAt: machine.now() };
     const [oldest] = running;
     if (oldest !== undefined && slot.startedAt - oldest.startedAt >= MAX_TIMEOUTS * timeoutMs) running.delete(oldest);
-    if (running.size >= this.limit) return 'too-many';
+    if (running.size === 0 && slot.startedAt >= this.restoreAt) this.limit = this.maxChecks;
+    if (running.size >= (slot.startedAt >= this.probeAt ? this.maxChecks : this.limit)) return 'too-many';
 
+    this.probeAt = slot.startedAt + timeoutMs / PROBES_PER_TIMEOUT;
     running.add(slot);
 
-    const onEnd = (): void => {
+    const onEnd = (verdict: unknown): void => {
+      this.adapt(machine.now() - slot.startedAt, verdict === true);
       running.delete(slot);
-      const change = machine.now() - slot.startedAt >= timeoutMs ? -1 : 1 / TIMELY_PER_LATE;
-      this.limit = Math.min(this.maxChecks, Math.max(MIN_LIMIT, this.limit + change));
     };
 
     const result = check();
     result.then(onEnd, onEnd);
     return result;
+  }
+
+  private adapt(tookMs: number, isApproved: boolean): void {
+    const { machine, timeoutMs } = this;
+    let limit = this.limit + 1 / TIMELY_PER_LATE;
+    if (tookMs >= timeoutMs) {
+      limit = this.limit - 1;
+      this.restoreAt = machine.now() + MAX_TIMEOUTS * timeoutMs;
+    } else if (isApproved && tookMs < QUICK_SHARE * timeoutMs) {
+      // The running checks have not delayed this one. A refusal proves nothing, because it may have skipped the queue.
+      limit = Math.max(this.limit, this.running.size) + SLOTS_PER_QUICK;
+    }
+    this.limit = Math.min(this.maxChecks, Math.max(MIN_LIMIT, limit));
   }
 }

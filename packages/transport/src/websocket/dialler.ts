@@ -3,7 +3,7 @@ import type { Hub } from '../piped/hub.js';
 import type { Machine } from '../piped/machine.js';
 import { Reachability } from '../reachability.js';
 import type { NodeId } from '../transport.js';
-import { largestFrameOf, openSocket, type WebSocketLike } from './socket.js';
+import { LATE_ACCEPT_HINT, largestFrameOf, openSocket, type WebSocketLike } from './socket.js';
 
 /** Constructor of client WebSockets. */
 export type WebSocketConstructor = new (url: string) => WebSocketLike;
@@ -73,7 +73,8 @@ export class Dialler {
     const { machine } = this.settings;
     this.cancel?.();
 
-    const waitMs = this.backoff.next(machine.now(), machine.random());
+    // After a timeout, the node has waited already, so the delay only has to spread the clients.
+    const waitMs = this.backoff.next(machine.now(), machine.random()) / (reason === 'hello-timeout' ? 2 : 1);
     this.cancel = machine.after(
       waitMs,
       () => {
@@ -137,6 +138,7 @@ export class Dialler {
           address: this.url,
           token,
           handshakeTimeoutMs,
+          timeoutHint: `${LATE_ACCEPT_HINT}. Otherwise, the server or its authorize is slow`,
           maxFrameBytes: largestFrameOf(dialled),
         };
         this.hub.connect(options, (link) => openSocket(dialled, link, machine.after));

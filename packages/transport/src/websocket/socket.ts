@@ -49,6 +49,10 @@ export function largestFrameOf({ extensions = '', terminate }: WebSocketLike): n
   return isNodeBuiltIn && extensions.includes('permessage-deflate') ? LARGEST_INFLATED_BYTES : Infinity;
 }
 
+/** A client sends its hello as soon as the socket opens, and a socket without a listener drops its messages. */
+export const LATE_ACCEPT_HINT =
+  '. If the server awaits anything before accept(socket), the handshake is lost: call accept at once, and await in authorize';
+
 /** How long a socket may take to close, in milliseconds. After that it is terminated. */
 const CLOSE_MS = 2000;
 

@@ -11,7 +11,7 @@ import { checkCallback } from '../receiver.js';
 import type { NodeId } from '../transport.js';
 import { AuthorizationLimit } from './authorization-limit.js';
 import { Dialler, type DialSettings, type WebSocketConstructor } from './dialler.js';
-import { openSocket, type WebSocketLike } from './socket.js';
+import { LATE_ACCEPT_HINT, openSocket, type WebSocketLike } from './socket.js';
 
 /** The credentials of a connecting client, as passed to `authorize`. */
 export interface HandshakeCredentials {
@@ -146,7 +146,10 @@ export interface WebSocketTransport extends WatchedTransport, Flushable {
    * rejected before they are buffered.
    */
   readonly maxMessageBytes: number;
-  /** Takes ownership of a socket that a server has accepted. `up` is emitted when the handshake succeeds. */
+  /**
+   * Takes ownership of a socket that a server has accepted. `up` is emitted when the handshake succeeds. Call it before
+   * any `await`, or the client's handshake is lost. Asynchronous checks belong in `authorize`.
+   */
   accept(socket: WebSocketLike, options?: AcceptOptions): void;
   /**
    * Replaces the peers. Peers with a URL are dialed, and the others are expected to connect to this node. If an ID is
@@ -214,7 +217,14 @@ class Sockets extends OverHub implements WebSocketTransport {
     // (https://developer.mozilla.org/docs/Web/API/WebSocket/close).
     if (this.hub.isClosed) return socket.close(1000);
     const { handshakeTimeoutMs } = this.settings;
-    const options = { isDialled: false, expected: '', address, token: null, handshakeTimeoutMs };
+    const options = {
+      isDialled: false,
+      expected: '',
+      address,
+      token: null,
+      handshakeTimeoutMs,
+      timeoutHint: LATE_ACCEPT_HINT,
+    };
     this.hub.connect(options, (link) => openSocket(socket, link, this.machine.after));
   }
 
