@@ -147,6 +147,7 @@ export async function checkPbft(
   await cluster.run(async () => {
     await awaitCheckpoint();
     await expectLists();
+    await cluster.until(() => [...cluster.members.values()].every((member) => member.health().ready));
   }, awaitCheckpoint);
   await cluster.stopLoad();
   await expectLists();

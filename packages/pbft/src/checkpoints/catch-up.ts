@@ -28,7 +28,7 @@ const RESPONSE_BYTES = 1 << 20;
 /** Maximum number of slots sent to one replica per `resendMs`. */
 const MAX_RESENT_SLOTS = 4 * RESPONSE_SLOTS;
 /** An idle replica broadcasts STATUS once per this many `resendMs`. */
-const IDLE_INTERVALS = 10;
+export const IDLE_INTERVALS = 10;
 
 /** Broadcasts STATUS and retries fetches if the replica has stalled. Called every `resendMs`. */
 export function broadcastStatus(s: PbftState, now: number, out: Outputs): void {

@@ -19,6 +19,8 @@ interface Parts {
   readonly verifiers: Verifiers;
   /** Returns the core's current state. */
   readonly state: () => Readonly<PbftState>;
+  /** Called for each incoming frame. Unlike an observer, it does not cause the frame to be decoded. */
+  readonly onFrame?: (from: NodeId) => void;
 }
 
 type Observer = (from: NodeId, message: PbftMessage) => void;
@@ -64,6 +66,7 @@ export class EpochAuthenticator implements FrameAuthenticator {
 
   open(from: NodeId, frame: Uint8Array): ReturnType<FrameAuthenticator['open']> {
     const { cluster, authenticator } = this.current();
+    this.parts.onFrame?.(from);
     for (const observer of this.observers) observer(from, decodeMessage(cluster, frame));
     return authenticator.open(from, frame);
   }

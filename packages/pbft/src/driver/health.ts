@@ -45,17 +45,24 @@ export interface PbftStatus extends DriverStatus {
 export interface PbftHealthReason {
   /**
    * A driver code, or `view-change` (a view change is in progress), `behind` (the replica has not reached the stable
-   * checkpoint), `abstains` (voting is disabled), `reconfiguring` (the epoch is ending) or
-   * `state-diverged` (f + 1 replicas have signed another snapshot).
+   * checkpoint), `abstains` (voting is disabled), `reconfiguring` (the epoch is ending), `no-quorum` (too many peers are
+   * silent) or `state-diverged` (f + 1 replicas have signed another snapshot).
    */
-  readonly code: HealthReason['code'] | 'view-change' | 'behind' | 'abstains' | 'reconfiguring' | 'state-diverged';
+  readonly code:
+    | HealthReason['code']
+    | 'view-change'
+    | 'behind'
+    | 'abstains'
+    | 'reconfiguring'
+    | 'no-quorum'
+    | 'state-diverged';
   /** A human-readable explanation. */
   readonly detail: string;
 }
 
 /**
  * Liveness and readiness, for health probes. A replica is live but not ready during a view change, while it is behind
- * the stable checkpoint, if it does not vote, and if its state has diverged.
+ * the stable checkpoint, if it does not vote, if it is cut off from a quorum, and if its state has diverged.
  */
 export interface PbftHealth extends Omit<Health, 'reasons'> {
   /** The problems found. Empty if the replica is ready. */
@@ -82,13 +89,14 @@ export function statusOf(driver: DriverStatus, { state }: PbftCore, queued: numb
   };
 }
 
-export function healthOf(driver: Health, { state }: PbftCore): PbftHealth {
+export function healthOf(driver: Health, { state }: PbftCore, missingQuorum: string | null = null): PbftHealth {
   if (!driver.live) return driver;
 
   const reasons: PbftHealthReason[] = [...driver.reasons];
   const add = (code: PbftHealthReason['code'], detail: string) => reasons.push({ code, detail });
   const { view, isActive, lastExecuted, abstainReason } = state;
   const stable = lowWatermark(state);
+  if (missingQuorum !== null) add('no-quorum', missingQuorum);
   if (!isActive) add('view-change', `the view change to view ${view} is waiting for a quorum or for the new primary`);
 
   if (lastExecuted < stable) {

@@ -38,6 +38,7 @@ import { ClientKeys, type Clients } from './client-keys.js';
 import { EpochAuthenticator } from './epoch-authenticator.js';
 import { logEvent } from './event-log.js';
 import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './health.js';
+import { PeerContact } from './peer-contact.js';
 import { checkJoin, checkKeys } from './replica-keys.js';
 import { checkSizes } from './sizes.js';
 import { checkUpgraded } from './upgrade-check.js';
@@ -155,6 +156,7 @@ export type RequestResult =
 interface Parts extends BackupParts {
   readonly clients: ClientKeys;
   readonly admission: Admission;
+  readonly contact: PeerContact;
   readonly formatVersion: () => number;
 }
 
@@ -245,7 +247,17 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
 
     try {
       let core: PbftCore;
-      const guard = new EpochAuthenticator({ id, keys, clients, verifiers, state: () => core.state });
+      let contact: PeerContact | undefined;
+      const state = () => core.state;
+      const now = () => (clock ?? verifiers.clock).now();
+      const guard = new EpochAuthenticator({
+        id,
+        keys,
+        clients,
+        verifiers,
+        state,
+        onFrame: (from) => contact?.onFrame(from),
+      });
       const plain = pbft(given.cluster, { history, publicKeys: keys.map(({ publicKey }) => `${publicKey}`) });
 
       // Only the log knows the current configuration, so the keys are checked after recovery, before anything is written.
@@ -272,13 +284,23 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
       void driver.ended.then(() => verifiers.close());
       if (log !== undefined) driver.on('event', (event) => logEvent(log, core.state, event));
 
+      contact = new PeerContact(state, now);
       const admission = new Admission({
         viewChangeTimeoutMs: options.viewChangeMs,
-        now: () => (clock ?? verifiers.clock).now(),
+        now,
         view: () => core.state.view,
       });
       const { formatVersion } = cached;
-      return new PbftNode({ driver, guard, clients, admission, clock, formatVersion, snapshots: storage.snapshots });
+      return new PbftNode({
+        driver,
+        guard,
+        clients,
+        admission,
+        contact,
+        clock,
+        formatVersion,
+        snapshots: storage.snapshots,
+      });
     } catch (error) {
       verifiers.close();
       throw error;
@@ -494,7 +516,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
 
   /** Returns whether the replica is live and ready, with the reasons if it is not. */
   health(): PbftHealth {
-    return healthOf(this.driver.health(), this.core);
+    return healthOf(this.driver.health(), this.core, this.parts.contact.missingQuorum());
   }
 
   private get core(): PbftCore {

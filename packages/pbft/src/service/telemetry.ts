@@ -21,7 +21,8 @@ export function memberHealth(
   const { ids, quorum } = node.configuration();
   const reachable = ids.length - health.warnings.filter(({ code }) => code === 'unreachable').length;
 
-  if (reachable < quorum) {
+  // TCP reports a lost connection sooner than the node notices the silence.
+  if (reachable < quorum && !reasons.some(({ code }) => code === 'no-quorum')) {
     reasons.push({ code: 'no-quorum', detail: `Only ${reachable} of the ${quorum} required members are reachable.` });
   }
 
