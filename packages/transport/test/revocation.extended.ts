@@ -1,11 +1,13 @@
 /** The effect of new credentials on open connections, compared with OpenSSL's verdict on a new one. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
+import { connect as connectTls, createServer, TLSSocket } from 'node:tls';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
+import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { CredentialReport, checkCredentials, OpenConnections } from '../src/index.js';
 import type { Credentials } from '../src/tcp/index.js';
+import { ManualMachine } from './manual-harness.js';
 import { eventsOf, isUp, Network, until } from './tcp-network.js';
 
 const HOUR = 3_600_000;
@@ -83,6 +85,65 @@ describeWith([OPENSSL], 'new credentials', () => {
     expect(close).toHaveBeenCalledTimes(stays ? 0 : 1);
     expect(await isServed((await pair(next)).dial())).toBe(stays);
   });
+
+  /** Opens two connections to each of some members, and returns how many of each member's are still open. */
+  async function connectMembers(count: number) {
+    const machine = new ManualMachine();
+    const own = issue(root, 'n1');
+    const connections = new OpenConnections(pemOf(own), machine);
+    const members = Array.from({ length: count }, (_, i) => issue(root, `m${i}`));
+    const sockets: TLSSocket[][] = [];
+    for (const member of members) {
+      const { dial } = await listen(member, own);
+      const lanes = [dial(), dial()];
+      for (const lane of lanes) connections.addClient(lane, 'in-turn');
+      await Promise.all(lanes.map(isServed));
+      sockets.push(lanes);
+    }
+    const open = () => sockets.map((lanes) => lanes.filter(({ destroyed }) => !destroyed).length).join('');
+    return { machine, connections, members, open };
+  }
+
+  test('members whose CA was dropped are disconnected one at a time, and all within 2 s', async () => {
+    const { machine, connections, open } = await connectMembers(5);
+    connections.update(pemOf({ ca: other.ca }));
+    for (const expected of ['02222', '00222', '00022', '00002', '00000']) {
+      machine.pass(400);
+      expect(open()).toBe(expected);
+    }
+  });
+
+  test('a later update cuts a waiting member at once if it is revoked, and postpones no other', async () => {
+    const { machine, connections, members, open } = await connectMembers(2);
+    connections.update(pemOf({ ca: other.ca }));
+    machine.pass(200);
+    connections.update(pemOf({ ca: other.ca, crl: root.revoke(members[1]!.cert) }));
+    expect(open()).toBe('20');
+    machine.pass(50);
+    expect(open()).toBe('00');
+  });
+
+  test.each(['n1', 'n2'])(
+    'when a CA is dropped, a connection that %s dialed waits for its turn, and is not replaced',
+    async (dialer) => {
+      const [n1, n2] = [
+        await network.open('n1', { tls: issue(root, 'n1') }),
+        await network.open('n2', { tls: issue(root, 'n2') }),
+      ];
+      const unused = `127.0.0.1:${await freePort()}`;
+      n1.setPeers(new Map([['n2', dialer === 'n1' ? n2.address! : unused]]));
+      n2.setPeers(new Map([['n1', dialer === 'n2' ? n1.address! : unused]]));
+      await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
+      const events = eventsOf(dialer === 'n1' ? n1 : n2);
+
+      const destroy = vi.spyOn(TLSSocket.prototype, 'destroy');
+      onTestFinished(() => destroy.mockRestore());
+      n1.setCredentials(issue(other, 'n1'));
+      expect(destroy).not.toHaveBeenCalled();
+      await until(() => events.some((event) => /^rejected .* certificate$/.test(event)));
+      expect(isUp(n1, 'n2')).toBe(false);
+    },
+  );
 
   test('a handshake that began under the old trust cannot be finished', async () => {
     const [own, stolen] = [issue(root, 'n1'), issue(root, 'n2')];

@@ -192,7 +192,7 @@ function secure(
   // (https://nodejs.org/api/tls.html#tlsconnectoptions-callback). It plays no part in authentication.
   const servername = isIP(host) === 0 ? host.replace(/\.$/, '') : '';
   const socket = connectTls({ socket: raw, ...tls.clientOptions(), servername });
-  tls.connections?.addClient(socket);
+  tls.connections?.addClient(socket, 'in-turn');
 
   const settle = (): void => {
     socket.off('secureConnect', onConnect).off('error', onError).off('close', onClose);

@@ -74,7 +74,7 @@ export class Listener {
 
     // The server has the key and its passphrase as ordinary properties, and every accepted socket refers to it.
     if (this.secure !== null) Object.assign(this.secure, { [inspect.custom]: () => '[TLS server]' });
-    if (tls?.isMutual) tls.connections?.addServer(this.secure!);
+    if (tls?.isMutual) tls.connections?.addServer(this.secure!, 'in-turn');
     this.secure?.on('tlsClientError', (error, socket) => this.onHandshakeFailed(error, socket));
   }
 

@@ -39,7 +39,9 @@ export interface TcpTransport extends WatchedTransport, Flushable {
 
   /**
    * Rotates the certificate and the trusted CAs. It closes the connections that the new `ca` and `crl` would refuse, and
-   * no others. If the credentials are invalid or do not name this node, it throws and changes nothing.
+   * no others. Peers whose CA was dropped are disconnected one at a time, within 2 seconds.
+   *
+   * If the credentials are invalid or do not name this node, it throws and changes nothing.
    */
   setCredentials(credentials: Credentials): void;
 

@@ -5,14 +5,24 @@
  * Every doubt closes the connection, which is safe, because OpenSSL judges the next handshake. That includes unfinished
  * handshakes, which would complete under the old trust. Servers must not resume sessions, which lack the peer's chain.
  *
+ * There is one delay. At the end of a CA rotation, all connections between members still have certificates from the old
+ * CA, and closing them together would cost the leader its quorum. So members whose CA was dropped are disconnected one at
+ * a time, within `MAX_DELAY_MS`. No later update extends that time, and a revoked certificate never gets it.
+ *
  * If `ca` and `crl` stay the same, nothing is closed. Validity periods are ignored, because a peer that has renewed its
  * certificate keeps the connections of the old one.
  */
 import type { PemCredentials } from '../../credentials.js';
+import type { Machine } from '../../piped/machine.js';
 import type { Certificate } from '../node-modules.js';
+import { thisMachine } from '../this-machine.js';
 import { certificatesIn, chainOf } from './chain.js';
 import type { RevocationList } from './crl.js';
 import { trustOf } from './trust.js';
+
+/** Time for one member to reconnect before the next is disconnected. It is shorter if there are many. */
+const TURN_MS = 500;
+const MAX_DELAY_MS = 2_000;
 
 /** A `net.Socket`. */
 interface Socket {
@@ -38,7 +48,10 @@ interface SecureServer {
   prependListener(event: string, listener: (socket: SecureSocket) => void): unknown;
 }
 
-type Close = (socket: Pick<Socket, 'destroy'>) => void;
+/** How a connection is closed. Connections between members use `in-turn`, which destroys the socket. */
+type Close = ((socket: Pick<Socket, 'destroy'>) => void) | 'in-turn';
+
+type Verdict = 'accepted' | 'ca-dropped' | 'refused';
 
 interface Connection {
   /** The peer's certificates as PEM. The text is empty during the handshake. */
@@ -56,9 +69,11 @@ type Trusted = Pick<PemCredentials, 'ca' | 'crl'>;
 export class OpenConnections {
   /** Hidden from `util.inspect`, because a socket shows its private key. */
   readonly #connections = new Map<Socket, Connection>();
+  private readonly machine: Machine;
   private trusted: string;
 
-  constructor(credentials: Trusted) {
+  constructor(credentials: Trusted, machine: Machine = thisMachine) {
+    this.machine = machine;
     this.trusted = textOf(credentials);
   }
 
@@ -93,13 +108,37 @@ export class OpenConnections {
   update(credentials: Trusted): void {
     const trusted = textOf(credentials);
     if (trusted === this.trusted) return;
+
     this.trusted = trusted;
+
+    const verify = verifierOf(credentials);
     const chains = new Set(Array.from(this.#connections.values(), ({ chain }) => chain));
-    const accepted = new Set([...chains].filter(verifierOf(credentials)));
+    const verdicts = new Map(Array.from(chains, (chain) => [chain, verify(chain)]));
+
+    const socketsByMember = new Map<string, Socket[]>();
     for (const [socket, { chain, close }] of this.#connections) {
-      if (accepted.has(chain)) continue;
-      this.#connections.delete(socket);
-      close(socket);
+      const verdict = verdicts.get(chain);
+      if (verdict === 'ca-dropped' && close === 'in-turn') {
+        const member = firstCertificateOf(chain);
+        socketsByMember.set(member, [...(socketsByMember.get(member) ?? []), socket]);
+      } else if (verdict !== 'accepted') {
+        this.#connections.delete(socket);
+        const closeNow = close === 'in-turn' ? destroy : close;
+        closeNow(socket);
+      }
+    }
+
+    this.closeInTurn([...socketsByMember.values()]);
+  }
+
+  private closeInTurn(members: readonly (readonly Socket[])[]): void {
+    const turnMs = Math.min(TURN_MS, MAX_DELAY_MS / members.length);
+    // Otherwise, members that get their credentials together would all begin with the same peer at the same time.
+    const offset = this.machine.random();
+    for (const [turn, sockets] of members.entries()) {
+      this.machine.after((turn + offset) * turnMs, () => {
+        for (const socket of sockets) socket.destroy();
+      });
     }
   }
 
@@ -110,7 +149,10 @@ export class OpenConnections {
   }
 }
 
-const destroy: Close = (socket) => socket.destroy();
+const destroy = (socket: Pick<Socket, 'destroy'>): void => void socket.destroy();
+
+/** Identifies a peer. The rest of its chain can depend on which side has dialed. */
+const firstCertificateOf = (chain: string): string => chain.slice(0, chain.indexOf('-----END'));
 
 const textOf = ({ ca = [], crl = [] }: Trusted): string => [...ca, ...crl].join('\n');
 
@@ -130,7 +172,7 @@ function peerChainOf(socket: SecureSocket): string {
   return Array.from(chain, pemOf).join('');
 }
 
-function verifierOf({ ca, crl = [] }: Trusted): (chain: string) => boolean {
+function verifierOf({ ca, crl = [] }: Trusted): (chain: string) => Verdict {
   const { trusted, allLists } = trustOf({ ca: ca ?? [], crl });
   const listByCa = new Map<string, RevocationList | undefined>();
 
@@ -145,12 +187,18 @@ function verifierOf({ ca, crl = [] }: Trusted): (chain: string) => boolean {
     return listByCa.get(key);
   }
 
+  /** Returns whether each certificate is revoked, or undefined if its issuer has no list. */
+  const revocationsIn = (chain: readonly Certificate[]) =>
+    chain.map((each, i) => listOf(chain[i + 1] ?? each)?.revokes(each));
+
   return (pem) => {
     const presented = certificatesIn(pem);
     // Without `ca`, the roots are those of Node.js, which do not change. The chain ends in the one that it has used.
     const chain = chainOf(presented, ca === undefined ? presented.slice(-1) : trusted);
-    if (chain === null) return false;
+    if (chain === null) {
+      return presented.length === 0 || revocationsIn(presented).includes(true) ? 'refused' : 'ca-dropped';
+    }
     // With any list, OpenSSL requires one from every CA in the chain; see `trust.ts`.
-    return crl.length === 0 || chain.every((each, i) => listOf(chain[i + 1] ?? each)?.revokes(each) === false);
+    return crl.length === 0 || revocationsIn(chain).every((isRevoked) => isRevoked === false) ? 'accepted' : 'refused';
   };
 }
