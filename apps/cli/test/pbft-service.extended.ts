@@ -121,7 +121,7 @@ test('a repeated init renews the certificate, keeps the key, and never marks it 
   const { at, init } = workspace();
   await pbft('init', '--local', '4', '--dir', at(''));
   const read = (name: string) => readFileSync(at(name), 'utf8');
-  expect(JSON.parse(read('cluster.json')).checkpointSlots).toBe(128);
+  expect(JSON.parse(read('cluster.json')).checkpointSlots).toBe(512);
   const certificate = read('n1/certificate.pem');
   rmSync(at('n1/key-is-unused'));
   expect(await init('n1', 'n1', '127.0.0.1:7001')).toEqual(JSON.parse(read('cluster.json')).replicas[0]);

@@ -1,10 +1,10 @@
 /**
- * Measures what a service's `checkpointSlots` trades: failovers and idle backups at their worst slots, against the
- * throughput with a large state. Each cluster has four processes with TLS, synced logs and default options.
+ * Measures what a service's `checkpointSlots` trades: failovers and idle backups at their worst slots, against the cost
+ * of calls with a large state. Each cluster has four processes with TLS, synced logs and default options.
  *
- *     --slots N    an interval to measure, which may be repeated; the default is that of a new cluster
+ *     --slots N    an interval to measure, which may be repeated; the default is 128, 512 and 1,024
  *     --rounds N   number of failovers and backups; the default is 10
- *     --only failover, --only throughput
+ *     --only failover, --only calls, --only throughput
  */
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -16,15 +16,14 @@ import type { PbftStatus } from '@dsys/pbft/driver';
 import { connect } from '@dsys/pbft/service';
 import { MEMBERS } from '../test/service/directories.js';
 import { type ServedCluster, start } from './served-processes.js';
-import { DEFAULT_SLOTS, LOAD, overallRate, prepareService, startService } from './service-cluster.js';
+import { LOAD, overallRate, prepareService, startService } from './service-cluster.js';
 
-/** The interval of a cluster file that sets none. */
-const IMPLICIT_SLOTS = 1_024;
+const LARGE_RECORDS = 100_000;
 
 const bench = new Bench('pbft-checkpoints', { from: import.meta.url });
 const { values: flags } = parseArgs({
   options: {
-    slots: { type: 'string', multiple: true, default: [`${DEFAULT_SLOTS}`] },
+    slots: { type: 'string', multiple: true, default: ['128', '512', '1024'] },
     rounds: { type: 'string', default: bench.isQuick ? '1' : '10' },
     only: { type: 'string', multiple: true },
     quick: { type: 'boolean' },
@@ -37,7 +36,8 @@ const root = await mkdtemp(join(process.cwd(), '.bench-'));
 const newFolder = () => mkdtemp(join(root, 'cluster-'));
 try {
   if (!bench.skips('failover')) for (const slots of intervals) await measureFailovers(slots);
-  if (!bench.skips('throughput')) await measureThroughput([...new Set([...intervals, IMPLICIT_SLOTS])]);
+  if (!bench.skips('calls')) await measureCalls(intervals);
+  if (!bench.skips('throughput')) await measureThroughput(intervals);
 } finally {
   await rm(root, { recursive: true, force: true });
 }
@@ -47,6 +47,48 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();
   await work();
   return (performance.now() - startMs) / 1_000;
+}
+
+function connectTo(folder: string) {
+  const options = { cluster: join(folder, 'cluster.json'), dir: join(folder, 'c0'), timeoutMs: 300_000, log() {} };
+  return connect<{ commands: { credit(state: never, user: string): number } }>(options);
+}
+
+/** One call at a time takes one slot each, which is the worst case. The clusters take turns, for whole intervals. */
+async function measureCalls(all: readonly number[]): Promise<void> {
+  const processes: ReturnType<typeof start>[] = [];
+  const callsPerTurn = 128;
+  const turns = bench.isQuick ? 1 : Math.ceil(Math.max(...all) / callsPerTurn);
+  try {
+    const sides = [];
+    for (const slots of all) {
+      const folder = await newFolder();
+      const commandOf = await prepareService(folder, LARGE_RECORDS, slots);
+      const members = MEMBERS.map((id) => start(commandOf(id)));
+      processes.push(...members);
+      await Promise.all(members.map((member) => member.nextLine('ready')));
+      const db = await connectTo(folder);
+      // After this warm-up, a checkpoint comes early in a turn, and ends within it.
+      for (let i = 0; i < callsPerTurn - 16; i++) await db.call.credit('user-0');
+      sides.push({ slots, db, seconds: [] as number[] });
+    }
+
+    for (let turn = 0; turn < turns; turn++) {
+      for (const { db, seconds } of sides) {
+        for (let i = 0; i < callsPerTurn; i++) seconds.push(await secondsOf(() => db.call.credit('user-0')));
+      }
+    }
+
+    await Promise.all(sides.map(({ db }) => db.close()));
+    const rows = sides.map(({ slots, seconds }) => ({
+      checkpointSlots: slots,
+      'calls/s': Math.round(seconds.length / seconds.reduce((sum, each) => sum + each)),
+      'slowest call, ms': Math.round(1_000 * Math.max(...seconds)),
+    }));
+    bench.table('sequential calls with 100,000 records', rows);
+  } finally {
+    await Promise.all(processes.map(({ child }) => child.kill('SIGKILL') && once(child, 'exit')));
+  }
 }
 
 async function measureFailovers(slots: number): Promise<void> {
@@ -75,8 +117,7 @@ async function measureFailovers(slots: number): Promise<void> {
   };
   try {
     await Promise.all(MEMBERS.map(launch));
-    const options = { cluster: join(folder, 'cluster.json'), dir: join(folder, 'c0'), timeoutMs: 300_000, log() {} };
-    const db = await connect<{ commands: { credit(state: never, user: string): number } }>(options);
+    const db = await connectTo(folder);
     const call = () => db.call.credit('user-0');
     /** Makes calls until the cluster is this many slots past a checkpoint. */
     const advanceTo = async (offset: number): Promise<PbftStatus> => {
@@ -114,7 +155,7 @@ async function measureFailovers(slots: number): Promise<void> {
 async function measureThroughput(all: readonly number[]): Promise<void> {
   const clusters: ServedCluster[] = [];
   try {
-    for (const slots of all) clusters.push(await startService(await newFolder(), 100_000, slots));
+    for (const slots of all) clusters.push(await startService(await newFolder(), LARGE_RECORDS, slots));
     const sides = clusters.map(({ pids, measure }) => ({
       pids,
       run: (round: number) => measure(LOAD, bench.isQuick ? 1 : round < 0 ? 3 : 12),

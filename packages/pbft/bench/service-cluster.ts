@@ -8,7 +8,7 @@ import { createCluster, MEMBERS } from '../test/service/directories.js';
 import { type Load, type Measurement, type ServedCluster, startProcesses } from './served-processes.js';
 
 export const LOAD: Load = { clients: 8, depth: 50 };
-export const DEFAULT_SLOTS = newCheckpointSlots(MEMBERS.length);
+const DEFAULT_SLOTS = newCheckpointSlots(MEMBERS.length);
 const PROGRAM = fileURLToPath(new URL('service-process.ts', import.meta.url));
 
 /** Creates the directories, and returns the command of a member, or without an ID that of the clients. */

@@ -235,6 +235,17 @@ export function checkCluster(of: PbftCluster): Cluster {
   };
 }
 
+/** Returns the `checkpointSlots` with which a configuration would have this hash, or null if something else differs. */
+export function checkpointSlotsOf(mark: Uint8Array, cluster: Cluster): number | null {
+  for (let checkpointSlots = 1; checkpointSlots <= MAX_WINDOW_SLOTS / 2; checkpointSlots++) {
+    const candidate = sha256(textOf({ ...cluster, checkpointSlots, windowSlots: 2 * checkpointSlots }));
+    if (candidate.every((byte, i) => byte === mark[i])) {
+      return checkpointSlots === cluster.checkpointSlots ? null : checkpointSlots;
+    }
+  }
+  return null;
+}
+
 /** Serializes the configuration canonically, independent of the order of its fields. */
 function textOf({ replicas, restoredFrom, ...limits }: Pick<Cluster, keyof PbftCluster>): Uint8Array {
   const writer = new ByteWriter();
@@ -252,12 +263,18 @@ function checkStart(start: CheckpointId, checkpointSlots: number): CheckpointId 
   const { sequence, bytes, digest } = Object(start) as CheckpointId;
   checkInteger('restoredFrom.sequence', sequence, 1, MAX_SEQUENCE);
   checkInteger('restoredFrom.bytes', bytes, 0);
+
   if (typeof digest !== 'string' || !/^[\da-f]{64}$/.test(digest)) {
     throw outOfRange('restoredFrom.digest', '64 lowercase hexadecimal digits', digest);
   }
   if (sequence % checkpointSlots !== 0) {
-    throw outOfRange('checkpointSlots', `a divisor of restoredFrom.sequence, ${sequence}`, checkpointSlots);
+    throw outOfRange(
+      'checkpointSlots',
+      `a divisor of restoredFrom.sequence, ${sequence}, such as the value of the old cluster`,
+      checkpointSlots,
+    );
   }
+
   return { sequence, bytes, digest };
 }
 

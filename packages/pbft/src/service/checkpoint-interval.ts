@@ -11,8 +11,9 @@ export function implicitCheckpointSlots(memberCount: number): number {
 }
 
 /**
- * Returns the interval for a new cluster. The cost of a failover, and of an idle cluster's backup, grows with it.
+ * Returns the interval for a new cluster. A longer one makes calls on a large state cheaper, but slows down a failover and
+ * the backup of an idle cluster (`bench/checkpoints.ts`).
  *
  * @internal
  */
-export const newCheckpointSlots = (memberCount: number): number => Math.min(128, implicitCheckpointSlots(memberCount));
+export const newCheckpointSlots = (memberCount: number): number => Math.min(512, implicitCheckpointSlots(memberCount));

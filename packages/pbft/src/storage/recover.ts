@@ -3,7 +3,7 @@ import { BrandedError, outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { broadcastStatus } from '../checkpoints/catch-up.js';
-import type { Cluster } from '../cluster.js';
+import { type Cluster, checkpointSlotsOf } from '../cluster.js';
 import { PbftCore } from '../core.js';
 import { withAliases } from '../deprecated-state.js';
 import { type PbftOptions, withDefaults } from '../options.js';
@@ -29,10 +29,13 @@ export class OtherCluster extends BrandedError {
    */
   readonly code = 'other-cluster';
 
-  constructor({ cluster, id }: Identity) {
-    super(
-      `The storage of replica ${id} was initialized for cluster ${JSON.stringify(cluster)} with different replicas, keys or limits. Restart with the initial cluster configuration, even after a reconfiguration.`,
-    );
+  /** @param checkpointSlots - The stored value, if nothing else differs. */
+  constructor({ cluster, id }: Identity, checkpointSlots: number | null = null) {
+    const difference =
+      checkpointSlots === null
+        ? 'different replicas, keys or limits. Restart with the initial cluster configuration, even after a reconfiguration'
+        : `another checkpoint interval, which cannot change. Set "checkpointSlots": ${checkpointSlots} in the cluster configuration of all members and clients`;
+    super(`The storage of replica ${id} was initialized for cluster ${JSON.stringify(cluster)} with ${difference}.`);
   }
 }
 
@@ -79,7 +82,9 @@ export function recover(
   const past = inEpochOf(cluster, logged, recovery);
   if (past.identity !== null) {
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark!.some((byte, i) => byte !== cluster.mark[i])) throw new OtherCluster(identity);
+    if (past.mark!.some((byte, i) => byte !== cluster.mark[i])) {
+      throw new OtherCluster(identity, checkpointSlotsOf(past.mark!, initial));
+    }
   }
 
   const isDamaged = damage !== null || past.hasForgotten;

@@ -29,7 +29,7 @@ export const initCommand: CommandSpec<InitOptions> = {
   description:
     'Creates a directory for replicate or connect from @dsys/pbft/service, and prints its entry for cluster.json. Run it on the ' +
     'machine that will use the directory, and never copy a member’s directory. If the directory has a key, the key is kept and the ' +
-    `certificate is renewed. In the cluster.json of a new cluster, set "checkpointSlots": ${newCheckpointSlots(4)} for faster failovers and backups.`,
+    `certificate is renewed. In the cluster.json of a new cluster of four, set "checkpointSlots": ${newCheckpointSlots(4)} for faster failovers and backups.`,
   operands: [['[name]', 'the member’s ID, or the client’s name']],
   options: [
     new Option('--dir <folder>', 'the directory (default: the name, or the current folder with --local)'),

@@ -15,7 +15,8 @@ export interface ClusterFile extends PbftCluster {
   readonly clients: readonly Readonly<Record<'name' | 'publicKey', string>>[];
   /**
    * Number of slots between checkpoints. Each checkpoint encodes and decodes the whole state, but a longer interval
-   * slows down failovers and backups. Set it to 128 in a new file, as `dsys pbft init` does. It cannot change later.
+   * slows down failovers and backups. Set it to 512 in a new file for four members, as `dsys pbft init` does. It
+   * cannot change later.
    *
    * @defaultValue 1,024 for four members, 512 for five, 256 for up to eight, and so on
    */
