@@ -39,6 +39,7 @@ describe('the congestion window', () => {
     ['a link of 10 Mbit/s', () => 1_250, 10],
     ['a link with a long round trip', () => 2_500, 600],
     ['a link that becomes slower', (nowMs) => (nowMs < 2_000 ? 12_500 : 1_250), 10],
+    ['a link that was slow for a while', (nowMs) => (nowMs < 10_000 ? 125 : 5_000), 100],
     ['a link on which every fifth call hangs', () => 1_250, 10, 5],
   ])('fills %s, and keeps its queue short', (_, ...link) => {
     const { usage, queuedMs } = saturate(...link);

@@ -85,10 +85,12 @@ test('waiting calls that time out, are aborted or are closed never start, and fr
 test.each([
   ['is dropped if calls are slow', [100, 100], 350, 'NotApplied timeout'],
   ['starts if only one call was slow', [1, 199], 350, 'pending'],
+  ['starts once a call was fast again', [100, 100, 1], 350, 'pending'],
   ['starts if it has half of its time left', [100, 100], 400, 'pending'],
 ])('a call that is near its deadline %s', async (_, latencies, atMs, expected) => {
   const { call, finish } = queueOf();
-  const [, , last] = [call(), call(), call(atMs)];
+  for (const _ of latencies) call();
+  const last = call(atMs);
   for (const ms of latencies) await finish(ms);
   expect(last()).toBe(expected);
 });

@@ -34,7 +34,7 @@ test.each([
   expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 1]);
 });
 
-test('a repaired member stays excluded until its marker has been removed', async () => {
+test('a repaired member stays excluded until its marker has been removed, and then its backoff ends', async () => {
   const { clock, advance } = manualTime();
   const storage = openMemory();
   const log = vi.fn();
@@ -67,4 +67,12 @@ test('a repaired member stays excluded until its marker has been removed', async
   expect(await afterTick()).toEqual(['confirmed', 'excluded-at-9']);
   expect(log).toHaveBeenCalledWith('warn', 'the repair is delayed', { node: 'n1', error: FAILURE.message });
   expect(await afterTick()).toEqual(['serving']);
+
+  log.mockClear();
+  vi.spyOn(quarantine, 'storeMarkers').mockRejectedValueOnce(FAILURE);
+  const onRetry = vi.fn();
+  void repair.tick().then(onRetry);
+  await advance();
+  await advance(50);
+  expect([onRetry.mock.calls.length, log.mock.calls.length]).toEqual([1, 1]);
 });

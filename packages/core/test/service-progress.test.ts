@@ -20,7 +20,7 @@ test('if the session is refused, the waiting calls get that refusal before their
   expect(calls.map((outcome) => outcome())).toEqual(['NotApplied diverged', 'NotApplied diverged']);
 });
 
-test('the wait for the dry run of a slow member doubles after each timeout, four times', async () => {
+test('the wait for the dry run of a slow member doubles after each timeout, four times per migration', async () => {
   const { clock } = manualTime();
   const attempt = { number: 1, vote: null, target: { stateVersion: 2 } };
   const registry = {
@@ -31,12 +31,13 @@ test('the wait for the dry run of a slow member doubles after each timeout, four
   const context = { id: 'n1', leader: 'n1', clock, settings: { log() {} } };
   const dryRuns = new DryRuns(context, {} as never, log as never);
   const waitsSeconds: number[] = [];
-  for (let number = 1; number <= 6; number++) {
+  for (let number = 1; number <= 7; number++) {
+    if (number === 7) attempt.target.stateVersion++;
     const startMs = clock.now();
     for (await dryRuns.tick(); attempt.number === number; await dryRuns.tick()) clock.advance(1_000);
     waitsSeconds.push((clock.now() - startMs) / 1_000);
   }
-  expect(waitsSeconds).toEqual([3, 6, 12, 24, 48, 48]);
+  expect(waitsSeconds).toEqual([3, 6, 12, 24, 48, 48, 3]);
 });
 
 test('a member that has not applied format level 2 yet catches up before it resets the clock', async () => {

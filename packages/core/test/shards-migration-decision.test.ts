@@ -1,5 +1,6 @@
 /** How a shard that has voted in a migration learns the decision of shard 0. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import * as attempts from '../src/replicated/releases/attempts.js';
 import { ShardMigration } from '../src/shards/migration.js';
 import { manualTime, observed } from './service-fakes.js';
 
@@ -24,4 +25,25 @@ test.each([
   const atEnd = observed(new ShardMigration(links, 1, log as never).step(true).then(() => [...written]));
   await advance(10);
   expect(atEnd()).toEqual(expected);
+});
+
+test('the pause after an abort doubles up to 8 s, and starts over for the next migration', async () => {
+  const { clock } = manualTime();
+  vi.spyOn(attempts, 'migrationStatus').mockReturnValue({ readyVersion: 2 } as never);
+  const send = vi.fn(async () => ({ isOpen: false }));
+  const links = { shardCount: 2, clock, signal: new AbortController().signal, send };
+  const migrations = { attempt: null as object | null };
+  const log = { registry: () => ({ migrations }), append: async () => void (migrations.attempt = null) };
+  const migration = new ShardMigration(links, 0, log as never);
+
+  const pausesSeconds: number[] = [];
+  for (const stateVersion of [2, 2, 2, 2, 2, 3]) {
+    migrations.attempt = { number: 1, round: 'round', target: { stateVersion }, vote: 'checksum' };
+    await migration.step(true);
+    const abortedAtMs = clock.now();
+    // A round begins by reading the shards.
+    for (send.mockClear(); send.mock.calls.length === 0; await migration.step(true)) clock.advance(1_000);
+    pausesSeconds.push((clock.now() - abortedAtMs) / 1_000);
+  }
+  expect(pausesSeconds).toEqual([1, 2, 4, 8, 8, 1]);
 });

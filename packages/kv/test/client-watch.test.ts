@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ChangeStream } from '../src/backend.js';
+import * as caller from '../src/etcd/client/caller.js';
 import { MAX_QUEUE_BYTES } from '../src/etcd/client/watch.js';
 import type { MessageInit } from '../src/etcd/proto/index.js';
 import { connectTo, type ScriptedCall, scriptedEtcd, until } from './scripted-etcd.js';
@@ -224,4 +225,23 @@ test('a watch that is denied tries a new token, and fails if that is denied too'
   await expect(kv.backend.watch({ key: Uint8Array.of(2), fromRevision: 1 })).rejects.toMatchObject({
     code: 'rejected',
   });
+});
+
+test('the backoff of an interrupted watch starts over after an event, or after 5 s without one', async () => {
+  const { kv, subscription } = await setUp();
+  const backoff = vi.spyOn(caller, 'backoffMs').mockReturnValue(0);
+  const now = vi.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()));
+  onTestFinished(() => void vi.restoreAllMocks());
+  const watch = await kv.backend.watch({ key });
+
+  for (let i = 0; i < 4; i++) {
+    const { call, send } = await subscription(i);
+    if (i === 2) now.mockReturnValue(performance.now() + 5_000);
+    if (i === 3) await Promise.all([send({ events: eventsAt([11]) }), read(watch, 1)]);
+    // A round trip ensures that the client has seen the creation of its watch.
+    await kv.get('key');
+    call.disconnect();
+  }
+  await subscription(4);
+  expect(backoff.mock.calls.flat()).toEqual([0, 1, 0, 0]);
 });

@@ -11,9 +11,22 @@ test.each([
   { latencies: [60_000, 1], ms: 1_800 },
   { latencies: [700, null], ms: 500 },
 ])('after latencies of $latencies, the default delay is $ms ms', ({ latencies, ms }) => {
-  const [adaptive, fixed] = [new BroadcastDelay(undefined), new BroadcastDelay(123)];
+  const [adaptive, fixed] = [new BroadcastDelay(undefined, () => 0), new BroadcastDelay(123, () => 0)];
   for (const latencyMs of latencies) for (const delay of [adaptive, fixed]) delay.observe(latencyMs);
   expect([adaptive.ms, fixed.ms]).toEqual([ms, 123]);
+});
+
+test('a slow request is forgotten after 15 s, although few requests follow', () => {
+  let nowMs = 50_000;
+  const delay = new BroadcastDelay(undefined, () => nowMs);
+  delay.observe(1_000);
+  nowMs += 14_999;
+  delay.observe(1);
+  expect(delay.ms).toBe(1_800);
+  nowMs++;
+  expect(delay.ms).toBe(500);
+  delay.observe(1);
+  expect(delay.ms).toBe(500);
 });
 
 test('a client waits longer before it broadcasts once a request has been slow', async () => {

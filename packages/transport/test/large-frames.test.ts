@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { WatchedTransport } from '../src/index.js';
+import { CongestionWindow } from '../src/nats/congestion-window.js';
 import { FRAGMENT_BYTES } from '../src/piped/reassembly.js';
 import { decodeMessage, encodeFragment } from '../src/piped/wire.js';
 import { inbox, numbered } from '../src/testing/harness.js';
@@ -148,4 +149,14 @@ test('a flush whose deadline has passed closes at once', async () => {
   const { server, downs } = await webSockets(MBIT);
   server.send('page', new Uint8Array(100_000));
   expect([await server.flushAndClose({ signal: AbortSignal.abort() }), downs]).toEqual([false, ['closed']]);
+});
+
+test('a NATS window that a stall has shrunk to one fragment doubles with each fast round trip', () => {
+  const window = new CongestionWindow(1_000);
+  const kibibytes = [10, 10, 60_000, 10, 10].map((roundTripMs) => {
+    window.sent(0, window.bytes);
+    window.acknowledged(roundTripMs, 1);
+    return window.bytes / 1_024;
+  });
+  expect(kibibytes).toEqual([128, 256, 64, 128, 256]);
 });

@@ -29,7 +29,7 @@ const ATTEMPT_POLL_MS = 50;
 const REQUEST_TIMEOUT_MS = 3_000;
 /** The coordinator aborts if a shard is unreachable or outside the round for this long. */
 const ABSENCE_MS = 3_000;
-/** Time for writes between an abort and the next round. It doubles with each abort. */
+/** Time for writes between an abort and the next round. It doubles with each abort, and starts over for the next migration. */
 const RETRY_MS = 1_000;
 const MAX_RETRY_MS = 8_000;
 
@@ -47,7 +47,7 @@ export class ShardMigration {
   private readonly log: AttemptLog;
   /** The coordinator's latest round, and when it last saw all shards in it. */
   private attendance: { readonly round: string | null; readonly atMs: number } | null = null;
-  private retry = { atMs: 0, delayMs: RETRY_MS };
+  private retry = { stateVersion: 0, atMs: 0, delayMs: RETRY_MS };
   /** The round of each shard's vote, for the warning. Each read updates it, so a shard that is down delays no other. */
   private readonly votedRounds = new Map<number, string | null>();
   private isDraining = false;
@@ -166,8 +166,9 @@ export class ShardMigration {
     if (!hasVotedNo && clock.now() - this.attendance.atMs < ABSENCE_MS) return;
 
     await this.log.append({ type: 'abortAttempt', attempt: number });
-    const { delayMs } = this.retry;
-    this.retry = { atMs: clock.now() + delayMs, delayMs: Math.min(2 * delayMs, MAX_RETRY_MS) };
+    const { stateVersion } = target;
+    const delayMs = stateVersion === this.retry.stateVersion ? this.retry.delayMs : RETRY_MS;
+    this.retry = { stateVersion, atMs: clock.now() + delayMs, delayMs: Math.min(2 * delayMs, MAX_RETRY_MS) };
   }
 
   private async followDecision({ number, round, target, vote }: Attempt): Promise<void> {

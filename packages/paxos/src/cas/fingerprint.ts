@@ -72,6 +72,7 @@ const state = structural<CasState>(
     removedMembers: voters,
     floor: ballot,
     versions: byNode,
+    backoffUntilMs: (atMs, at) => time(atMs ?? null, at),
     epochReports: onlyIf(isChanging, byNode),
     epochSinceMs: onlyIf(isChanging, time),
     slots: unordered(entry(value, slot)),

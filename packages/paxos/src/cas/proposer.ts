@@ -129,7 +129,7 @@ export function onPromise(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   const { key, ballot, vote, floor } = part;
   const work = s.proposals.get(key);
   const attempt = attemptIn(work, ballot);
-  if (attempt === null) recordLateResponse(s, work);
+  if (attempt === null) recordLateResponse(s, t, work);
   if (work === undefined || attempt === null || attempt.vote !== null) return;
   if (attempt.promises.some((each) => each.from === from)) return;
 
@@ -176,7 +176,7 @@ const highest = <T extends { readonly ballot: Ballot }>(all: readonly (T | null)
 export function onAccepted(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot): void {
   const work = s.proposals.get(key);
   const attempt = attemptIn(work, ballot);
-  if (attempt === null) recordLateResponse(s, work);
+  if (attempt === null) recordLateResponse(s, t, work);
   if (work === undefined || attempt === null || attempt.vote === null) return onLateVote(s, t, from, key, ballot);
   if (attempt.voters.includes(from)) return;
 

@@ -7,12 +7,20 @@ import { below, nextBackoffMs } from '@dsys/core';
 import { isImpliedByVote } from './acceptor.js';
 import type { CasAttempt, CasState, Cell, Turn, Work } from './state.js';
 
+/**
+ * After this time without a slow phase, one fast phase replaces the estimates. Time alone does not, or on slow disks every
+ * occasional request would start with too short a timeout.
+ */
+const OUTDATED_MS = 15_000;
+
 /** The fields of a node's state for ballot timeouts. */
 export interface TimeoutFields {
   /** The estimated duration of a phase, by which timeouts are extended. 0 while phases are fast. */
   backoffMs: number;
   /** Moving average of the duration of a phase, or 0 if it is unknown or negligible. */
   phaseMs: number;
+  /** When the estimates become outdated. It is absent until there has been a backoff, which keeps saved runs valid. */
+  backoffUntilMs?: number | null;
   /** Lower bound on the timers in `proposals`. */
   wakeAtMs: number | null;
 }
@@ -23,16 +31,28 @@ export const phaseTimeoutMs = ({ settings, backoffMs }: CasState): number => set
 /** Updates the estimates after a quorum has responded to a phase. */
 export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs }: CasAttempt): void {
   if (s.settings.basicProposer) return;
-  const tookMs = t.now - sinceMs;
+
+  // A phase can outlast its timeout only if this process was paused.
+  const tookMs = Math.min(t.now - sinceMs, phaseTimeoutMs(s));
   work.expiredMs = 0;
+
+  const isSlow = nextBackoffMs(0, tookMs, s.settings.ballotTimeoutMs) > 0;
+  if (isSlow) {
+    s.backoffUntilMs = t.now + OUTDATED_MS;
+  } else if (t.now >= (s.backoffUntilMs ?? Infinity)) {
+    s.backoffMs = s.phaseMs = 0;
+    s.backoffUntilMs = null;
+  }
+
   s.phaseMs = s.phaseMs === 0 ? tookMs : Math.round((3 * s.phaseMs + tookMs) / 4);
   setBackoff(s, nextBackoffMs(s.backoffMs, tookMs, s.settings.ballotTimeoutMs));
 }
 
 /** Backs off after a response to an earlier ballot, if a phase for that key has timed out. */
-export function recordLateResponse(s: CasState, work: Work | undefined): void {
+export function recordLateResponse(s: CasState, t: Turn, work: Work | undefined): void {
   if (work === undefined || work.expiredMs === 0 || s.settings.basicProposer) return;
   setBackoff(s, Math.max(s.backoffMs, work.expiredMs));
+  s.backoffUntilMs = t.now + OUTDATED_MS;
   work.expiredMs = 0;
 }
 

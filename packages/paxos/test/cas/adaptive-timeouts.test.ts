@@ -22,6 +22,25 @@ test('the estimated duration of a phase starts at the first sample, and then mov
   expect(measured(20, 60).state('n1').phaseMs).toBe(30);
 });
 
+test('a pause of the process counts for at most the timeout of its phase', () => {
+  expect(measured(0, 4_000).state('n1').phaseMs).toBe(500);
+});
+
+test.each([
+  { idleMs: 14_999, changes: 1, hasEnded: false },
+  { idleMs: 15_000, changes: 1, hasEnded: true },
+  { idleMs: 0, changes: 20, hasEnded: true },
+])('after slow phases, $idleMs ms and $changes fast changes, the backoff has ended: $hasEnded', (row) => {
+  const harness = measured(400, 400);
+  harness.now += row.idleMs;
+  for (let i = 0; i < row.changes; i++) {
+    harness.ask('n1', 'set', `${i}`);
+    harness.settle();
+  }
+  const { backoffMs, phaseMs } = harness.state('n1');
+  expect([backoffMs === 0, phaseMs < 10]).toEqual([row.hasEnded, row.hasEnded]);
+});
+
 test.each([
   [0, 1, 10],
   [0, 9, 40],

@@ -89,7 +89,7 @@ describe('requests', () => {
     [true, 0],
   ])('with basicProposer %s, a late response sets the backoff to %i ms', (basicProposer, backoffMs) => {
     const { s, work } = withRequest({}, { basicProposer });
-    recordLateResponse(s, { ...work, expiredMs: 100 });
+    recordLateResponse(s, { now: 0 } as never, { ...work, expiredMs: 100 });
     expect(s.backoffMs).toBe(backoffMs);
   });
 

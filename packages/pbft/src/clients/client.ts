@@ -187,7 +187,7 @@ export class PbftClient {
     });
     this.key = key instanceof SigningKey ? key : SigningKey.from(key);
     this.name = transport.self;
-    this.broadcastDelay = new BroadcastDelay(broadcastAfterMs);
+    this.broadcastDelay = new BroadcastDelay(broadcastAfterMs, () => this.clock.now());
     this.timeoutMs = timeoutMs;
     this.clock = clock;
     this.timestamps = new Timestamps(clock.wallNow?.() ?? Date.now());

@@ -17,6 +17,7 @@ import type { Executor } from './replicated/executor.js';
 import { type ServiceMachine, type StateChecksum, stateMachineOf } from './replicated/state-machine.js';
 
 const MIN_DELAY_MS = 100;
+const MAX_DELAY_MS = 600_000;
 /** The pause after a checksum, as a multiple of its duration. Checksums thus take about 3% of the time. */
 const PAUSE_FACTOR = 32;
 /** A replay can cross the two checkpoints of the window, and a third whose stability was not on disk yet. */
@@ -47,6 +48,7 @@ export class ReplayVerifier {
   private writing: Promise<void> = Promise.resolve();
   private cancelTimer: (() => void) | null = null;
   private delayMs = MIN_DELAY_MS;
+  private previousCostMs = 0;
   private hasNewCalls = false;
   private isRecording = false;
 
@@ -103,7 +105,13 @@ export class ReplayVerifier {
     const startMs = clock.now();
     this.hasNewCalls = false;
     await this.machine.reportChecksum();
-    this.delayMs = Math.max(MIN_DELAY_MS, PAUSE_FACTOR * (clock.now() - startMs));
+
+    // The lower of two durations counts, because one may include a pause of the process.
+    const costMs = clock.now() - startMs;
+    const delayMs = PAUSE_FACTOR * Math.min(costMs, this.previousCostMs);
+    this.delayMs = Math.min(Math.max(MIN_DELAY_MS, delayMs), MAX_DELAY_MS);
+    this.previousCostMs = costMs;
+
     await this.writing;
     this.cancelTimer = null;
     this.schedule();

@@ -156,6 +156,9 @@ test('a peer that keeps sending STATUS without confirming again ends the use of 
     { outcome: 'malformed' },
   ]);
   expect(replica.s.pendingRequests.size).toBe(1);
+
+  confirm(replica, [0]);
+  expect(submit(replica, 'de')()).toBeUndefined();
 });
 
 test('a checkpoint discards slots with bundles like any others', () => {

@@ -1,5 +1,5 @@
 import { ManualClock, NodeFailed } from '@dsys/core/driver';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ReplayVerifier } from '../../src/service/replay-verifier.js';
 import { pbftHandlersOf } from '../../src/service/replicated/definition.js';
 import { Executor } from '../../src/service/replicated/executor.js';
@@ -34,7 +34,7 @@ function disk() {
       return results;
     }
     const checkpoint = () => verifier.machine.snapshot()[Symbol.asyncIterator]().next();
-    return { verifier, apply, checkpoint };
+    return { verifier, apply, checkpoint, clock };
   };
 }
 
@@ -82,4 +82,18 @@ test('a member that was outvoted starts with the correct code', async () => {
   await apply(1);
   await verifier.close(new Error('stopped', { cause: { code: 'state-diverged' } }));
   expect(await (await start(original)).apply(1)).toHaveLength(1);
+});
+
+test('only two slow checksums delay the next, by at most ten minutes, and a fast one ends that', async () => {
+  const { verifier, apply, clock } = await disk()(original);
+  const report = vi.spyOn(verifier.machine, 'reportChecksum');
+  const delaysMs = [100, 100, 32_000, 32_000, 600_000, 100];
+  for (const [i, costMs] of [60_000, 1_000, 60_000, 60_000, 0, 0].entries()) {
+    report.mockImplementationOnce(async () => clock.stall(await costMs));
+    await apply(i + 1);
+    expect(report).toHaveBeenCalledTimes(delaysMs[i] === 100 ? i + 1 : i);
+    clock.advance(delaysMs[i]! - 100);
+    await clock.settle();
+    expect(report).toHaveBeenCalledTimes(i + 1);
+  }
 });

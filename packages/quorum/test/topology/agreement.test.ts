@@ -138,7 +138,7 @@ describe('a proposer', () => {
     expect(targetOf(store, 'n3')).toEqual(TWO);
   });
 
-  test('retries above the round that has outbid it', () => {
+  test('retries above the round that has outbid it, and ends its backoff with the decision', () => {
     const store = new Store();
     const answer = store.change('n1', TWO);
     const prepare = store.waiting({ type: 'prepare' })[0];
@@ -149,7 +149,9 @@ describe('a proposer', () => {
     store.settle();
     store.until(() => store.waiting({ type: 'prepare' }).length > 0);
     expect(store.waiting({ type: 'prepare' })[0].message.ballot.round).toBe(41);
+    expect(store.state('n1').control.outbids).toBe(1);
     expect(store.finish(answer)).toEqual(CHANGED);
+    expect(store.state('n1').control.outbids).toBe(0);
   });
 
   test('lets exactly one of two simultaneous changes succeed', () => {

@@ -104,6 +104,16 @@ describe('health()', () => {
     ]);
   });
 
+  test('stops warning of a node, and avoiding it, once it responds again', () => {
+    const store = new Store();
+    store.stop('n3');
+    store.pass(5_000);
+    expect([...store.state('n1').suspected]).toEqual(['n3']);
+    store.start('n3');
+    store.pass(5_000);
+    expect([store.health('n1').warnings, store.state('n1').suspected.size]).toEqual([[], 0]);
+  });
+
   test('does not warn of a change that leaves N nodes', () => {
     const store = new Store(FOUR);
     store.change('n1', THREE);

@@ -37,6 +37,7 @@ const MAX_BACKOFF_FACTOR = 4;
 export class Repair {
   private readonly context: RepairContext;
   private readonly checks: Pick<StateCheck, 'reportTimeoutMs'>;
+  /** Failed steps since the last readmission or choice. They lengthen the timeouts, and select the next donor. */
   private failures = 0;
   private lastError = '';
   /** The operator's repair at the start of the present attempt. A change ends the attempt. */
@@ -199,6 +200,8 @@ export class Repair {
     await quarantine.storeMarkers();
     await this.snapshot();
     await quarantine.readmit();
+    this.failures = 0;
+    this.lastError = '';
   }
 
   private async snapshot(): Promise<void> {

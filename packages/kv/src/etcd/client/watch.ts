@@ -18,6 +18,8 @@ import { changeOf, watchRequestOf } from './translate.js';
 import { keepsCompactedDeletes, type WatchResponse, WatchStream } from './watch-stream.js';
 
 export const MAX_QUEUE_BYTES: number = 8 * 2 ** 20;
+/** A subscription that has lasted this long resets the backoff, as progress does. An idle store makes none. */
+const STABLE_MS = 5_000;
 
 const streams = new WeakMap<Connection, WatchStream>();
 
@@ -155,6 +157,7 @@ export class RemoteWatch implements ChangeStream {
     const early = Math.max(this.received, this.request.fromRevision ?? 0, 1);
     const start = keepsCompactedDeletes(connection.version) ? this.received + 1 : early;
     return new Promise((resolve, reject) => {
+      const startMs = this.#caller.clock.now();
       let isCreated = false;
       const onAbort = (): void => onFailure(new Failure('interrupted', 'no response'));
 
@@ -166,6 +169,7 @@ export class RemoteWatch implements ChangeStream {
         } else if (failure.kind === 'unreadable') {
           this.end(new NotApplied('rejected', `The watch failed: ${failure.message}.`));
         } else {
+          if (this.#caller.clock.now() - startMs >= STABLE_MS) this.interruptions = 0;
           void this.resume(backoffMs(this.interruptions++));
         }
       };
