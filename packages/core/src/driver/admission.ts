@@ -31,6 +31,8 @@ export interface InputOptions extends CallOptions {
    * @defaultValue 0
    */
   readonly bytes?: number;
+  /** @internal Admits the request despite overload. The core must keep at most one such request pending. */
+  readonly isUrgent?: boolean;
 }
 
 /** Rejects a value that is not an `AbortSignal`. Passing the `AbortController` instead is a common mistake. */

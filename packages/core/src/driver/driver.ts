@@ -44,7 +44,7 @@ import { Shutdown } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
 import type { DriverStatus } from './status.js';
 import { WarningWatcher } from './transport-warnings.js';
-import { TimeSlicer } from './yield.js';
+import { StartupSlicer, type TimeSlicer } from './yield.js';
 
 /**
  * Runs one node of any protocol. It connects a core to a transport, storage, a state machine and a clock.
@@ -122,7 +122,7 @@ export class Driver<V extends ProtocolTypes> {
     try {
       // A simulated disk may run on a manual clock, which its owner advances only after the start has resolved.
       const awaitsWrites = on === 'new-storage' && isSystemClock(clock);
-      await driver.recover(given, new TimeSlicer(clock, given.signal), awaitsWrites);
+      await driver.recover(given, new StartupSlicer(clock, given.signal), awaitsWrites);
     } catch (error) {
       driver.halt();
       if (given.clock === undefined) clock.close?.();
@@ -281,11 +281,11 @@ export class Driver<V extends ProtocolTypes> {
     this.refuseUnlessRunning();
     if (typeof make !== 'function') throw wrongType('make', 'a function', make);
 
-    const { signal, bytes = 0 } = optionsOrIndex(options);
+    const { signal, bytes = 0, isUrgent = false } = optionsOrIndex(options);
     checkSignal(signal);
     if (!Number.isSafeInteger(bytes) || bytes < 0) throw outOfRange('bytes', '0 or more', bytes);
     if (signal?.aborted) return UNKNOWN;
-    if (this.admission.isOverloaded) return BUSY;
+    if (this.admission.isOverloaded && !isUrgent) return BUSY;
 
     const { ref, answer } = this.outstanding.open(bytes, signal);
     try {

@@ -6,7 +6,7 @@ export const SLICE_MS = 10;
 
 /** Tracks the current time slice. */
 export class TimeSlicer {
-  private readonly clock: Clock;
+  protected readonly clock: Clock;
   private readonly signal: AbortSignal | undefined;
   /**
    * Start of the current slice. Null before the first, because earlier time was spent on disk I/O or added by a test's
@@ -28,13 +28,7 @@ export class TimeSlicer {
 
   /** Resolves in a later turn, and starts a new slice. Rejects with the signal's reason. */
   async turn(): Promise<void> {
-    // A caller with a manual clock may run turns only after the start has resolved, so also accept the runtime's next
-    // turn.
-    const runtime = systemClock();
-    let cancels: (() => void)[] = [];
-    await new Promise<void>((resolve) => (cancels = [this.clock, runtime].map((clock) => clock.nextTurn(resolve))));
-    for (const cancel of cancels) cancel();
-    runtime.close?.();
+    await this.nextTurn();
     this.signal?.throwIfAborted();
     this.since = this.clock.now();
   }
@@ -47,6 +41,21 @@ export class TimeSlicer {
       if (done) return value;
       if (this.isDue) await this.turn();
     }
+  }
+
+  protected nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.clock.nextTurn(resolve));
+  }
+}
+
+/** Also accepts the runtime's next turn, because the owner of a manual clock may run turns only after the start. */
+export class StartupSlicer extends TimeSlicer {
+  protected override async nextTurn(): Promise<void> {
+    const runtime = systemClock();
+    let cancels: (() => void)[] = [];
+    await new Promise<void>((resolve) => (cancels = [this.clock, runtime].map((clock) => clock.nextTurn(resolve))));
+    for (const cancel of cancels) cancel();
+    runtime.close?.();
   }
 }
 

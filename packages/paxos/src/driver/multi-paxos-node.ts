@@ -333,10 +333,9 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     // The core quotes `to` in its error message. An object that cannot be converted to a string would throw there and
     // stop the node.
     const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
-    return (await this.driver.ask(
-      (ref) => ({ type: 'transfer', ref, to: id }),
-      callOptions('MultiPaxosNode.transferLeadership', options),
-    )) as MultiPaxosTransferResult;
+    // A transfer can be the remedy for overload.
+    const urgent = { ...callOptions('MultiPaxosNode.transferLeadership', options), isUrgent: true };
+    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to: id }), urgent)) as MultiPaxosTransferResult;
   }
 
   /**

@@ -269,7 +269,8 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
    * ```
    */
   async transferLeadership(to: NodeId, options: CallOptions = {}): Promise<TransferResult> {
-    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), callOptions(options))) as TransferResult;
+    const urgent = { ...callOptions(options), isUrgent: true }; // A transfer can be the remedy for overload.
+    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), urgent)) as TransferResult;
   }
 
   /**

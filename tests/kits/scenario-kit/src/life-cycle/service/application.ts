@@ -9,6 +9,7 @@ import { bursts, MAX_QUEUED_BYTES } from './bursts.js';
 import { type Client, type Db, type first, type LogNode, RELEASES } from './definition.js';
 import { deployment } from './deployment.js';
 import { ledger, liveQueries } from './ledger.js';
+import { machineEpisodes, withMachineFaults } from './machine-faults.js';
 import { agreement, tokens } from './workloads.js';
 
 export interface Op {
@@ -26,7 +27,7 @@ export const replicatedService = (
     activation: pick(random, ['automatic', 'manual'] as const),
   }),
   open: (env, { name, members, release, activation }) =>
-    startSimulated(protocol, env, {
+    startSimulated(...withMachineFaults(protocol, env), {
       ...(RELEASES[release]!.definition as typeof first),
       activation,
       name,
@@ -68,5 +69,5 @@ export const replicatedService = (
     run: (db, { f, key, value }) => (f === 'get' ? db.query.get(key) : db.call.append(key, value!)),
   },
   workloads: [agreement, tokens, ledger, liveQueries, bursts],
-  episodes: [...commonEpisodes<Db, Client>(), deployment, deployment, deployment],
+  episodes: [...commonEpisodes<Db, Client>(), ...machineEpisodes, deployment, deployment, deployment],
 });

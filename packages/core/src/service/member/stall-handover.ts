@@ -1,0 +1,108 @@
+/**
+ * Transfers leadership away from a stalled leader, such as one whose asynchronous `apply` hangs. It still sends heartbeats,
+ * so no follower would replace it, and it refuses all writes once its backlog has reached the limit.
+ *
+ *     leader ── stalled ──► followers ── available {appliedIndex} ──► leader ── transfers to the first voter that is ahead
+ *
+ * If all members are slow, for example because they share a database, transfers would only interrupt the service. So a
+ * follower responds only if it has not been slow itself for `HEALTHY_MS`. That also keeps leadership from returning at once.
+ * A release before 0.7 drops the frames of this channel, and so is never chosen.
+ */
+import { isDecodeError } from '@dsys/codec';
+import * as f from '@dsys/codec/schema';
+import type { NodeId, Transport } from '@dsys/transport';
+import type { Quarantine } from '../divergence/quarantine.js';
+import type { Settings } from '../options.js';
+import type { ServiceNode } from '../protocol.js';
+import { STALL_TICK_MS, type StallDetector } from './stall-detector.js';
+
+type Message = { readonly type: 'stalled' } | { readonly type: 'available'; readonly appliedIndex: number };
+
+const VERSION = 1;
+const MESSAGES = f.kinds<Message>('message', {
+  stalled: { kind: 1, fields: {} },
+  available: { kind: 2, fields: { appliedIndex: f.varint } },
+});
+
+/** Half of the time that makes a member stalled, so that a follower must be clearly faster than the leader. */
+const SLOW_MS = 1_500;
+const HEALTHY_MS = 10_000;
+/** Pause between two transfers, because the leader accepts no writes during one. */
+const RETRY_MS = 5_000;
+
+/** The parts of a member that the handover uses. */
+interface HandoverContext {
+  readonly id: NodeId;
+  readonly leader: NodeId | null;
+  readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
+  readonly stall: Pick<StallDetector, 'behindMs' | 'isStalled'>;
+  readonly quarantine: Pick<Quarantine, 'isExcluded'>;
+  readonly settings: Pick<Settings, 'log'>;
+}
+
+export class StallHandover {
+  private readonly context: HandoverContext;
+  private readonly channel: Pick<Transport, 'send' | 'receive'>;
+  private nowMs = 0;
+  /** A member is not available before its first tick, because it is still starting. */
+  private availableAtMs = STALL_TICK_MS;
+  private retryAtMs = 0;
+
+  constructor(context: HandoverContext, channel: Pick<Transport, 'send' | 'receive'>) {
+    this.context = context;
+    this.channel = channel;
+    channel.receive((from, frame) => this.receive(from, frame));
+  }
+
+  /** Call it every `STALL_TICK_MS`, after the stall detector. */
+  tick(): void {
+    const { id, node, stall } = this.context;
+    this.nowMs += STALL_TICK_MS;
+    if (stall.behindMs >= SLOW_MS) this.availableAtMs = this.nowMs + HEALTHY_MS;
+    if (!this.needsSuccessor) return;
+
+    for (const voter of node.status().members!.voters) {
+      if (voter.id !== id) this.send(voter.id, { type: 'stalled' });
+    }
+  }
+
+  private get needsSuccessor(): boolean {
+    const { id, leader, stall } = this.context;
+    return leader === id && stall.isStalled && this.nowMs >= this.retryAtMs;
+  }
+
+  private receive(from: NodeId, frame: Uint8Array): void {
+    let message: Message;
+    try {
+      message = f.decodeVersioned(MESSAGES, VERSION, frame);
+    } catch (error) {
+      if (isDecodeError(error)) return;
+      throw error;
+    }
+
+    if (message.type === 'stalled') {
+      this.onStalled(from);
+    } else {
+      this.onAvailable(from, message.appliedIndex);
+    }
+  }
+
+  private onStalled(leader: NodeId): void {
+    const { node, quarantine } = this.context;
+    if (this.nowMs < this.availableAtMs || quarantine.isExcluded) return;
+    this.send(leader, { type: 'available', appliedIndex: node.status().appliedIndex ?? 0 });
+  }
+
+  private onAvailable(to: NodeId, appliedIndex: number): void {
+    const { id, node, settings } = this.context;
+    if (!this.needsSuccessor || appliedIndex <= (node.status().appliedIndex ?? 0)) return;
+
+    this.retryAtMs = this.nowMs + RETRY_MS;
+    settings.log('warn', 'transferring leadership, because this member has stopped applying entries', { node: id, to });
+    node.transferLeadership(to, {}).catch(() => undefined);
+  }
+
+  private send(to: NodeId, message: Message): void {
+    this.channel.send(to, f.encodeVersioned(MESSAGES, VERSION, message));
+  }
+}
