@@ -102,6 +102,12 @@ export interface Storage {
   /** Returns the current state and counters, without any I/O. */
   status(): StorageStatus;
 
+  /**
+   * Calls `listener` whenever {@link StorageStatus.missingDirectory} has changed, and returns a function that
+   * unsubscribes. Only storage in a directory has this method, and a wrapper of such storage must forward it.
+   */
+  onDirectoryChange?(listener: () => void): () => void;
+
   /** Waits until all appended records are durable, unless `abandon` is set, and closes the log. Idempotent. */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close()`, for `await using`. */
@@ -155,6 +161,13 @@ export interface StorageStatus {
    * volumes are unsupported. Only Linux reports them.
    */
   readonly sharedVolume?: string;
+  /**
+   * The path of the log's directory, if it was deleted, moved or replaced by a copy while the log was open. Calls then
+   * wait until the original files are back, or until the log is closed.
+   */
+  readonly missingDirectory?: string;
+  /** `true` while the log waits for a free file descriptor (`EMFILE` or `ENFILE`). */
+  readonly outOfDescriptors?: boolean;
   /** Completed flushes since the log was opened. */
   readonly flushes: number;
   /** Number of segments that hold records. 0 for storage without files. */

@@ -116,7 +116,7 @@ test('a failed log releases its lock only after the pending write has completed'
   const { machine, log, unlocked } = await slowLog();
   const pending = log.append([record(2)]).catch((error) => error.code);
   await settle();
-  machine.files.failing.set('create', systemError('EMFILE')); // the next segment can't be made
+  machine.files.failing.set('create', systemError('EIO')); // the next segment can't be made
   await Promise.all([1, 2, 3, 4].map(() => log.append([record(9, 9000)]).catch(() => undefined)));
   expect(await pending).toBe('log-failed');
   machine.files.failing.clear();

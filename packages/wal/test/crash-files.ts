@@ -8,7 +8,10 @@ import type { Machine } from '../src/file/machine.js';
 const SECTOR = 512;
 const BLOCK = 4096;
 
+let inodeCount = 0;
+
 class Inode {
+  readonly identity = `${++inodeCount}`;
   durable: Uint8Array = new Uint8Array(0);
   cached: Uint8Array = new Uint8Array(0);
   readonly dirty = new Set<number>();
@@ -117,6 +120,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async open(path: string, how: 'create' | 'read' | 'write'): Promise<DiskFile> {
+    if (this.failing.has('open')) throw this.failing.get('open');
     const there = this.names.get(path);
     if (how !== 'create') {
       if (there === undefined) throw systemError('ENOENT');
@@ -169,6 +173,25 @@ export class CrashFiles implements FileSystem {
     this.changes = [];
   }
 
+  async realPath(path: string): Promise<string> {
+    return path;
+  }
+
+  async identityOf(path: string): Promise<string> {
+    const inode = this.names.get(path);
+    if (this.failing.has('stat') || inode === undefined) throw this.failing.get('stat') ?? systemError('ENOENT');
+    return inode.identity;
+  }
+
+  /** Takes all files away, or replaces them with copies. The returned function brings the originals back. */
+  moveAway({ leavesCopy = false } = {}): () => void {
+    const originals = this.names;
+    this.names = new Map(leavesCopy ? [...originals].map(([name, inode]) => [name, inode.clone()]) : []);
+    return () => {
+      this.names = originals;
+    };
+  }
+
   async typeOf(): Promise<number> {
     return this.type;
   }
@@ -187,6 +210,7 @@ export class CrashFiles implements FileSystem {
       if (fits < bytes.length) throw systemError('ENOSPC');
     };
     return {
+      identity: async () => inode.identity,
       size: async () => inode.cached.length,
       read: async (target, position) => {
         const error = this.failing.get('read');
@@ -307,7 +331,8 @@ export function systemError(code: string): NodeJS.ErrnoException {
 /** A `Machine` on these files. Its timers run only when `fire` is called. */
 export class TestMachine implements Machine {
   readonly files: CrashFiles;
-  private readonly timers = new Set<() => void>();
+  /** The pending callbacks, and whether each keeps the process alive. */
+  readonly timers = new Map<() => void, boolean>();
   private seed = 1;
   time = 0;
 
@@ -323,13 +348,13 @@ export class TestMachine implements Machine {
     return this.time;
   }
 
-  after(_ms: number, callback: () => void): () => void {
-    this.timers.add(callback);
+  after(_ms: number, callback: () => void, keepAlive = false): () => void {
+    this.timers.set(callback, keepAlive);
     return () => this.timers.delete(callback);
   }
 
   fire(): void {
-    const due = [...this.timers];
+    const due = [...this.timers.keys()];
     this.timers.clear();
     for (const callback of due) callback();
   }

@@ -11,6 +11,15 @@ export const record = (n: number, bytes = 20): Uint8Array =>
   Uint8Array.from({ length: bytes }, (_, i) => (n * 31 + i * 7) & 0xff);
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
+/** Fires all timers `count` times, and lets their work finish. */
+export async function tick(machine: TestMachine, count = 1): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    await turn();
+    machine.fire();
+    await turn();
+  }
+}
+
 export function open(files: CrashFiles, machine = new TestMachine(files)): Promise<FileLog> {
   return openLogOn(machine, FOLDER, { segmentBytes: 16384 });
 }

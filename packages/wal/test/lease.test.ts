@@ -8,7 +8,7 @@ import { acquireLock, rejectIfInUse } from '../src/file/lock.js';
 import type { FileLog } from '../src/file/log.js';
 import { openLogOn } from '../src/file/open.js';
 import { CrashFiles, systemError, TestMachine } from './crash-files.js';
-import { record, turn } from './crashing.js';
+import { record, tick, turn } from './crashing.js';
 import { parseHolder as parseReleased } from './released-lock.js';
 
 /** It does not exist on the real file system, so no socket can be created or reached. */
@@ -50,11 +50,13 @@ class Volume extends CrashFiles {
 /** A process on one boot of a machine. Its pid does not exist. */
 class Host implements LeaseClock {
   isPaused = false;
+  readonly machine: TestMachine;
   private readonly volume: Volume;
   private readonly identity: Partial<Holder>;
 
   constructor(volume: Volume, bootId: string, namespace = 'pid:[1]') {
     this.volume = volume;
+    this.machine = new TestMachine(volume);
     this.identity = { bootId, namespace, pid: 999_999_999 };
   }
 
@@ -64,7 +66,7 @@ class Host implements LeaseClock {
 
   open({ takeOver = false } = {}): Promise<FileLog> {
     const lock = () => acquireLock(this.volume, FOLDER, { ...this.options, takeOver });
-    return openLogOn(Object.assign(new TestMachine(this.volume), { lock }), FOLDER, { segmentBytes: 16384 });
+    return openLogOn(Object.assign(this.machine, { lock }), FOLDER, { segmentBytes: 16384 });
   }
 
   now(): number {
@@ -205,7 +207,7 @@ describeWith([LINUX], 'on a shared volume', () => {
       await volume.advance(VALID_MS);
       return file;
     };
-    await expect(log.append([record(2)])).rejects.toMatchObject(LOST);
+    await Promise.all([expect(log.append([record(2)])).rejects.toMatchObject(LOST), tick(owner.machine, 6)]);
   });
 
   test('a paused owner that nobody has replaced continues', async () => {
@@ -216,10 +218,34 @@ describeWith([LINUX], 'on a shared volume', () => {
   });
 
   test('an idle owner fails once its lock is gone', async () => {
-    const { volume, log } = await owned();
+    const { volume, owner, log } = await owned();
     await volume.remove(LOCK);
     await volume.advance(RENEW_MS);
+    await tick(owner.machine);
     expect(log.status()).toMatchObject({ state: 'failed', failure: LOST });
+  });
+
+  test('without a free descriptor, a write waits until the lock can be read again', async () => {
+    const { volume, owner, log } = await owned();
+    volume.failing.set('open', systemError('EMFILE'));
+    await volume.advance(2 * VALID_MS);
+    const appended = log.append([record(2)]);
+    await tick(owner.machine, 3);
+    expect(log.status()).toMatchObject({ state: 'open', durablePosition: 1, outOfDescriptors: true });
+
+    volume.failing.clear();
+    await tick(owner.machine);
+    expect(await appended).toEqual({ first: 2, last: 2 });
+  });
+
+  test('a deletion of the directory that starts with the lock is not mistaken for a takeover', async () => {
+    const { volume, owner, log } = await owned();
+    await volume.remove(LOCK);
+    await volume.advance(RENEW_MS);
+    volume.moveAway();
+    await tick(owner.machine, 3);
+    expect(log.status()).toMatchObject({ state: 'open', missingDirectory: FOLDER });
+    await log.close();
   });
 
   test('an unreadable lock stops writes only once the last confirmation has expired', async () => {

@@ -5,6 +5,7 @@ const COMPACTION = ['test/compaction.test.ts'];
 const SUITE = ['test/conformance.test.ts'];
 const FILES = ['test/files.test.ts'];
 const BORDERS = ['test/borders.test.ts'];
+const GUARD = ['test/file-guard.test.ts'];
 const LEASE = ['test/lease.test.ts'];
 
 /**
@@ -331,8 +332,8 @@ export const mutants: readonly Mutant[] = [
     id: 'W39',
     sentence: 'A log on a shared volume writes without a lease.',
     file: 'src/file/open.ts',
-    find: 'fencedFiles(machine.files, shared.lease)',
-    replace: 'machine.files',
+    find: 'fencedFiles(unlocked.files, lease)',
+    replace: 'unlocked.files',
     killedBy: LEASE,
   },
   {
@@ -398,5 +399,101 @@ export const mutants: readonly Mutant[] = [
     find: 'this.onLost(this.loss);',
     replace: '',
     killedBy: LEASE,
+  },
+  {
+    id: 'W60',
+    sentence: 'One failed check suspends the log.',
+    file: 'src/file/directory-monitor.ts',
+    find: 'MISSES_REQUIRED = 2',
+    replace: 'MISSES_REQUIRED = 1',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W61',
+    sentence: 'A copy passes for the open segment.',
+    file: 'src/file/directory-monitor.ts',
+    find: "identity === atPath ? 'present' : 'absent'",
+    replace: "'present'",
+    killedBy: GUARD,
+  },
+  {
+    id: 'W62',
+    sentence: 'Any error of a check counts as a missing directory.',
+    file: 'src/file/directory-monitor.ts',
+    find: "errorCode(error) === 'ENOENT'",
+    replace: 'true',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W63',
+    sentence: 'A segment that was recycled during a check counts as missing.',
+    file: 'src/file/directory-monitor.ts',
+    find: 'segment === this.currentSegment() ? finding : this.check()',
+    replace: 'finding',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W64',
+    sentence: 'The log stays suspended after its directory has returned.',
+    file: 'src/file/directory-monitor.ts',
+    find: "if (finding === 'present') this.misses = 0;",
+    replace: '',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W65',
+    sentence: 'A write is acknowledged while the directory is missing.',
+    file: 'src/file/file-guard.ts',
+    find: 'if (!this.directory.isMissing) return file',
+    replace: 'if (true) return file',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W66',
+    sentence: 'A copy is changed before the monitor has noticed it.',
+    file: 'src/file/file-guard.ts',
+    find: " || (await this.directory.check()) === 'absent'",
+    replace: '',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W67',
+    sentence: 'A full system file table fails the log.',
+    file: 'src/file/file-guard.ts',
+    find: " || code === 'ENFILE'",
+    replace: '',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W68',
+    sentence: 'A failed sync of the directory is repeated.',
+    file: 'src/file/file-guard.ts',
+    find: "code === 'EMFILE' ||",
+    replace: "code === 'EMFILE' || code === 'EIO' ||",
+    killedBy: GUARD,
+  },
+  {
+    id: 'W69',
+    sentence: 'A deletion in progress fails the log.',
+    file: 'src/file/file-guard.ts',
+    find: 'if (policy.graceMs > 0) await this.sleep(policy.graceMs, true);',
+    replace: '',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W70',
+    sentence: 'Background work keeps the process alive while it waits.',
+    file: 'src/file/file-guard.ts',
+    find: 'this.log!.hasPendingRecords()',
+    replace: 'true',
+    killedBy: GUARD,
+  },
+  {
+    id: 'W71',
+    sentence: 'The log follows a symbolic link that was changed.',
+    file: 'src/file/open.ts',
+    find: 'await unlocked.files.realPath(given)',
+    replace: 'given',
+    killedBy: GUARD,
   },
 ];

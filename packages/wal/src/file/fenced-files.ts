@@ -12,6 +12,7 @@ export function fencedFiles(files: FileSystem, lease: Lease): FileSystem {
   }
 
   const fencedFile = (file: DiskFile): DiskFile => ({
+    identity: () => file.identity(),
     size: () => file.size(),
     read: (target, position) => file.read(target, position),
     close: () => file.close(),
@@ -27,6 +28,8 @@ export function fencedFiles(files: FileSystem, lease: Lease): FileSystem {
     },
     list: (folder) => files.list(folder),
     readSymlink: (path) => files.readSymlink(path),
+    realPath: (path) => files.realPath(path),
+    identityOf: (path) => files.identityOf(path),
     typeOf: (folder) => files.typeOf(folder),
     async open(path, how) {
       // A new file is empty, so there is nothing to acknowledge afterwards.

@@ -21,7 +21,9 @@ interface PlainCall {
     | 'open'
     | 'readdir'
     | 'readlink'
+    | 'realpath'
     | 'rename'
+    | 'stat'
     | 'statfs'
     | 'symlink'
     | 'unlink';

@@ -24,6 +24,10 @@ export interface FileSystem {
   syncFolder(folder: string): Promise<void>;
   /** Returns the type of a directory's file system: `f_type` of statfs(2). */
   typeOf(folder: string): Promise<number>;
+  /** Returns the absolute path without symbolic links. */
+  realPath(path: string): Promise<string>;
+  /** Returns the device and inode number of the file at a path. It needs no file descriptor. */
+  identityOf(path: string): Promise<string>;
 }
 
 /**
@@ -34,6 +38,8 @@ export const SYNC_BYTES: number = 1024 * 1024;
 
 /** An open file. */
 export interface DiskFile {
+  /** Like `FileSystem.identityOf`. No other file gets this identity while this one is open. */
+  identity(): Promise<string>;
   size(): Promise<number>;
   /** Reads into `target` from `position` until it is full or the file ends. Returns the number of bytes read. */
   read(target: Uint8Array, position: number): Promise<number>;

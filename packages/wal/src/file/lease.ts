@@ -81,7 +81,7 @@ export async function watchForChange(clock: LeaseClock, hasChanged: () => Promis
 export class Lease {
   /** Called once if the lock turns out to be lost. */
   onLost: (error: WalError) => void = () => undefined;
-  private readonly file: LeasedFile;
+  private file: LeasedFile;
   private readonly cancelTimer: () => void;
   private validUntil = Number.NEGATIVE_INFINITY;
   private loss: WalError | null = null;
@@ -91,6 +91,11 @@ export class Lease {
     this.file = file;
     // Confirming in advance spares writes the wait, and stops an idle owner. `confirmed` reports a read that keeps failing.
     this.cancelTimer = file.clock.every(RENEW_MS, () => void this.confirm().catch(() => undefined));
+  }
+
+  /** Reads the lock through `files` from now on. A read may wait there, because its validity counts from its start. */
+  readThrough(files: FileSystem): void {
+    this.file = { ...this.file, files };
   }
 
   /** Resolves once a confirmation is valid. Rejects if the lock is lost, or cannot be read. */

@@ -1,4 +1,4 @@
-import { integerWithin, outOfRange, resolveOptions } from '@dsys/codec';
+import { integerWithin, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { DamagedLog } from '../errors.js';
 import { MARK_BYTES } from '../format/record.js';
 import type { SegmentFile } from '../format/walk.js';
@@ -79,6 +79,26 @@ export class FileLog implements Storage {
     this.writer.provide();
   }
 
+  /**
+   * Starts to monitor the directory. `openLog` calls it last.
+   *
+   * @internal
+   */
+  startGuard(): void {
+    const { guard, tail } = this.parts;
+    guard.start({
+      currentSegment: () => tail.end.segment,
+      hasPendingRecords: () => this.writer.pendingRecords > 0 || this.compactions > 0,
+    });
+  }
+
+  onDirectoryChange(listener: () => void): () => void {
+    if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
+    const { listeners } = this.parts.guard.directory;
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  }
+
   async *load(): AsyncGenerator<StoredRecord> {
     this.throwIfClosed();
     const { machine, folder, manifest } = this.parts;
@@ -153,7 +173,7 @@ export class FileLog implements Storage {
 
   status(): StorageStatus {
     const { damage, segments, writer } = this;
-    const { lock, machine, manifest, pool, survey, tail } = this.parts;
+    const { folder, guard, lock, machine, manifest, pool, survey, tail } = this.parts;
     const ready = pool.ready;
     const count = segments.used.length;
     return {
@@ -167,6 +187,8 @@ export class FileLog implements Storage {
       flushingMs: writer.flushingMs,
       ...(machine.files.sharesThreadPool === true && { sharesThreadPool: true }),
       ...(lock.shared !== undefined && { sharedVolume: lock.shared.volume }),
+      ...(guard.directory.isMissing && { missingDirectory: folder }),
+      ...(guard.isOutOfDescriptors && { outOfDescriptors: true }),
       flushes: writer.flushes,
       segments: count,
       spareSegments: ready,
@@ -185,6 +207,7 @@ export class FileLog implements Storage {
       { suggestions: { force: 'abandon' } },
     );
 
+    this.parts.guard.stop();
     if (abandon && !this.writer.isClosed) {
       this.writer.abandon();
       this.closing ??= Promise.resolve();
@@ -204,6 +227,7 @@ export class FileLog implements Storage {
 
   private async closeCleanly(): Promise<void> {
     this.writer.isClosed = true;
+    if (this.parts.guard.directory.isMissing) this.writer.abandon();
     await this.compaction;
     if (this.damage === null) await this.writer.settle();
     await this.releaseFiles();

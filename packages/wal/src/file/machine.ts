@@ -11,8 +11,8 @@ export interface Machine {
   lock(folder: string, options: { readonly takeOver: boolean }): Promise<Lock>;
   /** Milliseconds, monotonic. */
   now(): number;
-  /** Calls back once, unless cancelled. Doesn't keep the process alive. */
-  after(ms: number, callback: () => void): () => void;
+  /** Calls back once, unless cancelled. It keeps the process alive only with `keepAlive`. */
+  after(ms: number, callback: () => void, keepAlive?: boolean): () => void;
   random(bytes: number): Uint8Array;
 }
 
@@ -23,8 +23,9 @@ export const thisMachine: Machine = {
   files,
   lock: (folder, options) => acquireLock(files, folder, options),
   now: () => performance.now(),
-  after(ms, callback) {
-    const timer = setTimeout(callback, ms).unref();
+  after(ms, callback, keepAlive = false) {
+    const timer = setTimeout(callback, ms);
+    if (!keepAlive) timer.unref();
     return () => clearTimeout(timer);
   },
   random: (bytes) => new Uint8Array(randomBytes(bytes)),

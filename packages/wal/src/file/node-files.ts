@@ -4,7 +4,7 @@
  * use both calls: on macOS only Node's `fdatasync` (`F_FULLFSYNC`) flushes the drive's cache, and Windows has no such
  * flag.
  */
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { type CallRunner, libuvPool, perform } from './file-call.js';
 import type { DiskFile, FileSystem } from './filesystem.js';
 
@@ -16,6 +16,8 @@ const FLAGS: Readonly<Record<'create' | 'read' | 'write', number>> = {
   read: constants.O_RDONLY,
   write: constants.O_RDWR | (SYNC_BY_FLAG ? constants.O_DSYNC : 0),
 };
+
+const identityIn = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
 
 /** Returns the file system of this machine, with its calls run by `runner`. */
 export function filesOn(runner: CallRunner): FileSystem {
@@ -37,6 +39,8 @@ export function filesOn(runner: CallRunner): FileSystem {
     readSymlink: (path) => perform(runner, { name: 'readlink', args: [path] }),
     remove: (path) => perform(runner, { name: 'unlink', args: [path] }),
     typeOf: async (folder) => (await perform<{ type: number }>(runner, { name: 'statfs', args: [folder] })).type,
+    realPath: (path) => perform(runner, { name: 'realpath', args: [path] }),
+    identityOf: async (path) => identityIn(await perform(runner, { name: 'stat', args: [path] })),
     async syncFolder(folder) {
       if (process.platform === 'win32') return; // Windows cannot sync a directory; its journal preserves the order.
       const file = await open(folder, 'read');
@@ -62,6 +66,10 @@ class NodeFile implements DiskFile {
     this.runner = runner;
     this.descriptor = descriptor;
     this.isDurable = isDurable;
+  }
+
+  async identity(): Promise<string> {
+    return identityIn(await perform(this.runner, { name: 'fstat', args: [this.descriptor] }));
   }
 
   async size(): Promise<number> {

@@ -21,6 +21,7 @@ import {
   segmentSeed,
 } from '../format/segment.js';
 import { fencedFiles } from './fenced-files.js';
+import { FileGuard } from './file-guard.js';
 import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
 import {
   DRAFT,
@@ -138,16 +139,26 @@ export async function openLogOn(unlocked: Machine, folder: string, options: Open
     throw outOfRange('create', "'if-missing', 'never' or 'always'", create);
   }
 
-  const path = pathOf(folder);
-  const before = await readFolder(unlocked.files, path);
+  const given = pathOf(folder);
+  const before = await readFolder(unlocked.files, given);
   const exists = before?.manifest != null;
-  if (create === 'never' && !exists) throw new WalError('log-missing', `there is no log in ${path}`);
-  if (create === 'always' && exists) throw new WalError('log-exists', `a log already exists in ${path}`);
+  if (create === 'never' && !exists) throw new WalError('log-missing', `there is no log in ${given}`);
+  if (create === 'always' && exists) throw new WalError('log-exists', `a log already exists in ${given}`);
 
-  if (before === null) await unlocked.files.makeFolder(path);
+  if (before === null) await unlocked.files.makeFolder(given);
+
+  // A deployment may point a symbolic link elsewhere while the log is open.
+  const path = await unlocked.files.realPath(given);
   const lock = await unlocked.lock(path, { takeOver: takeOverLock });
-  const machine = fencedBy(lock, unlocked);
-  const { files } = machine;
+
+  // The guard wraps the fence, so that a call that has waited confirms the lease afterwards.
+  const lease = lock.shared?.lease;
+  const fenced = lease === undefined ? unlocked.files : fencedFiles(unlocked.files, lease);
+  const guard = new FileGuard(unlocked, path);
+  const files = guard.forLog(fenced);
+  const machine = withFiles(unlocked, files);
+  lease?.readThrough(guard.forLog(unlocked.files));
+
   try {
     const contents = (await readFolder(files, path))!;
     for (const name of contents.unfinished) if (name !== DRAFT) await removeIfExists(files, join(path, name));
@@ -156,9 +167,10 @@ export async function openLogOn(unlocked: Machine, folder: string, options: Open
     const maxRecordBytes = options.maxRecordBytes ?? Math.min(4 << 20, limit - 32);
     integerWithin('maxRecordBytes', maxRecordBytes, 1, limit - 32);
     const settings = { maxRecordBytes, maxAppendBytes: limit, idleMs, maxSpareSegments };
-    const site = { machine, folder: path, manifest, settings, lock };
-    if (contents.manifest === null) return await createLog(site, contents);
-    return await reopenLog(site, contents);
+    const site = { machine, folder: path, manifest, settings, lock, guard, snapshotFiles: guard.forSnapshots(fenced) };
+    const log = await (contents.manifest === null ? createLog(site, contents) : reopenLog(site, contents));
+    log.startGuard();
+    return log;
   } catch (error) {
     await lock.release().catch(() => undefined);
     if (isDiskFull(error)) {
@@ -168,14 +180,12 @@ export async function openLogOn(unlocked: Machine, folder: string, options: Open
   }
 }
 
-/** On a shared volume, returns a machine that changes files only while it has the lock. */
-function fencedBy({ shared }: Lock, machine: Machine): Machine {
-  if (shared === undefined) return machine;
+function withFiles(machine: Machine, files: FileSystem): Machine {
   return {
-    files: fencedFiles(machine.files, shared.lease),
+    files,
     lock: (folder, options) => machine.lock(folder, options),
     now: () => machine.now(),
-    after: (ms, callback) => machine.after(ms, callback),
+    after: (ms, callback, keepAlive) => machine.after(ms, callback, keepAlive),
     random: (bytes) => machine.random(bytes),
   };
 }
@@ -192,6 +202,8 @@ export interface Site {
     readonly maxSpareSegments: number;
   };
   readonly lock: Lock;
+  readonly guard: FileGuard;
+  readonly snapshotFiles: FileSystem;
 }
 
 /**
@@ -330,8 +342,8 @@ function newPool(
   return new SegmentPool({ files: machine.files, folder, ...manifest, maxSpares, nextNumber, spares });
 }
 
-function snapshotsOf({ machine, folder }: Site): Promise<FileSnapshots> {
-  return FileSnapshots.open(machine.files, join(folder, SNAPSHOTS));
+function snapshotsOf({ snapshotFiles, folder }: Site): Promise<FileSnapshots> {
+  return FileSnapshots.open(snapshotFiles, join(folder, SNAPSHOTS));
 }
 
 /** Recovery step 2. It rewrites identical bytes, so it is safe to interrupt. */

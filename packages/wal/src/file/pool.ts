@@ -87,7 +87,7 @@ export class SegmentPool {
   /** Returns a segment to the pool. It can be reused after `settleFreed`. */
   async free({ name }: SegmentFile): Promise<void> {
     const { files, folder, maxSpares } = this.options;
-    if (this.spares.length + this.freed.length >= maxSpares) return files.remove(join(folder, name));
+    if (this.spares.length + this.freed.length >= maxSpares) return removeIfExists(files, join(folder, name));
     const spare = `spare-${this.spareCount++}.wal`;
     await files.rename(join(folder, name), join(folder, spare));
     this.freed.push(spare);

@@ -332,7 +332,7 @@ export class LogWriter {
   async settle(): Promise<void> {
     const { tail } = this.parts;
     const isSettled = this.recorded === tail.nextPosition - 1 && this.waiting.length === 0;
-    if (this.failure !== null || isSettled) return;
+    if (this.failure !== null || this.isAbandoned || isSettled) return;
     await this.submit([], true).catch(() => undefined); // Flushes the pending records.
     if (this.failure === null && this.recorded < this.durable && tail.fits(0)) {
       await this.submit([], true).catch(() => undefined); // Records the new frontier.
