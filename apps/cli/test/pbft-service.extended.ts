@@ -74,7 +74,7 @@ function workspace() {
   };
 }
 
-test("a service survives the primary's kill -9, a restart, a replacement and a restore", {
+test("a service survives the primary's kill -9, a restart, a deleted directory and a restore", {
   timeout: 600_000,
 }, async () => {
   const { at, kill, url, init, save, start, open } = workspace();
@@ -89,7 +89,9 @@ test("a service survives the primary's kill -9, a restart, a replacement and a r
   await kill('acme');
   expect(await db.call.add(1)).toBe(RECORDS + 1);
   await start(cluster, 'acme');
-  await kill('dune');
+  rmSync(at('dune'), { recursive: true, maxRetries: 5 });
+  const liveness = async () => (await fetch(`${url('dune')[1]}/live`)).text();
+  await expect.poll(liveness, { timeout: 200_000 }).toMatch(/"live":true.*directory-missing.*approve --replace/);
   expect(await db.call.add(1)).toBe(RECORDS + 2);
 
   const change = ['--replace', 'dune', '--public-key', (await init('dune', 'dune-2', replicas[3].address)).publicKey];
@@ -97,6 +99,7 @@ test("a service survives the primary's kill -9, a restart, a replacement and a r
     pbft('approve', '--cluster', cluster, '--signing-key', at(`${id}/signing.key`), ...change, ...url(id));
   const approvals = await Promise.all(IDS.slice(0, 3).map(async (id) => save(`${id}.json`, await approve(id))));
   await pbft('reconfigure', ...approvals, ...url('bolt'));
+  await kill('dune');
   await start(cluster, 'dune-2');
   await expect.poll(() => pbft('status', ...url('dune-2')), { timeout: 200_000, interval: 300 }).toContain('epoch 1');
   await kill('corn');

@@ -4,6 +4,7 @@ const FRAMES = ['test/driver.test.ts'];
 const TIME = ['test/driver-time.test.ts'];
 const DISK = ['test/driver-disk.test.ts'];
 const STATE = ['test/driver-state.test.ts'];
+const SUSPENSION = ['test/driver-suspension.test.ts'];
 const LOG_NODE = ['test/log-node.test.ts'];
 
 /** Typical driver bugs, injected into the driver. The D numbers are specific to this package. */
@@ -175,8 +176,8 @@ export const driverMutants: readonly Mutant[] = [
     id: 'D18',
     sentence: 'A failed node keeps its sockets open.',
     file: 'src/driver/driver.ts',
-    find: 'void this.ending.begin(true);',
-    replace: '',
+    find: 'this.halt();\n    void this.ending.begin(true);',
+    replace: 'this.halt();',
     killedBy: DISK,
   },
   {
@@ -256,8 +257,8 @@ export const driverMutants: readonly Mutant[] = [
     id: 'D30',
     sentence: 'A node with a hung disk stays ready.',
     file: 'src/driver/flushes.ts',
-    find: 'this.since = this.options.now();',
-    replace: '',
+    find: 'begin(flush: Flush): void {\n    this.since = this.options.now();',
+    replace: 'begin(flush: Flush): void {',
     killedBy: DISK,
   },
   {
@@ -348,5 +349,37 @@ export const driverMutants: readonly Mutant[] = [
     find: "  if (!/^application\\/json\\s*(?:;|$)/i.test(contentType ?? ''))",
     replace: '  if (contentType === undefined)',
     killedBy: ['test/operator.test.ts'],
+  },
+  {
+    id: 'D60',
+    sentence: 'A suspended node keeps sending.',
+    file: 'src/driver/sender.ts',
+    find: 'if (this.options.isMuted()) return;',
+    replace: '',
+    killedBy: SUSPENSION,
+  },
+  {
+    id: 'D61',
+    sentence: 'A suspended node keeps receiving.',
+    file: 'src/driver/driver.ts',
+    find: 'if (this.suspension.isActive) return;',
+    replace: '',
+    killedBy: SUSPENSION,
+  },
+  {
+    id: 'D62',
+    sentence: 'A suspended node serves reads.',
+    file: 'src/driver/driver.ts',
+    find: 'if (this.suspension.isActive) return BUSY;',
+    replace: '',
+    killedBy: SUSPENSION,
+  },
+  {
+    id: 'D63',
+    sentence: 'The wait for a directory counts as a hung flush.',
+    file: 'src/driver/driver.ts',
+    find: 'this.flushes.restartTiming();',
+    replace: '',
+    killedBy: SUSPENSION,
   },
 ];

@@ -155,3 +155,30 @@ test('a truncated, corrupted, extended or foreign file is rejected by the end of
   }
   await expect(reading(Buffer.concat([file, file]))).rejects.toThrow('it has trailing bytes');
 });
+
+test('a rescue backup waits for the entries that are being applied, and can be aborted', async () => {
+  const leader = await cluster.leader();
+  const { id } = await cluster.follower();
+  await cluster.during(cluster.nodes.get(id)!.close());
+  const machine = asStateMachine(new Diary());
+  let release!: () => void;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const apply: typeof machine.apply = (entries) => released.then(() => machine.apply(entries));
+  const node = await cluster.restart(id, { stateMachine: withSessions({ ...machine, apply }) });
+  const { index } = (await cluster.during(leader.propose(bytesOf('slow')))) as { index: number };
+  await cluster.until(() => node.status().lag.entries > 0, 'a pending apply');
+
+  const rescuing = node.rescueBackup();
+  const aborted = await cluster.during(node.rescueBackup({ signal: AbortSignal.abort() }));
+  release();
+  expect(aborted).toEqual({ outcome: 'unknown' });
+  const backup = await openBackup(((await cluster.during(rescuing)) as Backup).bytes);
+  expect(backup.snapshot.index).toBe(index);
+  expect(await readAll(backup)).toContain('slow');
+});
+
+test('a node that has applied nothing has no rescue backup', async () => {
+  cluster.disks.set('n4', new MemoryDisk());
+  const node = await cluster.join('n4');
+  expect(await cluster.during(node.rescueBackup())).toMatchObject({ outcome: 'no-state' });
+});

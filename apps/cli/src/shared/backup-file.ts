@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { dirname, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Option } from 'commander';
+import { Option } from 'commander';
 import { numberOption } from './command.js';
 import type { Context } from './context.js';
 import { CommandError, inputError, usageError } from './exit.js';
@@ -28,8 +28,15 @@ export const backupTimeoutOption = (): Option =>
     86_400,
   ).default(60);
 
+export interface RescueFlag {
+  readonly rescue?: boolean;
+}
+
+export const rescueOption = (): Option =>
+  new Option('--rescue', 'after data directories were lost: back up the memory of the node that has applied the most');
+
 /** The node to back up, the output file, and a function that reads it. `S` describes the file's contents. */
-interface Wanted<S> extends BackupTimeout {
+interface Wanted<S> extends BackupTimeout, RescueFlag {
   readonly url: string;
   readonly file: string;
   readonly read: (
@@ -50,6 +57,7 @@ const FIRST_LOOK_MS = 1_000;
 const REASONS: Readonly<Record<string, string>> = {
   'no-snapshot':
     'the log is still empty, or the node can’t write a snapshot because its disk is full or failing, or its state can’t be serialized',
+  'no-state': 'its state is incomplete, has diverged or can’t be serialized',
   unknown: 'it timed out waiting for a quorum',
   'not-leader': 'it does not currently know a leader',
   'other-change': 'a membership change is in progress',
@@ -66,12 +74,12 @@ type Asking = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
 async function watchSnapshot(
   context: Context,
   operators: Asking,
-  url: string,
+  { url, activity }: { readonly url: string; readonly activity: string },
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<never> {
   await sleep(Math.min(FIRST_LOOK_MS, timeoutMs), undefined, { signal });
-  context.note(`${url} is confirming its log with a quorum and taking a snapshot: waiting`);
+  context.note(`${url} is ${activity}: waiting`);
   let lastBytes: unknown;
   let progressAt = performance.now();
   for (;;) {
@@ -89,10 +97,17 @@ async function watchSnapshot(
 }
 
 /** Resolves to the node's response, which arrives after it has taken a snapshot. That can take minutes. */
-async function answerOf(context: Context, operators: Asking, url: string, timeoutMs: number): Promise<IncomingMessage> {
+async function answerOf(
+  context: Context,
+  operators: Asking,
+  url: string,
+  timeoutMs: number,
+  rescue: boolean,
+): Promise<IncomingMessage> {
   const [request, over] = [new AbortController(), new AbortController()];
-  const response = operators.open(url, 'backup', undefined, 0, request.signal);
-  const standstill = watchSnapshot(context, operators, url, timeoutMs, over.signal);
+  const response = operators.open(url, rescue ? 'rescue' : 'backup', undefined, 0, request.signal);
+  const activity = rescue ? 'encoding its state' : 'confirming its log with a quorum and taking a snapshot';
+  const standstill = watchSnapshot(context, operators, { url, activity }, timeoutMs, over.signal);
   try {
     return await Promise.race([response, standstill]);
   } catch (error) {
@@ -117,10 +132,10 @@ async function refuseOther(url: string, response: IncomingMessage): Promise<void
 export async function saveBackup<S>(
   context: Context,
   operators: Asking,
-  { url, file, read, timeout }: Wanted<S>,
+  { url, file, read, timeout, rescue = false }: Wanted<S>,
 ): Promise<S> {
   const timeoutMs = Math.ceil(timeout * 1000);
-  const response = await answerOf(context, operators, url, timeoutMs);
+  const response = await answerOf(context, operators, url, timeoutMs, rescue);
   response.setTimeout(timeoutMs, () => response.destroy(new Error(`no data for ${timeout} s`)));
   await refuseOther(url, response);
 

@@ -8,10 +8,15 @@ import type { Health } from './status.js';
 /** The part of a status that every node of a log has. */
 export interface LogStatus extends StatusAtLeast {
   readonly role: string;
+  readonly cluster: string;
+  readonly appliedIndex: number;
   readonly leader: string | null;
   readonly health: Pick<Health, 'ready' | 'warnings'>;
   /** Null on a node that has not learned them yet. */
-  readonly members: { readonly voters: readonly { readonly id: string }[] } | null;
+  readonly members: {
+    readonly voters: readonly { readonly id: string }[];
+    readonly learners?: readonly { readonly id: string }[];
+  } | null;
 }
 
 /** A running node. */
@@ -31,6 +36,12 @@ export function bestOf<S extends LogStatus>(found: readonly Found<S>[], epochOf:
 
 const reachedOf = <S extends LogStatus>(found: readonly Found<S>[]): Reached<S>[] =>
   found.flatMap(({ url, status }) => (status === null ? [] : [{ url, status }]));
+
+const noneReached = (found: readonly Found<LogStatus>[]): Error =>
+  inputError(
+    `no node can be reached: ${found.map((each) => `${each.url}: ${'problem' in each ? each.problem : ''}`).join('; ')}`,
+    'Check that the admin API is enabled and that the URLs are correct.',
+  );
 
 /** The nodes of one protocol. */
 export interface LogKind<S extends LogStatus> {
@@ -57,12 +68,7 @@ export class LogOperators<S extends LogStatus, A extends object = object> extend
     const reached = reachedOf(found);
     const best = bestOf(found, this.kind.epochOf);
     if (best?.role === 'leader') return reached.find(({ status }) => status === best)!;
-    if (reached.length === 0) {
-      throw inputError(
-        `no node can be reached: ${found.map((each) => `${each.url}: ${'problem' in each ? each.problem : ''}`).join('; ')}`,
-        'Check that the admin API is enabled and that the URLs are correct.',
-      );
-    }
+    if (reached.length === 0) throw noneReached(found);
 
     const known = reached.find(
       ({ status }) => status.leader !== null && this.kind.epochOf(status) === this.kind.epochOf(best!),
@@ -75,6 +81,26 @@ export class LogOperators<S extends LogStatus, A extends object = object> extend
     }
 
     throw inputError(`the leader is ${showText(known)}, which is not among the URLs`, 'Add its URL to --url.');
+  }
+
+  /** Chooses the node for a rescue backup, and warns if another node may have applied more. */
+  async mostApplied(warn: (message: string) => void): Promise<Reached<S>> {
+    const found = await this.survey();
+    const reached = reachedOf(found).sort((a, b) => b.status.appliedIndex - a.status.appliedIndex);
+    const [best] = reached;
+    if (best === undefined) throw noneReached(found);
+
+    if (reached.some(({ status }) => status.cluster !== best.status.cluster)) {
+      throw inputError('the URLs belong to different clusters', 'Rescue one cluster or shard at a time.');
+    }
+
+    const { voters = [], learners = [] } = best.status.members ?? {};
+    const absent = [...voters, ...learners].filter(({ id }) => !reached.some(({ status }) => status.id === id));
+    if (absent.length > 0) {
+      const ids = absent.map(({ id }) => showText(id)).join(', ');
+      warn(`no status from ${ids}, so the backup may lack acknowledged writes; pass all running members with --url`);
+    }
+    return best;
   }
 
   /** Chooses the node for an expensive request: a healthy follower, or else the leader. */

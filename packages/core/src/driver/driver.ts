@@ -38,11 +38,13 @@ import { Observer } from './observer.js';
 import { checkOptions, type DriverOptions } from './options.js';
 import { Outstanding, UNKNOWN } from './outstanding.js';
 import { Peers } from './peers.js';
+import { type RescueResult, type RescueSource, rescueBackup } from './rescue-backup.js';
 import { retainedCommand } from './retained-command.js';
 import { Sender } from './sender.js';
 import { Shutdown } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
 import type { DriverStatus } from './status.js';
+import { Suspension } from './suspension.js';
 import { WarningWatcher } from './transport-warnings.js';
 import { StartupSlicer, type TimeSlicer } from './yield.js';
 
@@ -86,6 +88,7 @@ export class Driver<V extends ProtocolTypes> {
   private readonly ending: Shutdown;
   private readonly peers: Peers;
   private readonly warnings: WarningWatcher;
+  private readonly suspension: Suspension;
   private readonly host: Host<V>;
   private executor: Executor<V> | null = null;
   private links: LinkMonitor | null = null;
@@ -125,6 +128,7 @@ export class Driver<V extends ProtocolTypes> {
       await driver.recover(given, new StartupSlicer(clock, given.signal), awaitsWrites);
     } catch (error) {
       driver.halt();
+      driver.suspension.stop();
       if (given.clock === undefined) clock.close?.();
       throw error;
     }
@@ -138,6 +142,7 @@ export class Driver<V extends ProtocolTypes> {
       this.resolveEnded = resolve;
     });
     this.storage = storage;
+    this.suspension = new Suspension(storage);
     this.clock = clock;
     this.limits = checkedLimits(given.limits ?? {}, storage, transport);
 
@@ -204,6 +209,7 @@ export class Driver<V extends ProtocolTypes> {
     const sender = new Sender<V['message']>({
       id,
       transport,
+      isMuted: () => this.suspension.isActive,
       toSelf: (frame) => this.gate.arrive(id, frame),
       encode: (message) => protocol.encodeMessage(message),
       guard,
@@ -226,6 +232,7 @@ export class Driver<V extends ProtocolTypes> {
       storage,
       busy: [() => work.idle(), () => chunks.stop()],
       onEnded: () => {
+        this.suspension.stop();
         if (this.state === 'closing') this.state = 'closed';
         if (given.clock === undefined) clock.close?.();
       },
@@ -259,6 +266,7 @@ export class Driver<V extends ProtocolTypes> {
     const { signal } = optionsOrIndex(options);
     checkSignal(signal);
     if (signal?.aborted) return Promise.resolve(UNKNOWN);
+    if (this.suspension.isActive) return Promise.resolve(BUSY);
     if (this.admission.isOverloaded || this.admission.isLagging) return Promise.resolve(BUSY);
 
     const { ref, answer } = this.outstanding.open(command.length, signal);
@@ -285,6 +293,7 @@ export class Driver<V extends ProtocolTypes> {
     checkSignal(signal);
     if (!Number.isSafeInteger(bytes) || bytes < 0) throw outOfRange('bytes', '0 or more', bytes);
     if (signal?.aborted) return UNKNOWN;
+    if (this.suspension.isActive) return BUSY;
     if (this.admission.isOverloaded && !isUrgent) return BUSY;
 
     const { ref, answer } = this.outstanding.open(bytes, signal);
@@ -312,7 +321,8 @@ export class Driver<V extends ProtocolTypes> {
    */
   waitForCapacity(isFree: () => boolean = () => true): Promise<void> {
     if (typeof isFree !== 'function') throw wrongType('isFree', 'a function', isFree);
-    return this.state === 'running' ? this.admission.waitForCapacity(isFree) : Promise.resolve();
+    if (this.state !== 'running') return Promise.resolve();
+    return this.admission.waitForCapacity(() => !this.suspension.isActive && isFree());
   }
 
   /** @deprecated Use {@link Driver.waitForCapacity}. */
@@ -326,6 +336,25 @@ export class Driver<V extends ProtocolTypes> {
    */
   on<K extends keyof DriverEvents<V>>(name: K, listener: (event: DriverEvents<V>[K]) => void): () => void {
     return this.observer.listening.on(name, listener);
+  }
+
+  /** @internal Extends the detail of the health reason `directory-missing`. */
+  addDirectoryRemedy(remedy: (directory: string) => string): void {
+    this.suspension.remedies.push(remedy);
+  }
+
+  /** @internal Backs up the applied state from memory. */
+  async rescueBackup<Point extends { readonly index: number }>(
+    source: RescueSource<Point>,
+    { signal }: CallOptions,
+  ): Promise<RescueResult> {
+    this.refuseUnlessRunning();
+    checkSignal(signal);
+    return await rescueBackup(source, {
+      clock: this.clock,
+      isCancelled: () => this.state !== 'running' || signal?.aborted === true,
+      readState: (index) => this.work.readState(index),
+    });
   }
 
   /** The running core, for inspection only. Never step it. */
@@ -360,6 +389,7 @@ export class Driver<V extends ProtocolTypes> {
     return healthOf({
       state: this.state,
       failure: this.failure?.message ?? null,
+      suspension: this.suspension.detail(),
       storage: this.storage.status(),
       flushingMs: this.flushes.flushingMs,
       averageFlushMs: this.flushes.averageFlushMs,
@@ -389,7 +419,7 @@ export class Driver<V extends ProtocolTypes> {
       this.observer.log('info', 'the node is closing', { abandon });
       this.observer.listening.emit('closing', { abandon });
     }
-    return this.ending.begin(abandon);
+    return this.ending.begin(abandon || this.suspension.isActive);
   }
 
   /** As `close()`, for `await using`. */
@@ -436,7 +466,12 @@ export class Driver<V extends ProtocolTypes> {
       });
     }
 
+    this.suspension.begin(
+      (level, message) => observer.log(level, message),
+      () => this.onSuspensionChange(),
+    );
     this.stopReceiving = transport.receive((from, frame) => {
+      if (this.suspension.isActive) return;
       observer.counts.framesReceived++;
       this.links?.arrived(from, frame.length);
       this.gate.arrive(from, frame);
@@ -449,6 +484,18 @@ export class Driver<V extends ProtocolTypes> {
     loop.begin(this.executor, suspendResumeInput(protocol, options));
     this.warnings.begin();
     observer.log('info', 'the node has started', { boot: storage.boot, records: loaded.records.length });
+  }
+
+  private onSuspensionChange(): void {
+    if (!this.suspension.isActive) {
+      this.flushes.restartTiming();
+      this.admission.afterTurn(this.admission.lag);
+    } else if (this.state === 'running') {
+      this.outstanding.giveUpAll();
+    } else {
+      // A graceful shutdown would wait for the directory.
+      void this.ending.begin(true);
+    }
   }
 
   private fail(part: FailedPart, cause: unknown): void {

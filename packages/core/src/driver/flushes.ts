@@ -45,6 +45,11 @@ export class Flushes<V extends ProtocolTypes> {
     return this.options.now() - this.flushedAt < AVERAGE_EXPIRY_MS ? this.averageMs : 0;
   }
 
+  /** Discounts the time that the flush in flight has waited so far, for a reason other than the disk's speed. */
+  restartTiming(): void {
+    if (this.since !== null) this.since = this.options.now();
+  }
+
   begin(flush: Flush): void {
     this.since = this.options.now();
     if (this.onBegin !== null) return this.onBegin(flush, this.write(flush));

@@ -16,6 +16,10 @@ export type HealthCode =
   | 'disk-hangs'
   /** The disk has space only for essential records. */
   | 'disk-full'
+  /** The data directory was deleted, moved or replaced. The node stays live, because its memory may be the last copy. */
+  | 'directory-missing'
+  /** A flush has waited `slowFlushMs` for a free file descriptor. */
+  | 'out-of-descriptors'
   /** The log is corrupt, and the node has not yet recovered the lost records from its peers. */
   | 'log-damaged'
   /** The state machine is behind by more than the limits allow. */
@@ -36,7 +40,8 @@ export interface HealthReason {
 /** A problem that needs operator attention. It does not affect readiness. */
 export interface HealthWarning {
   /**
-   * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more, or `shared-volume`
+   * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more,
+   * `out-of-descriptors` if the log waits for a file descriptor, or `shared-volume`
    * if the log is on a network or FUSE file system. The quorum store also reports `node-down`, `under-replicated`
    * and `quota`, and PBFT reports `equivocation`.
    */
@@ -44,6 +49,7 @@ export interface HealthWarning {
     | TransportWarning['kind']
     | 'disk-slow'
     | 'shared-volume'
+    | 'out-of-descriptors'
     | 'node-down'
     | 'under-replicated'
     | 'quota'
@@ -93,7 +99,9 @@ export interface Health {
 export interface HealthInputs {
   readonly state: 'running' | 'closing' | 'closed' | 'failed';
   readonly failure: string | null;
-  readonly storage: Pick<StorageStatus, 'full' | 'state' | 'sharesThreadPool' | 'sharedVolume'>;
+  /** The reason why the node is suspended, or null. */
+  readonly suspension: string | null;
+  readonly storage: Pick<StorageStatus, 'full' | 'state' | 'sharesThreadPool' | 'sharedVolume' | 'outOfDescriptors'>;
   readonly flushingMs: number;
   readonly averageFlushMs: number;
   readonly lag: Lag;
@@ -120,7 +128,12 @@ export function healthOf(vitals: HealthInputs): Health {
     add('failed', 'the storage has failed permanently');
   }
 
-  if (flushingMs >= limits.hungFlushMs) {
+  // In the first two cases, a flush waits although the disk works, so a restart is no remedy.
+  if (vitals.suspension) {
+    add('directory-missing', vitals.suspension);
+  } else if (storage.outOfDescriptors && flushingMs >= limits.slowFlushMs) {
+    add('out-of-descriptors', OUT_OF_DESCRIPTORS);
+  } else if (flushingMs >= limits.hungFlushMs) {
     add('disk-hangs', pendingFlushDetail(vitals));
   } else if (flushingMs >= limits.slowFlushMs) {
     add('disk-slow', pendingFlushDetail(vitals));
@@ -147,6 +160,7 @@ function warningsOf(vitals: HealthInputs): HealthWarning[] {
   const { warnings, averageFlushMs, limits, storage } = vitals;
   const all = warnings.map(({ kind, detail }): HealthWarning => ({ code: kind, detail }));
   if (averageFlushMs >= limits.warnFlushMs) all.push({ code: 'disk-slow', detail: slowFlushesDetail(vitals) });
+  if (storage.outOfDescriptors) all.push({ code: 'out-of-descriptors', detail: OUT_OF_DESCRIPTORS });
   if (storage.sharedVolume !== undefined) {
     all.push({
       code: 'shared-volume',
@@ -155,6 +169,9 @@ function warningsOf(vitals: HealthInputs): HealthWarning[] {
   }
   return all;
 }
+
+const OUT_OF_DESCRIPTORS =
+  'the log is waiting for a free file descriptor, and resumes once there is one. Open fewer files and connections, or raise the limit (ulimit -n)';
 
 const SHARED_VOLUME =
   'If a second machine opens it while this one is paused, writes can be lost. Stop the node, move its directory to a local disk or a block volume, and start it there';

@@ -38,6 +38,7 @@ export type {
 export { ProtocolNode, type ProtocolNodeParts } from './node.js';
 export type { Log, LogField, LogLevel, Trace, TraceStep } from './observe.js';
 export type { DriverOptions } from './options.js';
+export type { RescueResult, RescueSource } from './rescue-backup.js';
 export {
   AlreadyInitialized,
   type LogNodeOptions,

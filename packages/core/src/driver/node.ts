@@ -99,6 +99,11 @@ export class ProtocolNode<V extends ProtocolTypes, Events extends object> {
     return this.driver.waitForCapacity(this.hasCapacity);
   }
 
+  /** @internal Extends the detail of the health reason `directory-missing` with full sentences. */
+  addDirectoryRemedy(remedy: (directory: string) => string): void {
+    this.driver.addDirectoryRemedy(remedy);
+  }
+
   /** @deprecated Use {@link ProtocolNode.waitForCapacity}. */
   room(): Promise<void> {
     return this.waitForCapacity();

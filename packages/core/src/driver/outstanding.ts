@@ -100,6 +100,11 @@ export class Outstanding<V extends ProtocolTypes> {
     }
   }
 
+  /** Resolves all pending requests with `unknown`, as if their callers had aborted. */
+  giveUpAll(): void {
+    for (const { ref } of this.waiters.values()) this.giveUp(ref);
+  }
+
   private listen(ref: Ref, signal: AbortSignal): AbortListener {
     let listener = this.lastListener;
     if (listener?.signal !== signal || listener.refs.length === MAX_REFS_PER_LISTENER) {

@@ -6,6 +6,8 @@ import type { Counts } from './metrics.js';
 export interface SenderOptions<Message> {
   readonly id: NodeId;
   readonly transport: Transport;
+  /** Whether frames for other nodes are dropped. */
+  readonly isMuted: () => boolean;
   /** Receives a frame that this node sends to itself, which bypasses the transport. */
   readonly toSelf: (frame: Uint8Array) => void;
   readonly encode: (message: Message) => Uint8Array;
@@ -39,6 +41,7 @@ export class Sender<Message> {
     const { id, transport, guard, counts, toSelf, onRefused } = this.options;
     const frame = guard === null ? bytes : guard.seal(to, bytes);
     if (to === id) return toSelf(frame);
+    if (this.options.isMuted()) return;
 
     let result: SendResult;
     try {

@@ -4,6 +4,7 @@
  *     GET  status       status and health               200
  *     GET  live, ready  probes                          200, or 503 with the reasons
  *     GET  backup       the file from `backup()`        200
+ *     GET  rescue       the file from `rescueBackup()`  200
  *     GET  metrics      Prometheus's text format        200; only under `replicate()`
  *     POST members      { voters, learners, from? }     200 once the change is committed
  *     POST cancel       {}                              cancels a membership change
@@ -59,6 +60,7 @@ export function logRoutes<Target>(
     readonly service?: ServiceRoutes;
     status(): { readonly members: unknown };
     backup(options: CallOptions): Result;
+    rescueBackup?(options: CallOptions): Result;
     changeMembers(target: Target, options: CallOptions): Result;
     cancelChange(options: CallOptions): Result;
     transferLeadership(to: string, options: CallOptions): Result;
@@ -75,6 +77,9 @@ export function logRoutes<Target>(
     status: { GET: () => jsonReply(200, { ...protocol.status(), service: service?.status() }) },
     ...probes({ health: () => node.health() }),
     backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
+    ...(node.rescueBackup && {
+      rescue: { GET: async ({ signal }) => backupReply(await node.rescueBackup!({ signal })) },
+    }),
     members: {
       async POST(request) {
         const body = await jsonOf(request);

@@ -4,6 +4,7 @@ import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CallOptions } from '../driver/admission.js';
 import type { ServiceHealth } from '../driver/health.js';
 import type { LogView } from '../driver/log-view.js';
+import type { RescueResult } from '../driver/rescue-backup.js';
 import type { Peer } from '../protocol/output.js';
 import type { StateMachine } from '../protocol/state-machine.js';
 
@@ -63,6 +64,10 @@ export interface ServiceNode {
   leaseFreeEpoch?(): readonly number[] | null;
   /** @internal Reports the loss of a leader whose `leaseFreeEpoch` returned `epoch`. A stopped node ignores it. */
   hintLeaderDown?(leader: NodeId, epoch: readonly number[]): void;
+  /** Backs up the applied state from memory, without a disk or a quorum. */
+  rescueBackup?(options: CallOptions): Promise<RescueResult>;
+  /** @internal Extends the detail of the health reason `directory-missing`. */
+  addDirectoryRemedy?(remedy: (directory: string) => string): void;
   /** Returns the current status. */
   status(): ServiceNodeStatus;
   /** Returns liveness and readiness. */

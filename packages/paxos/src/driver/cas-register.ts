@@ -108,6 +108,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
       renamedEvents: { abstains: { name: 'votingDisabled' } },
       hasRoom: () => this.core.state.pendingRequestCount * 2 <= this.core.state.settings.maxPendingRequests,
     });
+    this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
   }
 
   /**
@@ -278,3 +279,6 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
 }
 
 const NOTHING = new Uint8Array(0);
+
+const LOST_DIRECTORY_REMEDY =
+  'If a majority of the voters still have their directories, let this node join on an empty directory with a higher incarnation. Otherwise, run "dsys paxos backup FILE --url URLS" with the admin URLs of all nodes, which reads their memory, and then "dsys paxos restore".';

@@ -17,6 +17,7 @@ import {
   type OpenResult,
   type ProposeResult,
   type ReadResult,
+  type RescueResult,
   startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
@@ -33,6 +34,7 @@ import { type LogMembers, partsOf } from '../multi/members.js';
 import { newestEpoch } from '../multi/membership.js';
 import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
 import { multiPaxos } from '../multi/protocol.js';
+import { applyingPoint } from '../multi/snapshotting.js';
 import { type LogState, mayLead } from '../multi/state.js';
 import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/types.js';
 import { pickOptions } from '../option-checks.js';
@@ -287,6 +289,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       events: ['role', 'snapshot', 'configuration', 'damage', 'transfer'],
       hasRoom: () => hasCapacity(this.core.state),
     });
+    this.recommendRescue('paxos');
     this.snapshots = storage.snapshots;
   }
 
@@ -351,6 +354,33 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     if (backup.outcome !== 'backed-up') return backup;
     const { snapshot, ...file } = backup;
     return { ...file, index: snapshot.index, members: snapshot.eras.at(-1)!.members };
+  }
+
+  /**
+   * Backs up this node's applied state from memory, for when data directories are lost. It needs neither a disk nor a
+   * quorum, so it can lack writes that other nodes have applied. Call it on every node, and restore the backup with the
+   * highest `index` like any other. The whole file is buffered in memory.
+   *
+   * @example
+   * ```ts
+   * import { writeFile } from 'node:fs/promises';
+   * import type { MultiPaxosNode } from '@dsys/paxos/driver';
+   *
+   * declare const node: MultiPaxosNode;
+   * const backup = await node.rescueBackup();
+   * if (backup.outcome === 'backed-up') await writeFile(`${backup.index}.backup`, backup.bytes, { flush: true });
+   * ```
+   */
+  async rescueBackup(options: CallOptions = {}): Promise<RescueResult> {
+    const { state } = this.core;
+    return this.driver.rescueBackup(
+      {
+        state,
+        point: () => applyingPoint(state),
+        headOf: (snapshot) => encodeLogBackupHead(state, snapshot),
+      },
+      callOptions('MultiPaxosNode.rescueBackup', options),
+    );
   }
 
   /**

@@ -43,15 +43,25 @@ export function maybeTakeSnapshot(s: LogState, now: number, out: Outputs): void 
 
 /** Takes a snapshot of everything passed to the state machine, unless a readable snapshot already covers it. */
 export function takeSnapshot(s: LogState, out: Outputs): void {
+  const { applyingIndex: index } = s;
+  if (s.taking !== null || !supersedesSnapshot(s, index)) return;
+
+  const point = applyingPoint(s);
+  if (point !== null) take(s, { name: nameOf(s, 'taken', index), ...point }, out);
+}
+
+/** Returns the metadata for a snapshot of everything passed to the state machine, or null if the log lacks it. */
+export function applyingPoint(s: LogState): Omit<LogSnapshot, 'name' | 'bytes' | 'checksum'> | null {
   const { applyingIndex: index, applyingTimeMs: timeMs } = s;
   // After corruption, the state machine may be ahead of the chosen index.
-  if (s.taking !== null || !supersedesSnapshot(s, index) || index > s.chosenIndex || index < s.log.baseIndex) return;
+  if (index > s.chosenIndex || index < s.log.baseIndex) return null;
+
   // Exclude reconfigurations from later slots.
   const epochs = epochsAfter(
     s.epochs.filter((epoch) => epoch.index <= index),
     index,
   );
-  take(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs, eras: epochs }, out);
+  return { index, term: TERM, timeMs, eras: epochs };
 }
 
 /** Replaces a snapshot that could not be read, unless the previous attempt was too recent. */

@@ -38,6 +38,7 @@ export interface OperatorStatus
  * | `GET status` | all | Status and health. |
  * | `GET live`, `GET ready` | all | Probes: 200, or 503 with reasons. |
  * | `GET backup` | Multi-Paxos, CASPaxos | A backup, or this CASPaxos node's part of one. |
+ * | `GET rescue` | Multi-Paxos | A rescue backup, from this node's memory. |
  * | `POST members` | Multi-Paxos | Changes the membership: `{ voters, learners, quorums?, from? }`. |
  * | `POST members` | CASPaxos | Changes the membership: `{ voters, from? }`. |
  * | `POST cancel` | Multi-Paxos | Cancels a membership change: `{}`. |

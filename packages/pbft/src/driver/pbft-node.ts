@@ -326,6 +326,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
         abstains: { name: 'votingDisabled' },
       },
     });
+    this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
     this.parts = parts;
   }
 
@@ -530,3 +531,6 @@ function isInitialized(core: CoreOf<PbftTypes>): boolean {
   // On empty storage, recovery immediately writes the identity record.
   return abstainReason === 'damaged' || !writesInFlight.some(({ marks }) => marks.some(({ type }) => type === 'head'));
 }
+
+const LOST_DIRECTORY_REMEDY =
+  'If a quorum of the members still have their directories, replace this member and its key with "dsys pbft init", "dsys pbft approve --replace" and "dsys pbft reconfigure". Otherwise, no quorum can sign a new backup: restore the latest one with "dsys pbft restore", which loses the calls after it.';

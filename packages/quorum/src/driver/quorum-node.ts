@@ -149,6 +149,7 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
         conflict: { name: 'membershipConflict' },
       },
     });
+    this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
     this.clock = clock;
   }
 
@@ -363,3 +364,6 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
 }
 
 const asked = ({ signal }: CallOptions): CallOptions => (signal === undefined ? {} : { signal });
+
+const LOST_DIRECTORY_REMEDY =
+  'If no other member has lost its directory, and writes go to several replicas (w > 1), restart this member on an empty directory. Otherwise, stop the clients and run "dsys quorum backup FILE --url URLS" with the admin URLs of all members, or call node.backup() on each, which reads their memory. Then stop them, and run "dsys quorum restore FILE NEW_DIR --cluster NEW_NAME --id ID".';

@@ -114,7 +114,9 @@ export class Call {
       const reason = result.reason as StoreFailureCode | undefined;
       switch (result.outcome) {
         case 'busy':
-          obstacle = 'The node is overloaded';
+          obstacle = this.member.isSuspended
+            ? "The node's data directory is missing; see health()"
+            : 'The node is overloaded';
           break;
         case 'other-change':
           obstacle = 'Another change is in progress';

@@ -127,6 +127,11 @@ export class Member {
     this.environment.credentials.replace(given);
   }
 
+  /** Whether the node refuses requests because its data directory is missing. */
+  get isSuspended(): boolean {
+    return this.environment.storage.status().missingDirectory !== undefined;
+  }
+
   health(): ServiceHealth {
     const health = this.nodeHealth();
     return this.environment.credentials?.addTo(health) ?? health;

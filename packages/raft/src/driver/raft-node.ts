@@ -10,6 +10,7 @@ import {
   type LogView,
   type OpenResult as OpenResultOf,
   type ProposeResult as ProposeResultOf,
+  type RescueResult,
   startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
@@ -21,6 +22,8 @@ import { leaseFreeTermOf } from '../election/leader-down.js';
 import type { Target } from '../membership/membership-plan.js';
 import type { RaftOptions } from '../options.js';
 import { raftOf } from '../protocol.js';
+import { encodeBackupHead } from '../snapshots/backup.js';
+import { applyingPoint } from '../snapshots/compaction.js';
 import type { RaftAnswer, RaftEvent, RaftTypes } from '../types.js';
 import { watchAddresses } from './address-watch.js';
 import { type BackupResult, backUp } from './backup.js';
@@ -218,6 +221,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
       },
       hasRoom: () => hasCapacity(this.core.state),
     });
+    this.recommendRescue('raft');
 
     watchAddresses(driver, log);
     this.snapshots = storage.snapshots;
@@ -282,6 +286,33 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
     const onUnreadable = (name: string): void => driver.tell({ type: 'snapshotUnreadable', name });
     const parts = { node: this, state: () => this.core.state, snapshots, onUnreadable, ended: driver.ended };
     return backUp(parts, callOptions(options));
+  }
+
+  /**
+   * Backs up this node's applied state from memory, for when data directories are lost. It needs neither a disk nor a
+   * quorum, so it can lack writes that other nodes have applied. Call it on every node, and restore the backup with the
+   * highest `index` like any other. The whole file is buffered in memory.
+   *
+   * @example
+   * ```ts
+   * import { writeFile } from 'node:fs/promises';
+   * import type { RaftNode } from '@dsys/raft/driver';
+   *
+   * declare const node: RaftNode;
+   * const backup = await node.rescueBackup();
+   * if (backup.outcome === 'backed-up') await writeFile(`${backup.index}.backup`, backup.bytes, { flush: true });
+   * ```
+   */
+  async rescueBackup(options: CallOptions = {}): Promise<RescueResult> {
+    const { state } = this.core;
+    return this.driver.rescueBackup(
+      {
+        state,
+        point: () => applyingPoint(state),
+        headOf: (snapshot) => encodeBackupHead(state.identity, snapshot),
+      },
+      callOptions(options),
+    );
   }
 
   /**

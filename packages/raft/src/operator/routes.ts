@@ -16,7 +16,7 @@ import { operatorStatus } from './status.js';
 /**
  * Returns a request listener that serves the admin API. Pass it to `http.createServer` or `https.createServer`.
  *
- * The routes are `GET status`, `live`, `ready` and `backup`, and `POST members`, `cancel` and `transfer`.
+ * The routes are `GET status`, `live`, `ready`, `backup` and `rescue`, and `POST members`, `cancel` and `transfer`.
  *
  * @param options - `token` requires a bearer token, and `allowedHosts` lists the host names of proxies.
  * @example

@@ -18,6 +18,7 @@ import { uidAt, uidSuffix } from '../membership/cluster-uid.js';
 import { configurationAt, configurationsTrimmed } from '../membership/membership.js';
 import type { Outputs, RaftState } from '../state.js';
 import { versionAt } from '../upgrades/version.js';
+import type { SnapshotPoint } from './snapshot-point.js';
 
 /** Takes a snapshot if the entries applied since the last one exceed the threshold. */
 export function maybeTakeSnapshot(s: RaftState, now: number, out: Outputs): void {
@@ -26,15 +27,23 @@ export function maybeTakeSnapshot(s: RaftState, now: number, out: Outputs): void
 
 /** Takes a snapshot of all entries passed to the state machine, unless a readable snapshot already covers them. */
 export function takeSnapshot(s: RaftState, out: Outputs): void {
+  const { applyingIndex: index } = s;
+  if (s.taking !== null || !supersedesSnapshot(s, index)) return;
+
+  const point = applyingPoint(s);
+  if (point !== null) take(s, { name: newSnapshotName(s, 'taken', index, uidAt(s, index)), ...point }, out);
+}
+
+/** Returns the metadata for a snapshot of all entries passed to the state machine, or null if the log lacks it. */
+export function applyingPoint(s: RaftState): Omit<SnapshotPoint, 'name' | 'bytes' | 'checksum'> | null {
   const { log, applyingIndex: index } = s;
   // After corruption, the state machine may be ahead of the commit index.
-  if (s.taking !== null || !supersedesSnapshot(s, index) || index < log.baseIndex || index > s.commitIndex) return;
+  if (index < log.baseIndex || index > s.commitIndex) return null;
+
   const { configuration, index: configurationIndex } = configurationAt(s, index);
   const term = log.termAt(index);
   const timeMs = index === log.baseIndex ? log.base.timeMs : log.at(index).timeMs;
-  const name = newSnapshotName(s, 'taken', index, uidAt(s, index));
-  const point = { name, index, term, timeMs, configuration, configurationIndex, version: versionAt(s, index) };
-  take(s, point, out);
+  return { index, term, timeMs, configuration, configurationIndex, version: versionAt(s, index) };
 }
 
 /** Replaces a snapshot that could not be read, unless the previous attempt was too recent. */

@@ -1,5 +1,12 @@
 import { openLogBackup } from '@dsys/paxos';
-import { type BackupTimeout, backupTimeoutOption, refuseExisting, saveBackup } from '../../shared/backup-file.js';
+import {
+  type BackupTimeout,
+  backupTimeoutOption,
+  type RescueFlag,
+  refuseExisting,
+  rescueOption,
+  saveBackup,
+} from '../../shared/backup-file.js';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
@@ -9,7 +16,7 @@ import { logOperators } from './operators.js';
 import { backUpRegisters, registersAmong } from './registers-backup.js';
 
 /** `dsys paxos backup`: writes everything that is chosen in a log, or all registers, into a file. */
-export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout> = {
+export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & RescueFlag> = {
   name: 'backup',
   summary: 'take an online backup of a Multi-Paxos log or of CASPaxos registers',
   description:
@@ -17,20 +24,26 @@ export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout> = {
     'backup. For registers, contacts all listed nodes, and a majority must respond; --timeout does not apply. ' +
     'The file is renamed into place after it has been synced and verified. An existing file is never overwritten.',
   operands: [['<file>', 'the file to write']],
-  options: [backupTimeoutOption(), ...optionsToAsk('paxos')],
+  options: [rescueOption(), backupTimeoutOption(), ...optionsToAsk('paxos')],
   json: 'one JSON object: kind "dsys-multi-paxos-backup" or "dsys-cas-register-backup"',
   examples: [
     ['dsys paxos backup monday.backup --url http://localhost:9101,http://localhost:9102', 'back the nodes up'],
   ],
-  async run(context, { json = false, timeout, ...options }, [file]) {
+  async run(context, { json = false, rescue = false, timeout, ...options }, [file]) {
     await refuseExisting(file!);
     const registers = await registersAmong(context, options);
     if (registers.length > 0) return backUpRegisters(context, options, { nodes: registers, file: file!, json });
 
     const operators = logOperators(context, options);
-    const { url, status } = await operators.source();
+    const { url, status } = await (rescue ? operators.mostApplied((text) => context.note(text)) : operators.source());
     const { id } = status;
-    const { index, bytes } = await saveBackup(context, operators, { url, file: file!, timeout, read: openLogBackup });
+    const { index, bytes } = await saveBackup(context, operators, {
+      url,
+      file: file!,
+      timeout,
+      rescue,
+      read: openLogBackup,
+    });
     if (json) {
       await context.writeJson({ kind: 'dsys-multi-paxos-backup', version: 1, file, from: id, index, bytes });
     } else {

@@ -22,8 +22,10 @@ export class WaitLog {
     this.loggedAt = clock.now();
   }
 
-  waitingFor(reason: string, problems = ''): void {
+  waitingFor(reason: string, problems = '', remedy = ''): void {
     this.reason = problems === '' ? reason : `${reason} (${problems})`;
+    if (remedy !== '') this.reason += `. ${remedy}`;
+
     const now = this.clock.now();
     if (now - this.loggedAt < (this.reason === this.logged ? REPEAT_MS : QUIET_MS)) return;
     this.logged = this.reason;

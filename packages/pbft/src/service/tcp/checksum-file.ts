@@ -1,6 +1,7 @@
 /** Stores a member's state checksums in its directory. */
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import type { Log } from '@dsys/core/driver';
+import type { Storage } from '@dsys/wal';
 import type { ChecksumFile } from '../replay-verifier.js';
 import type { StateChecksum } from '../replicated/state-machine.js';
 import type { Directory } from './directory.js';
@@ -11,7 +12,11 @@ const isValid = ({ index, checksum }: StateChecksum): boolean =>
   Number.isSafeInteger(index) && /^[0-9a-f]{64}$/.test(checksum);
 
 /** An unreadable file counts as empty. So does that of another key, because a new key starts a new log. */
-export async function openChecksumFile({ path: dir, publicKey }: Directory, log: Log): Promise<ChecksumFile> {
+export async function openChecksumFile(
+  { path: dir, publicKey }: Directory,
+  log: Log,
+  storage: Pick<Storage, 'status'>,
+): Promise<ChecksumFile> {
   const path = `${dir}/state-checksums.json`;
   let saved: StateChecksum[] = [];
   try {
@@ -28,6 +33,7 @@ export async function openChecksumFile({ path: dir, publicKey }: Directory, log:
     path,
     saved,
     async write(checksums) {
+      if (storage.status().missingDirectory !== undefined) return;
       await writeFile(`${path}.new`, JSON.stringify({ version: VERSION, publicKey, checksums }), { flush: true });
       await rename(`${path}.new`, path);
     },

@@ -117,7 +117,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
       poison,
       initialFormatVersion: FIRST_SERVICE_VERSION,
       key: directory.key,
-      checksumFile: await openChecksumFile(directory, log),
+      checksumFile: await openChecksumFile(directory, log, storage),
       isKeyUsed: await directory.isKeyUsed(),
       markKeyUsed: () => directory.markKeyUsed(),
       credentials: directory.monitor({ owner: id, role: 'member', log }, (pair) => port.setCredentials(pair as never)),

@@ -1,0 +1,21 @@
+/** The remedy for a cluster that cannot elect a leader again. A member cannot tell a lost disk from one that is offline. */
+import type { HealthIssue } from '../../driver/health.js';
+import type { ServiceNode } from '../protocol.js';
+
+/** With two voters, a single lost disk already ends the cluster. */
+export const hasTwoVoters = (node: ServiceNode): boolean => node.status().members?.voters.length === 2;
+
+/** @param family - The protocol, by the name of its commands in the CLI. */
+export function lostMajorityRemedy(family: string): string {
+  const steps =
+    family === 'paxos'
+      ? 'run "dsys paxos backup FILE --rescue --url URLS" while the survivors run, and create a new cluster with "dsys paxos restore FILE NEW_DIR --cluster NEW_NAME --id ID --address ADDRESS". It lacks the writes that they had not applied'
+      : 'stop all members, and create a new cluster from the most recent surviving directory: "dsys raft recover-from-survivor DIR --into NEW_DIR --cluster NEW_NAME"';
+  return `If half or more of the voters have lost their disks for good, as with one of two, waiting does not help. If a member reports directory-missing, follow its remedy. Otherwise, ${steps}`;
+}
+
+/** Adds the remedy to the reason `no-leader`. */
+export const withLostMajorityRemedy = (reasons: readonly HealthIssue[], family: string): HealthIssue[] =>
+  reasons.map((reason) =>
+    reason.code === 'no-leader' ? { ...reason, detail: `${reason.detail}. ${lostMajorityRemedy(family)}` } : reason,
+  );

@@ -1,0 +1,66 @@
+/** Members whose data directories disappear while they run. `apps/cli/test/lost-directories.extended.ts` uses real files. */
+import { describe, expect, test } from 'vitest';
+import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { IDS } from './virtual-cluster.js';
+
+describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
+  const family = protocol === 'Raft' ? 'raft' : 'paxos';
+
+  test('a leader without its directory is replaced, stays live, and resumes when the directory returns', async () => {
+    const s = await scenario(protocol);
+    const [client, lost] = [await s.connect(), s.leader()];
+    s.storage(lost).setMissing(true);
+    expect(await s.run(client.call.add(1))).toBe(1);
+    expect(s.health(lost)).toMatchObject({ live: true, ready: false });
+    expect(s.health(lost).reasons[0]!.detail).toContain(`dsys ${family} backup FILE --rescue`);
+    expect(await s.run(s.member(lost).read(({ count }) => count, { stale: true }))).toBe(0);
+
+    s.storage(lost).setMissing(false);
+    expect(await s.run(s.member(lost).call.add(1))).toBe(2);
+    expect(s.health(lost)).toMatchObject({ ready: true, warnings: [] });
+  });
+
+  test.each([[['n1']], [IDS]])('%j acknowledge nothing without directories, and are rescued', async (ids) => {
+    const s = await scenario(protocol, { ids, nodeOptions: { keepBytes: 0 } });
+    await s.run(s.member('n1').call.add(7));
+    await s.run(s.member('n1').snapshot()); // The applied entry has then left the log.
+    for (const id of ids) s.storage(id).setMissing(true);
+    expect(s.member('n1').leader).toBeNull();
+    await expect(s.run(s.member('n1').with({ timeoutMs: 200 }).call.add(1))).rejects.toMatchObject({
+      name: 'NotApplied',
+    });
+    expect(await s.run(s.member('n1').node.backup())).toEqual({ outcome: 'busy' });
+
+    const restored = await s.run(s.start('n1', await s.restore(await s.backUp('n1', 'rescueBackup'), 'second')));
+    expect(await s.run(restored.call.add(1))).toBe(8);
+  });
+
+  test.each(['before', 'during'])('close() does not wait for a directory that is lost %s it', async (when) => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    await s.run(s.member('n1').call.add(1));
+    s.storage('n1').snapshots.create = () => new Promise(() => undefined);
+    if (when === 'before') s.storage('n1').setMissing(true);
+    const [closed, since] = [s.member('n1').close(), s.clock.now()];
+    await s.advance(100);
+    if (when === 'during') s.storage('n1').setMissing(true);
+    await s.run(closed);
+    expect(s.clock.now() - since).toBeLessThan(500);
+  });
+
+  test('a start that waits for its peers fails if its directory is lost', async () => {
+    const s = await scenario(protocol, { isStarted: false });
+    const { started } = s.startInBackground('n1');
+    await s.advance(100);
+    s.storage('n1').setMissing(true);
+    await expect(s.run(started)).rejects.toMatchObject({ code: 'wrong-directory' });
+  });
+
+  test('if one of two voters has lost its disk, both name the way to a new cluster', async () => {
+    const s = await scenario(protocol, { ids: ['n1', 'n2'] });
+    await s.wipe('n2');
+    s.startInBackground('n2');
+    await s.advance(5_000);
+    const command = protocol === 'Raft' ? 'dsys raft recover-from-survivor' : 'dsys paxos restore';
+    for (const report of [s.health('n1'), s.health('n2'), s.logs]) expect(JSON.stringify(report)).toContain(command);
+  });
+});
