@@ -22,7 +22,7 @@ import {
 } from '../format/segment.js';
 import { fencedFiles } from './fenced-files.js';
 import { FileGuard } from './file-guard.js';
-import { errorCode, type FileSystem, isDiskFull, readEntireFile, removeIfExists } from './filesystem.js';
+import { errorCode, type FileSystem, isDiskFull, removeIfExists } from './filesystem.js';
 import {
   DRAFT,
   type FolderContents,
@@ -257,7 +257,7 @@ async function createLog(site: Site, contents: FolderContents): Promise<FileLog>
   await syncFoldersAbove(files, folder);
   await makeSnapshots(files, folder);
 
-  // Prepare one segment for writing and one as a reserve. The third is prepared in the background.
+  // Prepare one segment for writing and one as a reserve. The third is prepared in the background, once the log has grown.
   await pool.provide();
   if (pool.ready < 2) {
     await pool.close();
@@ -358,14 +358,14 @@ async function rewriteUnrecorded(
     if (number < unsettledFrom.segment.number) continue;
 
     const path = join(folder, name);
-    const bytes = await readEntireFile(machine.files, path);
     const offset = number === unsettledFrom.segment.number ? unsettledFrom.offset : RECORDS_OFFSET;
     const from = offset - (offset % BLOCK_BYTES);
-    const to = Math.min(bytes.length, end + BLOCK_BYTES - (end % BLOCK_BYTES));
+    const bytes = new Uint8Array(end + BLOCK_BYTES - (end % BLOCK_BYTES) - from);
     const file = await machine.files.open(path, 'write');
 
     try {
-      await pool.makingRoom(() => durably(file, bytes.subarray(from, to), from));
+      const count = await file.read(bytes, from);
+      await pool.makingRoom(() => durably(file, bytes.subarray(0, count), from));
     } finally {
       await file.close();
     }

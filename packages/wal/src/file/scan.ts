@@ -12,7 +12,7 @@ import {
   type WalkEvent,
   walkLog,
 } from '../format/walk.js';
-import { errorCode, type FileSystem } from './filesystem.js';
+import { type DiskFile, errorCode, type FileSystem } from './filesystem.js';
 import type { Manifest } from './folder.js';
 
 /** A segment that holds records, with the position of the first and the offset of their end. */
@@ -131,14 +131,14 @@ function resumable(damage: Damage, end: WalkEnd, { segmentBytes, segments }: Log
 
 const UNREADABLE = 0xff;
 const PIECE_BYTES = 4096;
+const CHUNK_BYTES = 1 << 20;
 
 async function readSegment(files: FileSystem, path: string, segmentBytes: number): Promise<SegmentBytes> {
   const file = await files.open(path, 'read');
   try {
     const bytes = new Uint8Array(Math.min(await file.size(), segmentBytes));
     try {
-      const count = await file.read(bytes, 0);
-      const read = { bytes: bytes.subarray(0, count), unreadableFrom: null };
+      const read = await readSparsely(file, bytes);
       if (decodeSegmentHeader(read.bytes) === 'newer') throw newer(path);
       return read;
     } catch (error) {
@@ -163,6 +163,36 @@ async function readSegment(files: FileSystem, path: string, segmentBytes: number
   } finally {
     await file.close();
   }
+}
+
+/**
+ * Reads a whole file into `bytes`, which must be all zeros. Most of a young log is zeros too, and the first write to new
+ * memory costs more than the read itself. So a chunk that follows zeros is read into a reused buffer, and is copied only if it has data.
+ */
+async function readSparsely(file: DiskFile, bytes: Uint8Array): Promise<SegmentBytes> {
+  const zeros = new Uint8Array(Math.min(CHUNK_BYTES, bytes.length));
+  const scratch = new Uint8Array(zeros.length);
+  const isZero = (part: Uint8Array): boolean => Buffer.compare(part, zeros.subarray(0, part.length)) === 0;
+  let zerosFrom = 0;
+  let at = 0;
+
+  while (at < bytes.length) {
+    const followsZeros = zerosFrom < at;
+    const target = followsZeros ? scratch.subarray(0, bytes.length - at) : bytes.subarray(at, at + CHUNK_BYTES);
+    const chunk = target.subarray(0, await file.read(target, at));
+    if (!isZero(chunk)) {
+      if (followsZeros) bytes.set(chunk, at);
+      zerosFrom = at + chunk.length;
+    }
+
+    at += chunk.length;
+    if (chunk.length < target.length) break;
+  }
+
+  while (zerosFrom >= PIECE_BYTES && isZero(bytes.subarray(zerosFrom - PIECE_BYTES, zerosFrom))) {
+    zerosFrom -= PIECE_BYTES;
+  }
+  return { bytes: bytes.subarray(0, at), unreadableFrom: null, zerosFrom };
 }
 
 function newer(path: string): WalError {

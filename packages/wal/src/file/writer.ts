@@ -67,6 +67,8 @@ export class LogWriter {
   private inFlight: InFlight | null = null;
   private isScheduled = false;
   private isProviding = false;
+  /** Whether the latest `provide` prepared only the reserve, because the log was almost empty. */
+  private hasDeferredSpare = false;
   /**
    * Whether a flush has run out of space. Until that is resolved, no records are encoded and no segments are prepared,
    * because both need space.
@@ -142,7 +144,8 @@ export class LogWriter {
     if (!batch.essential && left < 1) return false;
 
     const first = tail.nextPosition;
-    if (this.segments.place(batch.records)) this.provide();
+    const hasEnteredSegment = this.segments.place(batch.records);
+    if (hasEnteredSegment || (this.hasDeferredSpare && !this.isAlmostEmpty)) this.provide();
     batch.appended = { first, last: tail.nextPosition - 1 };
     this.gathered.push(batch);
     if (!batch.essential) this.refuses = false;
@@ -155,7 +158,8 @@ export class LogWriter {
     if (this.isProviding || this.isShort || this.failure !== null) return;
 
     this.isProviding = true;
-    this.parts.pool.provide().then(
+    this.hasDeferredSpare = this.isAlmostEmpty && this.waiting.length === 0;
+    this.parts.pool.provide(this.hasDeferredSpare ? 1 : undefined).then(
       () => {
         this.isProviding = false;
         this.placeWaiting();
@@ -165,6 +169,12 @@ export class LogWriter {
         this.fail(error);
       },
     );
+  }
+
+  /** Such a log needs no third segment for a while, and filling one with zeros would slow down its first flushes. */
+  private get isAlmostEmpty(): boolean {
+    const { segment, offset } = this.parts.tail.end;
+    return segment?.number === 1 && offset < this.parts.manifest.segmentBytes / 16;
   }
 
   private placeWaiting(): void {

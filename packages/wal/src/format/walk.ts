@@ -29,6 +29,8 @@ export interface SegmentBytes {
    * filler bytes.
    */
   readonly unreadableFrom: number | null;
+  /** @internal An offset from which all bytes are known to be zero, so that no record is searched for there. */
+  readonly zerosFrom?: number;
 }
 
 /** The input of {@link walkLog}. */
@@ -134,8 +136,8 @@ export async function walkLog(source: LogSource, visit: (event: WalkEvent) => vo
   for (;;) {
     while (visitRecords(walk, current.reader)) await source.pause?.();
     const blank = current.reader.isBlank(walk.at);
-    const next = await continuation(walk, blank);
-    if (next !== null) {
+    const next = await openSuccessor(walk);
+    if (next !== null && continuesIn(walk, next, blank)) {
       current = next;
       walk.index++;
       walk.at = RECORDS_OFFSET;
@@ -143,7 +145,7 @@ export async function walkLog(source: LogSource, visit: (event: WalkEvent) => vo
       continue;
     }
 
-    const gap = await examineGap(walk, current, blank);
+    const gap = await examineGap(walk, current, next, blank);
     if (!isCorruption(walk, gap)) return endAtGap(walk, current, gap);
 
     const lostTo = reportGap(walk, current, gap);
@@ -213,20 +215,25 @@ function visitRecords(walk: Walk, reader: RecordReader): boolean {
   return false;
 }
 
-/** Returns the next segment if the log continues at its start. */
-async function continuation({ source, index, position, boot }: Walk, blank: boolean): Promise<Opened | null> {
+/** Opens the segment in which the log could continue, if there is one. */
+async function openSuccessor({ source, index, position }: Walk): Promise<Opened | null> {
   const next = source.segments[index + 1];
   if (next === undefined || next.number !== source.segments[index]!.number + 1 || position === 0) return null;
-  const opened = await openSegment(source, next);
+  return openSegment(source, next);
+}
+
+/** Whether the log continues at the start of the next segment. */
+function continuesIn({ position, boot }: Walk, opened: Opened, blank: boolean): boolean {
   const continues = opened.reader.read(RECORDS_OFFSET) && follows(opened.reader, position, boot);
   // After a torn write, only a later boot can have continued the log: it truncated the tail, and its mark did not
   // fit in this segment.
-  return continues && opened.reader.type === MARK && (blank || opened.reader.boot > boot) ? opened : null;
+  return continues && opened.reader.type === MARK && (blank || opened.reader.boot > boot);
 }
 
-async function examineGap(walk: Walk, { reader }: Opened, blank: boolean): Promise<Gap> {
+async function examineGap(walk: Walk, current: Opened, successor: Opened | null, blank: boolean): Promise<Gap> {
+  const { reader } = current;
   const { source, index, at, position, seen } = walk;
-  const resume = await lookAhead(source, walk, reader, seen);
+  const resume = await lookAhead(source, walk, [current, successor], seen);
   const isShort =
     reader.bytes.length < source.segmentBytes && (!blank || at + RECORD_HEADER_BYTES > reader.bytes.length);
   const next = source.segments[index + 1];
@@ -305,13 +312,14 @@ function follows(reader: RecordReader, position: number, boot: number): boolean 
 interface Opened {
   readonly reader: RecordReader;
   readonly unreadableFrom: number | null;
+  readonly zerosFrom: number;
   readonly headerFault: string | null;
 }
 
 async function openSegment(source: LogSource, segment: SegmentFile): Promise<Opened> {
-  const { bytes, unreadableFrom } = await source.read(segment);
+  const { bytes, unreadableFrom, zerosFrom = bytes.length } = await source.read(segment);
   const reader = new RecordReader(bytes, segmentSeed(source.logId, segment.number));
-  return { reader, unreadableFrom, headerFault: headerFault(bytes, source, segment) };
+  return { reader, unreadableFrom, zerosFrom, headerFault: headerFault(bytes, source, segment) };
 }
 
 /** Validates a segment header. Returns a description of the problem, or `null`. */
@@ -364,15 +372,23 @@ const EMPTY_MARK: MarkPayload = { frontier: 0, start: 1 };
  *
  * The old payloads in a recycled segment can resemble thousands of headers, each with a length of megabytes. Verifying
  * their checksums would take minutes, so data is skipped if its position is further ahead than all segments so far can hold.
+ *
+ * @param opened - The segments from `from.index` on that have been read already.
  */
-async function lookAhead(source: LogSource, from: Place, here: RecordReader, seen: ScanState): Promise<Place | null> {
+async function lookAhead(
+  source: LogSource,
+  from: Place,
+  opened: readonly (Opened | null)[],
+  seen: ScanState,
+): Promise<Place | null> {
   let resume: Place | null = null;
   let knownPosition = from.position;
   for (let index = from.index; index < source.segments.length; index++) {
-    const reader = index === from.index ? here : (await openSegment(source, source.segments[index]!)).reader;
+    const { reader, zerosFrom } = opened[index - from.index] ?? (await openSegment(source, source.segments[index]!));
     let at = index === from.index ? from.at : RECORDS_OFFSET;
     const maxRecords = (source.segments[index]!.number * source.segmentBytes) / RECORD_HEADER_BYTES;
-    while (at + RECORD_HEADER_BYTES <= reader.bytes.length) {
+    // The last byte of a header is its type, which is never zero.
+    while (at + RECORD_HEADER_BYTES <= zerosFrom) {
       if (!reader.isPlausible(at, knownPosition + maxRecords) || !reader.read(at)) {
         at += 8;
         continue;
