@@ -157,7 +157,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
     id: 'TCP15',
     sentence: 'After a process pause, all peers are declared down before their heartbeats are read.',
     file: 'src/tcp/heartbeat.ts',
-    find: 'if (now - before < 4 * everyMs + idleTimeoutMs / 4)',
+    find: 'wasPaused ? now : ',
     replace: '',
     killedBy: DIALLING,
   },

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { encodeHandshake, HandshakeReader, type Hello } from '../src/tcp/hello.js';
 import { eventsOf, isUp, ManualClock, Network, turns, until } from './tcp-network.js';
 
@@ -237,6 +237,17 @@ describe('failure detection', () => {
       await turns(5);
     }
     expect(events).toEqual([[], []]);
+  });
+
+  test('the timer of idle connections fires once per heartbeat interval', async () => {
+    const clock = new ManualClock();
+    const [n1, n2] = [await network.open('n1', {}, clock), await network.open('n2', {}, clock)];
+    network.introduce(n1, n2);
+    await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
+    await clock.advance(500);
+    const after = vi.spyOn(clock, 'after');
+    await clock.advance(500);
+    expect(after.mock.calls.map(([ms]) => ms)).toEqual([500, 500]);
   });
 
   test('the heartbeat timer slows down after a peer with a short timeout leaves', async () => {

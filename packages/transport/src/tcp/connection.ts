@@ -6,7 +6,7 @@
  * their length prefixes, and large ones are passed by reference. The bytes handed to the socket are limited. The rest
  * stay in the queue, where they count toward its limits and a goodbye can overtake them.
  *
- * **Liveness.** A side that has written nothing for `heartbeatMs` sends a heartbeat. A side that has received nothing
+ * **Liveness.** A side with nothing to write sends a heartbeat every `heartbeatMs`. A side that has received nothing
  * for `idleTimeoutMs` closes the connection. Heartbeats are not acknowledged, so a lane that is congested in one
  * direction still counts as alive.
  */
@@ -29,6 +29,8 @@ const IN_FLIGHT_BYTES = 512 * 1024;
 const WRITE_BYTES = 256 * 1024;
 /** `frameTimeoutMs` restarts after this many bytes, so that the required speed does not grow with a frame's size. */
 const PROGRESS_BYTES = 256 * 1024;
+/** The longest time without a write, in heartbeat intervals. The slack lets all connections share one tick. */
+const MAX_HEARTBEAT_GAP = 1.25;
 
 export interface ConnectionParts extends ConnectionIdentity {
   readonly socket: Socket;
@@ -138,8 +140,13 @@ export class Connection implements FrameSink {
     setImmediate(this.flush);
   }
 
-  /** Checks the timeouts and sends a heartbeat if one is due. Called several times per `heartbeatMs`. */
-  tick(now: number): void {
+  /** The earliest time at which `tick` may close the connection. An unfinished frame is checked as often as possible. */
+  get timeoutAt(): number {
+    return this.unfinishedSince ?? this.receivedAt + this.parts.idleTimeoutMs;
+  }
+
+  /** Checks the timeouts, and sends a heartbeat unless it can wait for the next tick, which follows within `periodMs`. */
+  tick(now: number, periodMs: number): void {
     const { heartbeatMs, idleTimeoutMs, frameTimeoutMs } = this.parts;
     if (now - this.receivedAt >= idleTimeoutMs) {
       return this.close('silent', `no data received for ${Math.round(now - this.receivedAt)} ms`);
@@ -152,7 +159,7 @@ export class Connection implements FrameSink {
 
     // Bytes after the goodbye could make the peer reset the connection.
     if (this.confirmation !== null) return;
-    if (now - this.sentAt < heartbeatMs || this.inFlight > 0) return;
+    if (now + periodMs - this.sentAt < MAX_HEARTBEAT_GAP * heartbeatMs || this.inFlight > 0) return;
 
     this.sentAt = now;
     this.spare = null; // Release the buffer of an idle connection.

@@ -65,9 +65,7 @@ export class TcpTransportImpl implements TcpTransport {
       idleTimeoutMs: settings.idleTimeoutMs,
       minHeartbeatMs: () =>
         Math.min(settings.heartbeatMs, ...this.links().map((link) => link.established?.heartbeatMs ?? Infinity)),
-      onTick: (now) => {
-        for (const link of this.links()) link.tick(now);
-      },
+      onTick: (now, periodMs) => this.links().reduce((at, link) => Math.min(at, link.tick(now, periodMs)), Infinity),
     });
 
     const reject = (peer: NodeId | null, address: string, reason: Reason, detail: string): void =>

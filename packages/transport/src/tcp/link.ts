@@ -137,8 +137,10 @@ export class Link {
     if (frames > 0) this.parts.onDropped(this, frames, reason);
   }
 
-  tick(now: number): void {
-    this.connection?.tick(now);
+  /** Returns the earliest time at which the connection can time out. */
+  tick(now: number, periodMs: number): number {
+    this.connection?.tick(now, periodMs);
+    return this.connection?.timeoutAt ?? Infinity;
   }
 
   /** Stops dialing, and resolves to whether the peer has received all frames. No frame may be sent afterwards. */
