@@ -4,6 +4,7 @@
  *     election/election.ts              pre-vote and elections                      §5.2, §5.4.1, thesis §9.6
  *     election/leader.ts                becoming leader, proposals, stepping down
  *     election/leader-down.ts           early elections after the leader's process has died
+ *     election/starting.ts              early elections after the whole cluster has started
  *     election/slow-link.ts             longer timeouts while a large frame is in transit
  *     election/leadership-transfer.ts   leadership transfer                         thesis §3.10
  *     replication/replication.ts        log replication on the leader               §5.3
@@ -46,6 +47,7 @@ import { onLeaderDown } from './election/leader-down.js';
 import { stateWith } from './election/leader-state.js';
 import { followTransfer, transfer } from './election/leadership-transfer.js';
 import { onSlowLink } from './election/slow-link.js';
+import { onStarting } from './election/starting.js';
 import { fingerprintState } from './fingerprint.js';
 import { isFromOtherCluster } from './membership/cluster-uid.js';
 import { cancelChange, changeMembers, settleMembership } from './membership/membership-change.js';
@@ -227,6 +229,8 @@ function handleInput(s: RaftState, input: Input<RaftTypes>, now: number, out: Ou
       return transfer(s, input.ref, input.to, now, out);
     case 'leaderDown':
       return onLeaderDown(s, input, now, out);
+    case 'starting':
+      return onStarting(s, input.term, now, out);
     case 'slowLink':
       return onSlowLink(s, input, now, out);
     case 'endLease':

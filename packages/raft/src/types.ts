@@ -147,6 +147,11 @@ export type RaftInput =
    * `leader` must have declared that it leads `leaseFreeTerm` without lease reads, or it could serve stale reads.
    */
   | { readonly type: 'leaderDown'; readonly leader: NodeId; readonly leaseFreeTerm: number }
+  /**
+   * A hint that the whole cluster is starting, which starts an election early. `term` is this node's term at its start.
+   * The hint may be false.
+   */
+  | { readonly type: 'starting'; readonly term: number }
   /** A hint that a frame from a peer is in transit, which postpones timeouts. The hint may be false. */
   | SlowLinkHint
   /** Reports that a backup could not read this snapshot. The node replaces it. */

@@ -354,6 +354,11 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
     if (this.driver.status().state === 'running') this.driver.tell({ type: 'leaderDown', leader, leaseFreeTerm });
   }
 
+  /** @internal Reports that the whole cluster may be starting. `term` is this node's term at its start. */
+  hintStarting(term: number): void {
+    if (this.driver.status().state === 'running') this.driver.tell({ type: 'starting', term });
+  }
+
   private get core(): RaftCore {
     return this.driver.core as RaftCore;
   }

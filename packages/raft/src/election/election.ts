@@ -133,7 +133,7 @@ export function onPreVote(s: RaftState, from: NodeId, message: PreVote, now: num
   if (granted) withdrawIfTied(s, from, now, out);
 }
 
-/** Leader-down hints can make two nodes campaign at once. The higher ID withdraws, or they would split the vote. */
+/** Hints can make two nodes campaign at once. The higher ID withdraws, or they would split the vote. */
 function withdrawIfTied(s: RaftState, from: NodeId, now: number, out: Outputs): void {
   if (s.role === 'preCandidate' && s.hintedTerm === s.term && from < s.id) {
     becomeFollower(s, s.term, null, 'another pre-candidate', now, out);
