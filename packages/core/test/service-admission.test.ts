@@ -166,7 +166,7 @@ test.each([
   await eviction.tick();
   clock.advance(elapsedMs);
   cached[3]!.lastSequence = laterSequence;
-  await eviction.tick();
+  if (eviction.isPending()) await eviction.tick();
   expect(sent).toEqual(expected.map((session) => ({ type: 'keepAlive', session, firstUnanswered: 8 })));
 });
 

@@ -45,7 +45,7 @@ test('a repaired member stays excluded until its marker has been removed, and th
     settings: { log },
     registry: () => EMPTY_REGISTRY,
     runner: {},
-    transfer: { expire() {} },
+    transfer: { expire() {}, isSending: false },
     node: {
       status: () => ({}),
       logView: () => ({ handedIndex: 9, durable: { snapshotIndex: 9 } }),
@@ -66,6 +66,7 @@ test('a repaired member stays excluded until its marker has been removed, and th
   vi.spyOn(storage.snapshots, 'remove').mockImplementationOnce(() => Promise.reject(FAILURE));
   expect(await afterTick()).toEqual(['confirmed', 'excluded-at-9']);
   expect(log).toHaveBeenCalledWith('warn', 'the repair is delayed', { node: 'n1', error: FAILURE.message });
+  expect(repair.isPending()).toBe(true);
   expect(await afterTick()).toEqual(['serving']);
 
   log.mockClear();
@@ -75,4 +76,13 @@ test('a repaired member stays excluded until its marker has been removed, and th
   await advance();
   await advance(50);
   expect([onRetry.mock.calls.length, log.mock.calls.length]).toEqual([1, 1]);
+  expect(repair.isPending()).toBe(false);
+
+  // A member that serves still has to store a changed marker, and to free a transfer.
+  quarantine.provenance.marker.index = 9;
+  expect(repair.isPending()).toBe(true);
+  await afterTick();
+  expect(repair.isPending()).toBe(false);
+  context.transfer.isSending = true;
+  expect(repair.isPending()).toBe(true);
 });

@@ -140,11 +140,13 @@ test.each([
   const [network, clock, { signal }] = [memoryNetwork(), new ManualClock(), new AbortController()];
   const quarantine = { isExcluded: false, pauseMs: 0 };
   const replaceable = { capture: async () => ({ index: 9, first: Uint8Array.of(11), rest: chunksOf(12, 13) }) };
-  const donor = new StateTransfer({ clock, quarantine, replaceable }, network.join('n2'), 1);
+  let isExpiryScheduled = false;
+  const tasks = { wake: () => (isExpiryScheduled = donor.isSending) };
+  const donor = new StateTransfer({ clock, quarantine, replaceable, tasks }, network.join('n2'), 1);
   const recipient = requestReply(network.join('n1'), { boot: 1 });
   const ask = async (bytes: number[]) => [...(await recipient.request('n2', Uint8Array.from(bytes), { signal }))];
   await ask([1, 40, 7, 0]);
   clock.stall(Object.assign(quarantine, changes).pauseMs);
-  donor.expire();
+  if (isExpiryScheduled) donor.expire();
   expect(await ask(request).catch(() => 'an error')).toEqual(expected);
 });

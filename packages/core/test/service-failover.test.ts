@@ -1,6 +1,7 @@
 /** A member passes a leader-down hint to its node only with the leader's declaration that it serves no lease reads. */
 import { expect, test, vi } from 'vitest';
 import { campaignDelayMs } from '../src/algorithms/campaign-delay.js';
+import { BackgroundTasks } from '../src/service/member/background-tasks.js';
 import { runFailover } from '../src/service/member/failover.js';
 import { manualTime } from './service-fakes.js';
 
@@ -21,10 +22,13 @@ function start({ epoch = null as number[] | null, detectsLoss = true } = {}) {
   };
   const send = (to: string, frame: Uint8Array) => sent.push([to, [...frame]]);
   const channel = { self: 'n1', send, receive: vi.fn(), ...(detectsLoss && { onPeerLost }) };
-  const node = { on: vi.fn(), leaseFreeEpoch: () => epoch, hintLeaderDown: vi.fn() };
-  const member = { node, clock, signal: stopping.signal, leader: 'n2' as string | null };
+  const status: { term?: number } = {};
+  const tasks = new BackgroundTasks(clock, stopping.signal, expect.unreachable);
+  const node = { on: vi.fn(), status: () => status, leaseFreeEpoch: () => epoch, hintLeaderDown: vi.fn() };
+  const member = { node, tasks, signal: stopping.signal, leader: 'n2' as string | null };
+  runFailover(member, channel as never);
   return {
-    ended: runFailover(member, channel as never),
+    status,
     advance,
     stopping,
     sent,
@@ -32,6 +36,7 @@ function start({ epoch = null as number[] | null, detectsLoss = true } = {}) {
     follow(leader: string | null) {
       member.leader = leader;
       node.on.mock.calls[0]![1]();
+      tasks.wake();
     },
     hintsAfterLosing(peer: string) {
       for (const listener of listeners) listener(peer);
@@ -47,14 +52,33 @@ test('a follower queries each new leader at once, and again every second', async
   expect(sent).toEqual(['n2', 'n3', 'n3'].map((to) => [to, QUERY]));
 });
 
+test('a follower stops querying once it has the declaration for its term, and resumes in a new term', async () => {
+  const { advance, follow, receive, sent, status } = start();
+  status.term = 7;
+  receive('n2', LEASE_FREE_TERM);
+  await advance(3_000);
+  expect(sent).toHaveLength(1);
+
+  status.term = 8;
+  follow('n2');
+  for (let i = 0; i < 3; i++) await advance(1_000);
+  expect(sent).toHaveLength(5);
+});
+
+test('a follower keeps querying after the declaration of a ballot', async () => {
+  const { advance, receive, sent } = start();
+  receive('n2', LEASE_FREE_BALLOT);
+  for (let i = 0; i < 3; i++) await advance(1_000);
+  expect(sent).toHaveLength(4);
+});
+
 test.each([
   [[7], [['n3', LEASE_FREE_TERM]]],
   [[300, 1, 4], [['n3', LEASE_FREE_BALLOT]]],
   [null, []],
-])('a node with the lease-free epoch %j responds with %j, also to a later release', async (epoch, expected) => {
+])('a node with the lease-free epoch %j responds with %j, also to a later release', (epoch, expected) => {
   for (const query of [QUERY, [1, 1, 2]]) {
-    const { ended, receive, sent } = start({ epoch, detectsLoss: false });
-    await ended;
+    const { receive, sent } = start({ epoch, detectsLoss: false });
     receive('n3', query);
     expect(sent).toEqual(expected);
   }
@@ -79,11 +103,10 @@ test.each([
   expect(hintsAfterLosing(from)).toEqual([]);
 });
 
-test('a stopped member gives no hint', async () => {
-  const { ended, receive, stopping, hintsAfterLosing } = start();
+test('a stopped member gives no hint', () => {
+  const { receive, stopping, hintsAfterLosing } = start();
   receive('n2', LEASE_FREE_TERM);
   stopping.abort();
-  await ended;
   expect(hintsAfterLosing('n2')).toEqual([]);
 });
 

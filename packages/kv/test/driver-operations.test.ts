@@ -135,3 +135,14 @@ test('memory is reclaimed by one task, one slice per turn', () => {
   while (clock.turn() > 0) progress.push(local.store.history.start);
   expect(progress).toEqual([1_024, 2_048, 3_000]);
 });
+
+test('reclaiming stays pending while a reader pins compacted versions', async () => {
+  const clock = new ManualClock();
+  const local = new LocalStore({ quotaBytes: 1, watch: { maxQueueBytes: 1, stallTimeoutMs: 1 } }, clock, 0);
+  const pin = local.store.pin(local.store.revision);
+  local.machine.apply([{ index: 1, bytes: encodeCommand({ type: 'bump', by: 1 }) }]);
+  await clock.settle();
+  expect(local.isReclaimPending).toBe(true);
+  local.store.pins.delete(pin);
+  expect(local.isReclaimPending).toBe(false);
+});

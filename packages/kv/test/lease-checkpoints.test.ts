@@ -383,3 +383,11 @@ describe('the state machine', () => {
     expect(decodeResults(result!)[0]!.refusal).toBe('malformed');
   });
 });
+
+test('a tick is due every minute for a lease that follows the lease clock', async () => {
+  const { timers, tickAfter } = await setUp(3_600, 1, 5);
+  for (const expected of [60_000, 120_000, 180_000]) {
+    expect(timers.dueAtMs()).toBe(expected);
+    await tickAfter(60_000);
+  }
+});

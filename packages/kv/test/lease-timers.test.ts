@@ -77,3 +77,24 @@ test('a lease whose checkpoint is due, but not its expiry, costs no read barrier
   await tickAfter(3_000_000);
   expect([barriers, leader.proposed]).toEqual([0, []]);
 });
+
+test('a new leader stays pending until a read barrier lets it start its timers', async () => {
+  const { leader, timers } = await setUp();
+  const pending: boolean[] = [];
+  for (const [term, isConfirmed] of [
+    [0, false],
+    [2, false],
+    [2, true],
+  ] as const) {
+    Object.assign(leader, { term, sync: async () => isConfirmed });
+    await timers.tick();
+    pending.push(timers.isPending());
+  }
+  expect([pending, timers.dueAtMs()]).toEqual([[false, true, false], 1_000]);
+});
+
+test('an expiry stays due until it has been applied', async () => {
+  const { timers, tickAfter } = await setUp();
+  await tickAfter(2_000);
+  expect(timers.dueAtMs()).toBeLessThanOrEqual(2_000);
+});

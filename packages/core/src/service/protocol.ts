@@ -36,6 +36,8 @@ export interface ServiceNodeStatus {
   readonly configurationIndex?: number;
   /** The index of the last entry that is durable on this node. */
   readonly durableIndex?: number;
+  /** In Raft, the current term. */
+  readonly term?: number;
   /** In Raft, the highest index that this node knows to be committed. */
   readonly commitIndex?: number;
   /** In Multi-Paxos, the index up to which this node knows all entries to be chosen. */
@@ -68,6 +70,8 @@ export interface ServiceNode {
   rescueBackup?(options: CallOptions): Promise<RescueResult>;
   /** @internal Extends the detail of the health reason `directory-missing`. */
   addDirectoryRemedy?(remedy: (directory: string) => string): void;
+  /** @internal Reports that the whole cluster may be starting. `term` is the node's term at its start. */
+  hintStarting?(term: number): void;
   /** Returns the current status. */
   status(): ServiceNodeStatus;
   /** Returns liveness and readiness. */

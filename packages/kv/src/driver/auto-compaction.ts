@@ -41,4 +41,11 @@ export class AutoCompaction {
     const revision = Math.max(bySize, this.agedRevision);
     return revision > store.compactRevision && store.historyBytes > 0 ? revision : null;
   }
+
+  /** Returns the time at which `target` must be called again, to take a sample or because one has aged. */
+  dueAtMs(): number {
+    const { samples, limits } = this;
+    if (samples.length === 0) return Number.POSITIVE_INFINITY; // With a `maxAgeMs` of 0, only a write changes the target.
+    return Math.min(samples.at(-1)!.atMs + limits.maxAgeMs / SAMPLES, samples[0]!.atMs + limits.maxAgeMs);
+  }
 }

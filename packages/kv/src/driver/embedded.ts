@@ -113,13 +113,21 @@ export function startEmbedded(
     const warningSources = new Set([() => quotaWarnings(backend.status(), settings.history === null)]);
     member.furtherWarnings = () => [...warningSources].flatMap((source) => source());
 
+    member.tasks.add(TICK_MS, timers);
+    member.tasks.add(TICK_MS, { tick: () => local.reclaim(), isPending: () => local.isReclaimPending });
+
     const compaction = settings.history && new AutoCompaction(settings.history, settings.quotaBytes);
-    member.repeat(() => timers.tick(), TICK_MS);
-    member.repeat(async () => local.reclaim(), TICK_MS);
-    member.repeat(async () => {
-      const revision = compaction?.target(local.store, clock.now()) ?? null;
-      if (revision !== null && replica.leader === replica.id) await tryCommand({ type: 'compact', revision });
-    }, TICK_MS);
+    let isCompacting = false;
+    member.tasks.add(TICK_MS, {
+      async tick() {
+        const revision = compaction?.target(local.store, clock.now()) ?? null;
+        isCompacting = revision !== null && replica.leader === replica.id;
+        if (isCompacting) await tryCommand({ type: 'compact', revision: revision! });
+      },
+      isPending: () => isCompacting,
+      dueAtMs: () => compaction?.dueAtMs() ?? Number.POSITIVE_INFINITY,
+    });
+
     void shared.whenAborted(replica.signal).then(() => {
       stateCheck.cancel();
       local.watches.close(shared.interrupted('closed'));

@@ -79,6 +79,12 @@ export class LeaseCheckpoints {
     if (clockedCount > 0 && this.readClock() - clockMs >= minLagMs) await this.save([]);
   }
 
+  /** Returns the time from which `advanceClock` has work, or infinity. */
+  clockDueAt(minLagMs: number): number {
+    const { clockMs, clockedCount } = this.context.store().leases;
+    return clockedCount > 0 ? this.clockOrigin + clockMs + minLagMs : Number.POSITIVE_INFINITY;
+  }
+
   /** Makes one attempt to clear a lease's checkpoint. `mayHaveCheckpoint` shows the result. */
   clear(lease: Lease): Promise<void> {
     if (this.nextClearing === null) {

@@ -109,6 +109,11 @@ export class LeaseSchedule implements LeaseObserver {
     if (this.timers.has(timer.lease)) this.heap.update(timer);
   }
 
+  /** The time of the earliest timer, or infinity. */
+  get dueAt(): number {
+    return this.heap.dueAt;
+  }
+
   due(now: number): Timer[] {
     return this.heap.due(now);
   }

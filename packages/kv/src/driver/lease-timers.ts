@@ -101,6 +101,19 @@ export class LeaseTimers {
     await checkpoints.advanceClock(MAX_CHECKPOINT_INTERVAL_MS);
   }
 
+  /** Whether this member leads, and has yet to start the timers of its term. */
+  isPending(): boolean {
+    const { store, leadingTerm } = this.context;
+    return store().leases.size > 0 && this.current() === null && leadingTerm() !== 0;
+  }
+
+  /** Returns the time of the next expiry or checkpoint. Only a log entry can bring it forward, and that causes a tick. */
+  dueAtMs(): number {
+    if (this.leadership === null) return Number.POSITIVE_INFINITY;
+    const { schedule, checkpoints } = this.leadership;
+    return Math.min(schedule.dueAt, checkpoints.clockDueAt(MAX_CHECKPOINT_INTERVAL_MS));
+  }
+
   /** Makes one attempt to checkpoint all leases, if this member leads. Call it before a handover. */
   async checkpointAll(): Promise<void> {
     const leadership = this.current();

@@ -74,6 +74,12 @@ export class LocalStore {
     return built.finally(() => store.pins.delete(pin));
   }
 
+  /** Whether a reader, such as a snapshot, keeps compacted versions in memory, so that `reclaim` must be repeated. */
+  get isReclaimPending(): boolean {
+    const { pins, compactRevision } = this.store;
+    return [...pins].some(({ revision }) => revision < compactRevision);
+  }
+
   /** Frees the memory of compacted versions in the background. */
   reclaim(): void {
     if (!this.isReclaiming) void this.scheduler.start(this.reclaimInSlices());

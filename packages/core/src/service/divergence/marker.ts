@@ -20,6 +20,11 @@ export class Marker {
     return this.index !== null && this.index !== this.stored;
   }
 
+  /** Whether the disk has the present value, be it set or cleared. */
+  get isStored(): boolean {
+    return this.index === this.stored;
+  }
+
   async load(): Promise<void> {
     const indexes = await this.indexesOnDisk();
     this.index = indexes.length === 0 ? null : Math.max(...indexes);

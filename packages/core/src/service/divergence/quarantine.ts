@@ -128,6 +128,10 @@ export class Quarantine {
     return this.isOwnCurrent && this.own!.formatLevel >= REPAIR_LEVEL && this.verdict() !== null;
   }
 
+  get areMarkersStored(): boolean {
+    return this.outvoted.isStored && this.disputed.isStored && this.provenance.marker.isStored;
+  }
+
   isIn(...stages: Stage[]): boolean {
     return stages.includes(this.stage);
   }

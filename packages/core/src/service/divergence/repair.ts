@@ -26,7 +26,7 @@ export interface RepairContext extends SnapshotContext, Pick<LogAccess, 'registr
   readonly silenceMs: number;
   readonly quarantine: Quarantine;
   readonly replaceable: ReplaceableMachine;
-  readonly transfer: Pick<StateTransfer, 'expire' | 'fetch'>;
+  readonly transfer: Pick<StateTransfer, 'expire' | 'fetch' | 'isSending'>;
 }
 
 const POLL_MS = 50;
@@ -67,6 +67,12 @@ export class Repair {
     if (quarantine.stage === 'confirmed' && !quarantine.lacksChosenState) await this.attempt(() => this.readmit());
     if (repairAwaiting(registry(), id) !== null) await this.attempt(() => this.confirmChoice());
     if (quarantine.mayReplace) await this.replace();
+  }
+
+  isPending(): boolean {
+    const { quarantine, registry, transfer } = this.context;
+    const isRepairing = quarantine.isExcluded || openRepair(registry()) !== null;
+    return isRepairing || !quarantine.areMarkersStored || transfer.isSending;
   }
 
   /** Takes the role of the donor, unless this is no longer the state that the operator has seen. */

@@ -6,6 +6,7 @@ import * as f from '@dsys/codec/schema';
 import { type NodeId, type RequestReply, requestReply, type Transport } from '@dsys/transport';
 import type { Clock } from '../../driver/clock.js';
 import { deadlineIn, withSignal } from '../deadline.js';
+import type { BackgroundTasks } from '../member/background-tasks.js';
 import type { Quarantine } from './quarantine.js';
 import type { ReplaceableMachine, StateCopy } from './replaceable-machine.js';
 
@@ -45,6 +46,7 @@ export interface TransferContext {
   readonly clock: Clock;
   readonly quarantine: Pick<Quarantine, 'isExcluded'>;
   readonly replaceable: Pick<ReplaceableMachine, 'capture'>;
+  readonly tasks: Pick<BackgroundTasks, 'wake'>;
 }
 
 interface Outgoing {
@@ -71,6 +73,11 @@ export class StateTransfer {
       lane: 'bulk',
       onRequest: (body, { from }) => this.answer(from, f.decodeVersioned(REQUESTS, VERSION, body)),
     });
+  }
+
+  /** Whether this member holds a transfer that `expire` has yet to free. */
+  get isSending(): boolean {
+    return this.outgoing.size > 0;
   }
 
   /** Resolves with a complete copy of the donor's state. It rejects if the donor refuses or does not reply, or on abort. */
@@ -118,6 +125,7 @@ export class StateTransfer {
       this.drop(from);
       const chunks = this.ownChunks();
       this.outgoing.set(from, { transfer, chunks, position, current: chunks.next(), requestedAtMs: 0 });
+      this.context.tasks.wake();
     }
 
     const outgoing = this.outgoing.get(from);

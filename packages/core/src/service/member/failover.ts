@@ -12,9 +12,9 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
-import { onAbort, pause } from '../deadline.js';
+import { onAbort } from '../deadline.js';
 import type { ServiceNode } from '../protocol.js';
+import type { BackgroundTasks } from './background-tasks.js';
 
 type Message =
   /** It always has version 1. `maxVersion` is the highest version in which the leader may respond. */
@@ -32,15 +32,15 @@ const QUERY_INTERVAL_MS = 1_000;
 
 /** The parts of a member that failover uses. */
 interface FailoverContext {
-  readonly node: Pick<ServiceNode, 'on' | 'leaseFreeEpoch' | 'hintLeaderDown'>;
+  readonly node: Pick<ServiceNode, 'on' | 'status' | 'leaseFreeEpoch' | 'hintLeaderDown'>;
   readonly leader: NodeId | null;
-  readonly clock: Clock;
+  readonly tasks: Pick<BackgroundTasks, 'add'>;
   readonly signal: AbortSignal;
 }
 
 /** Runs until the member stops. Over a transport that cannot detect a lost peer, it only answers queries. */
-export async function runFailover(member: FailoverContext, channel: Transport): Promise<void> {
-  const { node, clock, signal } = member;
+export function runFailover(member: FailoverContext, channel: Transport): void {
+  const { node, tasks, signal } = member;
   let declaration: { readonly leader: NodeId; readonly epoch: readonly number[] } | null = null;
   const send = (to: NodeId, message: Message) => channel.send(to, f.encodeVersioned(MESSAGES, VERSION, message));
 
@@ -61,16 +61,20 @@ export async function runFailover(member: FailoverContext, channel: Transport): 
   });
   onAbort(signal, unsubscribe);
 
-  const query = (): void => {
+  // Multi-Paxos has no term, and no event for a new ballot of the same leader, so its followers keep asking.
+  const needsDeclaration = (): boolean => {
     const { leader } = member;
-    if (leader !== null && leader !== channel.self) send(leader, { type: 'query', maxVersion: VERSION });
+    if (leader === null || leader === channel.self) return false;
+    return leader !== declaration?.leader || declaration.epoch[0] !== node.status().term;
+  };
+
+  const query = (): void => {
+    if (needsDeclaration()) send(member.leader!, { type: 'query', maxVersion: VERSION });
   };
 
   node.on('role', query);
-  while (!signal.aborted) {
-    query();
-    await pause(clock, QUERY_INTERVAL_MS, signal);
-  }
+  tasks.add(QUERY_INTERVAL_MS, { tick: query, isPending: needsDeclaration });
+  query();
 }
 
 function decode(frame: Uint8Array): Message | null {

@@ -12,7 +12,7 @@ import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/health.js';
-import type { ServiceNode } from '../protocol.js';
+import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
 import { STALL_TICK_MS } from './stall-detector.js';
 
 /** `lagMs` is 0 when the follower has caught up. An older release drops the frames of this channel. */
@@ -61,8 +61,8 @@ export class LagMonitor {
   }
 
   /** Call it every `STALL_TICK_MS`. */
-  tick(): void {
-    const { followers, commitIndex, chosenIndex } = this.context.node.status();
+  tick(status: ServiceNodeStatus = this.context.node.status()): void {
+    const { followers, commitIndex, chosenIndex } = status;
     this.nowMs += STALL_TICK_MS;
     if (followers.length === 0) {
       this.history = [];

@@ -33,6 +33,8 @@ export class ResultEviction {
   private readonly context: EvictionContext;
   /** By session, the time at which this leader first saw its latest command. */
   private seen = new Map<number, { readonly lastSequence: number; readonly atMs: number }>();
+  /** The size of all results at the latest tick, or 0 if this member did not lead. */
+  private cachedBytes = 0;
 
   constructor(context: EvictionContext) {
     this.context = context;
@@ -47,10 +49,16 @@ export class ResultEviction {
     await Promise.allSettled(evicted.map(acknowledge));
   }
 
+  /** Results that fit within the smaller limit stay, however long they are idle. */
+  isPending(): boolean {
+    return this.cachedBytes > MAX_IDLE_BYTES;
+  }
+
   /** Keeps the results of the most recently used sessions, as far as they fit, and returns the others. */
   private select(cached: readonly CachedResults[], now: number): CachedResults[] {
     const before = this.seen;
     this.seen = new Map();
+    this.cachedBytes = cached.reduce((sum, { bytes }) => sum + bytes, 0);
     const evicted: CachedResults[] = [];
     let idleBytes = 0;
     let totalBytes = 0;

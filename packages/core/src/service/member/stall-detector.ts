@@ -10,7 +10,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/health.js';
 import type { StateMachine } from '../../protocol/state-machine.js';
-import type { ServiceNode } from '../protocol.js';
+import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
 
 export const STALL_TICK_MS = 250;
 /** A member that is behind is stalled after this time without progress. */
@@ -60,9 +60,9 @@ export class StallDetector {
   }
 
   /** Call it every `STALL_TICK_MS`. */
-  tick(): void {
-    const { id, node } = this.context;
-    const { leader, appliedIndex = 0, durableIndex = 0, commitIndex, chosenIndex } = node.status();
+  tick(status: ServiceNodeStatus = this.context.node.status()): void {
+    const { id } = this.context;
+    const { leader, appliedIndex = 0, durableIndex = 0, commitIndex, chosenIndex } = status;
 
     // A snapshot explains a delay only if entries are ready to be applied, and not if they wait for the disk.
     const hasProgressed = appliedIndex !== this.appliedIndex || (this.hasMovedChunk && durableIndex > appliedIndex);
