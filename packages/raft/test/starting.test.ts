@@ -13,9 +13,9 @@ function cluster(options: Partial<RaftOptions> = {}) {
 test('new members campaign in the order of their IDs, and a repeated hint does not postpone that', () => {
   const { harness, hint, waitMs } = cluster();
   for (const id of harness.ids) hint(id);
-  harness.now += 5;
+  harness.now += 1;
   for (const id of harness.ids) hint(id);
-  expect(harness.ids.map(waitMs)).toEqual([5, 15, 25]);
+  expect(harness.ids.map(waitMs)).toEqual([3, 7, 11]);
 });
 
 test('members that campaign at once do not split the vote', () => {
@@ -31,7 +31,7 @@ test('a restarted member neither campaigns nor votes within the minimum timeout,
   const { harness, hint, waitMs } = cluster({ electionTimeoutMs: { min: 100, max: 10_000 } });
   for (const id of ['n2', 'n3']) harness.restart(id);
   for (const id of harness.ids) hint(id);
-  expect(harness.ids.map(waitMs)).toEqual([10, 120, 130]);
+  expect(harness.ids.map(waitMs)).toEqual([4, 108, 112]);
 
   harness.now += 99;
   harness.wake('n1');

@@ -9,8 +9,11 @@
 import type { Outputs, RaftState } from '../state.js';
 import { requestPreVotes } from './election.js';
 
-/** Voters campaign in the order of their IDs. If two pre-votes still overlap, the higher ID withdraws. */
-const STAGGER_MS = 10;
+/**
+ * Voters campaign in the order of their IDs, one slot apart. If two pre-votes still overlap, the higher ID withdraws. A slot
+ * grows with the timeout, so that it suits a slow network, and a node with a far longer timeout still campaigns last.
+ */
+const SLOTS_PER_TIMEOUT = 30;
 
 /** Lets a node without a leader campaign as soon as it may vote, unless an election has begun since `term`. */
 export function onStarting(s: RaftState, term: number, now: number, out: Outputs): void {
@@ -26,6 +29,6 @@ export function onStarting(s: RaftState, term: number, now: number, out: Outputs
     const mayVoteAt = Math.max(now, s.heardAt + electionTimeoutMs.min);
     const rank = s.configuration.voters.filter(({ id }) => id <= s.id).length;
     s.hintedTerm = s.term;
-    s.electionAt = Math.min(s.electionAt, mayVoteAt + rank * STAGGER_MS);
+    s.electionAt = Math.min(s.electionAt, mayVoteAt + rank * Math.ceil(electionTimeoutMs.min / SLOTS_PER_TIMEOUT));
   }
 }
