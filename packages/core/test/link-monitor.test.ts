@@ -81,9 +81,20 @@ test('late frames from two peers after the same silence start no backoff', () =>
   expect(reportAfter(1, 'n3', 50_000)).toEqual([]);
 });
 
-test('late frames with a prompt one between them start no backoff', () => {
+test.each([
+  [50_000, false],
+  [20_000, true],
+])('late frames with prompt ones of %i bytes between them start a backoff: %s', (bytes, expected) => {
   const { reportAfter } = setup();
-  for (const ms of [1_000, 150, 150, 150]) reportAfter(ms, 'n2', 50_000);
+  reportAfter(1_000, 'n2', 50_000);
+  for (let i = 0; i < 3; i++) reportAfter(150, 'n2', bytes);
+  expect(reportAfter(1_000, 'n2', 50_000).length > 0).toBe(expected);
+});
+
+test('a frame that was not expected does not count as the first late one', () => {
+  const { reportAfter } = setup();
+  reportAfter(1_000, 'n4', 50_000);
+  reportAfter(0, 'n2', 10);
   expect(reportAfter(1_000, 'n2', 50_000)).toEqual([]);
 });
 

@@ -30,8 +30,9 @@ const LONG_BLOCK_MS = 500;
 const SIDES = ['this checkout', 'baseline'];
 
 const PAUSES = ['no pause', 'receiver paused', 'sender paused'] as const;
-const PAUSE_MS = 1_100;
-/** A slow link could need as long as the pause for this size. */
+/** A slow link could need the first duration for the large write, and the second for one of its TLS records. */
+const PAUSES_MS = [1_100, 250];
+const SETTLE_MS = 230;
 const LARGE_BYTES = 60_000;
 /** Election timeouts are random, so the medians of equal clusters differ too. */
 const MAX_PAUSE_RATIO = 1.5;
@@ -85,18 +86,21 @@ async function spuriousElections(cluster: FailoverCluster, blockMs: number, seco
   return (await total()) - before;
 }
 
-async function waitAfterFreeze(cluster: FailoverCluster, pause: (typeof PAUSES)[number]): Promise<number> {
-  const followerOf = (leader: string) => IDS.find((id) => id !== leader)!;
-  for (const id of IDS) await cluster.run(id, 'write');
-  const sender = await cluster.leader();
-  const pid = cluster.pid(pause === 'sender paused' ? sender : followerOf(sender));
+const followerOf = (leader: string) => IDS.find((id) => id !== leader)!;
 
-  if (pause !== 'no pause') process.kill(pid, 'SIGSTOP');
-  const writing = cluster.run(sender, 'write', LARGE_BYTES);
-  await sleep(PAUSE_MS);
-  process.kill(pid, 'SIGCONT');
-  await writing;
-  await sleep(300);
+async function waitAfterFreeze(cluster: FailoverCluster, pause: (typeof PAUSES)[number]): Promise<number> {
+  for (const id of IDS) await cluster.run(id, 'write');
+
+  for (const pauseMs of PAUSES_MS) {
+    const sender = await cluster.leader();
+    const pid = cluster.pid(pause === 'sender paused' ? sender : followerOf(sender));
+    if (pause !== 'no pause') process.kill(pid, 'SIGSTOP');
+    const writing = cluster.run(sender, 'write', LARGE_BYTES);
+    await sleep(pauseMs);
+    process.kill(pid, 'SIGCONT');
+    await writing;
+    await sleep(SETTLE_MS);
+  }
 
   const leader = await cluster.leader();
   const waitMs = await cluster.run(followerOf(leader), 'writeThroughKill', cluster.pid(leader), 'SIGSTOP');
