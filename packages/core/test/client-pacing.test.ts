@@ -4,8 +4,8 @@ import { createServer, type ServerResponse } from 'node:http';
 import { portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { AttemptTimer } from '../src/clients/attempt-timer.js';
-import { CongestionWindow } from '../src/clients/congestion-window.js';
 import { openClient } from '../src/clients/client.js';
+import { CongestionWindow } from '../src/clients/congestion-window.js';
 import { httpTransport } from '../src/clients/http.js';
 import { ManualClock } from '../src/driver/manual-clock.js';
 
