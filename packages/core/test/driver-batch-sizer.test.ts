@@ -80,3 +80,18 @@ test('typed commands notice the end of a slice after four calls, and continue in
   expect([yields, clock.turn()]).toEqual([1, 1]);
   await turn;
 });
+
+test.each([
+  [19, 1],
+  [20, 4],
+])('after a slice of %i ms, typed commands leave %i turns to the protocol', async (tookMs, expected) => {
+  const clock = new ManualClock();
+  const slicer = new CallSlicer(clock);
+  slicer.start();
+  clock.stall(tookMs);
+  slicer.after(64);
+
+  let turns = 0;
+  for (; clock.turn() > 0; turns++) await null;
+  expect(turns).toBe(expected);
+});

@@ -44,6 +44,10 @@ test('the backoff starts after a slow snapshot has been written', () => {
   expect(rewrites(keeper, 301, 305)).toEqual([304]);
 });
 
+test('no snapshot is requested while one is being written', () => {
+  expect(rewrites({ ...newKeeper(), taking: { name: 'b' } }, 0, 5)).toEqual([]);
+});
+
 test('an installation overtakes a snapshot at its index only if that was requested earlier', () => {
   const queue = new ApplyQueue({ maxEntries: 1, maxBytes: 1 }, 5);
   queue.push({ type: 'snapshot', index: 5, name: 'before' });

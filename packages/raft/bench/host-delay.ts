@@ -20,7 +20,7 @@ const small: Load = {
   bytes: 100,
   costMs: 0,
   snapshotMib: 0,
-  seconds: values.quick ? 1 : 5,
+  seconds: values.quick ? 3 : 5,
 };
 const LOADS: Readonly<Record<string, Load>> = {
   'no calls': { ...small, callers: 0 },

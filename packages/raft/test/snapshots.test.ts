@@ -326,3 +326,18 @@ test.each<[string, (harness: Harness) => void, boolean]>([
   expect([...harness.node('n1').snapshots.keys()]).toEqual([(isReplaced ? replacement : old).name]);
   expect(harness.applied('n1')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
 });
+
+test('a snapshot is replaced only after a failed read, and not again within a second', () => {
+  const harness = behind();
+  const newest = () => harness.state('n1').snapshot!;
+  const read = (bytes) =>
+    harness.step('n1', { type: 'snapshotRead', name: newest().name, offset: 0, bytes, isLast: true });
+  harness.step('n1', { type: 'snapshotUnreadable', name: newest().name });
+  harness.flush('n1');
+  expect([harness.step('n1', { type: 'takeSnapshot' }), read(null)]).toEqual([[], []]);
+
+  harness.now += 1_000;
+  expect(read(new Uint8Array(newest().bytes))).toEqual([]);
+  harness.node('n1').snapshotSpace = 0;
+  expect([read(null), read(null)]).toMatchObject([[{ type: 'snapshot' }], []]);
+});

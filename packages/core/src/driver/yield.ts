@@ -61,6 +61,11 @@ export class StartupSlicer extends TimeSlicer {
 
 /** Reading the clock after every call would slow small calls down, so at least this many share a reading. */
 const CALLS_PER_READING = 4;
+/**
+ * A heartbeat needs several turns to get from its timer to the socket. If a slow entry ran in each of them, the followers
+ * would time out. So this many turns stay free after a slice that took twice its time.
+ */
+const TURNS_AFTER_OVERRUN = 4;
 
 /**
  * Divides a batch of typed commands into time slices. Virtual time stands still during a computation, so a simulation
@@ -82,14 +87,20 @@ export class CallSlicer {
     this.calls = 0;
   }
 
-  /** Call it after an entry with this many calls. If the slice is used up, it returns a promise of the next turn. */
+  /** Call it after an entry with this many calls. If the slice is used up, it returns a promise of a later turn. */
   after(calls: number): Promise<void> | undefined {
     this.calls += calls;
     if (this.calls < CALLS_PER_READING) return undefined;
 
     this.calls = 0;
-    if (this.clock.now() < this.endMs) return undefined;
+    const overrunMs = this.clock.now() - this.endMs;
+    if (overrunMs < 0) return undefined;
+
     this.onYield?.();
-    return new Promise((resolve) => this.clock.nextTurn(resolve));
+    return this.skipTurns(overrunMs < SLICE_MS ? 1 : TURNS_AFTER_OVERRUN);
+  }
+
+  private async skipTurns(turns: number): Promise<void> {
+    for (let i = 0; i < turns; i++) await new Promise<void>((resolve) => this.clock.nextTurn(resolve));
   }
 }
