@@ -1,11 +1,12 @@
 /** Runs the SQLite example as a user would, on a Node.js version that has `node:sqlite`, with heaps of 128 MB. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { Bundles, HERE, NEWER } from '@dsys/machine-kit';
+import { Bundles, HERE, NEWER, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { request } from 'undici';
 import { onTestFinished } from 'vitest';
@@ -23,6 +24,13 @@ export function argv(file: string) {
 
 export const exec = promisify(execFile);
 export const dsys = (...args: string[]) => exec(process.execPath, [join(ROOT, '../apps/cli/dist/cli.js'), ...args]);
+
+/** Each test removes its own folders, because a worker that exits has too little time to delete large ones. */
+export function scratch() {
+  const dir = newFolder('dsys-sqlite-');
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }), 120_000);
+  return dir;
+}
 
 /** Returns the first of nine consecutive free ports. */
 export async function freePortRange() {

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HERE, newFolder } from '@dsys/machine-kit';
+import { HERE } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
-import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES } from './sqlite-cluster.js';
+import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES, scratch } from './sqlite-cluster.js';
 
 const MEGABYTES = Number(process.env['DSYS_SQLITE_MB'] ?? 8);
 const NOTE_BYTES = 8_000;
@@ -17,7 +17,7 @@ const noteOf = (id: string) =>
     .digest('hex');
 
 async function started(supply: number) {
-  const [dir, port] = [newFolder('dsys-sqlite-'), await freePortRange()];
+  const [dir, port] = [scratch(), await freePortRange()];
   const cluster = launch(dir, port);
   await cluster.ready();
   await cluster.retry(IDS, '/products/tea', { supply });
@@ -86,7 +86,7 @@ test('without node:sqlite, the example names the version that it needs', async (
 
 describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on Node.js 22 or later', () => {
   test.each(NODES)('the state machine passes its tests on $name', async ({ path }) => {
-    const args = [...argv('test/sqlite-machine.ts'), newFolder('dsys-sqlite-')];
+    const args = [...argv('test/sqlite-machine.ts'), scratch()];
     const { stdout } = await exec(path, args).catch((error) => expect.fail(error.stdout + error.stderr));
     expect(stdout).toMatch(/pass [1-9]/);
   });
@@ -199,7 +199,7 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
     const { dir, port, cluster } = await started(3);
     for (const [otherDir, message] of [
       [dir, /in use by a running member/],
-      [newFolder('dsys-sqlite-'), /stopped: .*in use/],
+      [scratch(), /stopped: .*in use/],
     ] as const) {
       const second = launch(otherDir, port);
       expect(await second.ended).toBe(1);
