@@ -8,3 +8,11 @@ export const kernel: Kernel = new Kernel({
   isFixed: true,
   simd: true,
 });
+
+/** Counts many hashes in a Space-Saving list. */
+export const spaceSavingKernel: Kernel = new Kernel({
+  url: import.meta.url,
+  name: 'space-saving',
+  memoryPages: 1,
+  file: 'top-k/kernel.bytes.ts',
+});

@@ -1,4 +1,5 @@
 /** `pnpm kernel`. */
-import { kernel } from './kernel.js';
+import { kernel, spaceSavingKernel } from './kernel.js';
 
 kernel.write();
+spaceSavingKernel.write();

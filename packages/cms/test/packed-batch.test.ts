@@ -1,4 +1,4 @@
-import { packKeys } from '@dsys/hash/batch';
+import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SpaceSaving } from '../src/index.js';
@@ -74,4 +74,26 @@ test('a batch with invalid offsets is rejected, and nothing is counted', () => {
   const keys = { bytes: new Uint8Array(8), offsets: Uint32Array.of(0, 1, 2, 3, 4, 5, 9) };
   expect(() => top.addMany(keys)).toThrow('non-decreasing offsets');
   expect([top.total, top.top()]).toEqual([0, []]);
+});
+
+/** Unlike a clone, the twin does not share the state after a batch, so it also checks the rebuilt table and heap. */
+function expectSameAsTwin(capacity: number, rounds: number): void {
+  const [top, twin] = [SpaceSaving.create({ capacity }), SpaceSaving.create({ capacity })];
+  const zipf = new Zipf({ keys: 20 * capacity, exponent: 0.8, seed: capacity });
+  const draw = (length: number): Uint8Array[] => Array.from({ length }, () => keyOf(zipf.next()));
+  for (let round = 0; round < rounds; round++) {
+    const [batch, singles] = [draw(5 * capacity), draw(capacity)];
+    top.addMany(packKeys(batch));
+    for (const key of singles) top.add(key);
+    for (const key of [...batch, ...singles]) twin.add(key);
+    expect(top.toJSON()).toEqual(twin.toJSON());
+  }
+}
+
+test.each(['wasm', 'typescript'] as const)('single keys between batches evict the same keys, in %s', (kernel) => {
+  for (const capacity of [64, 1, 31]) withHashKernel(kernel, () => expectSameAsTwin(capacity, 3));
+});
+
+test('large lists give the same results as with single keys', { tags: 'extended' }, () => {
+  for (const capacity of [1_000, 16_384, 16_385, 70_000, 1_023]) expectSameAsTwin(capacity, 2);
 });

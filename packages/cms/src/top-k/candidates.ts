@@ -35,6 +35,13 @@ export interface Candidate {
   readonly extra: number;
 }
 
+/** The numbers of all slots. A hash takes two elements, the low half first. */
+interface SlotArrays {
+  readonly counts: Float64Array;
+  readonly extras: Float64Array;
+  readonly hashes: Int32Array;
+}
+
 export class Candidates {
   readonly capacity: number;
   size = 0;
@@ -106,46 +113,38 @@ export class Candidates {
 
   /** Evicts the key with the lowest count and tracks the given key instead. */
   replaceRoot(low: number, high: number, key: Key, count: number, extra: number): void {
-    this.replace(this.root, low, high, key, count, extra);
+    const { root } = this;
+    this.#unlink(root);
+    this.#fill(root, low, high, key, count, extra);
     this.#down(0);
   }
 
-  /** Gives a slot to another key, without updating the heap. */
-  replace(slot: number, low: number, high: number, key: Key, count: number, extra: number): void {
-    this.#unlink(slot);
-    this.#fill(slot, low, high, key, count, extra);
-  }
-
-  /** Restores the heap's order after calls of `replace`, or writes to `counts`. O(k). */
-  rebuildHeap(): void {
-    // The leaves are included, because their ranks may have changed.
-    for (let at = this.size - 1; at >= 0; at--) this.#down(at);
-  }
-
-  /** Returns the slots with the lowest count, in eviction order. It does not use the heap. Expected O(k). */
-  lowest(): Uint32Array {
-    const { counts, size } = this;
-    const high = this.#high;
-    let least = Infinity;
-    for (let slot = 0; slot < size; slot++) if (counts[slot]! < least) least = counts[slot]!;
-
-    // A bucket sort by the hashes' top bits, which are uniform. Slots are inserted in order within their bucket.
-    const shift = Math.clz32(size);
-    const starts = new Uint32Array(2 ** (32 - shift) + 1);
-    for (let slot = 0; slot < size; slot++) if (counts[slot] === least) starts[(high[slot]! >>> shift) + 1]!++;
-    for (let bucket = 1; bucket < starts.length; bucket++) starts[bucket]! += starts[bucket - 1]!;
-
-    const slots = new Uint32Array(starts.at(-1)!);
-    const ends = starts.slice();
-    for (let slot = 0; slot < size; slot++) {
-      if (counts[slot] !== least) continue;
-      const bucket = high[slot]! >>> shift;
-      let at = ends[bucket]!++;
-      for (; at > starts[bucket]! && this.#isBelow(slot, slots[at - 1]!); at--) slots[at] = slots[at - 1]!;
-      slots[at] = slot;
+  /** Copies the used slots, without their keys. */
+  copyTo({ counts, extras, hashes }: SlotArrays): void {
+    counts.set(this.counts.subarray(0, this.size));
+    extras.set(this.extras.subarray(0, this.size));
+    for (let slot = 0; slot < this.size; slot++) {
+      hashes[2 * slot] = this.#low[slot]!;
+      hashes[2 * slot + 1] = this.#high[slot]!;
     }
+  }
 
-    return slots;
+  /** Replaces all slots, and rebuilds the table and the heap. The caller must update `keys`. O(k). */
+  copyFrom({ counts, extras, hashes }: SlotArrays, size: number): void {
+    while (this.counts.length < size) this.#grow();
+    this.size = size;
+    this.counts.set(counts.subarray(0, size));
+    this.extras.set(extras.subarray(0, size));
+
+    this.#table.fill(0);
+    // In this order, a slot's children are already heaps.
+    for (let slot = size - 1; slot >= 0; slot--) {
+      this.#low[slot] = hashes[2 * slot]!;
+      this.#high[slot] = hashes[2 * slot + 1]!;
+      this.#link(slot);
+      this.#heap[slot] = slot;
+      this.#down(slot);
+    }
   }
 
   /** Raises the count of a slot. The new count must not be lower than the old one. */

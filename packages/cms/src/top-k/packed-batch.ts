@@ -6,9 +6,12 @@
  *   eviction order. Counts only grow, and a new key starts above the lowest count, so no other slot can become the
  *   lowest before the queue is empty. A queued slot whose count has grown is skipped.
  * - A key is copied at the end, if it is still tracked. Most new keys are evicted before then.
+ *
+ * The counting runs in WebAssembly (`kernel/assembly/space-saving.ts`), on a copy of the slots.
  */
-import { hashBatches, type PackedKeys } from '@dsys/hash/batch';
+import { hashBatches, hashKernel, type PackedKeys, wasmExports } from '@dsys/hash/batch';
 import type { Candidates } from './candidates.js';
+import { KERNEL } from './kernel.bytes.js';
 import { MAX_KEY_BYTES } from './stored-key.js';
 
 /** Minimum ratio of keys to capacity. Below it, rebuilding the heap costs more than maintaining it. */
@@ -19,97 +22,74 @@ const MIN_KEYS_PER_SLOT = 4;
  */
 const MAX_VISITS_PER_KEY = 8;
 
-/** Stands for a key until the end of its batch. */
-const NOT_COPIED = '';
+/** The number of hashes at the start of the kernel's memory. */
+const LANES = 2048;
+/** WebAssembly memory never shrinks, so a larger list gets its own instance for each batch. */
+const MAX_SHARED_CAPACITY = 16_384;
+
+interface Kernel {
+  readonly memory: { readonly buffer: ArrayBuffer };
+  reset(capacity: number): 0 | 1;
+  begin(usedSlots: number, maxRefills: number): void;
+  add(firstKey: number, count: number): number;
+  usedSlots(): number;
+}
+
+let shared: Kernel | null | undefined;
+
+function kernelFor(capacity: number): Kernel | null {
+  if (hashKernel() !== 'wasm') return null;
+  if (capacity > MAX_SHARED_CAPACITY) return wasmExports<Kernel>(KERNEL);
+  if (shared === undefined) shared = wasmExports<Kernel>(KERNEL);
+  return shared;
+}
 
 /** Counts the first keys of a batch, at most `maxKeys`, and returns their number. The caller must add the others. */
 export function addPackedPrefix(candidates: Candidates, keys: PackedKeys, maxKeys: number): number {
+  const { capacity } = candidates;
+  const { offsets } = keys;
   // `hashBatches` rejects invalid offsets, here or in the caller.
-  if (!(keys.offsets?.length > MIN_KEYS_PER_SLOT * candidates.capacity)) return 0;
-  const batch = new PackedBatch(candidates, keys);
+  if (!(offsets?.length > MIN_KEYS_PER_SLOT * capacity)) return 0;
+  const kernel = kernelFor(capacity);
+  if (!kernel?.reset(capacity)) return 0;
+
+  const { buffer } = kernel.memory;
+  const lanes = new Uint32Array(buffer, 0, 2 * LANES);
+  const slots = {
+    counts: new Float64Array(buffer, 8 * LANES, capacity),
+    extras: new Float64Array(buffer, 8 * (LANES + capacity), capacity),
+    hashes: new Int32Array(buffer, 8 * (LANES + 2 * capacity), 2 * capacity),
+    newKeys: new Uint32Array(buffer, 8 * (LANES + 3 * capacity), capacity),
+  };
+  candidates.copyTo(slots);
+  kernel.begin(candidates.size, Math.floor((MAX_VISITS_PER_KEY * offsets.length) / capacity));
+
+  let added = 0;
   let hasStopped = false;
-  hashBatches(keys, (lanes, count) => {
-    if (!hasStopped) hasStopped = batch.addHashes(lanes, Math.min(count, maxKeys - batch.added)) < count;
+  hashBatches(keys, (hashes, count) => {
+    if (hasStopped) return;
+    const wanted = storableKeys(offsets, added, Math.min(count, LANES, maxKeys - added));
+    lanes.set(hashes.subarray(0, 2 * wanted));
+    const counted = kernel.add(added, wanted);
+    added += counted;
+    hasStopped = counted < count;
   });
-  batch.finish();
-  return batch.added;
+
+  candidates.copyFrom(slots, kernel.usedSlots());
+  copyNewKeys(candidates, keys, slots.newKeys);
+  return added;
 }
 
-class PackedBatch {
-  /** The number of keys that have been counted. */
-  added = 0;
-  private readonly candidates: Candidates;
-  private readonly keys: PackedKeys;
-  /** For each slot that got a new key, the key's index plus 1. */
-  private readonly newKeys: Uint32Array;
-  private refillsLeft: number;
-  /** The slots whose count was `floor` when the queue was filled. Those before `next` have been taken. */
-  private queue: Uint32Array = new Uint32Array(0);
-  private next = 0;
-  private floor = 0;
+/** Returns how many of the `count` keys from `first` on come before one that is too long. */
+function storableKeys(offsets: Uint32Array, first: number, count: number): number {
+  for (let i = 0; i < count; i++) if (offsets[first + i + 1]! - offsets[first + i]! > MAX_KEY_BYTES) return i;
+  return count;
+}
 
-  constructor(candidates: Candidates, keys: PackedKeys) {
-    this.candidates = candidates;
-    this.keys = keys;
-    this.newKeys = new Uint32Array(candidates.capacity);
-    this.refillsLeft = Math.floor((MAX_VISITS_PER_KEY * keys.offsets.length) / candidates.capacity);
-  }
-
-  /** Counts the next keys by their hashes, up to one that needs the general path. Returns how many it counted. */
-  addHashes(lanes: Uint32Array, count: number): number {
-    const { candidates } = this;
-    for (let i = 0; i < count; i++, this.added++) {
-      const slot = candidates.find(lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0);
-      if (slot >= 0) {
-        candidates.counts[slot]!++;
-      } else if (!this.track(lanes, i)) {
-        return i;
-      }
-    }
-    return count;
-  }
-
-  /** Copies the new keys that are still tracked, and restores the heap. */
-  finish(): void {
-    const { bytes, offsets } = this.keys;
-    for (let slot = 0; slot < this.newKeys.length; slot++) {
-      const end = this.newKeys[slot]!;
-      if (end > 0) this.candidates.keys[slot] = new Uint8Array(bytes.subarray(offsets[end - 1], offsets[end]));
-    }
-    this.candidates.rebuildHeap();
-  }
-
-  /** Starts tracking the next key, whose hash is at index `i` of the lanes. Returns false if it changed nothing. */
-  private track(lanes: Uint32Array, i: number): boolean {
-    const { candidates, added } = this;
-    const { offsets } = this.keys;
-    if (offsets[added + 1]! - offsets[added]! > MAX_KEY_BYTES) return false;
-
-    const { isFull } = candidates;
-    const slot = isFull ? this.victim() : candidates.size;
-    if (slot < 0) return false;
-
-    if (isFull) {
-      candidates.replace(slot, lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0, NOT_COPIED, this.floor + 1, this.floor);
-    } else {
-      candidates.insert(lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0, NOT_COPIED, 1, 0);
-    }
-
-    this.newKeys[slot] = added + 1;
-    return true;
-  }
-
-  /** Returns the slot to evict, or −1 if the queue may not be filled again. */
-  private victim(): number {
-    const { counts } = this.candidates;
-    while (this.next < this.queue.length) {
-      const slot = this.queue[this.next++]!;
-      if (counts[slot] === this.floor) return slot;
-    }
-    if (this.refillsLeft-- === 0) return -1;
-    this.queue = this.candidates.lowest();
-    this.floor = counts[this.queue[0]!]!;
-    this.next = 1;
-    return this.queue[0]!;
+/** `newKeys` has the index plus 1 of each slot's new key, or 0 if the slot has kept its key. */
+function copyNewKeys({ keys }: Candidates, { bytes, offsets }: PackedKeys, newKeys: Uint32Array): void {
+  for (let slot = 0; slot < newKeys.length; slot++) {
+    const end = newKeys[slot]!;
+    if (end > 0) keys[slot] = new Uint8Array(bytes.subarray(offsets[end - 1], offsets[end]));
   }
 }
