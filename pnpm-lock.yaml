@@ -300,6 +300,9 @@ importers:
       '@dsys/codec':
         specifier: workspace:^
         version: link:../../packages/codec
+      '@dsys/hash':
+        specifier: workspace:^
+        version: link:../../packages/hash
       '@dsys/hashring':
         specifier: workspace:^
         version: link:../../packages/hashring
@@ -364,9 +367,15 @@ importers:
       '@dsys/drawing':
         specifier: workspace:^
         version: link:../drawing
+      '@dsys/kernel-kit':
+        specifier: workspace:^
+        version: link:../../tests/kits/kernel-kit
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/kits/machine-kit
+      '@duckdb/node-api':
+        specifier: 'catalog:'
+        version: 1.5.6-r.1
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6

@@ -1,7 +1,8 @@
 /**
  * Measures the processor time of the commands that read lines, including the start of Node.js. The input is a log
  * column of 100 MB: URL paths whose frequencies follow Zipf's law. With `--baseline`, a built checkout of another
- * version takes turns with this one, and the benchmark fails if their outputs differ. It needs `bash`.
+ * version takes turns with this one, and the benchmark fails if their outputs differ. `distinct` and `top` also take
+ * turns with DuckDB. It needs `bash`.
  *
  *     npm run bench -- cli [--baseline CHECKOUT] [--megabytes 100] [--rounds 3] [--only TEXT] [--quick]
  */
@@ -19,6 +20,8 @@ interface Run {
   readonly elapsedSeconds: number;
   /** A hash of stdout and stderr. */
   readonly digest: string;
+  /** The first bytes of stdout. */
+  readonly head: string;
 }
 
 const bench = new Bench('cli', { from: import.meta.url });
@@ -36,6 +39,7 @@ if (flags.baseline !== undefined) programs.push(resolve(String(flags.baseline), 
 for (const program of programs)
   if (!existsSync(program)) throw new Error(`There is no ${program}. Build that checkout, and give its absolute path.`);
 
+const DUCKDB = fileURLToPath(new URL('duckdb.mjs', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-bench-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
@@ -68,25 +72,33 @@ function run(program: string, args: string): Run {
   const messages = String(stderr).trimEnd().split('\n');
   const [user, system, elapsed] = messages.pop()!.split(' ').map(Number);
   const digest = createHash('sha1').update(stdout).update(messages.join('\n')).digest('hex');
-  return { processorSeconds: user! + system!, elapsedSeconds: elapsed!, digest };
+  return { processorSeconds: user! + system!, elapsedSeconds: elapsed!, digest, head: String(stdout.subarray(0, 64)) };
 }
 
-function compare(title: string, args: string, rounds: number): void {
+/** `aggregate` is DuckDB's equivalent of the command, without spaces. */
+function compare(title: string, args: string, rounds: number, aggregate?: string): void {
   if (bench.skips(title)) return;
   const runs = programs.map((): Run[] => []);
-  for (let round = 0; round < rounds; round++)
+  const duckdb: Run[] = [];
+  for (let round = 0; round < rounds; round++) {
     for (const [i, program] of programs.entries()) runs[i]!.push(run(program, args));
+    if (aggregate !== undefined) duckdb.push(run(DUCKDB, aggregate));
+  }
   if (new Set(runs.flat().map(({ digest }) => digest)).size > 1) throw new Error(`The outputs of dsys ${args} differ.`);
-  const seconds = runs.map((own) => own.map(({ processorSeconds }) => processorSeconds));
-  bench.table(
-    title,
-    runs.map((own, i) => ({
-      name: i === 0 ? 'this checkout' : 'baseline',
-      'processor seconds': spread(seconds[i]!),
-      'elapsed seconds': spread(own.map(({ elapsedSeconds }) => elapsedSeconds)),
-      ...(i === 0 && seconds[1] && { 'processor time ÷ baseline': ratioSpread(seconds[0]!, seconds[1]) }),
-    })),
-  );
+
+  const secondsOf = (own: Run[]): number[] => own.map(({ processorSeconds }) => processorSeconds);
+  const row = (name: string, seconds: number[], own?: Run[]) => ({
+    name,
+    'processor seconds': spread(seconds),
+    'our speed ÷ theirs': ratioSpread(seconds, secondsOf(runs[0]!)),
+    ...(own && { 'elapsed seconds': spread(own.map(({ elapsedSeconds }) => elapsedSeconds)) }),
+  });
+  const rows = runs.map((own, i) => row(i === 0 ? 'this checkout' : 'baseline', secondsOf(own), own));
+  if (aggregate !== undefined) {
+    const querySeconds = duckdb.map(({ head }) => Number(head));
+    rows.push(row('DuckDB, query alone', querySeconds), row('DuckDB in Node.js', secondsOf(duckdb), duckdb));
+  }
+  bench.table(title, rows);
 }
 
 writeFileSync(join(folder, 'line.txt'), 'a\n');
@@ -94,7 +106,8 @@ writeLog('log.txt', Number(flags.megabytes) * 1e6);
 run(programs[0]!, 'bloom build --expected 2000000 --keys log.txt --out log.bloom');
 
 compare('start-up: distinct of one line', 'distinct --keys line.txt', 5 * rounds);
-compare(`distinct, ${flags.megabytes} MB`, 'distinct --keys log.txt', rounds);
-compare(`top, ${flags.megabytes} MB`, 'top -n 1000 --keys log.txt', rounds);
+compare(`distinct, ${flags.megabytes} MB`, 'distinct --keys log.txt', rounds, 'approx_count_distinct(line)');
+// Both track about 1,000 lines: DuckDB tracks three times as many as it returns (MONITORED_VALUES_RATIO in its source).
+compare(`top, ${flags.megabytes} MB`, 'top -n 333 --keys log.txt', rounds, 'approx_top_k(line,333)');
 compare(`bloom filter, ${flags.megabytes} MB, every line printed`, 'bloom filter log.bloom --keys log.txt', rounds);
 bench.end();

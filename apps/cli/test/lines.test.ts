@@ -35,10 +35,11 @@ test('lines are intact for any chunk boundaries', async () => {
   );
 });
 
-test('a text in one chunk gives the same lines as byte by byte, which never takes the fast path', async () => {
+test('a text in one chunk gives the same lines as byte by byte, where no key takes the fast path', async () => {
   const piece = fc.constantFrom(
     'a',
     'abcde',
+    'a piece of thirty-one bytes ...',
     '\n',
     '\n',
     '\r\n',
@@ -134,3 +135,20 @@ test('rejects an endless line before memory runs out', async () => {
   await expect(reader.read(endless()).next()).rejects.toThrow('stdin:1: the line is longer than 1,048,576 bytes');
   expect(served).toBeLessThan(2 << 20);
 });
+
+test('two readers that take turns do not disturb each other', async () => {
+  const [first, second] = ['a\nb\n', 'cc\ndd\n'].map((text) =>
+    new LineReader('keys.txt').readPacked(Readable.from([bytes(text)])),
+  );
+  const { value } = await first.next();
+  await second.next();
+  expect(Buffer.from(value.bytes).toString('latin1', 0, 2)).toBe('ab');
+});
+
+test.each([2 ** 19, 2 ** 19 + 1])(
+  'a chunk of %i one-byte lines, at the limit of the fast path, is read whole',
+  { tags: 'extended' },
+  async (count) => {
+    expect((await linesOf([bytes('a\n'.repeat(count))])).join()).toBe(Array(count).fill('a').join());
+  },
+);

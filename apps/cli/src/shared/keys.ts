@@ -7,7 +7,6 @@ import { cannotRead } from './file.js';
 import { type KeyType, type KeyValue, keyOf, keyTypeOption, showKey } from './key.js';
 import { LineReader } from './lines.js';
 import { type PackedLines, TAB, unpack } from './packed-lines.js';
-import { startProgress } from './progress.js';
 import { Source } from './source.js';
 import { plural } from './table.js';
 
@@ -96,8 +95,8 @@ export async function openKeys(context: Context, options: KeyOptions): Promise<K
     return undefined;
   }
 
-  const source = new Source(context, path ?? '-');
   const totalBytes = await sizeOf(path ?? '-');
+  const source = new Source(context, path ?? '-', { reusesBuffer: totalBytes !== undefined });
   return {
     name: source.name,
     each: async (onBatch) => {
@@ -136,7 +135,9 @@ async function readBatches(
 ): Promise<KeysRead> {
   const { name } = source;
   const reader = new LineReader(name);
-  const progress = startProgress(context.io, { name, unit: 'keys', totalBytes });
+  // Only a terminal shows progress, and the bar's library is slow to load.
+  const bars = context.io.stderr.isTTY ? await import('./progress.js') : undefined;
+  const progress = bars?.startProgress(context.io, { name, unit: 'keys', totalBytes });
 
   // Print a note while waiting for stdin, in case no program is writing to it.
   const hint = source.isStdin ? setTimeout(() => context.note(WAITING), WAITING_AFTER_MS) : undefined;
@@ -154,11 +155,11 @@ async function readBatches(
 
       count += lines.offsets.length - 1;
       await onBatch(batch);
-      progress.update(source.bytesRead, count);
+      progress?.update(source.bytesRead, count);
     }
   } finally {
     clearTimeout(hint);
-    progress.stop();
+    progress?.stop();
   }
 
   if (reader.remark !== undefined) context.note(reader.remark);

@@ -1,5 +1,6 @@
 import { inputError } from './exit.js';
-import { CARRIAGE_RETURN, isBlank, LINE_FEED, LinePacker, type PackedLines, unpack, wordsOf } from './packed-lines.js';
+import { LineScanner } from './line-scanner.js';
+import { CARRIAGE_RETURN, isBlank, LINE_FEED, LinePacker, type PackedLines, unpack } from './packed-lines.js';
 
 /**
  * Splits a stream of bytes into lines, in batches and in bounded memory. The lines stay bytes, since a key need not be
@@ -72,11 +73,12 @@ export class LineReader {
 
   #split(chunk: Uint8Array): void {
     const suspect = isSuspect(chunk);
-    // The packer does not look for byte order marks, nor for lines that end in \r alone.
-    const words = this.#lineEnd === LINE_FEED && !(suspect && hasMark(chunk)) ? wordsOf(chunk) : undefined;
+    // The scanner does not look for byte order marks, nor for lines that end in \r alone.
+    const isPlain = this.#lineEnd === LINE_FEED && !(suspect && hasMark(chunk));
+    const scanner = isPlain ? LineScanner.of(chunk) : null;
     let start = 0;
     for (;;) {
-      if (words !== undefined && this.#carriedBytes === 0) start = this.#pushPlain(words, start);
+      if (scanner !== null && this.#carriedBytes === 0) start = this.#pushPlain(scanner, start);
       const end = chunk.indexOf(this.#lineEnd, start);
       if (end < 0) break;
       const line = chunk.subarray(start, end);
@@ -115,10 +117,10 @@ export class LineReader {
   }
 
   /** The fast path, for a run of lines that need none of the rules of `#push`. Returns the offset after the run. */
-  #pushPlain(chunk: DataView, start: number): number {
-    const before = this.#packer.count;
-    const end = this.#packer.addPlain(chunk, start, this.#maxBytes);
-    this.lineCount += this.#packer.count - before;
+  #pushPlain(scanner: LineScanner, start: number): number {
+    const { end, packedCount, blankCount } = scanner.scan(start, this.#maxBytes, this.#keepsBlank, this.#packer);
+    this.lineCount += packedCount + blankCount;
+    this.emptyCount += blankCount;
     return end;
   }
 

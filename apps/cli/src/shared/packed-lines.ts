@@ -5,7 +5,7 @@
  *     bytes      a l i c e b o b
  *     offsets    0         5     8       line i is bytes[offsets[i], offsets[i + 1])
  *
- * Lines are copied in steps of two 32-bit words, so a copy may read and write up to seven bytes past the end of a line.
+ * `joinMarked` copies in steps of two 32-bit words, so it may read and write up to seven bytes past the end of a line.
  */
 
 /** Lines without their ends. `bytes` has room for one more step after the last line. */
@@ -25,7 +25,6 @@ export class LinePacker {
   /** The number of lines in the current batch. */
   count = 0;
   private bytes = new Uint8Array(STEP_BYTES);
-  private output = wordsOf(this.bytes);
   private offsets = new Uint32Array(1);
 
   /** The size of the current batch. */
@@ -55,63 +54,25 @@ export class LinePacker {
     const start = this.byteLength;
     this.reserve(offsets.length - 1, offsets.at(-1)!);
     this.bytes.set(bytes.subarray(0, offsets.at(-1)), start);
-    for (let i = 1; i < offsets.length; i++) this.offsets[++this.count] = start + offsets[i]!;
+
+    const { count, offsets: all } = this;
+    for (let i = 1; i < offsets.length; i++) all[count + i] = start + offsets[i]!;
+    this.count += offsets.length - 1;
   }
 
-  /**
-   * Adds the plain lines of `text` from `start` on, and returns the offset of the first line that it did not add. A
-   * plain line ends in `\n` or `\r\n`, is not blank, has at most `maxBytes`, and has no byte up to `\r` except tabs.
-   * A line that ends in the last eight bytes of `text` may be left too.
-   */
-  addPlain(text: DataView, start: number, maxBytes: number): number {
-    const size = text.byteLength;
-    // A plain line takes at least two bytes of the text.
-    this.reserve((size - start) >> 1, size - start);
-
-    const { bytes, output, offsets } = this;
-    const lastStep = size - STEP_BYTES;
-    let lineStart = start;
-    let from = start;
-
-    /** The distance from a byte in `text` to its copy. It shrinks with each line end that is dropped. */
-    let shift = this.byteLength - start;
-    while (from <= lastStep) {
-      const first = text.getInt32(from, true);
-      const second = text.getInt32(from + 4, true);
-      output.setInt32(from + shift, first, true);
-      output.setInt32(from + shift + 4, second, true);
-
-      const firstFlags = controlFlags(first);
-      const secondFlags = controlFlags(second);
-      if ((firstFlags | secondFlags) === 0) {
-        from += STEP_BYTES;
-        continue;
-      }
-
-      from += firstFlags !== 0 ? flaggedIndex(firstFlags) : 4 + flaggedIndex(secondFlags);
-      const end = from + shift;
-      let control = text.getUint8(from++);
-      if (control === TAB) continue;
-
-      if (control === CARRIAGE_RETURN && from < size) control = text.getUint8(from++);
-      const begin = offsets[this.count]!;
-      if (control !== LINE_FEED || end - begin > maxBytes || isBlank(bytes, begin, end)) break;
-
-      offsets[++this.count] = end;
-      shift = end - from;
-      lineStart = from;
-    }
-
-    return lineStart;
+  /** Adds the lines in `bytes`. `ends` has their end offsets in this batch, so it continues from `byteLength`. */
+  addPacked(bytes: Uint8Array, ends: Uint32Array): void {
+    this.reserve(ends.length, bytes.length);
+    this.bytes.set(bytes, this.byteLength);
+    this.offsets.set(ends, this.count + 1);
+    this.count += ends.length;
   }
 
   private reserve(moreLines: number, moreBytes: number): void {
     const lines = this.count + 1 + moreLines;
     if (lines > this.offsets.length) this.offsets = copyInto(new Uint32Array(2 * lines), this.offsets);
     const size = this.byteLength + moreBytes + STEP_BYTES;
-    if (size <= this.bytes.length) return;
-    this.bytes = copyInto(new Uint8Array(2 * size), this.bytes);
-    this.output = wordsOf(this.bytes);
+    if (size > this.bytes.length) this.bytes = copyInto(new Uint8Array(2 * size), this.bytes);
   }
 }
 
@@ -119,15 +80,6 @@ function copyInto<A extends Uint8Array | Uint32Array>(larger: A, array: A): A {
   larger.set(array);
   return larger;
 }
-
-/**
- * Sets the top bit of each byte that is `\r` or lower: only in such a byte does subtracting 0x0e turn that bit from 0
- * to 1. The borrow may flag later bytes of the little-endian word too, so only the first flag is reliable.
- */
-const controlFlags = (word: number): number => (word - 0x0e0e0e0e) & ~word & 0x80808080;
-
-/** Returns the index of the first flagged byte. */
-const flaggedIndex = (flags: number): number => (31 - Math.clz32(flags & -flags)) >> 3;
 
 /** Whether `bytes[start, end)` has only spaces and tabs. */
 export function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
@@ -143,11 +95,11 @@ export function unpack({ bytes, offsets }: PackedLines): Uint8Array[] {
   return lines;
 }
 
-/** Returns the length of the longest line. */
-export function longestLine({ offsets }: PackedLines): number {
-  let longest = 0;
-  for (let i = 1; i < offsets.length; i++) longest = Math.max(longest, offsets[i]! - offsets[i - 1]!);
-  return longest;
+/** Whether no line is longer than `maxBytes`. */
+export function allFit({ offsets }: PackedLines, maxBytes: number): boolean {
+  if (offsets.at(-1)! <= maxBytes) return true;
+  for (let i = 1; i < offsets.length; i++) if (offsets[i]! - offsets[i - 1]! > maxBytes) return false;
+  return true;
 }
 
 /** Returns a text of the lines for which `marks[i]` is `wanted`, each followed by `\n`. */
@@ -169,4 +121,4 @@ export function joinMarked({ bytes, offsets }: PackedLines, marks: Uint8Array, w
   return text.subarray(0, to);
 }
 
-export const wordsOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+const wordsOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -1,4 +1,6 @@
 import { createReadStream } from 'node:fs';
+import { open } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Context } from './context.js';
 import { inputError, Stopped } from './exit.js';
@@ -20,8 +22,11 @@ export class Source {
   bytesRead = 0;
   readonly #context: Context;
   readonly #path: string;
+  readonly #reusesBuffer: boolean;
 
-  constructor(context: Context, path: string) {
+  /** `reusesBuffer` is faster, but requires a regular file, and a chunk is then valid only until the next one. */
+  constructor(context: Context, path: string, { reusesBuffer = false }: { readonly reusesBuffer?: boolean } = {}) {
+    this.#reusesBuffer = reusesBuffer;
     this.#context = context;
     this.#path = path;
     this.name = nameOf(path);
@@ -31,15 +36,13 @@ export class Source {
   /** Reads the unpacked bytes. Throws `Stopped` after Ctrl-C, and an input error when they can't be read. */
   async *bytes(): AsyncGenerator<Uint8Array, void, undefined> {
     const { signal } = this.#context;
-    const stream = this.isStdin
-      ? this.#context.takeStdin()
-      : createReadStream(this.#path, { highWaterMark: READ_BYTES });
-    const stop = (): unknown => stream.destroy();
+    const stream = this.#reusesBuffer ? undefined : this.#openStream();
+    const stop = (): unknown => stream?.destroy();
     signal.addEventListener('abort', stop);
 
     try {
       this.#context.throwIfStopped();
-      yield* unpacked(this.#counted(stream), this.name);
+      yield* unpacked(this.#counted(stream ?? blocksOf(this.#path, signal)), this.name);
       // A destroyed stream ends like a finished one, so the signal is checked here.
       this.#context.throwIfStopped();
     } catch (error) {
@@ -47,7 +50,7 @@ export class Source {
       throw cannotRead(this.name, error);
     } finally {
       signal.removeEventListener('abort', stop);
-      stream.destroy();
+      stop();
     }
   }
 
@@ -70,10 +73,15 @@ export class Source {
     return Buffer.concat(parts);
   }
 
+  #openStream(): Readable {
+    return this.isStdin ? this.#context.takeStdin() : createReadStream(this.#path, { highWaterMark: READ_BYTES });
+  }
+
   async *#counted(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const block of stream) {
-      for (let at = 0; at < block.length; at += CHUNK_BYTES) {
-        const chunk = block.subarray(at, at + CHUNK_BYTES);
+      const size = this.bytesRead < SMALL_INPUT_BYTES ? CHUNK_BYTES : READ_BYTES;
+      for (let at = 0; at < block.length; at += size) {
+        const chunk = block.subarray(at, at + size);
         this.bytesRead += chunk.length;
         yield chunk;
       }
@@ -82,9 +90,36 @@ export class Source {
 }
 
 /** A file is read in large blocks, because each read is a round trip to the thread pool. */
-const READ_BYTES = 1 << 20;
+const READ_BYTES = 1 << 19;
 /** The size of a chunk, as from a pipe. The first chunk decides the encoding, and each one advances the progress bar. */
 const CHUNK_BYTES = 1 << 16;
+/** After this many bytes, a chunk is a whole block, because each chunk passes through several generators. */
+const SMALL_INPUT_BYTES = 2 << 20;
+
+/** Reads a file into two buffers in turn, one block ahead. New buffers would cost page faults and garbage collections. */
+async function* blocksOf(path: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
+  const file = await open(path);
+  try {
+    let spare = Buffer.allocUnsafe(READ_BYTES);
+    let reading = file.read({ buffer: Buffer.allocUnsafe(READ_BYTES) });
+    while (!signal.aborted) {
+      const { buffer, bytesRead } = await reading;
+      if (bytesRead === 0) return;
+
+      reading = file.read({ buffer: spare });
+      reading.catch(() => undefined); // Awaited in the next round.
+      spare = buffer;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** Copies each chunk, for a reader that keeps chunks while it requests further ones. */
+async function* copied(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+  for await (const chunk of source) yield Buffer.from(chunk);
+}
 
 async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Uint8Array, void, undefined> {
   const { head, all } = await begun(source);
@@ -113,7 +148,7 @@ async function* gunzipped(
   const gunzip = createGunzip();
 
   // An error of either stream reaches the loop below through `gunzip`.
-  pipeline(source, gunzip).catch(() => undefined);
+  pipeline(copied(source), gunzip).catch(() => undefined);
   try {
     yield* gunzip;
   } catch (error) {

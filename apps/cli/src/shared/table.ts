@@ -6,14 +6,17 @@ export interface Column {
   readonly align?: 'left' | 'right';
 }
 
+/** Printable ASCII skips `stringWidth`, which runs a large pattern for emoji on each call. */
+const widthOf = (text: string): number => (/^[ -~]*$/.test(text) ? text.length : stringWidth(text));
+
 /** Aligns rows in columns, without lines and indented by two spaces. Widths are those on a terminal. */
 export function table(context: Context, columns: readonly Column[], rows: readonly (readonly string[])[]): string {
-  const widths = columns.map(({ title }) => stringWidth(title));
-  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i]!, stringWidth(cell));
+  const widths = columns.map(({ title }) => widthOf(title));
+  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i]!, widthOf(cell));
 
   const line = (cells: readonly string[], show: (cell: string) => string): string => {
     const padded = cells.map((cell, i) => {
-      const gap = ' '.repeat(widths[i]! - stringWidth(cell));
+      const gap = ' '.repeat(widths[i]! - widthOf(cell));
       return columns[i]!.align === 'right' ? gap + show(cell) : show(cell) + gap;
     });
     return `  ${padded.join('  ').trimEnd()}\n`;

@@ -59,6 +59,8 @@ function markedEncoding(head: Uint8Array): Utf16 | undefined {
  * Guesses UTF-16 without a mark. Text of mostly Latin letters has a 0 in each pair of bytes, always on the same side.
  */
 function unmarkedEncoding(head: Uint8Array): Utf16 | undefined {
+  if (!head.includes(0)) return undefined;
+
   const pairs = head.length >> 1;
   let [first, second] = [0, 0];
   for (let i = 0; i < 2 * pairs; i += 2) {
@@ -89,7 +91,8 @@ export async function begun(source: AsyncIterable<Uint8Array>, least = 0): Promi
   while (head.length < least || (head.length < 8 && !head.includes(0x0a))) {
     const { done, value } = await chunks.next();
     if (done) break;
-    head = head.length === 0 ? value : Buffer.concat([head, value]);
+    // This also copies the first chunk, whose buffer the source may reuse.
+    head = Buffer.concat([head, value]);
   }
 
   let first: Uint8Array | undefined = head.length > 0 ? head : undefined;

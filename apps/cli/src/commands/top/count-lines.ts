@@ -1,6 +1,6 @@
 import type { SpaceSaving } from '@dsys/cms';
 import type { KeySource, KeysRead } from '../../shared/keys.js';
-import { LinePacker, longestLine } from '../../shared/packed-lines.js';
+import { allFit, LinePacker } from '../../shared/packed-lines.js';
 
 /** Longest key that TopK keeps. */
 export const MAX_WATCHED_BYTES = 65_536;
@@ -26,7 +26,7 @@ export async function countLines(top: SpaceSaving, source: KeySource): Promise<C
   let longLines = 0;
   const read = await source.each((batch) => {
     const { forSketch, sizes } = batch;
-    if ('offsets' in forSketch && longestLine(forSketch) <= MAX_WATCHED_BYTES) {
+    if ('offsets' in forSketch && allFit(forSketch, MAX_WATCHED_BYTES)) {
       collected.addAll(forSketch);
       if (collected.byteLength >= BATCH_BYTES) flush();
       return;

@@ -1,0 +1,67 @@
+/**
+ * The fast path of `LineReader`: a WebAssembly module (`kernel/assembly/lines.ts`) that packs the lines that need no
+ * special treatment. All readers share its memory, because each scans a chunk synchronously.
+ */
+import { wasmExports } from '@dsys/hash/batch';
+import { KERNEL } from './kernel.bytes.js';
+import type { LinePacker } from './packed-lines.js';
+
+/** Twice a source's largest chunk, which grows if it is converted from UTF-16. */
+const MAX_TEXT_BYTES = 1 << 20;
+/** The text and its copy are each followed by room for one more step of the kernel. */
+const OUTPUT = MAX_TEXT_BYTES + 64;
+/** Two counts, and four bytes per line. A line takes at least two bytes of the text, so they fit into 65 pages. */
+const RESULTS = 2 * OUTPUT;
+
+interface Exports {
+  readonly memory: { readonly buffer: ArrayBuffer };
+  scan(start: number, maxBytes: number, stopsAtBlank: boolean, output: number, results: number, base: number): number;
+}
+
+export interface Scanned {
+  /** The offset of the first line that was not taken. */
+  readonly end: number;
+  readonly packedCount: number;
+  readonly blankCount: number;
+}
+
+let shared: LineScanner | null | undefined;
+
+export class LineScanner {
+  private readonly kernel: Exports;
+  private readonly memory: Uint8Array;
+  private readonly results: Uint32Array;
+
+  private constructor(kernel: Exports) {
+    this.kernel = kernel;
+    this.memory = new Uint8Array(kernel.memory.buffer);
+    this.results = new Uint32Array(kernel.memory.buffer, RESULTS);
+  }
+
+  /** Returns a scanner that is valid until the next call, or null if the text is too long or SIMD is unavailable. */
+  static of(text: Uint8Array): LineScanner | null {
+    if (shared === undefined) {
+      const kernel = wasmExports<Exports>(KERNEL);
+      shared = kernel && new LineScanner(kernel);
+    }
+    if (shared === null || text.length > MAX_TEXT_BYTES) return null;
+
+    shared.memory.set(text);
+    shared.memory[text.length] = 0;
+    return shared;
+  }
+
+  /** Packs the lines from `start` on, up to one that is unfinished, too long, or has a control character. */
+  scan(start: number, maxBytes: number, stopsAtBlank: boolean, packer: LinePacker): Scanned {
+    const { kernel, memory, results } = this;
+    const base = packer.byteLength;
+    const end = kernel.scan(start, maxBytes, stopsAtBlank, OUTPUT, RESULTS, base);
+
+    const packedCount = results[0]!;
+    if (packedCount > 0) {
+      const ends = results.subarray(2, 2 + packedCount);
+      packer.addPacked(memory.subarray(OUTPUT, OUTPUT + ends[packedCount - 1]! - base), ends);
+    }
+    return { end, packedCount, blankCount: results[1]! };
+  }
+}
