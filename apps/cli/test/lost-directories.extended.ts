@@ -8,9 +8,10 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
 import { dsys } from './dsys.js';
 
+const WORKSPACE = join(import.meta.dirname, '..');
 const IDS = ['n1', 'n2', 'n3'];
 const TOKEN = 'a-token-for-the-admin-api-of-this-test';
-const PATIENCE = { timeout: 90_000, interval: 100 };
+const POLLING = { timeout: 90_000, interval: 100 };
 
 /** A member that keeps writing new keys, and reports those that were acknowledged. */
 const MEMBER = `
@@ -65,8 +66,9 @@ async function deploy(kind: string, ids = IDS, { hasAdmin = true } = {}) {
 
   function start(id: string, overrides: object = {}) {
     const admin = hasAdmin ? { listen: admins[id], token: TOKEN } : undefined;
-    const options = { kind, name: 'old', id, members, dir: relative('.', at(id)), admin, ...overrides };
+    const options = { kind, name: 'old', id, members, dir: relative(WORKSPACE, at(id)), admin, ...overrides };
     const child = spawn(process.execPath, ['--input-type=module', '-e', MEMBER, JSON.stringify(options)], {
+      cwd: WORKSPACE,
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     const exited = once(child, 'exit');
@@ -89,10 +91,10 @@ async function deploy(kind: string, ids = IDS, { hasAdmin = true } = {}) {
       return (await exited)[0];
     }
     async function printed(text: string): Promise<string> {
-      await expect.poll(() => messages.join('\n'), PATIENCE).toContain(text);
+      await expect.poll(() => messages.join('\n'), POLLING).toContain(text);
       return messages.find((message) => message.includes(text))!;
     }
-    const writesMore = () => expect.poll(() => writes, PATIENCE).toBeGreaterThan(writes + 10);
+    const writesMore = () => expect.poll(() => writes, POLLING).toBeGreaterThan(writes + 10);
     onTestFinished(async () => void (await stop('SIGKILL')));
 
     return {
@@ -159,7 +161,7 @@ describeWith([POSIX], 'no acknowledged write is lost', () => {
       expect(await all[1].stop()).toBe(0);
       all[1] = start('n2');
       await all[1].expectAllWrites();
-      await expect.poll(async () => (await all[1].ask()).health.ready, PATIENCE).toBe(true);
+      await expect.poll(async () => (await all[1].ask()).health.ready, POLLING).toBe(true);
 
       // The first URL then belongs to a member that lacks writes.
       remove(at('n1'));

@@ -79,6 +79,7 @@ test('brief renames, failing checks and recycled segments raise no alarm', async
   for (let i = 0; i < 4; i++) {
     const moveBack = files.moveAway();
     await tick(machine);
+    expect(changes).toEqual([]);
     moveBack();
     await fill(log, 2);
     await log.compact(log.status().nextPosition, []);
