@@ -248,6 +248,19 @@ describeWith([LINUX], 'on a shared volume', () => {
     await log.close();
   });
 
+  test('a takeover is not mistaken for a deletion if the successor has recycled the segment', async () => {
+    const { volume, owner, log, other } = await owned();
+    owner.isPaused = true;
+    const next = await other.open();
+    for (const n of [2, 3]) await next.append([record(n, 9_000)]);
+    await next.compact(3, []);
+    expect(volume.paths).not.toContain(`${FOLDER}/0000000000000001.wal`);
+
+    owner.isPaused = false;
+    await volume.advance(RENEW_MS);
+    expect(log.status()).toMatchObject({ state: 'failed', failure: LOST });
+  });
+
   test('an unreadable lock stops writes only once the last confirmation has expired', async () => {
     const { volume, log } = await owned();
     volume.failing.set('read', systemError('EIO'));

@@ -37,11 +37,13 @@ function kill(child: Child): Promise<void> {
   return child.ended;
 }
 
-async function append(child: Child): Promise<string> {
+async function ask(child: Child, command: string): Promise<string> {
   const heard = child.lines.length;
-  child.say('append');
+  child.say(command);
   return child.hears('', heard);
 }
+
+const append = (child: Child): Promise<string> => ask(child, 'append');
 
 describeWith([MOUNTS, BINDFS], 'on a volume that two machines mount', () => {
   test.concurrent.for([
@@ -85,6 +87,8 @@ describeWith([MOUNTS, BINDFS], 'on a volume that two machines mount', () => {
     const first = startMachine();
     await first.hears('open 1');
     await append(first);
+    // A mark follows the append. A lease cannot stop a write that has already started; see the assumptions in `lease.ts`.
+    await context.expect.poll(() => ask(first, 'status'), { timeout: 60_000 }).toContain('"recordedPosition":1');
     first.process.kill('SIGSTOP');
     const second = startMachine();
     await second.hears('open 2');

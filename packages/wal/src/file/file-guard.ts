@@ -25,6 +25,8 @@ interface WaitPolicy {
   readonly graceMs: number;
   /** Whether a caller awaits the result. Background work must not keep the process alive. */
   hasCaller(): boolean;
+  /** Whether a call waits for the directory only after it has failed with `ENOENT`. */
+  readonly triesFirst?: boolean;
 }
 
 /** The guard's view of the open log. */
@@ -41,6 +43,7 @@ export class FileGuard {
   private isStopped = false;
   private readonly callsWithoutDescriptor = new Set<unknown>();
   private readonly sleepers = new Set<() => void>();
+  private readonly logPolicy = { graceMs: DELETION_GRACE_MS, hasCaller: () => this.log!.hasPendingRecords() };
 
   constructor(machine: Machine, folder: string) {
     this.machine = machine;
@@ -63,9 +66,14 @@ export class FileGuard {
     for (const wake of this.sleepers) wake();
   }
 
-  /** Guards the calls for segments and the lock, which must exist. */
+  /** Guards the calls for segments, which must exist. */
   forLog(files: FileSystem): FileSystem {
-    return this.wrap(files, { graceMs: DELETION_GRACE_MS, hasCaller: () => this.log!.hasPendingRecords() });
+    return this.wrap(files, this.logPolicy);
+  }
+
+  /** Guards the reads of a lease. They must reveal a takeover, even if the new owner has recycled the current segment. */
+  forLease(files: FileSystem): FileSystem {
+    return this.wrap(files, { ...this.logPolicy, triesFirst: true });
   }
 
   /** Guards the calls for snapshots. A caller may name one that does not exist. */
@@ -118,7 +126,7 @@ export class FileGuard {
     let wasNotFound = false;
     try {
       for (;;) {
-        await this.awaitDirectory(policy);
+        if (wasNotFound || !policy.triesFirst) await this.awaitDirectory(policy);
         try {
           return await call();
         } catch (error) {

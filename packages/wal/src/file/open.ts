@@ -157,7 +157,7 @@ export async function openLogOn(unlocked: Machine, folder: string, options: Open
   const guard = new FileGuard(unlocked, path);
   const files = guard.forLog(fenced);
   const machine = withFiles(unlocked, files);
-  lease?.readThrough(guard.forLog(unlocked.files));
+  lease?.readThrough(guard.forLease(unlocked.files));
 
   try {
     const contents = (await readFolder(files, path))!;
