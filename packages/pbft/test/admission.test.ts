@@ -65,7 +65,7 @@ test('the window follows the throughput, but stays above a quarter of its peak u
   const endpoint = new Endpoint();
   expect([40, 20, 1].map((rate) => endpoint.windowAt(rate))).toEqual([44, 24, 14]);
   endpoint.view++;
-  expect(endpoint.windowAt(1)).toBe(5);
+  expect([1, 40].map((rate) => endpoint.windowAt(rate))).toEqual([5, 44]);
 });
 
 test('canceling one call leaves the other calls of its client queued', () => {

@@ -82,7 +82,7 @@ describe('a limit that late results have lowered', () => {
       return count;
     }
     expect(await round(1000)).toBe(100);
-    return { network, round };
+    return { network, limit, round };
   }
 
   test.each([
@@ -92,6 +92,16 @@ describe('a limit that late results have lowered', () => {
   ])('after rounds of %s, is %j', async (_, expected, ms, verdict) => {
     const { round } = await lowered();
     for (const count of expected) expect(await round(ms, verdict)).toBe(count);
+  });
+
+  test('admits one probe per tenth of the timeout while hung checks hold its slots', async () => {
+    const { network, limit } = await lowered();
+    const admits = () => limit.run(() => new Promise(() => {})) !== 'too-many';
+    for (let i = 0; i < 16; i++) admits();
+    await network.pass(90);
+    expect(admits()).toBe(false);
+    await network.pass(10);
+    expect([admits(), admits()]).toEqual([true, false]);
   });
 
   test.each([

@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { backoffMs } from '../src/backoff.js';
-import { encodeBatch, encodeHello } from '../src/piped/wire.js';
+import { decodeMessage, encodeBatch, encodeGoodbye, encodeHello } from '../src/piped/wire.js';
 import type { WebSocketLike } from '../src/websocket/index.js';
 import { openWebSocketOn } from '../src/websocket/transport.js';
 import { ManualMachine } from './manual-harness.js';
@@ -108,6 +108,25 @@ test('a closed socket is redialed with growing delays, which only a stable conne
   machine.pass(1000);
   FakeSocket.latest.tell('close');
   expect(machine.next).toBe(25);
+});
+
+test('after a peer has rejected version 2, only the next connection uses version 1', async () => {
+  const { machine } = dialling();
+  const reject = () => FakeSocket.latest.tell('message', { data: encodeGoodbye('other-carrier-version', '') });
+  const welcome = () => FakeSocket.latest.welcome();
+  for (const [version, respond] of [
+    [2, reject],
+    [1, welcome],
+    [2, welcome],
+  ] as const) {
+    await ticks();
+    const send = vi.spyOn(FakeSocket.latest, 'send');
+    FakeSocket.latest.tell('open');
+    expect(decodeMessage(send.mock.calls[0]![0])).toMatchObject({ hello: { version } });
+    respond();
+    FakeSocket.latest.tell('close');
+    machine.pass(100);
+  }
 });
 
 test('a socket that never opens, or opens and stays silent, times out after handshakeTimeoutMs', async () => {

@@ -51,5 +51,6 @@ describeWith([OPENSSL], 'with certificates', () => {
     db.setCredentials(next('web'));
     await using _n2 = await start(1, 'n2', next);
     expect(await db.at('ada', 'bob').deposit(5)).toBe(5);
+    expect(db.health().warnings).toEqual([]);
   });
 });

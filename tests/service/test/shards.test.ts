@@ -125,6 +125,8 @@ describe('recovery', () => {
     expect(warnings(0)).toEqual([warning('keys-locked', 'shard 1, such as ["ada"]')]);
     await run(cluster.shard(1).restart('n1'));
     expect(await balances()).toEqual([70, 30]);
+    await advance(2_000);
+    expect(warnings(0)).toEqual([]);
   });
 
   test('a decision outlasts its deadline while the participant is down', async () => {
