@@ -89,7 +89,7 @@ test.each([
   const slicer = new CallSlicer(clock);
   slicer.start();
   clock.stall(tookMs);
-  slicer.after(64);
+  void slicer.after(64);
 
   let turns = 0;
   for (; clock.turn() > 0; turns++) await null;

@@ -49,7 +49,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     const context = await outrun();
     const { s, progress, end, isApplied } = context;
     let isDone = false;
-    Promise.resolve(trigger(context)).then(() => (isDone = true));
+    void Promise.resolve(trigger(context)).then(() => (isDone = true));
     await s.advance(60);
     const outcome = [isApplied(), isDone];
     progress.open();
