@@ -31,7 +31,7 @@ export default [
   row('{ Ring }', '@dsys/hashring', '16.4 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.7 kB'),
-  row('{ openMessagePorts }', '@dsys/transport/message-port', '12.1 kB'),
+  row('{ openMessagePorts }', '@dsys/transport/message-port', '12.2 kB'),
   row('{ Executor }', '@dsys/core', '4.3 kB'),
   // Includes the executor.
   row('{ Driver }', '@dsys/core/driver', '20.7 kB'),
