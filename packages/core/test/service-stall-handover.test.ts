@@ -46,6 +46,7 @@ test.each([
   ['the follower is not ahead', ({ follower }) => (follower.appliedIndex = 5)],
   ['the follower is slow too', ({ follower }) => (follower.stall.behindMs = 1_500)],
   ['the follower is excluded', ({ follower }) => (follower.quarantine.isExcluded = true)],
+  ['the follower is suspended, and so has no leader', ({ follower }) => (follower.leader = null)],
   ['the follower is still starting', ({ follower }) => (follower.handover = null)],
 ])('there is no transfer if %s', (_, arrange) => {
   const members = pair();

@@ -89,6 +89,8 @@ export class StallHandover {
 
   private onStalled(leader: NodeId): void {
     const { node, quarantine } = this.context;
+    // A member without its directory has no leader. It still receives these frames, but could not take over.
+    if (this.context.leader !== leader) return;
     if (this.nowMs < this.availableAtMs || quarantine.isExcluded) return;
     this.send(leader, { type: 'available', appliedIndex: node.status().appliedIndex ?? 0 });
   }
