@@ -35,6 +35,44 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(await s.run(restored.call.add(1))).toBe(8);
   });
 
+  test('a rescue cancels a snapshot that waits for the directory, which is then not stored truncated', async () => {
+    // Like the SQLite example, this machine streams one snapshot at a time.
+    let lastStream = Promise.resolve();
+    const stateMachine = {
+      apply: () => [],
+      async restore() {},
+      async *snapshot() {
+        const earlier = lastStream;
+        let end!: () => void;
+        lastStream = new Promise((resolve) => (end = resolve));
+        try {
+          await earlier;
+          yield* [Uint8Array.of(1), Uint8Array.of(2)];
+        } finally {
+          end();
+        }
+      },
+    };
+    const s = await scenario(protocol, { ids: ['n1'], state: undefined, commands: undefined, stateMachine });
+    const [{ node }, storage] = [s.member('n1'), s.storage('n1')];
+    const create = storage.snapshots.create.bind(storage.snapshots);
+    let resume!: () => void;
+    const resumed = new Promise<void>((resolve) => (resume = resolve));
+    storage.snapshots.create = (name) => resumed.then(() => create(name));
+    node.takeSnapshot();
+    await s.advance(10);
+    storage.setMissing(true);
+
+    const rescue = node.rescueBackup();
+    await s.advance(100);
+    expect(await Promise.race([rescue, 'pending'])).toMatchObject({ outcome: 'backed-up' });
+
+    storage.setMissing(false);
+    resume();
+    await s.advance(100);
+    expect([...Buffer.concat(await s.backUp('n1')).subarray(-2)]).toEqual([1, 2]);
+  });
+
   test.each(['before', 'during'])('close() does not wait for a directory that is lost %s it', async (when) => {
     const s = await scenario(protocol, { ids: ['n1'] });
     await s.run(s.member('n1').call.add(1));

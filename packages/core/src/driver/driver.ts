@@ -353,7 +353,11 @@ export class Driver<V extends ProtocolTypes> {
     return await rescueBackup(source, {
       clock: this.clock,
       isCancelled: () => this.state !== 'running' || signal?.aborted === true,
-      readState: (index) => this.work.readState(index),
+      readState: (index) => {
+        // A state machine may stream one snapshot at a time, and an earlier one would wait for the directory forever.
+        if (this.suspension.isActive) this.work.cancelSnapshots('the snapshot was canceled for a rescue backup');
+        return this.work.readState(index);
+      },
     });
   }
 
