@@ -67,6 +67,28 @@ describe('a decision', () => {
     expect(textOf(await late.decided())).toBe('kept');
   });
 
+  test('reaches a call that was pending while the data directory was missing', async () => {
+    const parts = { ...partsOf('n1'), acceptors: ['n1'] };
+    const { storage } = parts;
+    const status = storage.status.bind(storage);
+    let notify!: () => void;
+    storage.onDirectoryChange = (listener) => {
+      notify = listener;
+      return () => undefined;
+    };
+    const node = await begin(parts);
+    const waiting = node.decided();
+
+    for (const fields of [{ missingDirectory: '/data' }, {}]) {
+      storage.status = () => ({ ...status(), ...fields });
+      notify();
+      await new Promise(setImmediate);
+    }
+
+    await node.propose(bytes('a'));
+    expect(textOf(await waiting)).toBe('a');
+  });
+
   test('waits for a quorum until its signal aborts', async () => {
     const alone = await begin(partsOf('n1'));
     const reason = new Error('enough');

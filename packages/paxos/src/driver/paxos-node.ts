@@ -220,8 +220,9 @@ export class PaxosNode extends ProtocolNode<PaxosTypes, PaxosNodeEvents> {
           throw outOfRange('value', `at most ${answer.valueBytes} bytes`, 'more');
         case 'unknown':
           options.signal?.throwIfAborted();
-          await this.driver.ended;
-          break; // The next attempt rejects with the reason why the driver stopped.
+          // The next attempt waits while the node is suspended, or rejects with the reason why it has stopped.
+          if (this.driver.status().state !== 'running') await this.driver.ended;
+          break;
         case 'applied':
           throw new Error(
             'internal error: single-decree Paxos returned the unexpected outcome "applied"; please report this bug',
