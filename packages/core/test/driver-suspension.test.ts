@@ -62,6 +62,19 @@ test.each(['before', 'during'])('close() does not wait for a directory that is l
   expect(await settled(clock, [closed])).toEqual([undefined]);
 });
 
+test('close() does not wait for the lost directory of a storage wrapper without onDirectoryChange', async () => {
+  const storage = openMemory();
+  const { driver, clock, puppet } = await stage({ storage });
+  puppet.play = logged();
+  storage.hang();
+  void driver.propose(bytes('x'));
+  await clock.settle();
+
+  const status = storage.status();
+  storage.status = () => ({ ...status, ...MISSING });
+  expect(await settled(clock, [driver.close()])).toEqual([undefined]);
+});
+
 test('a flush that waits for a file descriptor is no hung disk', async () => {
   const { driver, clock, report } = await waitingForFlush();
   report({ outOfDescriptors: true });

@@ -423,7 +423,10 @@ export class Driver<V extends ProtocolTypes> {
       this.observer.log('info', 'the node is closing', { abandon });
       this.observer.listening.emit('closing', { abandon });
     }
-    return this.ending.begin(abandon || this.suspension.isActive);
+
+    // A storage wrapper without `onDirectoryChange` never suspends the node, but its calls wait for the directory too.
+    const lacksDirectory = this.state === 'closing' && this.suspension.detail() !== null;
+    return this.ending.begin(abandon || lacksDirectory);
   }
 
   /** As `close()`, for `await using`. */
