@@ -11,8 +11,9 @@ const MEGABYTES = Number(process.env['DSYS_SQLITE_MB'] ?? 8);
 const NOTE_BYTES = 8_000;
 const TEA = { product: 'tea', quantity: 1 };
 
+/** Only large orders fill the database, so that its size does not depend on how long the faults take. */
 const noteOf = (id: string) =>
-  createHash('shake128', { outputLength: NOTE_BYTES / 2 })
+  createHash('shake128', { outputLength: id.startsWith('large') ? NOTE_BYTES / 2 : 8 })
     .update(id)
     .digest('hex');
 
@@ -28,7 +29,7 @@ async function started(supply: number) {
 async function underWrites(
   cluster: Cluster,
   acknowledged: Map<string, string>,
-  pauseMs: number,
+  size: 'large' | 'small',
   during: () => Promise<unknown>,
 ) {
   let next = acknowledged.size;
@@ -36,11 +37,11 @@ async function underWrites(
   const writers = Array.from({ length: 24 }, async (_, writer) => {
     const ids = IDS.map((_, i) => IDS[(writer + i) % IDS.length]!);
     while (!isDone) {
-      const id = `order-${next++}`;
+      const id = `${size}-${next++}`;
       const { status, body } = await cluster.retry(ids, `/orders/${id}`, { ...TEA, note: noteOf(id) });
       expect(status).toBe(200);
       acknowledged.set(id, body.placedAt);
-      await sleep(pauseMs);
+      if (size === 'small') await sleep(200);
     }
   });
   await Promise.all([during().finally(() => (isDone = true)), ...writers]);
@@ -100,9 +101,9 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
     const admin = `http://127.0.0.1:${port + 3}`;
     const backup = join(dir, 'orders.backup');
 
-    await underWrites(cluster, acknowledged, 0, filled);
+    await underWrites(cluster, acknowledged, 'large', filled);
     let beforeBackup: string[] = [];
-    await underWrites(cluster, acknowledged, 200, async () => {
+    await underWrites(cluster, acknowledged, 'small', async () => {
       // Killing each member in turn includes the leader.
       for (const id of IDS) await killAndWait(cluster, [id]);
 
@@ -186,7 +187,7 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
     const { dir, port, cluster } = await started(1e9);
     const acknowledged = new Map<string, string>();
     // The database must exceed SQLite's cache, and the backup moves all of it into the main file.
-    await underWrites(cluster, acknowledged, 0, () => cluster.until(() => acknowledged.size > 500));
+    await underWrites(cluster, acknowledged, 'large', () => cluster.until(() => acknowledged.size > 500));
     await dsys('raft', 'backup', join(dir, 'orders.backup'), '--url', `http://127.0.0.1:${port + 3}`);
     const folder = join(dir, 'orders/n1/working-copy');
     truncateSync(join(folder, readdirSync(folder)[0]!));
