@@ -67,6 +67,7 @@ export { type Contact, extendContact, lastContactAt, maxTransferMs } from './alg
 export {
   type DiskBackoffState,
   electionTimeoutOf,
+  expireDiskBackoff,
   hungDiskMsOf,
   nextBackoffMs,
   recordFlush,

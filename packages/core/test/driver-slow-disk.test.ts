@@ -26,12 +26,22 @@ test('a ready node warns while its flushes are slow, but not after a single slow
   expect(one.driver.health().warnings).toEqual([]);
 });
 
-test('the warning starts at warnFlushMs, and expires after a minute without a flush', async () => {
+test('the warning starts at warnFlushMs, and expires after 15 s without a flush', async () => {
   const one = await stage({ limits: { warnFlushMs: 20 } });
   await flush(one, 1, 80);
-  one.clock.advance(59_999);
+  one.clock.advance(14_999);
   expect(one.driver.health().warnings).toHaveLength(1);
   one.clock.advance(1);
+  expect(one.driver.health().warnings).toEqual([]);
+});
+
+test('an occasional fast flush does not prolong the warning', async () => {
+  const one = await stage();
+  await flush(one, 10, 900);
+  one.clock.advance(10_000);
+  await flush(one, 1, 1);
+  expect(one.driver.health().warnings).toHaveLength(1);
+  one.clock.advance(5_000);
   expect(one.driver.health().warnings).toEqual([]);
 });
 

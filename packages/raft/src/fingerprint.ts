@@ -133,6 +133,7 @@ const state = structural<RaftState>(
       }),
     ),
     lastId: omit,
+    diskBackoffUntil: (until, at) => (until ? deadline(until, at) : '-'),
     compactionPoints: omit,
     resumePosition: omit,
     snapshotNumber: omit,

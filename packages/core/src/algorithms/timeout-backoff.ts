@@ -4,7 +4,15 @@
  *
  * A node keeps a *backoff*: an estimate of how long such a step takes, which it adds to its timeouts. Only liveness
  * depends on it. Leases use the configured timeouts.
+ *
+ * In Raft and Multi-Paxos, `maxDiskBackoffMs` bounds the backoff, and fast flushes end it. An idle node has no flushes,
+ * so a follower's backoff also expires.
  */
+
+/** Time without a slow flush after which a follower drops its backoff. */
+const BACKOFF_EXPIRY_MS = 15_000;
+
+const isFast = (tookMs: number, timeoutMs: number): boolean => tookMs * 4 < timeoutMs;
 
 /**
  * Returns the backoff after a step that took `tookMs`. `timeoutMs` is the configured timeout.
@@ -18,7 +26,7 @@
 export function nextBackoffMs(backoffMs: number, tookMs: number, timeoutMs: number): number {
   const next =
     tookMs >= backoffMs ? Math.min(tookMs, 2 * backoffMs + timeoutMs) : Math.floor((15 * backoffMs + tookMs) / 16);
-  return next * 4 < timeoutMs ? 0 : next;
+  return isFast(next, timeoutMs) ? 0 : next;
 }
 
 /**
@@ -33,6 +41,9 @@ export interface DiskBackoffState {
     readonly maxDiskBackoffMs: number;
   };
   diskBackoffMs: number;
+  /** When the backoff expires. It is set by the first contact with a leader after a slow flush. */
+  diskBackoffUntil?: number | null;
+  readonly inFlight: readonly unknown[];
   readonly leading: { readonly electedBackoffMs: number } | null;
 }
 
@@ -44,6 +55,22 @@ export interface DiskBackoffState {
 export function recordFlush(s: DiskBackoffState, tookMs: number): void {
   const { electionTimeoutMs, maxDiskBackoffMs } = s.settings;
   s.diskBackoffMs = Math.min(maxDiskBackoffMs, nextBackoffMs(s.diskBackoffMs, tookMs, electionTimeoutMs.min));
+  if (s.diskBackoffMs === 0 || !isFast(tookMs, electionTimeoutMs.min)) s.diskBackoffUntil &&= null;
+}
+
+/**
+ * Drops a backoff that no recent flush has confirmed. Call it on contact with a leader. If the disk is still slow, the
+ * next election measures it again. A leader keeps its backoff, or it would step down at each write after an idle period.
+ *
+ * @internal
+ */
+export function expireDiskBackoff(s: DiskBackoffState, now: number): void {
+  if (s.diskBackoffMs === 0 || s.inFlight.length > 0) return;
+  s.diskBackoffUntil ??= now + BACKOFF_EXPIRY_MS;
+  if (now < s.diskBackoffUntil) return;
+
+  s.diskBackoffMs = 0;
+  s.diskBackoffUntil = null;
 }
 
 /**

@@ -19,8 +19,10 @@ export interface FlushesOptions<V extends ProtocolTypes> {
 
 /** Weight of the latest flush in the moving average. */
 const LATEST_WEIGHT = 1 / 4;
-/** The average is discarded after this long without a flush, so that an idle node does not warn indefinitely. */
-const AVERAGE_EXPIRY_MS = 60_000;
+/** The average is discarded if no flush confirms it for this long, so that a node with few writes stops warning. */
+const AVERAGE_EXPIRY_MS = 15_000;
+/** A flush confirms the average if it takes at least this share of it. */
+const CONFIRMING_SHARE = 1 / 4;
 
 /** Writes the executor's flushes to the storage, one at a time. */
 export class Flushes<V extends ProtocolTypes> {
@@ -29,7 +31,7 @@ export class Flushes<V extends ProtocolTypes> {
   /** Receives the flushes in place of the loop, during `writeThrough`. */
   private onBegin: ((flush: Flush, written: Promise<Appended>) => void) | null = null;
   private averageMs = 0;
-  private flushedAt = 0;
+  private confirmedAt = 0;
 
   constructor(options: FlushesOptions<V>) {
     this.options = options;
@@ -42,7 +44,7 @@ export class Flushes<V extends ProtocolTypes> {
 
   /** Exponential moving average of the duration of recent flushes. It reveals a slow disk. */
   get averageFlushMs(): number {
-    return this.options.now() - this.flushedAt < AVERAGE_EXPIRY_MS ? this.averageMs : 0;
+    return this.options.now() - this.confirmedAt < AVERAGE_EXPIRY_MS ? this.averageMs : 0;
   }
 
   /** Discounts the time that the flush in flight has waited so far, for a reason other than the disk's speed. */
@@ -99,7 +101,7 @@ export class Flushes<V extends ProtocolTypes> {
     const { post, onFlushed, now } = this.options;
     const { flushingMs: tookMs, averageFlushMs } = this;
     this.averageMs = averageFlushMs + (tookMs - averageFlushMs) * LATEST_WEIGHT;
-    this.flushedAt = now();
+    if (tookMs >= averageFlushMs * CONFIRMING_SHARE) this.confirmedAt = now();
     onFlushed(flush.records.length, tookMs);
     this.since = null;
     const persisted = { type: 'persisted', id: flush.lastId, position: appended.last } as const;

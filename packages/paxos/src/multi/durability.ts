@@ -24,6 +24,8 @@ export interface StorageFields {
   persistedId: number;
   /** The estimated flush duration by which timeouts are extended, in ms. 0 while the disk is fast. */
   diskBackoffMs: number;
+  /** When the backoff expires. It is absent until there has been one, which keeps saved runs valid. */
+  diskBackoffUntil?: number | null;
   compactionPoints: Mark[];
 
   /** Whether votes were rejected because the disk is full. */

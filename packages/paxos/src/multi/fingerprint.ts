@@ -89,6 +89,7 @@ const state = structural<LogState>(
     settings: omit,
     compactionPoints: omit,
     lastId: omit,
+    diskBackoffUntil: (until, at) => (until ? deadline(until, at) : '-'),
     persistedId: omit,
     leaderChosenIndex: omit, // Only the health check reads it.
     resumePosition: value,

@@ -2,7 +2,7 @@
 
 import { assert } from '@dsys/codec';
 import type { Contact } from '@dsys/core';
-import { below, electionTimeoutOf, lastContactAt } from '@dsys/core';
+import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { forgetPages } from './large-pages.js';
@@ -61,6 +61,7 @@ export function onLeaderContact(s: LogState, from: NodeId, round: number, now: n
   forgetPages(s);
   if (round > s.receivedRound) s.receivedRound = round;
   s.heardAt = now;
+  expireDiskBackoff(s, now);
   resetElectionTimer(s, now);
 }
 

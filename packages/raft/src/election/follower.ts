@@ -1,6 +1,6 @@
 /** The follower role: tracking the leader, the election timer, and stepping down. */
 import { assert } from '@dsys/codec';
-import { below, electionTimeoutOf, lastContactAt } from '@dsys/core';
+import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { emitRole } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
@@ -60,6 +60,7 @@ export function onLeaderContact(s: RaftState, from: NodeId, round: number, now: 
 
   if (round > s.receivedRound) s.receivedRound = round;
   s.heardAt = now;
+  expireDiskBackoff(s, now);
   resetElectionTimer(s, now);
 }
 
