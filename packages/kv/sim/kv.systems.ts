@@ -47,6 +47,8 @@ const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, O
   },
   isRefusal: (error) => error instanceof KvError,
   operations,
+  // A delete is a write that a full store accepts.
+  probeCalls: (kv) => ({ read: () => kv.get('probe'), write: () => kv.delete('probe', { timeoutMs: 10_000 }) }),
   workloads: [
     watches,
     hashes,

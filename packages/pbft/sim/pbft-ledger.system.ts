@@ -8,11 +8,12 @@
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
 import { type LinkShape, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
+import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { Transport } from '@dsys/transport';
 import { encodeOperation } from '../src/service/replicated/operation.js';
 import type { PbftMember, PbftServiceClient } from '../src/service/types.js';
-import { CLIENTS, Deployment, MEMBERS } from './service/deployment.js';
+import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.js';
 import { Audit, type CallName, type Ledger, ledgerOf, OUTCOMES } from './service/ledger.js';
 import { withFalseReplies, withFalseSnapshots } from './service/liar.js';
 import { useSymbolicKeys } from './service/symbolic-keys.js';
@@ -22,6 +23,8 @@ const ROUNDS = 5;
 const CHECKPOINT_SLOTS = 2;
 /** More than the window, so that they need new stable checkpoints. */
 const FINAL_CALLS = 3 * CHECKPOINT_SLOTS;
+/** A client resends after 0.5 s, and the backups then wait 2 s for the primary. */
+const VIEW_CHANGE_MS = 3_500;
 
 const CASES = {
   falseSnapshot: 'the liar serves a false snapshot',
@@ -43,28 +46,10 @@ interface Shared {
   victim: string | null;
   readonly links: LinkShape | null;
   readonly members: Map<string, PbftMember>;
+  /** The running members and clients, for the final probes. */
+  readonly processes: Map<string, { env: ServiceEnv; endpoint: Endpoint }>;
   /** The clients that have made all their calls. */
   readonly finished: Set<string>;
-}
-
-/** Splits a member's transport into one for its peers and one for its clients. */
-function split(transport: Transport, isHeard: (from: string) => boolean): [Transport, Transport] {
-  const receivers = new Map<boolean, Parameters<Transport['receive']>[0]>();
-  transport.receive((from, frame) => {
-    if (isHeard(from)) receivers.get(CLIENTS.includes(from))?.(from, frame);
-  });
-  const part = (isForClients: boolean): Transport => ({
-    self: transport.self,
-    maxFrameBytes: transport.maxFrameBytes,
-    send: (to, frame, lane) => transport.send(to, frame, lane),
-    writable: (to, lane) => transport.writable(to, lane),
-    receive(onFrame) {
-      receivers.set(isForClients, onFrame);
-      return () => void receivers.delete(isForClients);
-    },
-    close: () => transport.close(),
-  });
-  return [part(false), part(true)];
 }
 
 /** The victim hears no member until the liar has discarded the first slots, and then only the liar. */
@@ -94,6 +79,10 @@ async function runMember(env: ServiceEnv, link: Transport): Promise<void> {
   env.signal.addEventListener('abort', () => deployment.consents.delete(id));
   await deployment.start({ transport, clientTransport, storage, clock }, ledger).then((member) => {
     members.set(id, member);
+    shared.processes.set(id, {
+      env,
+      endpoint: { health: () => member.health(), isLeader: () => member.leader === id },
+    });
     member.node.on('failed', stop);
   }, stop);
 }
@@ -130,7 +119,11 @@ async function callDuringUpgrade(env: ServiceEnv, db: Client): Promise<void> {
 }
 
 async function runClient(env: ServiceEnv, db: Client): Promise<void> {
-  const { run, audit, deployment, finished } = env.shared as Shared;
+  const { run, audit, deployment, finished, processes } = env.shared as Shared;
+  const read = () => audit.check('count', (id) => db.query.count(id));
+  const write = () => audit.check('pay', (id) => db.call.pay(id));
+  processes.set(env.id, { env, endpoint: { health: () => db.health(), read, write } });
+
   if (deployment.initialFormatVersion === 3) await callDuringUpgrade(env, db);
   for (let round = 0; round < ROUNDS && run.nowUs() < FAULTS_US; round++) {
     await Promise.all(Array.from({ length: pick(env.random, [1, 1, 3]) }, () => randomCall(env, db, true)));
@@ -145,14 +138,18 @@ async function runClient(env: ServiceEnv, db: Client): Promise<void> {
   await finish(env);
 }
 
-/** Ends the run once every member has caught up at format version 4. */
+/** Ends the run once every member has caught up at format version 4, and the cluster has been probed. */
 async function finish(env: ServiceEnv): Promise<void> {
-  const { run, members, deployment, links } = env.shared as Shared;
+  const { run, members, deployment, links, processes, audit } = env.shared as Shared;
   const last = Math.max(...Array.from(members.values(), ({ node }) => node.status().executed));
   const lags = ({ node, formatVersion }: PbftMember) => node.status().executed < last || formatVersion < 4;
   while ([...members.values()].some(lags)) await env.clock.sleep(500);
   if (deployment.initialFormatVersion === 3) env.note('covered', CASES.upgraded);
   if (links !== null) env.note('covered', CASES[links.lanes]);
+
+  const subject = { run, clock: env.clock, members: MEMBERS, clients: [env.id], process: (id) => processes.get(id) };
+  const problem = await problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS });
+  if (problem !== null) audit.problems.push(problem);
   resumed.add(run.nodes);
   run.finish();
 }
@@ -177,7 +174,17 @@ export const system: ServiceSystem<unknown> = {
     audits.set(run.nodes, audit);
     const [liar, other] = shuffle(random, [...MEMBERS]) as [string, string];
     const victim = chance(random, 0.4) ? other : null;
-    return { run, deployment, audit, links, liar, victim, members: new Map(), finished: new Set() };
+    return {
+      run,
+      deployment,
+      audit,
+      links,
+      liar,
+      victim,
+      members: new Map(),
+      processes: new Map(),
+      finished: new Set(),
+    };
   },
   start(env) {
     const { deployment, links } = env.shared as Shared;

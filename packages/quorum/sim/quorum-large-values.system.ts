@@ -9,6 +9,7 @@ import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
 import { type LinkShape, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
+import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import { Member } from '../src/service/member.js';
 import { settingsOf } from '../src/service/options.js';
@@ -35,6 +36,8 @@ interface Shared {
   readonly run: ServiceRun<Store>;
   readonly links: LinkShape;
   readonly stores: Map<string, Store>;
+  /** The running members, for the final probes. */
+  readonly processes: Map<string, { env: ServiceEnv; endpoint: Endpoint }>;
   /** The keys of the acknowledged uploads. */
   readonly uploaded: string[];
   readonly resumed: Set<string>;
@@ -89,7 +92,7 @@ function problemOf({ note }: ServiceEnv, { stores, uploaded }: Shared): string |
   return lacking === undefined ? null : `the upload ${lacking} has ${copiesOf(lacking)} copies`;
 }
 
-/** Each member waits for the repairs, and then writes. The last one ends the run. */
+/** Each member waits for the repairs, and then writes. The last one probes the cluster, and ends the run. */
 async function checkRecovery(env: ServiceEnv, store: Store, state: Shared): Promise<void> {
   const { run, resumed } = state;
   while (!resumed.has(env.id)) {
@@ -101,7 +104,11 @@ async function checkRecovery(env: ServiceEnv, store: Store, state: Shared): Prom
     else state.problem = problem;
   }
   if (resumed.size < NODES.length) return;
-  state.problem = null;
+
+  // The store has no leader, so the loss of a member must cost no time.
+  state.problem = 'the final probes have not ended';
+  const subject = { run, clock: env.clock, members: NODES, clients: [], process: (id) => state.processes.get(id) };
+  state.problem = await problemAfterRecovery(subject, { memberMs: 300 });
   env.note('covered', CASES[state.links.lanes]);
   run.finish();
 }
@@ -127,6 +134,9 @@ async function start(env: ServiceEnv): Promise<Store> {
   await member.start().catch(exit);
   const store: Store = storeOf(member, undefined);
   store.on('closed', ({ error }) => void exit(error));
+  const key = `atomic/probe of ${id}`;
+  const write = (bytes: number) => store.put(key, ['', new Uint8Array(bytes)]);
+  state.processes.set(id, { env, endpoint: { health: () => store.health(), read: () => store.get(key), write } });
   state.stores.set(id, store);
   env.signal.addEventListener('abort', () => state.stores.delete(id));
   void upload(env, store, state).then(() => checkRecovery(env, store, state));
@@ -143,6 +153,7 @@ export const system: ServiceSystem<Store, Op> = {
       run,
       links,
       stores: new Map(),
+      processes: new Map(),
       uploaded: [],
       resumed: new Set(),
       problem: 'a call has not ended',
@@ -182,7 +193,7 @@ const OUTAGES = { everyUs: [1_000_000, 3_000_000], forUs: [2_000_000, 6_000_000]
 export const options: NonNullable<SystemModule['options']> = {
   scaleUs: 500_000,
   maxUs: FAULTS_US,
-  recoveryUs: 60_000_000,
+  recoveryUs: 90_000_000,
   clients: 3,
   thinkUs: 1_000_000,
   tolerated: { spacing: [200, 400, 800], mixes: [FAST, { ...FAST, partition: OUTAGES }, { ...FAST, crash: OUTAGES }] },

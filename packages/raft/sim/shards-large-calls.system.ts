@@ -44,12 +44,12 @@ const open: StoreService['open'] = async (env, tuning) => {
   const network = networkOver(env.transport, random());
   const settings = settingsOf({
     ...shardService(handlers, shard, SHARDS.length),
+    log: () => undefined,
     ...tuning,
     name: `shard-${shard}`,
     id,
     members: addressesOf(SHARDS[shard]!),
     create: 'if-all-empty',
-    log: () => undefined,
   });
   const member = new Member<RaftNode>(settings, { storage, clock, random, network });
   const running = serviceOf(member, await member.start(RaftNode));
@@ -73,6 +73,11 @@ const open: StoreService['open'] = async (env, tuning) => {
 const keyOn = (shard: number, key: string): string =>
   shardOf(key, SHARDS.length) === shard ? key : keyOn(shard, `${key}${key.length}`);
 
-export const service: StoreService = { maxUploadBytes: 2 ** 20 - 256, open, connect: open };
+export const service: StoreService = {
+  maxUploadBytes: 2 ** 20 - 256,
+  callsThroughClient: true,
+  open,
+  connect: open,
+};
 export const judge: Judge = (history) => linearizable(history, keyValue);
 export const { system, options, minimumActivity } = largeCallsSystem('shards-large-calls', service, judge);

@@ -27,6 +27,26 @@ const log = () => undefined;
 /** These transports have no connections, so they have no events. */
 const watched = (transport: Transport) => Object.assign(transport, { on: () => () => undefined }) as WatchedTransport;
 
+/** Splits a member's transport into one for its peers and one for its clients. */
+export function split(transport: Transport, isHeard: (from: string) => boolean = () => true): [Transport, Transport] {
+  const receivers = new Map<boolean, Parameters<Transport['receive']>[0]>();
+  transport.receive((from, frame) => {
+    if (isHeard(from)) receivers.get(CLIENTS.includes(from))?.(from, frame);
+  });
+  const part = (isForClients: boolean): Transport => ({
+    self: transport.self,
+    maxFrameBytes: transport.maxFrameBytes,
+    send: (to, frame, lane) => transport.send(to, frame, lane),
+    writable: (to, lane) => transport.writable(to, lane),
+    receive(onFrame) {
+      receivers.set(isForClients, onFrame);
+      return () => void receivers.delete(isForClients);
+    },
+    close: () => transport.close(),
+  });
+  return [part(false), part(true)];
+}
+
 interface Machine {
   readonly transport: Transport;
   readonly clientTransport: Transport;

@@ -3,7 +3,15 @@ import { PublicKey, SigningKey } from '../../src/keys/index.js';
 import { symbolic } from '../symbolic.js';
 
 const parse = PublicKey.from;
+const { sign } = SigningKey.prototype;
+const { verify } = PublicKey.prototype;
 const parsed = new Map<string, PublicKey>();
+
+export function useRealKeys(): void {
+  SigningKey.prototype.sign = sign;
+  PublicKey.prototype.verify = verify;
+  PublicKey.from = parse;
+}
 
 export function useSymbolicKeys(): void {
   SigningKey.prototype.sign = function (text) {

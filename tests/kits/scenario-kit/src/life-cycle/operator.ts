@@ -6,6 +6,7 @@
 import { between, pick, type Random } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { ServiceClock, ServiceEnv } from '@dsys/sim';
+import { problemAfterRecovery, type Subject } from '../recovery/index.js';
 import { CLIENT, type Cluster } from './cluster.js';
 import { hasCode, isDiskError, type Process } from './process.js';
 import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.js';
@@ -176,6 +177,32 @@ export class Operator<M extends Member = Member, C = unknown> {
       ),
     );
     cluster.isProbing = false;
+  }
+
+  /** Ends the workloads' loops, and requires the cluster to be as healthy and as fast as one that had no faults. */
+  async expectNormal(): Promise<void> {
+    const { cluster } = this;
+    const { run, members, application } = cluster;
+    this.begin('the cluster to be back to normal');
+    cluster.isProbing = true;
+    for (const id of run.nodes.keys()) cluster.process(id)?.stopRepeating();
+
+    const subject: Subject = {
+      run,
+      members,
+      clients: cluster.stopped.has(CLIENT) ? [] : [CLIENT],
+      clock: cluster.process(CLIENT)!.env.clock,
+      process: (id) => {
+        const process = cluster.process(id);
+        if (!process?.handle) return undefined;
+        const { env, handle } = process;
+        const ofMember = { health: () => (handle as M).health(), isLeader: () => this.isLeader(id) };
+        return { env, endpoint: { ...application.probeCalls!(handle, id), ...(id !== CLIENT && ofMember) } };
+      },
+    };
+
+    const problem = await problemAfterRecovery(subject, application.limitsAfterLoss?.(run));
+    if (problem !== null) throw new Error(problem);
   }
 
   /** A probe is repeated only if a burst has filled its queue, or if an earlier injected I/O error ends its process. */

@@ -28,6 +28,7 @@ export class Process<Handle = unknown> {
   readonly deployment: Deployment | null;
   /** The member or client, from when it is ready until it starts to close. */
   handle: Handle | null = null;
+  private isRepeating = true;
   private readonly isExpected: (error: unknown) => boolean;
 
   constructor(env: ServiceEnv, deployment: Deployment | null, isExpected: (error: unknown) => boolean) {
@@ -44,7 +45,7 @@ export class Process<Handle = unknown> {
   /** Runs a task again and again. It ignores the errors of an outage, and any other error fails the run. */
   repeat(task: () => Promise<unknown>, maxPauseMs = 1_000): void {
     const loop = async (): Promise<void> => {
-      while (this.handle !== null) {
+      while (this.handle !== null && this.isRepeating) {
         await task().catch((error: unknown) => {
           if (!this.isExpected(error)) throw error;
         });
@@ -52,5 +53,10 @@ export class Process<Handle = unknown> {
       }
     };
     void loop();
+  }
+
+  /** Lets the tasks of `repeat` finish, and starts no more. */
+  stopRepeating(): void {
+    this.isRepeating = false;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Assembles a life-cycle simulation. A run starts three members under random faults, lets the operator carry out one or
- * two episodes, and ends as soon as a last liveness check has passed.
+ * two episodes, and ends as soon as a last liveness check and the recovery probes have passed.
  */
 import { chance, shuffle } from '@dsys/core';
 import { OutcomeUnknown } from '@dsys/core/service';
@@ -57,6 +57,7 @@ async function operate<M extends Member, C>(operator: Operator<M, C>): Promise<v
     await episode.run(operator);
   }
   await operator.expectAvailable('at the end of the run');
+  if (cluster.application.probeCalls !== undefined) await operator.expectNormal();
 }
 
 async function perform<M extends Member, C>(process: Process<M | C>, op: unknown): Promise<ServiceOutcome> {
@@ -148,7 +149,7 @@ export function lifeCycleSystem<M extends Member, C, Op>(
     options: {
       scaleUs: 500_000,
       maxUs: 6_000_000,
-      recoveryUs: 60_000_000,
+      recoveryUs: 90_000_000,
       clients: 3,
       thinkUs: 700_000,
       tolerated: { spacing: [200, 400, 800], mixes: MIXES, ...tolerated },

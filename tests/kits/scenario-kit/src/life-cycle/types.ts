@@ -1,8 +1,9 @@
 /** What a service provides to the life-cycle simulation. */
 import type { Random } from '@dsys/core';
-import type { Members, ServiceEvents, ServiceNode } from '@dsys/core/service';
+import type { Members, ServiceEvents, ServiceHealth, ServiceNode } from '@dsys/core/service';
 import type { ServiceEnv, ServiceRun, ServiceWorkload } from '@dsys/sim';
 import type { Storage } from '@dsys/wal';
+import type { Endpoint, Figures } from '../recovery/index.js';
 import type { Cluster } from './cluster.js';
 import type { Operator } from './operator.js';
 import type { Process } from './process.js';
@@ -13,6 +14,7 @@ export interface Member {
   readonly leader: string | null;
   readonly members: Members;
   readonly node: ServiceNode;
+  health(): ServiceHealth;
   on(name: 'closed', listener: (event: ServiceEvents['closed']) => void): unknown;
   close(): Promise<void>;
 }
@@ -92,6 +94,10 @@ export interface Application<M extends Member, C = never, Op = unknown> {
     describe: ServiceWorkload<unknown, Op>['describe'];
     run(handle: M | C, op: Op, covered: Checks['covered']): Promise<unknown>;
   };
+  /** Enables the recovery probes, and returns their calls. They must not touch the keys of the history. */
+  probeCalls?(handle: M | C, id: string): Required<Pick<Endpoint, 'read' | 'write'>>;
+  /** Returns the limits for writes after the loss of a member, if the service needs others. */
+  limitsAfterLoss?(run: ServiceRun): Figures;
   readonly workloads: readonly Workload<M, C>[];
   /** Each seed runs one or two of them. List an episode several times to make it more likely. */
   readonly episodes: readonly Episode<M, C>[];

@@ -17,11 +17,14 @@ export interface Store {
 export interface Tuning {
   readonly timeoutMs?: number;
   readonly nodeOptions?: object;
+  readonly log?: (level: string, message: string) => void;
 }
 
 export interface StoreService {
   /** The size of an upload that reaches the service's default limit. */
   readonly maxUploadBytes: number;
+  /** Whether a member's own calls go through a client too. */
+  readonly callsThroughClient?: true;
   open(env: ServiceEnv, tuning: Tuning): Promise<Member & Store>;
   connect?(env: ServiceEnv, tuning: Tuning): Promise<Store>;
 }
@@ -34,6 +37,7 @@ export const withStore = (member: Member, store: Store): Member & Store => ({
   get leader() {
     return member.leader;
   },
+  health: () => member.health(),
   on: (name, listener) => member.on(name, listener),
   close: () => member.close(),
 });

@@ -2,6 +2,7 @@
 import { chance, pick, type Random } from '@dsys/core';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import { type LinkShape, narrowed, randomLinks } from '../../narrow-links.js';
+import { AFTER_LOSS, type Figures } from '../../recovery/index.js';
 import { lifeCycleSystem, NODE_OPTIONS } from '../system.js';
 import type { Application, Member } from '../types.js';
 import { episodesOf, type StoreEpisode } from './episodes.js';
@@ -37,6 +38,13 @@ const operations: Application<Member & Store, Store, Op>['operations'] = {
   run: async (store, { f, key, value }) => (f === 'get' ? store.get(key) : void (await store.put(key, value!))),
 };
 
+/** The links stay narrow. Without reports, a member rightly waits twice as long as the largest call takes on its lane. */
+function limitsAfterLoss({ maxUploadBytes, callsThroughClient }: StoreService, links: LinkShape): Figures {
+  const { memberMs, clientMs } = AFTER_LOSS;
+  const backoffMs = links.reportsActivity ? 0 : (2 * maxUploadBytes * links.lanes) / links.bytesPerMs;
+  return { memberMs: (callsThroughClient ? clientMs : memberMs) + backoffMs, clientMs: clientMs + backoffMs };
+}
+
 /** Returns a scenario for `npm run sim`. With a `script`, every seed has the same setup and episode. */
 export function largeCallsSystem(
   name: string,
@@ -57,6 +65,11 @@ export function largeCallsSystem(
     open: (env, _, run) => open(...partsOf(env, run)),
     ...(connect && { connect: (env, _, run) => connect(...partsOf(env, run)) }),
     operations,
+    // A script may count the elections, and the probes cause one.
+    ...(script === undefined && {
+      probeCalls: (store, id) => ({ read: () => store.get(id), write: () => store.put(id, 'probe') }),
+    }),
+    limitsAfterLoss: (run) => limitsAfterLoss(service, setups.get(run)!.links),
     workloads: [],
     episodes: script === undefined ? episodesOf(service) : [script.episode],
   };

@@ -68,6 +68,10 @@ export const replicatedService = (
     describe: (op) => op,
     run: (db, { f, key, value }) => (f === 'get' ? db.query.get(key) : db.call.append(key, value!)),
   },
+  probeCalls(handle) {
+    const db = handle.with({ timeoutMs: 10_000 });
+    return { read: () => db.query.get('probe'), write: () => db.call.append('probe', '.') };
+  },
   workloads: [agreement, tokens, ledger, liveQueries, bursts],
   episodes: [...commonEpisodes<Db, Client>(), ...machineEpisodes, deployment, deployment, deployment],
 });
