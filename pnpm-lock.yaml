@@ -1222,6 +1222,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../kits/machine-kit
+      '@dsys/mutation-kit':
+        specifier: workspace:^
+        version: link:../kits/mutation-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../../packages/paxos
@@ -1234,6 +1237,12 @@ importers:
       '@dsys/raft':
         specifier: workspace:^
         version: link:../../packages/raft
+      '@dsys/scenario-kit':
+        specifier: workspace:^
+        version: link:../kits/scenario-kit
+      '@dsys/sim':
+        specifier: workspace:^
+        version: link:../../packages/sim
       '@dsys/transport':
         specifier: workspace:^
         version: link:../../packages/transport

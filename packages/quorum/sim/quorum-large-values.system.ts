@@ -4,18 +4,15 @@
  * repairs every replica, and accepts a value of the maximum size on every member.
  */
 import { keyValue, linearizable } from '@dsys/check';
-import { below, chance, nextUint32, pick } from '@dsys/core';
+import { below, chance, pick } from '@dsys/core';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import * as shared from '@dsys/core/service/internal';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
 import { type LinkShape, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
-import { Member } from '../src/service/member.js';
-import { settingsOf } from '../src/service/options.js';
-import { storeOf } from '../src/service/store.js';
 import type { QuorumStore } from '../src/service/types.js';
 import { peekDurable } from '../src/storage/store.js';
+import { startStore } from './start-store.js';
 
 type Store = QuorumStore<[name: string, padding: Uint8Array]>;
 type Op = { f: 'read'; key: string } | { f: 'write'; key: string; value: string; bytes: number };
@@ -114,25 +111,15 @@ async function checkRecovery(env: ServiceEnv, store: Store, state: Shared): Prom
 }
 
 async function start(env: ServiceEnv): Promise<Store> {
-  const { id, storage, clock } = env;
+  const { id, clock } = env;
   const state = env.shared as Shared;
-  const random = (): number => nextUint32(env.random);
-  const settings = settingsOf({
-    name: 'test',
-    id,
-    members: shared.addressesOf(NODES),
-    create: 'if-all-empty',
-    prefixes: { 'atomic/': 'linearizable' },
-    log: () => undefined,
-  });
-  const network = shared.networkOver(narrowed(env.transport, clock, state.links), random());
-  const member = new Member(settings, { storage, clock, random, network });
+  const transport = narrowed(env.transport, clock, state.links);
+  const settings = { prefixes: { 'atomic/': 'linearizable' }, log: () => undefined } as const;
   const exit = (error: unknown): Promise<never> => {
     if (!isDiskError(error)) return Promise.reject(error);
     return new Promise(() => clock.setTimer(100, () => env.exit(String(error))));
   };
-  await member.start().catch(exit);
-  const store: Store = storeOf(member, undefined);
+  const store: Store = await startStore({ ...env, transport }, NODES, settings).catch(exit);
   store.on('closed', ({ error }) => void exit(error));
   const key = `atomic/probe of ${id}`;
   const write = (bytes: number) => store.put(key, ['', new Uint8Array(bytes)]);

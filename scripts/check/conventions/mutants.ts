@@ -27,7 +27,9 @@ export function equivalentMutantsExist({ root, files, text }: Repository): Findi
 export async function mutantsApply(repository: Repository): Promise<Finding[]> {
   const findings: Finding[] = [];
   const files = new Set(repository.files);
-  for (const list of repository.files.filter((file) => /^packages\/[^/]+\/test\/mutants[^/.]*\.ts$/.test(file))) {
+  for (const list of repository.files.filter((file) =>
+    /^(?:packages|tests)\/[^/]+\/test\/mutants[^/.]*\.ts$/.test(file),
+  )) {
     const read = (file: string): string | null => {
       const path = posix.join(list, '../..', file);
       return files.has(path) ? repository.text(path) : null;

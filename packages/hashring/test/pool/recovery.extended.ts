@@ -17,6 +17,7 @@ const OUTAGES: Record<string, Disturbance> = {
   'all servers stop for 10 s': (fleet) => fleet.runWith({ stopped: fleet.ids }, 10),
   'all probes fail for 10 s': (fleet) => fleet.runWith({ isProbeBroken: true }, 10),
 };
+const CONTROL: Record<string, Disturbance> = { 'nothing happens for 5 s': (fleet) => fleet.run(5) };
 
 async function start(options: Omit<FleetOptions, 'seed'>): Promise<Fleet> {
   const fleet = new Fleet({ ...options, seed });
@@ -70,7 +71,7 @@ describe.each([2, 5, 10])('with %d nodes, whose queues most calls bypass', (node
   });
 });
 
-describe.each(Object.entries({ ...OVERLOADS, ...OUTAGES }))('20 s after %s', (_, disturb) => {
+describe.each(Object.entries({ ...OVERLOADS, ...OUTAGES, ...CONTROL }))('20 s after %s', (_, disturb) => {
   /** Observes normal traffic, and then the next failure and the return of that server. */
   async function observe(fleet: Fleet) {
     const { up } = fleet.pool.status();

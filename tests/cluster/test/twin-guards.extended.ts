@@ -1,0 +1,15 @@
+/** The cells of the twin table that detect the known bugs in `mutants.ts`. Every CI run includes them. */
+import { testCells } from './twins/cell-tests.js';
+
+const GUARDS = [
+  'a follower pauses',
+  'the leader pauses',
+  'the clients pause',
+  'all disks are slow',
+  'the leader has a damaged snapshot',
+] as const;
+
+testCells(
+  GUARDS.map((disturbance) => ({ service: 'raft', disturbance, reportsActivity: false, isLoaded: false })),
+  1,
+);

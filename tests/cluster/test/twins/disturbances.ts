@@ -1,0 +1,97 @@
+/** The rows of the twin table. */
+import { mbits } from '@dsys/scenario-kit/narrow-links';
+import { isolate } from '@dsys/scenario-kit/recovery';
+import type { Testbed } from './testbed.js';
+
+export interface Roles {
+  readonly leader: string;
+  readonly follower: string;
+}
+
+export interface Disturbance {
+  readonly forMs: number;
+  /** Whether its effects show only under the same leader, so that the loss of a follower must be probed first. */
+  readonly isHiddenByFailover?: true;
+  /** Returns the function that ends the disturbance. */
+  begin(bed: Testbed, roles: Roles): () => unknown;
+}
+
+/** A fault of one member. Returns the function that ends it. */
+type Fault = (bed: Testbed, id: string) => () => void;
+
+const injected =
+  (action: (id: string) => string, repair: string): Fault =>
+  ({ run }, id) => {
+    run.inject(action(id));
+    return () => run.inject(`${repair} ${id}`);
+  };
+
+const pause = injected((id) => `pause ${id}`, 'resume');
+const crash = injected((id) => `crash ${id} 0`, 'restart');
+const fullDisk = injected((id) => `full ${id}`, 'roomy');
+const partition: Fault = ({ run }, id) => isolate(run, id);
+const incomingLoss: Fault = ({ run }, id) => isolate(run, id, 'incoming');
+
+const slowDisk: Fault = ({ diskDelaysMs }, id) => {
+  diskDelaysMs.set(id, 1_000);
+  return () => diskDelaysMs.delete(id);
+};
+
+/** The damage is done at the end, so that the disturbance's own calls do not replace the snapshot. */
+const damagedSnapshots: Fault =
+  ({ run }, id) =>
+  () => {
+    const { snapshots } = run.nodes.get(id)!.disk;
+    // The store also holds the member's identity.
+    const taken = snapshots.list().filter(({ name }) => name.startsWith('taken'));
+    for (const { name } of taken) snapshots.damage(name);
+  };
+
+const on = (victims: readonly (keyof Roles)[] | 'all', fault: Fault, forMs: number): Disturbance => ({
+  forMs,
+  begin(bed, roles) {
+    const ids = victims === 'all' ? bed.members : victims.map((role) => roles[role]);
+    const repairs = ids.map((id) => fault(bed, id));
+    return () => repairs.map((repair) => repair());
+  },
+});
+
+export const DISTURBANCES = {
+  /** The twin's row. As a cell, it is the control: it compares undisturbed clusters with different seeds. */
+  'nothing happens': { forMs: 500, begin: () => () => undefined },
+  'a follower pauses': on(['follower'], pause, 1_500),
+  'the leader pauses': on(['leader'], pause, 1_500),
+  'a follower is cut off': on(['follower'], partition, 5_000),
+  'the leader is cut off': on(['leader'], partition, 5_000),
+  'the leader receives nothing': on(['leader'], incomingLoss, 5_000),
+  'all links are slow': {
+    forMs: 5_000,
+    begin({ links }) {
+      const { bytesPerMs } = links;
+      links.bytesPerMs = mbits(1);
+      return () => Object.assign(links, { bytesPerMs });
+    },
+  },
+  'one disk is slow': on(['follower'], slowDisk, 5_000),
+  'all disks are slow': on('all', slowDisk, 5_000),
+  'the leader has a full disk': on(['leader'], fullDisk, 5_000),
+  'all disks are full': on('all', fullDisk, 5_000),
+  'a burst of calls arrives': {
+    forMs: 500,
+    begin(bed) {
+      const burst = bed.burstMs(1_200, 200);
+      return () => burst;
+    },
+  },
+  'the leader restarts': on(['leader'], crash, 2_000),
+  'the quorum is lost': on(['leader', 'follower'], crash, 20_000),
+  'the leader has a damaged snapshot': { ...on(['leader'], damagedSnapshots, 500), isHiddenByFailover: true },
+  'the clients pause': {
+    forMs: 1_500,
+    begin({ run, clients }) {
+      // After 2 ms, their large calls are on the way.
+      for (const id of clients) run.inject(`pause ${id}`, 2_000);
+      return () => clients.map((id) => run.inject(`resume ${id}`));
+    },
+  },
+} satisfies Record<string, Disturbance>;
