@@ -117,4 +117,4 @@ async function probeFollowerLoss(bed: Testbed, roles: Roles): Promise<Figures> {
 }
 
 const readyMs = (bed: Testbed, id: string): Promise<number> =>
-  bed.probes.untilMs(() => bed.process(id)?.endpoint.health!().ready === true);
+  bed.probes.untilMs(() => bed.process(id)?.endpoint.health?.().ready === true);

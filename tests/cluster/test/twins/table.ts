@@ -17,13 +17,15 @@ function isApplicable({ service, disturbance, reportsActivity }: Cell): boolean 
   return disturbance !== 'the clients pause' || SERVICES[service].clients.length > 0;
 }
 
-export const CELLS = Object.keys(SERVICES).flatMap((service) =>
-  [false, true].flatMap((reportsActivity) =>
-    [false, true].flatMap((isLoaded) =>
-      Object.keys(DISTURBANCES).map((disturbance) => ({ service, disturbance, reportsActivity, isLoaded }) as Cell),
+export const CELLS = Object.keys(SERVICES)
+  .flatMap((service) =>
+    [false, true].flatMap((reportsActivity) =>
+      [false, true].flatMap((isLoaded) =>
+        Object.keys(DISTURBANCES).map((disturbance) => ({ service, disturbance, reportsActivity, isLoaded }) as Cell),
+      ),
     ),
-  ),
-).filter(isApplicable);
+  )
+  .filter(isApplicable);
 
 export const titleOf = ({ service, disturbance, reportsActivity, isLoaded }: Cell): string =>
   `${service}, ${reportsActivity ? 'with' : 'without'} link reports, ${isLoaded ? 'loaded' : 'idle'}: ${disturbance}`;
