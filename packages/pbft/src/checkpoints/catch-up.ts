@@ -62,8 +62,14 @@ function isUnfinished(s: PbftState): boolean {
   if (!s.isActive || s.pendingRequests.size > 0 || s.stateTransfer !== null || lowWatermark(s) > s.lastExecuted) {
     return true;
   }
-  for (const { sequence } of s.slots.values()) if (sequence > s.lastExecuted) return true;
+  for (const slot of s.slots.values()) if (slot.sequence > s.lastExecuted && !isAbandoned(slot, s.view)) return true;
   return false;
+}
+
+/** Whether a view change has dropped the slot's proposal. Such a slot stays open until another request arrives. */
+function isAbandoned({ proposal, prepares, commits, decided }: Slot, view: number): boolean {
+  if (proposal === null || decided !== null) return false;
+  return [proposal, ...prepares, ...commits].every((vote) => vote === null || vote.view < view);
 }
 
 /**

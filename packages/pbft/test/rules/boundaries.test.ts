@@ -2,6 +2,7 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
 import { requestDigest } from '../../src/authentication/digest.js';
+import { broadcastStatus } from '../../src/checkpoints/catch-up.js';
 import type { PbftEntry, PbftRecord } from '../../src/index.js';
 import { fitting, onRequests } from '../../src/ordering/requests.js';
 import { enterEpoch } from '../../src/reconfiguration/epoch-change.js';
@@ -114,6 +115,21 @@ describe('writes', () => {
 });
 
 describe('timers', () => {
+  test.each([
+    ['a proposal of an earlier view', {}, false],
+    ['a proposal of this view', { proposal: { view: 1 } }, true],
+    ['no proposal', { proposal: null }, true],
+    ['a PREPARE of this view', { prepares: [{ view: 1 }] }, true],
+    ['a COMMIT of this view', { commits: [{ view: 1 }] }, true],
+    ['a decision', { decided: { view: 0, digest: '0'.repeat(64) } }, true],
+  ])('an open slot causes an early STATUS unless it was abandoned: %s', (_, fields, isSent) => {
+    const s = Object.assign(new Harness().state('n3'), { view: 1, lastProgressAt: 0 });
+    Object.assign(slotAt(s, 1), { proposal: { view: 0 } }, fields);
+    const out: Outputs = [];
+    broadcastStatus(s, 5 * s.settings.resendMs, out);
+    expect(out.length > 0).toBe(isSent);
+  });
+
   test('a timeout before the resend interval ends does not decay the estimated write time', () => {
     const harness = new Harness();
     harness.pass(1, ['n2']);
