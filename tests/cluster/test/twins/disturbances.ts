@@ -12,6 +12,8 @@ export interface Disturbance {
   readonly forMs: number;
   /** Whether its effects show only under the same leader, so that the loss of a follower must be probed first. */
   readonly isHiddenByFailover?: true;
+  /** Whether a few writes end its effects, so that the losses must be probed before the calls. */
+  readonly isHiddenByWrites?: true;
   /** Returns the function that ends the disturbance. */
   begin(bed: Testbed, roles: Roles): () => unknown;
 }
@@ -73,7 +75,7 @@ export const DISTURBANCES = {
     },
   },
   'one disk is slow': on(['follower'], slowDisk, 5_000),
-  'all disks are slow': on('all', slowDisk, 5_000),
+  'all disks are slow': { ...on('all', slowDisk, 5_000), isHiddenByWrites: true },
   'the leader has a full disk': on(['leader'], fullDisk, 5_000),
   'all disks are full': on('all', fullDisk, 5_000),
   'a burst of calls arrives': {

@@ -24,10 +24,11 @@ export function measure(service: Service, disturbance: Disturbance, conditions: 
     await disturb(bed, disturbance, roles);
     await settle(bed, conditions);
 
-    const figures = await probeNormalOperation(bed);
+    const figures = await probeIdle(bed);
     const losses = [probeLeaderLoss, probeFollowerLoss];
     if (disturbance.isHiddenByFailover) losses.reverse();
-    for (const probe of losses) Object.assign(figures, await probe(bed, roles));
+    const order = disturbance.isHiddenByWrites ? [...losses, probeCalls] : [probeCalls, ...losses];
+    for (const probe of order) Object.assign(figures, await probe(bed, roles));
     return { ...figures, largeWriteMs: await bed.probes.writeMs(LARGE_BYTES) };
   });
 }
@@ -65,7 +66,7 @@ async function settle(bed: Testbed, { isLoaded, settleMs }: Conditions): Promise
   }
 }
 
-async function probeNormalOperation(bed: Testbed): Promise<Figures> {
+async function probeIdle(bed: Testbed): Promise<Figures> {
   const { probes, deployed, logged } = bed;
   const settled = { health: probes.health(), work: deployed.status?.() ?? [] };
   const lineCount = logged.length;
@@ -74,6 +75,12 @@ async function probeNormalOperation(bed: Testbed): Promise<Figures> {
     ...settled,
     idleBytes: await idleBytesPerSecond(bed),
     logged: logged.slice(lineCount),
+  };
+}
+
+async function probeCalls(bed: Testbed): Promise<Figures> {
+  const { probes } = bed;
+  return {
     readMs: await probes.readMs(),
     writeMs: await probes.writeMs(),
     burstMs: await bed.burstMs(300, SMALL_BYTES),
