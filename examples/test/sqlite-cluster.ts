@@ -18,7 +18,12 @@ const ROOT = join(import.meta.dirname, '..');
 let bundles: Bundles | undefined;
 
 export function argv(file: string) {
-  bundles ??= new Bundles(ROOT, ['advanced/sqlite/main.ts', 'advanced/sqlite/node.ts', 'test/sqlite-machine.ts']);
+  bundles ??= new Bundles(ROOT, [
+    'advanced/sqlite/main.ts',
+    'advanced/sqlite/node.ts',
+    'test/sqlite-machine.ts',
+    'test/sqlite-mistakes.ts',
+  ]);
   return bundles.argv(file);
 }
 

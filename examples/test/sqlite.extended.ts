@@ -4,6 +4,7 @@ import { readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HERE } from '@dsys/machine-kit';
+import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
 import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES, scratch } from './sqlite-cluster.js';
 
@@ -90,6 +91,22 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
     const args = [...argv('test/sqlite-machine.ts'), scratch()];
     const { stdout } = await exec(path, args).catch((error) => expect.fail(error.stdout + error.stderr));
     expect(stdout).toMatch(/pass [1-9]/);
+  });
+
+  test.each(NODES)('mistakes in an application are refused on $name', async ({ path }) => {
+    const args = [...argv('test/sqlite-mistakes.ts'), scratch(), String(await freePortRange())];
+    const { stdout } = await exec(path, args).catch((error) => expect.fail(error.stdout + error.stderr));
+    expect(stdout).toMatch(/pass [1-9]/);
+  });
+
+  test('a member refuses too few file descriptors, and a log in the wrong folder', async () => {
+    const env = { NODE_ID: 'n1', MEMBERS: 'n1=127.0.0.1:0', HTTP_PORT: '0', DATA_DIR: scratch() };
+    const member = [NODES[0]!.path, ...argv('advanced/sqlite/node.ts')];
+    const start = (files: number) => exec('/bin/sh', ['-c', `ulimit -n ${files}; exec "$0" "$@"`, ...member], { env });
+    await expect(start(100)).rejects.toThrow('from 100 to at least 128');
+
+    await (await openLog(env.DATA_DIR)).close();
+    await expect(start(128)).rejects.toThrow(`Move its contents into ${join(env.DATA_DIR, 'raft')}`);
   });
 
   test(`a database of ${MEGABYTES} MB survives kill -9, an emptied disk and a restore, with each order exactly once`, {

@@ -6,6 +6,7 @@
  */
 import { close, openSync, read } from 'node:fs';
 import { promisify } from 'node:util';
+import { refuseNondeterminism } from './determinism.js';
 import { type Database, DatabaseSync, type Row, type Statement, type Value } from './sqlite.js';
 
 const CHUNK_BYTES = 2 ** 20;
@@ -29,6 +30,7 @@ export class DatabaseFile {
   constructor(path: string) {
     this.path = path;
     this.db = new DatabaseSync(path);
+    refuseNondeterminism(this.db);
     // The lock keeps other programs from writing or checkpointing. Durability comes from the Raft log.
     this.db.exec(`
       PRAGMA locking_mode = EXCLUSIVE;

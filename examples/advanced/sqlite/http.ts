@@ -2,12 +2,11 @@
 import { NotApplied, OutcomeUnknown } from '@dsys/raft/service';
 import Fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify';
 import type { Order } from './orders.js';
-import { resultCodeOf } from './sqlite.js';
+import { isDatabaseFailure } from './sqlite.js';
 import type { Result } from './state-machine.js';
 import type { Store } from './store.js';
 
 const MAX_BODY_BYTES = 16_384;
-const MAX_CONNECTIONS = 2_048;
 const RECEIVE_TIMEOUT_MS = 10_000;
 
 const ID = { type: 'string', pattern: '^[\\w-]{1,64}$' };
@@ -26,8 +25,12 @@ interface Resource<Body = unknown> {
   Body: Body;
 }
 
-/** @param onDatabaseError - Called if SQLite fails in a query. */
-export function createApi(store: Store, onDatabaseError: (error: Error) => void): FastifyInstance {
+/** @param onDatabaseError - Called if the database fails in a query or a dry run. */
+export function createApi(
+  store: Store,
+  maxConnections: number,
+  onDatabaseError: (error: Error) => void,
+): FastifyInstance {
   const api = Fastify({
     bodyLimit: MAX_BODY_BYTES,
     requestTimeout: RECEIVE_TIMEOUT_MS,
@@ -35,7 +38,7 @@ export function createApi(store: Store, onDatabaseError: (error: Error) => void)
     forceCloseConnections: true,
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false } },
   });
-  api.server.maxConnections = MAX_CONNECTIONS;
+  api.server.maxConnections = maxConnections;
   const params = object({ id: ID });
 
   api.put<Resource<{ supply: number }>>(
@@ -68,7 +71,7 @@ export function createApi(store: Store, onDatabaseError: (error: Error) => void)
 
   api.setErrorHandler((error: FastifyError, _request, reply) => {
     const { code, message, statusCode = 500 } = error;
-    const isDatabaseError = resultCodeOf(error) !== 0;
+    const isDatabaseError = isDatabaseFailure(error);
     if (isDatabaseError) onDatabaseError(error);
 
     // Every request is idempotent, so a client may retry even if the outcome is unknown.

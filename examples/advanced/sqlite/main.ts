@@ -57,7 +57,9 @@ async function supervise(id: string, index: number): Promise<void> {
     if (signal.aborted) return;
 
     if (!hasServed) {
-      console.error(`${id} could not start. If its directory or a port is in use, pass --dir or --port.`);
+      console.error(
+        `${id} could not start, for the reason above. If its directory or a port is in use, pass --dir or --port.`,
+      );
       process.exitCode = 1;
       return stopping.abort();
     }

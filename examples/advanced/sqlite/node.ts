@@ -1,13 +1,19 @@
 /** One member of the order service: a Raft log, a SQLite database and an HTTP server. */
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicate } from '@dsys/raft/service';
+import { readDeployments } from './deployments.js';
 import { createApi } from './http.js';
 import { operations, schema } from './orders.js';
-import { SqliteMachine } from './state-machine.js';
+import { type Sql, SqliteMachine } from './state-machine.js';
 import { Store } from './store.js';
 
 const { CLUSTER = 'orders', NODE_ID, MEMBERS, DATA_DIR, HTTP_PORT, ADMIN, CLUSTER_SECRET, ADD_MEMBERS } = process.env;
+
+const SQLITE_VERSION = process.versions['sqlite']!;
+const MAX_CONNECTIONS = 2_048;
+const MIN_OPEN_FILES = 128;
 
 const stopping = new AbortController();
 const { signal } = stopping;
@@ -26,15 +32,21 @@ function fail(error: Error): void {
   stopping.abort();
 }
 
-async function warnOfOtherVersions(store: Store, id: string, memberIds: readonly string[]): Promise<void> {
-  const version = process.versions['sqlite']!;
-  const result = await store.write('recordVersion', { id, version }, UNTIL_STOPPED);
-  if ('violation' in result) throw new Error(result.violation);
+/** HTTP clients may use half of the file descriptors. The log, the peers and the admin API need the rest. */
+function connectionLimit(): number {
+  const { userLimits } = process.report.getReport() as { userLimits?: { open_files: { soft: number | string } } };
+  const openFiles = userLimits?.open_files.soft;
+  if (typeof openFiles !== 'number') return MAX_CONNECTIONS;
 
-  for (const { id: other, sqliteVersion } of result.value) {
-    if (!memberIds.includes(String(other))) continue;
+  if (openFiles < MIN_OPEN_FILES) throw new Error(`Raise "ulimit -n" from ${openFiles} to at least ${MIN_OPEN_FILES}.`);
+  return Math.min(MAX_CONNECTIONS, Math.floor(openFiles / 2));
+}
+
+function warnOfOtherVersions(sql: Sql, memberIds: readonly string[]): void {
+  for (const { id, sqliteVersion } of readDeployments(sql)) {
+    if (sqliteVersion === SQLITE_VERSION || !memberIds.includes(id)) continue;
     console.warn(
-      `${id} has SQLite ${version}, but ${other} last started with ${sqliteVersion}. Run all members on one Node.js version.`,
+      `${NODE_ID} has SQLite ${SQLITE_VERSION}, but ${id} last started with ${sqliteVersion}. Run all members on one Node.js version.`,
     );
   }
 }
@@ -45,6 +57,13 @@ try {
     throw new Error('Set NODE_ID, MEMBERS, DATA_DIR and HTTP_PORT, or run main.ts.');
   }
   const members = Object.fromEntries(MEMBERS.split(',').map((member) => member.trim().split('=')));
+  const maxConnections = connectionLimit();
+
+  // The members would ignore a backup that was restored one level too high, and create an empty cluster.
+  const dir = join(DATA_DIR, 'raft');
+  if (existsSync(join(DATA_DIR, 'dsys-wal'))) {
+    throw new Error(`${DATA_DIR} contains a Raft log. Move its contents into ${dir}.`);
+  }
 
   const stateMachine = new SqliteMachine(DATA_DIR, schema, operations);
   resources.push(stateMachine);
@@ -53,7 +72,7 @@ try {
     name: CLUSTER,
     id: NODE_ID,
     members,
-    dir: join(DATA_DIR, 'raft'),
+    dir,
     stateMachine,
     secret: CLUSTER_SECRET,
     admin: ADMIN,
@@ -70,10 +89,12 @@ try {
     if (!memberIds.includes(id)) await member.members.add(id, members[id], UNTIL_STOPPED);
   }
 
-  const store = new Store(member, stateMachine.sql);
-  await warnOfOtherVersions(store, NODE_ID, memberIds);
+  const store = new Store(member, stateMachine);
+  const deployment = { id: NODE_ID, sqliteVersion: SQLITE_VERSION, schema, operationNames: Object.keys(operations) };
+  await store.recordDeployment(deployment, UNTIL_STOPPED);
+  warnOfOtherVersions(stateMachine.sql, memberIds);
 
-  const api = createApi(store, fail);
+  const api = createApi(store, maxConnections, fail);
   resources.push(api);
   const url = await api.listen({ host: '127.0.0.1', port: Number(HTTP_PORT) });
   console.log(`${NODE_ID} serves ${url} (process ${process.pid})`);

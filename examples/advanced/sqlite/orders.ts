@@ -25,9 +25,9 @@ export const schema = `
     quantity INTEGER NOT NULL,
     placedAt TEXT NOT NULL,
     note TEXT NOT NULL
-  ) STRICT;
-  CREATE TABLE members (id TEXT PRIMARY KEY, sqliteVersion TEXT NOT NULL) STRICT;`;
+  ) STRICT;`;
 
+/** To refuse a write, use a constraint, or throw a `Violation` from state-machine.ts. Any other error counts as a bug. */
 export const operations = {
   /** Sets the number of units that were ever supplied. Unlike adding to the stock, this is safe to retry. */
   setSupply(sql: Sql, { id, supply }: { id: string; supply: number }) {
@@ -42,15 +42,10 @@ export const operations = {
       return { id, placedAt: stored.placedAt };
     }
 
-    sql('INSERT INTO orders VALUES (?, ?, ?, ?, ?)', id, product, quantity, placedAt, note);
+    const insert = 'INSERT INTO orders (id, product, quantity, placedAt, note) VALUES (?, ?, ?, ?, ?)';
+    sql(insert, id, product, quantity, placedAt, note);
     sql('UPDATE products SET sold = sold + ? WHERE id = ?', quantity, product);
     return { id, placedAt };
-  },
-
-  /** Records a member's SQLite version, and returns the members that last started with another one. */
-  recordVersion(sql: Sql, { id, version }: { id: string; version: string }) {
-    sql('REPLACE INTO members VALUES (?, ?)', id, version);
-    return sql('SELECT * FROM members WHERE sqliteVersion <> ? ORDER BY id', version);
   },
 };
 

@@ -5,11 +5,17 @@ export type Row = Readonly<Record<string, Value>>;
 
 export interface Statement {
   all(...parameters: Value[]): Row[];
+  setReadBigInts(enabled: boolean): void;
 }
 
 export interface Database {
   exec(sql: string): void;
   prepare(sql: string): Statement;
+  function(
+    name: string,
+    options: { varargs?: boolean; deterministic?: boolean },
+    body: (...values: Value[]) => Value | bigint,
+  ): void;
   close(): void;
 }
 
@@ -23,8 +29,20 @@ if (sqlite === undefined) {
 
 export const { DatabaseSync } = sqlite;
 
+export const SQLITE_ERROR = 1;
 export const SQLITE_BUSY = 5;
 export const SQLITE_CONSTRAINT = 19;
+const SQLITE_TOOBIG = 18;
+const SQLITE_MISMATCH = 20;
+const SQLITE_RANGE = 25;
 
 /** Returns SQLite's primary result code, which is the low byte of the extended one, or 0 for any other error. */
 export const resultCodeOf = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
+
+const STATEMENT_ERRORS = [SQLITE_ERROR, SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_RANGE];
+
+/** Whether the database has failed, as with a damaged file, and not just one statement, as with a typo. */
+export function isDatabaseFailure(error: unknown): boolean {
+  const code = resultCodeOf(error);
+  return code !== 0 && !STATEMENT_ERRORS.includes(code);
+}

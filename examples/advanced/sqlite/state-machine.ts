@@ -7,8 +7,10 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { types } from 'node:util';
 import type { Entry, StateMachine } from '@dsys/core';
 import { DatabaseFile } from './database-file.js';
+import { DEPLOYMENT_TABLES, type Deployment, recordDeployment } from './deployments.js';
 import {
   type Database,
   DatabaseSync,
@@ -16,6 +18,7 @@ import {
   resultCodeOf,
   SQLITE_BUSY,
   SQLITE_CONSTRAINT,
+  SQLITE_ERROR,
   type Value,
 } from './sqlite.js';
 
@@ -24,6 +27,9 @@ export type Sql = (text: string, ...parameters: Value[]) => Row[];
 export type Operations = Readonly<Record<string, (sql: Sql, argument: never) => unknown>>;
 /** An operation's return value, or the constraint violation that rolled it back. */
 export type Result<T = unknown> = { readonly value: T } | { readonly violation: string };
+
+/** An operation throws this to refuse a write. Like a violated constraint, it rolls back and becomes the result. */
+export class Violation extends Error {}
 
 export const encode = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 export const decode = <T>(bytes: Uint8Array): T => JSON.parse(new TextDecoder().decode(bytes));
@@ -38,21 +44,35 @@ export class SqliteMachine implements StateMachine {
 
   /** Creates an empty database in `dir`, and deletes the one that a crash may have left there. */
   constructor(dir: string, schema: string, operations: Operations) {
-    this.operations = operations;
+    for (const [name, operation] of Object.entries(operations)) {
+      if (types.isAsyncFunction(operation)) {
+        throw new Error(`The operation "${name}" would outlive its transaction. Remove "async" and "await" from it.`);
+      }
+    }
+
+    this.operations = {
+      ...operations,
+      recordDeployment: (sql, deployment: Deployment) => recordDeployment(sql, deployment, schema),
+    };
     this.lock = lockDirectory(dir);
 
     this.folder = join(dir, 'working-copy');
     rmSync(this.folder, { recursive: true, force: true });
     mkdirSync(this.folder);
     this.file = new DatabaseFile(this.nextPath());
-    this.file.db.exec(schema);
+    this.file.db.exec(DEPLOYMENT_TABLES + schema);
   }
 
   apply(entries: readonly Entry[]): Uint8Array[] | Promise<Uint8Array[]> {
     const { writeBarrier } = this.file;
     if (writeBarrier !== undefined) return writeBarrier.then(() => this.apply(entries));
 
-    return entries.map(({ bytes }) => encode(this.execute(...decode<[string, never]>(bytes))));
+    return entries.map(({ bytes }) => this.execute(bytes, 'COMMIT'));
+  }
+
+  /** Returns or throws what `apply` would for this command now, and leaves the database unchanged. */
+  dryRun(command: Uint8Array): Result {
+    return decode(this.execute(command, 'ROLLBACK'));
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
@@ -77,21 +97,34 @@ export class SqliteMachine implements StateMachine {
   }
 
   /** Each operation is its own transaction, so that no result depends on where a batch ends. */
-  private execute(name: string, argument: never): Result {
+  private execute(command: Uint8Array, end: 'COMMIT' | 'ROLLBACK'): Uint8Array {
+    const [name, argument] = decode<[string, never]>(command);
     if (!Object.hasOwn(this.operations, name)) {
       throw new Error(`The log has the unknown operation "${name}". Start this member with code that has it.`);
     }
 
     this.sql('BEGIN');
     try {
-      const value = this.operations[name]!(this.sql, argument);
-      this.sql('COMMIT');
-      return { value };
+      const result = encode({ value: this.operations[name]!(this.sql, argument) });
+      this.sql(end);
+      return result;
     } catch (error) {
-      // A violation happens on every member. Another error, such as a full disk, may not, so it must stop this one.
-      if (resultCodeOf(error) !== SQLITE_CONSTRAINT) throw error;
+      this.rollBack();
+
+      // A violation happens on every member. Another error, such as a full disk, may not, so it cannot be a result.
+      const isViolation = error instanceof Violation || resultCodeOf(error) === SQLITE_CONSTRAINT;
+      if (isViolation) return encode({ violation: (error as Error).message });
+      if (error instanceof Error) error.message = `The operation "${name}" failed: ${error.message}`;
+      throw error;
+    }
+  }
+
+  private rollBack(): void {
+    try {
       this.sql('ROLLBACK');
-      return { violation: (error as Error).message };
+    } catch (error) {
+      // SQLite may have ended the transaction already, as after INSERT OR ROLLBACK.
+      if (resultCodeOf(error) !== SQLITE_ERROR) throw error;
     }
   }
 
