@@ -34,6 +34,15 @@ test.each([
   expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 1]);
 });
 
+test('a failed read of the record is not reported as damage', async () => {
+  const { snapshots } = openMemory();
+  await writeRecord(snapshots, RECORD);
+  snapshots.read = () => {
+    throw FAILURE;
+  };
+  await expect(readRecord(snapshots)).rejects.toBe(FAILURE);
+});
+
 test('a repaired member stays excluded until its marker has been removed, and then its backoff ends', async () => {
   const { clock, advance } = manualTime();
   const storage = openMemory();

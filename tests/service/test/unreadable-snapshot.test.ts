@@ -56,6 +56,17 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(events).toEqual([]);
   });
 
+  test.each([/^taken/, /^service-identity\.\d/])(
+    'a start on a damaged file %s advises replacing the disk',
+    async (file) => {
+      const { s, leader, storage } = await withFollowerBehind();
+      const { snapshots } = storage.disk;
+      const { name } = snapshots.list().find(({ name }) => file.test(name));
+      snapshots.damage(name);
+      await expect(s.run(s.start(leader))).rejects.toThrow(new RegExp(`${name}.*replace this node's disk`));
+    },
+  );
+
   test('after a backup has failed on a damaged snapshot, the next one succeeds', async () => {
     const s = await scenario(protocol, { ids: ['n1'], checkIntervalMs: 0 });
     await s.run(s.member('n1').call.add(7));

@@ -257,7 +257,7 @@ export function reasonOf(error: unknown): string {
 const REASONS: readonly [RegExp, string][] = [
   [/^ECONNREFUSED/, 'connection refused'],
   [/^HPE_/, 'the server doesn’t speak HTTP: is this another port of the node?'],
-  [/socket hang up/, 'the server hung up: does it expect https:?'],
+  [/socket hang up/, 'the server hung up: it may expect https:, or have too many open files'],
   [/wrong version number/, 'the server doesn’t speak TLS: does it expect http:?'],
   [/certificate required/, 'the server demands a client certificate: add --cert and --key'],
   [
