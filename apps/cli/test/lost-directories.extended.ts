@@ -42,7 +42,8 @@ if (kind === 'kv' || kind === 'quorum') {
 let isWriting = true;
 process.chdir('/');
 process.on('SIGTERM', () => db.close().then(() => process.exit(0)));
-process.on('message', async ({ keys = [], stopsWriting }) => {
+process.on('message', async ({ keys = [], stopsWriting, takesSnapshot }) => {
+  if (takesSnapshot) await db.snapshot();
   if (stopsWriting) isWriting = false;
   const found = await Promise.all(keys.map(has));
   process.send({ reply: { health: db.health(), lost: keys.filter((_, i) => !found[i]) } });
@@ -185,6 +186,17 @@ describeWith([POSIX], 'no acknowledged write is lost', () => {
       remove(at(id));
       renameSync(at(`${id}-original`), at(id));
     }
+
+    await Promise.all(all.map((member) => member.writesMore()));
+    await Promise.all(all.map((member) => member.stop('SIGKILL')));
+    await Promise.all(IDS.map((id) => start(id).expectAllWrites()));
+  });
+
+  test('all members lose only their folders of snapshots, rewrite them, and restart', async () => {
+    const { all, at, start } = await deploy('raft');
+    for (const member of all) await member.ask({ takesSnapshot: true });
+    for (const id of IDS) remove(join(at(id), 'snapshots'));
+    for (const member of all) await member.printed('the folder of snapshots is restored');
 
     await Promise.all(all.map((member) => member.writesMore()));
     await Promise.all(all.map((member) => member.stop('SIGKILL')));

@@ -206,3 +206,15 @@ test('restore: gives the argument order if the folder is a file', async () => {
   ]);
   expect(err).toContain('restore <file> <folder>');
 });
+
+test('a rescue names the next step if the most advanced node has no state, and takes no older one', {
+  tags: 'extended',
+}, async () => {
+  const url = await nodeThat(
+    (_, response) => void response.writeHead(409).end('{"outcome":"no-state"}'),
+    () => ({ id: 'n2', appliedIndex: 1_000 }),
+  );
+  const { code, err } = await dsys(`raft backup ${join(nodes.folder, 'older')} --rescue --url ${nodes.urls},${url}`);
+  expect([code, err]).toEqual([3, expect.stringMatching(/remove this URL.*may lack acknowledged writes/s)]);
+  expect(readdirSync(nodes.folder)).not.toContain('older');
+});

@@ -36,7 +36,7 @@ export type WalErrorCode =
   | 'snapshot-missing'
   /** A snapshot with this name already exists. Choose another name, or remove the old snapshot first. */
   | 'snapshot-exists'
-  /** A finished snapshot is corrupted. Create a new snapshot, or fetch one from a peer. */
+  /** A finished snapshot is corrupted. Write a new one if the state is still in memory, or else replace the disk. */
   | 'snapshot-damaged'
   /**
    * Writing a snapshot failed. The partial snapshot was removed, and the log is still usable. Check the disk, and write

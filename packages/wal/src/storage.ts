@@ -103,8 +103,9 @@ export interface Storage {
   status(): StorageStatus;
 
   /**
-   * Calls `listener` whenever {@link StorageStatus.missingDirectory} has changed, and returns a function that
-   * unsubscribes. Only storage in a directory has this method, and a wrapper of such storage must forward it.
+   * Calls `listener` whenever {@link StorageStatus.missingDirectory} or {@link StorageStatus.snapshotLosses} has changed,
+   * and returns a function that unsubscribes. Only storage in a directory has this method, and a wrapper of
+   * such storage must forward it.
    */
   onDirectoryChange?(listener: () => void): () => void;
 
@@ -166,6 +167,11 @@ export interface StorageStatus {
    * wait until the original files are back, or until the log is closed.
    */
   readonly missingDirectory?: string;
+  /**
+   * Number of times that the open log has recreated its deleted folder of snapshots, if it ever has. When the number
+   * rises, write the snapshots that the next start needs again.
+   */
+  readonly snapshotLosses?: number;
   /** `true` while the log waits for a free file descriptor (`EMFILE` or `ENFILE`). */
   readonly outOfDescriptors?: boolean;
   /** Completed flushes since the log was opened. */

@@ -178,6 +178,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async identityOf(path: string): Promise<string> {
+    if (this.folders.has(path)) return path;
     const inode = this.names.get(path);
     if (this.failing.has('stat') || inode === undefined) throw this.failing.get('stat') ?? systemError('ENOENT');
     return inode.identity;

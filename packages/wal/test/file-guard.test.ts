@@ -159,3 +159,27 @@ test('a failed sync of the directory is fatal', async () => {
   await turn();
   expect(log.status().state).toBe('failed');
 });
+
+test('a deleted folder of snapshots is recreated durably, but never in a copy of the directory', async () => {
+  const { machine, files, log, changes } = await opened();
+  const [made, synced] = [vi.spyOn(files, 'makeFolder'), vi.spyOn(files, 'syncFolder')];
+  files.folders.delete('/log/snapshots');
+  await tick(machine);
+  const moveBack = files.moveAway({ leavesCopy: true });
+  await tick(machine, 3);
+  expect(made).not.toHaveBeenCalled();
+
+  made.mockRejectedValueOnce(systemError('ENOSPC'));
+  moveBack();
+  await tick(machine, 4);
+  expect(made).toHaveBeenLastCalledWith('/log/snapshots', { recursive: false });
+  expect(synced).toHaveBeenLastCalledWith('/log');
+  expect([log.status().snapshotLosses, changes]).toEqual([1, ['/log', undefined, undefined]]);
+  expect(await snapshot(log)).toMatchObject({ name: 'state' });
+});
+
+test('the error for a damaged snapshot leaves the remedy to the owner of the log', async () => {
+  const { files, log } = await opened();
+  await files.open('/log/snapshots/empty.snap', 'create');
+  await expect(log.snapshots.read('empty')[Symbol.asyncIterator]().next()).rejects.toThrow(/is damaged: [^.]*$/);
+});

@@ -1,5 +1,5 @@
 /** Members whose data directories disappear while they run. `apps/cli/test/lost-directories.extended.ts` uses real files. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
@@ -71,6 +71,51 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     resume();
     await s.advance(100);
     expect([...Buffer.concat(await s.backUp('n1')).subarray(-2)]).toEqual([1, 2]);
+  });
+
+  test('a rescue behind a hung apply ends with a remedy, and succeeds once apply returns', async () => {
+    let gate = Promise.resolve();
+    const stateMachine = {
+      apply: (entries) => gate.then(() => entries.map(() => new Uint8Array())),
+      async restore() {},
+      async *snapshot() {},
+    };
+    const s = await scenario(protocol, { ids: ['n1'], state: undefined, commands: undefined, stateMachine });
+    const member = s.member('n1');
+    let resume!: () => void;
+    gate = new Promise((resolve) => (resume = resolve));
+    member.propose(Uint8Array.of(1)).catch(() => undefined);
+    await s.advance(100);
+    s.storage('n1').setMissing(true);
+
+    const rescue = member.node.rescueBackup();
+    await s.advance(11_000);
+    const result = await Promise.race([rescue, 'pending']);
+    resume();
+    expect(result).toEqual({ outcome: 'no-state', message: expect.stringMatching(/not finished.*other nodes/) });
+    expect(await s.run(member.node.rescueBackup())).toMatchObject({ outcome: 'backed-up' });
+  });
+
+  test('after losing its folder of snapshots, a member rewrites its files, even if writes fail at first', async () => {
+    const s = await scenario(protocol, { checkIntervalMs: 0, nodeOptions: { keepBytes: 0 } });
+    await s.run(s.member('n1').call.add(7));
+    await s.run(s.member('n1').snapshot());
+    const storage = s.storage('n1');
+    const names = () => storage.disk.snapshots.list().map(({ name }) => name);
+    const { marker } = s.replica('n1').quarantine.provenance;
+    marker.index = 1;
+    await s.run(marker.store());
+    for (const name of names()) await s.run(storage.snapshots.remove(name));
+
+    const create = vi.spyOn(storage.snapshots, 'create').mockRejectedValue(new Error('ENOSPC'));
+    storage.reportSnapshotLoss();
+    await s.advance(100);
+    create.mockRestore();
+    await s.advance(2_100);
+    expect(names().sort().join()).toMatch(/^copied-at-1,service-identity\.1,.*taken/);
+
+    await s.run(s.crash('n1'));
+    expect(await s.run((await s.run(s.start('n1'))).query.count())).toBe(7);
   });
 
   test.each(['before', 'during'])('close() does not wait for a directory that is lost %s it', async (when) => {

@@ -53,11 +53,15 @@ export async function refuseExisting(file: string): Promise<void> {
 const LOOK_MS = 5_000;
 const FIRST_LOOK_MS = 1_000;
 
+const NO_STATE_REMEDY =
+  'Keep all members running, and retry. If that fails too, remove this URL from --url to rescue the next member. ' +
+  'If that member has applied less, its backup may lack acknowledged writes.';
+
 /** Messages for the outcomes with which a node can reject a backup request. */
 const REASONS: Readonly<Record<string, string>> = {
   'no-snapshot':
     'the log is still empty, or the node can’t write a snapshot because its disk is full or failing, or its state can’t be serialized',
-  'no-state': 'its state is incomplete, has diverged or can’t be serialized',
+  'no-state': 'its state is incomplete, is stuck in an update, has diverged or can’t be serialized',
   unknown: 'it timed out waiting for a quorum',
   'not-leader': 'it does not currently know a leader',
   'other-change': 'a membership change is in progress',
@@ -125,7 +129,8 @@ async function refuseOther(url: string, response: IncomingMessage): Promise<void
   let text = '';
   for await (const chunk of response) text = (text + String(chunk)).slice(0, 1000);
   const outcome = /"outcome":"([a-z-]+)"/.exec(text)?.[1] ?? `HTTP ${response.statusCode}`;
-  throw inputError(`${url} returned no backup: ${REASONS[outcome] ?? outcome}`, 'Retry, or use another node.');
+  const remedy = outcome === 'no-state' ? NO_STATE_REMEDY : 'Retry, or use another node.';
+  throw inputError(`${url} returned no backup: ${REASONS[outcome] ?? outcome}`, remedy);
 }
 
 /** Writes a node's backup of everything that is decided. */

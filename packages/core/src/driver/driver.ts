@@ -43,6 +43,7 @@ import { retainedCommand } from './retained-command.js';
 import { Sender } from './sender.js';
 import { Shutdown } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
+import { onSnapshotLoss, retryUntilDone } from './snapshot-loss.js';
 import type { DriverStatus } from './status.js';
 import { Suspension } from './suspension.js';
 import { WarningWatcher } from './transport-warnings.js';
@@ -341,6 +342,25 @@ export class Driver<V extends ProtocolTypes> {
   /** @internal Extends the detail of the health reason `directory-missing`. */
   addDirectoryRemedy(remedy: (directory: string) => string): void {
     this.suspension.remedies.push(remedy);
+  }
+
+  /** @internal Makes the core replace its latest snapshot whenever the storage has lost it. */
+  replaceLostSnapshots(latestName: () => string | undefined, unreadable: (name: string) => V['input']): void {
+    const unsubscribe = onSnapshotLoss(this.storage, () => {
+      const lost = latestName();
+      this.observer.log('warn', 'the folder of snapshots was deleted; keep the node running while it rewrites them');
+      void retryUntilDone(this.clock, async () => {
+        if (this.state !== 'running') return true;
+        if (lost === undefined || latestName() !== lost) {
+          this.observer.log('info', 'the folder of snapshots is restored');
+          return true;
+        }
+
+        this.tell(unreadable(lost));
+        return false;
+      });
+    });
+    void this.ended.then(unsubscribe);
   }
 
   /** @internal Backs up the applied state from memory. */

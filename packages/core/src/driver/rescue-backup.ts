@@ -19,7 +19,7 @@ export type RescueResult =
       /** The backup file. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The state is empty, has diverged or cannot be serialized, as `message` explains. Use another node. */
+  /** The state is empty, is stuck in an update, has diverged or cannot be serialized, as `message` explains. */
   | { readonly outcome: 'no-state'; readonly message: string }
   /** The call was aborted, or the node has stopped. */
   | { readonly outcome: 'unknown' };
@@ -43,6 +43,18 @@ interface RescueHost {
 }
 
 const POLL_MS = 10;
+/** Time without progress after which a rescue gives up. */
+const STALL_MS = 10_000;
+const STALLED = `the state machine has not finished applying entries or installing a snapshot for ${STALL_MS / 1_000} s`;
+
+const NO_STATE_REMEDY =
+  "Keep this node running, and retry. If that fails too, use the other nodes' rescue backup with the highest index";
+
+function noState(reason: string, appliedIndex: number): RescueResult {
+  const risk =
+    appliedIndex > 0 ? `. If that index is below ${appliedIndex}, the backup may lack acknowledged writes` : '';
+  return { outcome: 'no-state', message: `${reason.replace(/\.$/, '')}. ${NO_STATE_REMEDY}${risk}` };
+}
 
 export async function rescueBackup<Point extends { readonly index: number }>(
   source: RescueSource<Point>,
@@ -51,13 +63,18 @@ export async function rescueBackup<Point extends { readonly index: number }>(
   const { state } = source;
 
   // Wait at least once, because the caller may be an event listener that runs inside a step.
+  let progressAt = clock.now();
   do {
+    const { appliedIndex } = state;
+    if (clock.now() - progressAt >= STALL_MS) return noState(STALLED, appliedIndex);
+
     await new Promise<void>((resolve) => clock.wakeAfter(POLL_MS, resolve));
     if (isCancelled()) return { outcome: 'unknown' };
+    if (state.appliedIndex > appliedIndex) progressAt = clock.now();
   } while (state.appliedIndex < state.applyingIndex);
 
   const point = state.appliedIndex === 0 ? null : source.point();
-  if (point === null) return { outcome: 'no-state', message: 'the node has not caught up with the log' };
+  if (point === null) return noState('the node has not caught up with the log', state.appliedIndex);
 
   // The chunks are buffered, because the header that precedes them has their size and checksum.
   const { index } = point;
@@ -70,7 +87,7 @@ export async function rescueBackup<Point extends { readonly index: number }>(
       chunks.push(chunk);
     }
   } catch (error) {
-    if (error instanceof SnapshotRefused) return { outcome: 'no-state', message: error.message };
+    if (error instanceof SnapshotRefused) return noState(error.message, index);
     throw error;
   }
 

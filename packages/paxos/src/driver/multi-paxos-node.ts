@@ -290,6 +290,10 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       hasRoom: () => hasCapacity(this.core.state),
     });
     this.recommendRescue('paxos');
+    driver.replaceLostSnapshots(
+      () => this.core.state.snapshot?.name,
+      (name) => ({ type: 'snapshotUnreadable', name }),
+    );
     this.snapshots = storage.snapshots;
   }
 

@@ -222,6 +222,10 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
       hasRoom: () => hasCapacity(this.core.state),
     });
     this.recommendRescue('raft');
+    driver.replaceLostSnapshots(
+      () => this.core.state.snapshot?.name,
+      (name) => ({ type: 'snapshotUnreadable', name }),
+    );
 
     watchAddresses(driver, log);
     this.snapshots = storage.snapshots;

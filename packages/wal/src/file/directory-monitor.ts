@@ -12,13 +12,15 @@ import type { Machine } from './machine.js';
 import type { OpenSegment } from './pool.js';
 
 export const CHECK_MS = 1_000;
-const MISSES_REQUIRED = 2;
+export const MISSES_REQUIRED = 2;
 
 type Finding = 'present' | 'absent' | 'unknown';
 
 export class DirectoryMonitor {
-  /** Called whenever `isMissing` has changed. */
+  /** Called whenever `isMissing` has changed, and by `notify`. */
   readonly listeners: Set<() => void> = new Set();
+  /** Called after each periodic check that has found the open file. */
+  onPresent: (() => void) | undefined;
   private readonly machine: Machine;
   private readonly folder: string;
   private currentSegment: () => OpenSegment | null = () => null;
@@ -81,8 +83,11 @@ export class DirectoryMonitor {
     const wasMissing = this.isMissing;
     if (finding === 'present') this.misses = 0;
     if (finding === 'absent') this.misses++;
-    if (this.isMissing === wasMissing) return;
+    if (this.isMissing !== wasMissing) this.notify();
+    if (finding === 'present') this.onPresent?.();
+  }
 
+  notify(): void {
     for (const listener of [...this.listeners]) listener();
   }
 }

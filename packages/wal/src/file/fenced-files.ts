@@ -36,7 +36,7 @@ export function fencedFiles(files: FileSystem, lease: Lease): FileSystem {
       if (how === 'create') await lease.confirmed();
       return fencedFile(await files.open(path, how));
     },
-    makeFolder: (folder) => fenced(() => files.makeFolder(folder)),
+    makeFolder: (folder, options) => fenced(() => files.makeFolder(folder, options)),
     rename: (from, to) => fenced(() => files.rename(from, to)),
     link: (from, to) => fenced(() => files.link(from, to)),
     makeSymlink: (text, path) => fenced(() => files.makeSymlink(text, path)),

@@ -95,7 +95,7 @@ export class FileGuard {
       typeOf: (folder) => files.typeOf(folder),
       list: (folder) => run(() => files.list(folder)),
       open: async (path, how) => this.wrapFile(await run(() => files.open(path, how)), policy),
-      makeFolder: (folder) => run(() => files.makeFolder(folder)),
+      makeFolder: (folder, options) => run(() => files.makeFolder(folder, options)),
       rename: (from, to) => run(() => files.rename(from, to)),
       link: (from, to) => run(() => files.link(from, to)),
       makeSymlink: (text, path) => run(() => files.makeSymlink(text, path)),

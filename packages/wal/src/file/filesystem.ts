@@ -7,7 +7,8 @@ export interface FileSystem {
   readonly sharesThreadPool?: boolean;
   /** Lists a directory. Rejects with `ENOENT` if it does not exist. */
   list(folder: string): Promise<string[]>;
-  makeFolder(folder: string): Promise<void>;
+  /** Creates a directory and its parents. With `recursive: false`, the parent must exist, and the directory must not. */
+  makeFolder(folder: string, options?: { readonly recursive: boolean }): Promise<void>;
   /**
    * Opens a file. `create` fails if it exists; `read` and `write` fail if it does not. Use `write` for `writeDurably`.
    */

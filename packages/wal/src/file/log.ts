@@ -85,7 +85,10 @@ export class FileLog implements Storage {
    * @internal
    */
   startGuard(): void {
-    const { guard, tail } = this.parts;
+    const { guard, snapshots, tail } = this.parts;
+    guard.directory.onPresent = async () => {
+      if (await snapshots.directory.check()) guard.directory.notify();
+    };
     guard.start({
       currentSegment: () => tail.end.segment,
       hasPendingRecords: () => this.writer.pendingRecords > 0 || this.compactions > 0,
@@ -174,6 +177,7 @@ export class FileLog implements Storage {
   status(): StorageStatus {
     const { damage, segments, writer } = this;
     const { folder, guard, lock, machine, manifest, pool, survey, tail } = this.parts;
+    const { losses } = this.parts.snapshots.directory;
     const ready = pool.ready;
     const count = segments.used.length;
     return {
@@ -188,6 +192,7 @@ export class FileLog implements Storage {
       ...(machine.files.sharesThreadPool === true && { sharesThreadPool: true }),
       ...(lock.shared !== undefined && { sharedVolume: lock.shared.volume }),
       ...(guard.directory.isMissing && { missingDirectory: folder }),
+      ...(losses > 0 && { snapshotLosses: losses }),
       ...(guard.isOutOfDescriptors && { outOfDescriptors: true }),
       flushes: writer.flushes,
       segments: count,

@@ -32,7 +32,7 @@ export function filesOn(runner: CallRunner): FileSystem {
     },
     open,
     list: (folder) => perform(runner, { name: 'readdir', args: [folder] }),
-    makeFolder: (folder) => perform(runner, { name: 'mkdir', args: [folder, { recursive: true }] }),
+    makeFolder: (folder, options = { recursive: true }) => perform(runner, { name: 'mkdir', args: [folder, options] }),
     rename: (from, to) => perform(runner, { name: 'rename', args: [from, to] }),
     link: (from, to) => perform(runner, { name: 'link', args: [from, to] }),
     makeSymlink: (text, path) => perform(runner, { name: 'symlink', args: [text, path] }),

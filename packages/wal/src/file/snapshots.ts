@@ -21,6 +21,7 @@ import {
   type SnapshotWriter,
 } from '../snapshot.js';
 import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
+import { SnapshotFolder } from './snapshot-folder.js';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
@@ -32,6 +33,8 @@ const BLOCKS_PER_WRITE = SYNC_BYTES / SNAPSHOT_BLOCK_BYTES;
 
 /** Stores snapshots as files. Each is written under a temporary name, synced, and then renamed. */
 export class FileSnapshots implements SnapshotStore {
+  /** @internal */
+  readonly directory: SnapshotFolder;
   private readonly files: FileSystem;
   private readonly folder: string;
   /** The unfinished snapshots by name; `null` when the file could not be made. */
@@ -41,6 +44,7 @@ export class FileSnapshots implements SnapshotStore {
   private constructor(files: FileSystem, folder: string) {
     this.files = files;
     this.folder = folder;
+    this.directory = new SnapshotFolder(files, folder);
   }
 
   /** Opens a folder of snapshots, and removes unfinished ones. */
@@ -64,6 +68,8 @@ export class FileSnapshots implements SnapshotStore {
     }
 
     this.throwIfEnded();
+    if (this.directory.isLost) throw failed(name, 'its folder is being recreated');
+
     const path = join(folder, `${name}${UNFINISHED}`);
     const release = (): void => void writing.delete(name);
     const made = files
@@ -296,10 +302,7 @@ async function readTrailer(file: DiskFile): Promise<{ readonly bytes: number; re
 const missing = (name: string): WalError => new WalError('snapshot-missing', `snapshot "${name}" does not exist`);
 
 const damaged = (name: string, what: string): WalError =>
-  new WalError(
-    'snapshot-damaged',
-    `snapshot "${name}" is damaged: ${what}. Create a new snapshot, or fetch one from a peer`,
-  );
+  new WalError('snapshot-damaged', `snapshot "${name}" is damaged: ${what}`);
 
 function failed(name: string, error: unknown): WalError {
   const message = isError(error) ? error.message : String(error);

@@ -49,6 +49,12 @@ export class Marker {
     return storing;
   }
 
+  /** Like `store`, after the file may have been deleted. */
+  async rewrite(): Promise<void> {
+    if (this.index !== null) this.stored = 'unknown';
+    await this.store();
+  }
+
   private async indexesOnDisk(): Promise<number[]> {
     const own = (await this.files.list()).filter(({ name }) => name.startsWith(this.prefix));
     return own.map(({ name }) => Number(name.slice(this.prefix.length)));

@@ -93,6 +93,11 @@ export class Quarantine {
     this.provenance = new Provenance(storage.snapshots);
   }
 
+  /** Writes the markers again after their files were deleted. */
+  async rewriteMarkers(): Promise<void> {
+    for (const marker of [this.outvoted, this.disputed, this.provenance.marker]) await marker.rewrite();
+  }
+
   get isExcluded(): boolean {
     return this.stage !== 'serving';
   }
