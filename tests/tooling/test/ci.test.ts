@@ -24,6 +24,7 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'npm run check',
       'upgrades from the latest release',
       'seeded tests',
+      'twin table',
       expect.stringMatching(/^seeds of raft/),
       expect.stringMatching(/^(extended|generated mutants of|known bugs|soak) /),
     ]);

@@ -113,6 +113,7 @@ test('R38, R41: the end of a truncated or unreadable snapshot is never sent', ()
     harness.elect('n1', ['n1', 'n2']);
     // The disk loses the end of it, or all.
     const { snapshots } = harness.node('n1');
+    const damaged = new Set(snapshots.keys());
     for (const [name, bytes] of snapshots)
       if (left === 0) snapshots.delete(name);
       else snapshots.set(name, bytes.slice(0, left));
@@ -120,7 +121,7 @@ test('R38, R41: the end of a truncated or unreadable snapshot is never sent', ()
     for (let i = 0; i < 6; i++) {
       harness.wake('n1');
       for (let envelope = harness.mail.shift(); envelope !== undefined; envelope = harness.mail.shift()) {
-        if (envelope.message.type === 'installSnapshot')
+        if (envelope.message.type === 'installSnapshot' && damaged.has(envelope.message.snapshot.name))
           chunks.push(envelope.message.offset + envelope.message.bytes.length);
         harness.deliver(envelope);
         for (const id of harness.ids) harness.flush(id);
@@ -129,6 +130,7 @@ test('R38, R41: the end of a truncated or unreadable snapshot is never sent', ()
     expect(harness.node('n1').outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
     // Intact chunks may be sent repeatedly, but nothing after them.
     expect([...new Set(chunks)]).toEqual(left === 0 ? [] : [4]);
-    expect(harness.applied('n3')).toEqual([]);
+    // The follower catches up from the snapshot that replaces it.
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
   }
 });
