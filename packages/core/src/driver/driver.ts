@@ -38,7 +38,7 @@ import { Observer } from './observer.js';
 import { checkOptions, type DriverOptions } from './options.js';
 import { Outstanding, UNKNOWN } from './outstanding.js';
 import { Peers } from './peers.js';
-import { type RescueResult, type RescueSource, rescueBackup } from './rescue-backup.js';
+import type { RescueHost } from './rescue-backup.js';
 import { retainedCommand } from './retained-command.js';
 import { Sender } from './sender.js';
 import { Shutdown } from './shutdown.js';
@@ -363,14 +363,11 @@ export class Driver<V extends ProtocolTypes> {
     void this.ended.then(unsubscribe);
   }
 
-  /** @internal Backs up the applied state from memory. */
-  async rescueBackup<Point extends { readonly index: number }>(
-    source: RescueSource<Point>,
-    { signal }: CallOptions,
-  ): Promise<RescueResult> {
+  /** @internal Gives a rescue backup access to the applied state. */
+  rescueHost({ signal }: CallOptions): RescueHost {
     this.refuseUnlessRunning();
     checkSignal(signal);
-    return await rescueBackup(source, {
+    return {
       clock: this.clock,
       isCancelled: () => this.state !== 'running' || signal?.aborted === true,
       readState: (index) => {
@@ -378,7 +375,7 @@ export class Driver<V extends ProtocolTypes> {
         if (this.suspension.isActive) this.work.cancelSnapshots('the snapshot was canceled for a rescue backup');
         return this.work.readState(index);
       },
-    });
+    };
   }
 
   /** The running core, for inspection only. Never step it. */

@@ -13,7 +13,7 @@ import type { Busy, CallOptions } from './admission.js';
 import type { DriverEvents } from './events.js';
 import { ProtocolNode, type ProtocolNodeParts } from './node.js';
 import { CALL_OPTION_NAMES } from './option-names.js';
-import { rescueRemedy } from './rescue-backup.js';
+import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './rescue-backup.js';
 
 /** Options of {@link LogNode.propose}. */
 export interface ProposeOptions extends CallOptions {
@@ -197,6 +197,14 @@ export class LogNode<
   /** Takes a snapshot, if anything was applied since the last. */
   takeSnapshot(): void {
     this.driver.tell({ type: 'takeSnapshot' });
+  }
+
+  /** @internal Backs up the applied state from memory. */
+  protected async rescue<Point extends { readonly index: number }>(
+    source: RescueSource<Point>,
+    options: CallOptions,
+  ): Promise<RescueResult> {
+    return rescueBackup(source, this.driver.rescueHost(options));
   }
 
   /** @internal Names the rescue backup as the remedy for a lost directory. `family` is the protocol's name in the CLI. */

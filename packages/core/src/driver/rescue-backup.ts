@@ -35,7 +35,7 @@ export interface RescueSource<Point extends { readonly index: number }> {
 }
 
 /** The driver's part of a rescue backup. */
-interface RescueHost {
+export interface RescueHost {
   readonly clock: Clock;
   isCancelled(): boolean;
   /** The stream captures the state in its first `next()`. */

@@ -377,7 +377,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    */
   async rescueBackup(options: CallOptions = {}): Promise<RescueResult> {
     const { state } = this.core;
-    return this.driver.rescueBackup(
+    return this.rescue(
       {
         state,
         point: () => applyingPoint(state),

@@ -309,7 +309,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
    */
   async rescueBackup(options: CallOptions = {}): Promise<RescueResult> {
     const { state } = this.core;
-    return this.driver.rescueBackup(
+    return this.rescue(
       {
         state,
         point: () => applyingPoint(state),
