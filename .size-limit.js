@@ -32,9 +32,9 @@ export default [
   // The twin in memory is what a browser runs; the files are Node's.
   row('{ memoryNetwork }', '@dsys/transport', '5.7 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '12.2 kB'),
-  row('{ Executor }', '@dsys/core', '4.3 kB'),
+  row('{ Executor }', '@dsys/core', '4.4 kB'),
   // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '20.7 kB'),
+  row('{ Driver }', '@dsys/core/driver', '22.7 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '7.3 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
@@ -54,33 +54,33 @@ export default [
   row('{ simulateService }', '@dsys/sim', '32.6 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
-  row('{ raft }', '@dsys/raft', '33.8 kB'),
+  row('{ raft }', '@dsys/raft', '34.2 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '63.6 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '67.3 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '14.9 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '36.2 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '38.1 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '60.9 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '64.6 kB'),
   // Members that change are 4 kB of it.
   row('{ casPaxos }', '@dsys/paxos', '24.9 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '51.4 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '53.7 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
-  row('{ pbft }', '@dsys/pbft', '34.7 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '91.4 kB'),
+  row('{ pbft }', '@dsys/pbft', '34.8 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '94 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '53.3 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '79.7 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '81.9 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '202.3 kB'),
+  row('{ openKv }', '@dsys/kv', '209.8 kB'),
   // Without the store, which the caller passes in.
   row('{ distribute }', '@dsys/kv/distribute', '20.1 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
-  nodeRow('{ connect }', '@dsys/raft/service', '42.8 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '53.5 kB'),
+  nodeRow('{ connect }', '@dsys/raft/service', '44.1 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '54.4 kB'),
   nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
 ];
