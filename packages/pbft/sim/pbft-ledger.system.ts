@@ -16,9 +16,12 @@ import type { PbftMember, PbftServiceClient } from '../src/service/types.js';
 import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.js';
 import { Audit, type CallName, type Ledger, ledgerOf, OUTCOMES } from './service/ledger.js';
 import { withFalseReplies, withFalseSnapshots } from './service/liar.js';
+import { backoffEndsInTime, maxBackoffMs } from './service/overload-backoff.js';
 import { useSymbolicKeys } from './service/symbolic-keys.js';
 
 const FAULTS_US = 6_000_000;
+/** The time after the faults within which every member must have caught up. */
+const RESUME_US = 240_000_000;
 const ROUNDS = 5;
 const CHECKPOINT_SLOTS = 2;
 /** More than the window, so that they need new stable checkpoints. */
@@ -138,17 +141,25 @@ async function runClient(env: ServiceEnv, db: Client): Promise<void> {
   await finish(env);
 }
 
+/** Waits for as long as a member's overload backoff may last, and requires it to end. */
+async function outlastBackoff({ members, processes, audit }: Shared, id: string): Promise<void> {
+  const hasEnded = await backoffEndsInTime(members.get(id)!, processes.get(id)!.env.clock);
+  if (!hasEnded) audit.problems.push(`The view change timeout of ${id} stays doubled for longer than documented.`);
+}
+
 /** Ends the run once every member has caught up at format version 4, and the cluster has been probed. */
 async function finish(env: ServiceEnv): Promise<void> {
   const { run, members, deployment, links, processes, audit } = env.shared as Shared;
   const last = Math.max(...Array.from(members.values(), ({ node }) => node.status().executed));
   const lags = ({ node, formatVersion }: PbftMember) => node.status().executed < last || formatVersion < 4;
   while ([...members.values()].some(lags)) await env.clock.sleep(500);
+  if (run.nowUs() > FAULTS_US + RESUME_US) audit.problems.push('The service resumed too late.');
   if (deployment.initialFormatVersion === 3) env.note('covered', CASES.upgraded);
   if (links !== null) env.note('covered', CASES[links.lanes]);
 
   const subject = { run, clock: env.clock, members: MEMBERS, clients: [env.id], process: (id) => processes.get(id) };
-  const problem = await problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS });
+  const outlastBackoffs = () => Promise.all(MEMBERS.map((id) => outlastBackoff(env.shared as Shared, id)));
+  const problem = await problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS }, outlastBackoffs);
   if (problem !== null) audit.problems.push(problem);
   resumed.add(run.nodes);
   run.finish();
@@ -204,7 +215,8 @@ const OUTAGES = { everyUs: [500_000, 3_000_000], forUs: [1_500_000, 4_000_000] }
 export const options: NonNullable<SystemModule['options']> = {
   scaleUs: 500_000,
   maxUs: FAULTS_US,
-  recoveryUs: 240_000_000,
+  // The probes may have to wait until three doublings of the view change timeout are undone.
+  recoveryUs: RESUME_US + 1_000 * maxBackoffMs(3),
   tolerated: { spacing: [200, 400, 800], mixes: [FAST, { ...FAST, crash: OUTAGES }, { ...FAST, partition: OUTAGES }] },
 };
 

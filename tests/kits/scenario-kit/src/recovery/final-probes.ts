@@ -24,8 +24,14 @@ export const AFTER_LOSS: { readonly memberMs: number; readonly clientMs: number 
  * Checks health, a read, a write and the loss of a member. Resolves with a description of what is wrong, or with null.
  *
  * @param afterLoss - The limits for writes after the loss, if the service needs others.
+ * @param outlastBackoff - Waits for the end of a backoff that slows a failover for longer than `SETTLE_MS` by design.
+ *   It delays only the failover of the second try.
  */
-export async function problemAfterRecovery(subject: Subject, afterLoss: Figures = AFTER_LOSS): Promise<string | null> {
+export async function problemAfterRecovery(
+  subject: Subject,
+  afterLoss: Figures = AFTER_LOSS,
+  outlastBackoff?: () => Promise<unknown>,
+): Promise<string | null> {
   const losesLeader = chance(subject.run.random, 0.7);
   const probes = new Probes(subject);
   const healthyMs = await probes.untilMs(() => probes.health(LASTING_WARNINGS).length === 0, SETTLE_MS);
@@ -33,13 +39,18 @@ export async function problemAfterRecovery(subject: Subject, afterLoss: Figures 
 
   if (problem !== null && healthyMs < SETTLE_MS) {
     await subject.clock.sleep(SETTLE_MS);
-    problem = await probe(subject, losesLeader, afterLoss);
+    problem = await probe(subject, losesLeader, afterLoss, outlastBackoff);
   }
 
   return problem && `The cluster is not back to normal after ${SETTLE_MS} ms without a fault: ${problem}.`;
 }
 
-async function probe(subject: Subject, losesLeader: boolean, afterLoss: Figures): Promise<string | null> {
+async function probe(
+  subject: Subject,
+  losesLeader: boolean,
+  afterLoss: Figures,
+  beforeLoss?: () => Promise<unknown>,
+): Promise<string | null> {
   const { run, members } = subject;
   const probes = new Probes(subject);
   const describe = (problems: string[]): string => problems.concat(probes.lastError ?? []).join('; ');
@@ -52,6 +63,7 @@ async function probe(subject: Subject, losesLeader: boolean, afterLoss: Figures)
   const steady = regressions(figures, STEADY);
   if (steady.length > 0) return describe(steady);
 
+  if (beforeLoss !== undefined) await beforeLoss();
   const lost = losesLeader ? probes.leader() : pick(run.random, members);
   const heal = isolate(run, lost);
   const failover = regressions(await probes.writeWithout(lost), afterLoss);
