@@ -72,6 +72,22 @@ test('the primary orders a limited number of replays per replica and interval', 
   expect(replay()).toBe(MAX_FORWARDED.ordinary);
 });
 
+test.each([
+  ['joins the view change', []],
+  ['receives only the NEW-VIEW', ['suspect', 'viewChange']],
+])('a replaced primary that %s passes on new requests, but no replays', (_, missed) => {
+  const harness = new Harness();
+  harness.order(1, 1);
+  runFor(harness, 300);
+  harness.inject({ from: 'n4', to: 'n1', message: { type: 'requests', requests: requestsOf(harness, 2) } });
+  runFor(harness, 0, isolating('n1'));
+  expect(harness.state('n1').pendingRequests.size).toBe(2);
+
+  leaveView(harness, BACKUPS);
+  runFor(harness, 600, ({ to, message }) => to === 'n1' && missed.includes(message.type));
+  expect([viewsOf(harness), harness.applied('n2')]).toEqual(['1 1 1 1', ['1', '2']]);
+});
+
 test('a client’s retry of a request that was executed long ago is answered by a backup', () => {
   const harness = new Harness();
   harness.order(1, 1);

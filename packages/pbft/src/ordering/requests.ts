@@ -154,6 +154,16 @@ function admitsReplay(s: PbftState, source: number, hasVouches: boolean): boolea
   return true;
 }
 
+/**
+ * Drops the executed requests that this replica accepted again as the primary of the view that it leaves. A replica that
+ * still needs a result sends its request to the next primary itself. If each primary passed them on, a large replay
+ * on a slow link would cause one view change after another.
+ */
+export function dropReplays(s: PbftState, out: Outputs): void {
+  const replays = [...s.pendingRequests.values()].filter(({ digest }) => s.recentRequests.has(digest));
+  drop(s, replays, out);
+}
+
 /** How a request has arrived. `ref` is the local caller, if there is one. */
 type Arrival = Pick<PendingRequest, 'source' | 'isVerified'> & { readonly ref: Caller | null };
 

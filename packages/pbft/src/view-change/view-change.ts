@@ -14,7 +14,7 @@ import { primaryOf } from '../cluster.js';
 import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from '../message.js';
 import { forwardToNewPrimary } from '../ordering/forwarding.js';
 import { acceptProposal, advance } from '../ordering/normal-case.js';
-import { requeuePending } from '../ordering/requests.js';
+import { dropReplays, requeuePending } from '../ordering/requests.js';
 import { isPrimary, lowWatermark, type PbftState, peersOf, slotAt } from '../state.js';
 import type { Outputs } from '../types.js';
 import { highestStable, isValidNewView, isValidViewChange, proposalsFrom } from './new-view.js';
@@ -40,6 +40,7 @@ export function leaveIfRequested(s: PbftState, now: number, out: Outputs): void 
 function startViewChange(s: PbftState, view: number, now: number, out: Outputs): void {
   assert(view > s.view, 'a view change leads to a later view');
   if (s.isActive) backOffIfOverloaded(s, now);
+  dropReplays(s, out);
 
   // Stop voting.
   s.view = view;
@@ -140,6 +141,7 @@ function enterView(s: PbftState, newView: NewView, now: number, out: Outputs): v
   assert(s.isActive ? view > s.view : view >= s.view, 'views are entered once each, in order');
   keepNewViewAsEvidence(s);
   resetTimer(s, now);
+  if (view > s.view) dropReplays(s, out); // This replica has missed the view change.
 
   s.view = view;
   s.isActive = true;
