@@ -7,7 +7,7 @@
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
-import { type LinkShape, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
+import { type LinkShape, type NarrowTransport, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { Transport } from '@dsys/transport';
@@ -48,6 +48,8 @@ interface Shared {
   /** An honest member that is made to fetch the state from the liar. It is null once the liar has served it. */
   victim: string | null;
   readonly links: LinkShape | null;
+  /** The transport of each machine, if the links are narrow. */
+  readonly narrowTransports: Map<string, NarrowTransport>;
   readonly members: Map<string, PbftMember>;
   /** The running members and clients, for the final probes. */
   readonly processes: Map<string, { env: ServiceEnv; endpoint: Endpoint }>;
@@ -147,9 +149,24 @@ async function outlastBackoff({ members, processes, audit }: Shared, id: string)
   if (!hasEnded) audit.problems.push(`The view change timeout of ${id} stays doubled for longer than documented.`);
 }
 
+/**
+ * Runs the final probes. After the loss of a member, a quorum needs every remaining link, and a narrow one may still
+ * carry copies of large calls. Only the frames that are queued before the probes get extra time.
+ */
+function probe(env: ServiceEnv): Promise<string | null> {
+  const shared = env.shared as Shared;
+  const { run, processes, narrowTransports } = shared;
+  const backlogMs = Math.max(0, ...Array.from(narrowTransports.values(), (transport) => transport.backlogMs()));
+  const drained = env.clock.sleep(Math.ceil(backlogMs));
+  const settleLonger = () => Promise.all([drained, ...MEMBERS.map((id) => outlastBackoff(shared, id))]);
+
+  const subject = { run, clock: env.clock, members: MEMBERS, clients: [env.id], process: (id) => processes.get(id) };
+  return problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS }, settleLonger);
+}
+
 /** Ends the run once every member has caught up at format version 4, and the cluster has been probed. */
 async function finish(env: ServiceEnv): Promise<void> {
-  const { run, members, deployment, links, processes, audit } = env.shared as Shared;
+  const { run, members, deployment, links, audit } = env.shared as Shared;
   const last = Math.max(...Array.from(members.values(), ({ node }) => node.status().executed));
   const lags = ({ node, formatVersion }: PbftMember) => node.status().executed < last || formatVersion < 4;
   while ([...members.values()].some(lags)) await env.clock.sleep(500);
@@ -157,9 +174,7 @@ async function finish(env: ServiceEnv): Promise<void> {
   if (deployment.initialFormatVersion === 3) env.note('covered', CASES.upgraded);
   if (links !== null) env.note('covered', CASES[links.lanes]);
 
-  const subject = { run, clock: env.clock, members: MEMBERS, clients: [env.id], process: (id) => processes.get(id) };
-  const outlastBackoffs = () => Promise.all(MEMBERS.map((id) => outlastBackoff(env.shared as Shared, id)));
-  const problem = await problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS }, outlastBackoffs);
+  const problem = await probe(env);
   if (problem !== null) audit.problems.push(problem);
   resumed.add(run.nodes);
   run.finish();
@@ -192,14 +207,16 @@ export const system: ServiceSystem<unknown> = {
       links,
       liar,
       victim,
+      narrowTransports: new Map(),
       members: new Map(),
       processes: new Map(),
       finished: new Set(),
     };
   },
   start(env) {
-    const { deployment, links } = env.shared as Shared;
-    const link = links === null ? env.transport : narrowed(env.transport, env.clock, links);
+    const { deployment, links, narrowTransports } = env.shared as Shared;
+    if (links !== null) narrowTransports.set(env.id, narrowed(env.transport, env.clock, links));
+    const link = narrowTransports.get(env.id) ?? env.transport;
     void (MEMBERS.includes(env.id) ? runMember(env, link) : runClient(env, deployment.connect(link, env.clock)));
     return {};
   },

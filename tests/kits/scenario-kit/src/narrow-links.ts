@@ -64,6 +64,11 @@ class Link {
     return this.queueOf(lane).reduce((sum, { frame }) => sum + frame.length, 0);
   }
 
+  backlogMs(): number {
+    const frames = [...this.queues.control, ...this.queues.bulk];
+    return frames.reduce((sum, { leftBytes }) => sum + leftBytes, 0) / this.shape.bytesPerMs;
+  }
+
   push(frame: Uint8Array, lane: Lane): void {
     this.transmit();
     this.usedUntil = Math.max(this.usedUntil, this.clock.now());
@@ -130,6 +135,8 @@ class Link {
 export interface NarrowTransport extends Transport {
   /** Returns the bytes of all frames that `send` has queued so far. */
   sentBytes(): number;
+  /** Returns the time that the busiest link needs for the frames that are queued now. */
+  backlogMs(): number;
 }
 
 /** Returns a transport whose links have this shape. */
@@ -154,6 +161,7 @@ export function narrowed(transport: Transport, clock: Clock, shape: LinkShape): 
     self,
     maxFrameBytes,
     sentBytes: () => sentBytes,
+    backlogMs: () => Math.max(0, ...Array.from(links.values(), (link) => link.backlogMs())),
     send(to, frame, lane = 'control') {
       if (isClosed || to === self || frame.length > maxFrameBytes) return transport.send(to, frame, lane);
       if (linkTo(to).queuedBytes(lane) + frame.length > MAX_QUEUE_BYTES) return 'full';

@@ -24,13 +24,13 @@ export const AFTER_LOSS: { readonly memberMs: number; readonly clientMs: number 
  * Checks health, a read, a write and the loss of a member. Resolves with a description of what is wrong, or with null.
  *
  * @param afterLoss - The limits for writes after the loss, if the service needs others.
- * @param outlastBackoff - Waits for the end of a backoff that slows a failover for longer than `SETTLE_MS` by design.
+ * @param settleLonger - Waits for the end of a state that slows a failover for longer than `SETTLE_MS` by design.
  *   It delays only the failover of the second try.
  */
 export async function problemAfterRecovery(
   subject: Subject,
   afterLoss: Figures = AFTER_LOSS,
-  outlastBackoff?: () => Promise<unknown>,
+  settleLonger?: () => Promise<unknown>,
 ): Promise<string | null> {
   const losesLeader = chance(subject.run.random, 0.7);
   const probes = new Probes(subject);
@@ -39,7 +39,7 @@ export async function problemAfterRecovery(
 
   if (problem !== null && healthyMs < SETTLE_MS) {
     await subject.clock.sleep(SETTLE_MS);
-    problem = await probe(subject, losesLeader, afterLoss, outlastBackoff);
+    problem = await probe(subject, losesLeader, afterLoss, settleLonger);
   }
 
   return problem && `The cluster is not back to normal after ${SETTLE_MS} ms without a fault: ${problem}.`;
