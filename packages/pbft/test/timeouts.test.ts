@@ -88,6 +88,16 @@ test.each([
   expect([viewsOf(harness), harness.applied('n2')]).toEqual(['1 1 1 1', ['1', '2']]);
 });
 
+test('a new primary orders a replay that it has received during the view change', () => {
+  const harness = new Harness();
+  harness.order(1, 1);
+  runFor(harness, 300);
+  leaveView(harness, BACKUPS);
+  harness.inject({ from: 'n4', to: 'n2', message: { type: 'requests', requests: requestsOf(harness, 1) } });
+  harness.settle();
+  expect([viewsOf(harness), harness.state('n4').lastExecuted]).toEqual(['1 1 1 1', 2]);
+});
+
 test('a client’s retry of a request that was executed long ago is answered by a backup', () => {
   const harness = new Harness();
   harness.order(1, 1);
