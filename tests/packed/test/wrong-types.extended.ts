@@ -35,7 +35,7 @@ const OTHERS: readonly (readonly [name: string, value: unknown, takes: RegExp])[
 /** Types that a caller chooses, and calls that our packages make of each other. */
 const ANY = /^(?:any|unknown|never|[A-Z])$/;
 const INTERNAL =
-  / (?:xxh32Series|callOptions|builtInClassOf|describeCauses|integerWithin|oncePerListener|checkBytes|sendOtherType|sharedLookup|dnsDelayOf|(?:de|en)codeBase64|isJsonOf|jsonIntegers|isUrl|logRoutes|metricsRoute|statusEnvelope|suspendResume\w+|Driver\.startOn|Driver\.rescueHost|Driver\.replaceLostSnapshots|PbftClient\.useService|PbftClient\.proposeWithin|customTransport|deferKey|flushKeys|waits|settleKeys|withHashKernel|wasmExports|defaultSnapshotAfterEntries|campaignDelayMs|electionTimeoutOf|extendContact|lastContactAt|maxTransferMs|nextBackoffMs|recordFlush|expireDiskBackoff|\w+\.(?:addDirectoryRemedy|adopt|takeHashes|hintLeaderDown))$/;
+  / (?:xxh32Series|callOptions|builtInClassOf|describeCauses|integerWithin|oncePerListener|checkBytes|sendOtherType|sharedLookup|dnsDelayOf|(?:de|en)codeBase64|isJsonOf|jsonIntegers|isUrl|logRoutes|metricsRoute|statusEnvelope|suspendResume\w+|Driver\.startOn|Driver\.rescueHost|Driver\.replaceLostSnapshots|PbftClient\.useService|PbftClient\.proposeWithin|customTransport|deferKey|flushKeys|waits|settleKeys|withHashKernel|wasmExports|defaultSnapshotAfterEntries|campaignDelayMs|electionTimeoutOf|extendContact|lastContactAt|maxTransferMs|nextBackoffMs|recordFlush|expireDiskBackoff|\w+\.(?:addDirectoryRemedy|adopt|takeHashes|hintLeaderDown|hintStarting))$/;
 /** A drop-in replacement, which accepts whatever the original does. */
 const DROP_IN = / npmHashring$/;
 
