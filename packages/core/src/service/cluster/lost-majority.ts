@@ -11,7 +11,7 @@ export function lostMajorityRemedy(family: string): string {
     family === 'paxos'
       ? 'run "dsys paxos backup FILE --rescue --url URLS" while the survivors run, and create a new cluster with "dsys paxos restore FILE NEW_DIR --cluster NEW_NAME --id ID --address ADDRESS". It lacks the writes that they had not applied'
       : 'stop all members, and create a new cluster from the most recent surviving directory: "dsys raft recover-from-survivor DIR --into NEW_DIR --cluster NEW_NAME"';
-  return `If half or more of the voters have lost their disks for good, as with one of two, waiting does not help. If a member reports directory-missing, follow its remedy. Otherwise, ${steps}`;
+  return `If half or more of the voters have permanently lost their disks, as with one of two, waiting does not help. If a member reports directory-missing, follow its remedy. Otherwise, ${steps}`;
 }
 
 /** Adds the remedy to the reason `no-leader`. */
