@@ -132,9 +132,20 @@ test.each([
   expect([clock.pending.wakers, losses.size]).toEqual([remaining, remaining]);
 });
 
-test('a longer delay raises the backoff, and a shorter one does not lower it', () => {
+test.each([
+  [500_000, 'n2 4000'],
+  [1_000_000, 'n2 4000'],
+  [2_000_000, 'n2 8000'],
+])('one stalled frame of %i bytes at most doubles the backoff for its size', (bytes, expected) => {
+  const { twice, reportAfter, hintsWithin } = setup();
+  twice(1_000, 'n2', 1_000_000);
+  reportAfter(9_099, 'n2', bytes);
+  expect(hintsWithin(1)[0]).toBe(expected);
+});
+
+test('two longer delays raise the backoff, and a shorter one does not lower it', () => {
   const { reportAfter, hintsWithin } = setup();
-  for (const ms of [200, 10_000, 900]) reportAfter(ms, 'n2', 1_000_000);
+  for (const ms of [200, 10_000, 10_000, 900]) reportAfter(ms, 'n2', 1_000_000);
   expect(hintsWithin(100)).toEqual(['n2 19900', 'n3 19900']);
 });
 

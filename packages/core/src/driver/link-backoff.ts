@@ -1,7 +1,7 @@
 /**
  * Estimates how long large frames keep a link silent. A large frame is *late* if it ends a silence that its size
  * explains. One late frame is no evidence of a slow link, because its sender may have been paused. So the backoff starts
- * only with a second one, after a separate silence. It is twice that silence, which `maxTransferMs` bounds.
+ * only with a second one, after a separate silence. It is up to twice that silence, which `maxTransferMs` bounds.
  *
  * Under load, the backoff ends when a frame of about the same size arrives promptly from the same peer. Otherwise it
  * decays to 0. Commits are no evidence against it, because small entries commit on any link.
@@ -70,7 +70,10 @@ export class LinkBackoff {
     const gapMs = arrival.silentSince - previous.at;
     if (gapMs < 0 || gapMs > this.maxGapMs) return;
 
-    if (2 * silentMs > this.currentMs(arrival.at)) this.cause = arrival;
+    // A stall may have added to this silence, so it counts for at most twice what the previous one predicts.
+    const predictedMs = (previous.at - previous.silentSince) * Math.max(1, arrival.bytes / previous.bytes);
+    const countedMs = Math.min(silentMs, 2 * predictedMs);
+    if (2 * countedMs > this.currentMs(arrival.at)) this.cause = { ...arrival, silentSince: arrival.at - countedMs };
   }
 
   private recordPrompt({ peer, bytes, at }: Arrival): void {
