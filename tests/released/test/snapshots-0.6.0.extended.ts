@@ -7,6 +7,7 @@ import { until } from './clusters-0.0.0-beta.js';
 import { freeAddresses, NO_TIMEOUT_MS } from './rolling-upgrade.js';
 
 const COUNTER = { state: { count: 0 }, commands: { add: (state) => ++state.count } };
+const DOWNGRADE_GUARD = 'service-identity.Infinity';
 
 test.each(['replicateOnRaft', 'replicateOnPaxos'] as const)(
   '%s: both releases start after a crash at each step of replacing an unreadable snapshot',
@@ -18,6 +19,9 @@ test.each(['replicateOnRaft', 'replicateOnPaxos'] as const)(
     const disk = new MemoryDisk();
     const storage = openMemory(disk);
     const db = await start(apis.current, storage);
+
+    // A new member writes its downgrade guard in the background. That write must not be among the recorded steps.
+    await until(() => disk.snapshots.list().some(({ name }) => name === DOWNGRADE_GUARD));
     await db.call.add();
     const { index } = await db.snapshot();
 
