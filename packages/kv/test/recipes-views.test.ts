@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { RangeView } from '../src/recipes/live-view.js';
 import { nextWhere } from './iteration.js';
 import { virtualInstances } from './virtual-instances.js';
 
@@ -36,4 +37,27 @@ test('garbage collection frees the watch of an abandoned view, but not of one wi
   expect(store.status().watches).toBe(1);
   await finish(store.put('k', ''));
   expect((await finish(found)).size).toBe(1);
+});
+
+test('a view reports a deletion as single only if its revision has no other change', async () => {
+  const { store, clock, finish, elapse } = await virtualInstances();
+  for (const key of ['alone', 'both/1', 'both/2']) await finish(store.put(key, ''));
+
+  const singles: string[] = [];
+  const context = { backend: store.backend, clock, closing: new AbortController().signal };
+  const view = new RangeView(context, {
+    range: { key: Buffer.from('a'), end: Buffer.from('c') },
+    report() {},
+    includes: () => true,
+    onSingleDeletion: (key) => singles.push(key),
+    summarize: (entries) => entries.size,
+  });
+  await finish(view.ready);
+  expect(view.current).toBe(3);
+
+  await finish(store.delete({ prefix: 'both/' }));
+  await finish(store.delete('alone'));
+  await elapse(100);
+  view.close();
+  expect([view.current, singles]).toEqual([0, ['alone']]);
 });
