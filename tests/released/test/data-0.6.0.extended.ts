@@ -3,6 +3,7 @@ import { openKv } from '@dsys/kv';
 import { distribute } from '@dsys/kv/distribute';
 import type { ClusterFile } from '@dsys/pbft/service';
 import { describe, expect, test } from 'vitest';
+import { REPAIR_REQUESTS } from '../../../packages/core/src/service/divergence/requested-repair.js';
 import { THREE, until } from './clusters-0.0.0-beta.js';
 import { type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
 import { GROUP_NAME, INVOICING_SHOP, instance, newOrder, ROOMS, shopWith } from './clusters-0.6.0.js';
@@ -57,6 +58,9 @@ describe('replicate() with three members', () => {
     await unpackCluster('disputed');
     const n1 = start('n1');
     const [n2, n3] = await Promise.all([start('n2'), start('n3')]);
+
+    // The start of n1 resolves only after the repair, which is refused until n1 runs and reports its state.
+    await until(async () => (await n3[REPAIR_REQUESTS].compare({})).states.every(({ checksum }) => checksum));
     await n3.checkState();
     expect(await totals([n2, n3])).toEqual([12, 12]);
     await n3.repair({ from: 'n1' });
