@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { handlersOf } from '../src/replicated/definition.js';
 import { warningOfReturnedState } from '../src/replicated/returned-state.js';
+import { contentsOf, hasContents } from '../src/values/contents.js';
 
 /** Calls a command with the arguments 1, 2 and so on, and counts its warnings. */
 function warningsOf<S extends object>(state: S, add: (state: S, n: number) => unknown, isSharded = false): number {
@@ -85,3 +86,11 @@ test.each(
     "a copy of one of a shard's values": () => warningsOf(accounts(), ([, to]) => ({ ...to }), true),
   }),
 )('a command that returns %s does not warn', (_, count) => expect(count()).toBe(0));
+
+test('bytes are listed without their indexes, and a changed byte is noticed', () => {
+  const bytes = Uint8Array.of(7, 8, 9);
+  const contents = contentsOf(bytes, 4)!;
+  expect(contents).toEqual([bytes, 7, 8, 9]);
+  bytes[1] = 0;
+  expect(hasContents(bytes, contents)).toBe(false);
+});

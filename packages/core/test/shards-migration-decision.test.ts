@@ -1,6 +1,5 @@
 /** How a shard that has voted in a migration learns the decision of shard 0. */
 import { expect, test, vi } from 'vitest';
-import * as attempts from '../src/replicated/releases/attempts.js';
 import { ShardMigration } from '../src/shards/migration.js';
 import { manualTime, observed } from './service-fakes.js';
 
@@ -29,11 +28,13 @@ test.each([
 
 test('the pause after an abort doubles up to 8 s, and starts over for the next migration', async () => {
   const { clock } = manualTime();
-  vi.spyOn(attempts, 'migrationStatus').mockReturnValue({ readyVersion: 2 } as never);
   const send = vi.fn(async () => ({ isOpen: false }));
   const links = { shardCount: 2, clock, signal: new AbortController().signal, send };
-  const migrations = { attempt: null as object | null };
-  const log = { registry: () => ({ migrations }), append: async () => void (migrations.attempt = null) };
+  const migrations = { attempt: null as object | null, reports: [] };
+  const versions = (stateVersion: number) => ({ stateVersion, commands: [] });
+  const releases = { active: versions(1), deployments: [{ id: 'n1', dryRun: 'passed', manifests: [versions(2)] }] };
+  const registry = { formatLevel: 6, members: [], releases, migrations };
+  const log = { registry: () => registry, append: async () => void (migrations.attempt = null) };
   const migration = new ShardMigration(links, 0, log as never);
 
   const pausesSeconds: number[] = [];
