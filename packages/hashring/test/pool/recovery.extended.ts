@@ -95,11 +95,14 @@ describe.each(Object.entries({ ...OVERLOADS, ...OUTAGES, ...CONTROL }))('20 s af
     const [actual, expected] = [await observe(fleet), await observe(twin)];
     // Without probes, only a call can readmit a node.
     if (mode.hasProbe || load > 0) expect.soft(actual.up, REPLAY).toBe(expected.up);
+
+    // A node gets no other call during that trial call, which lasts up to 50 ms. Three calls arrive in that time.
+    const margins = { normal: Math.max(5, 3 * (expected.up - actual.up)), failure: 5 };
     for (const phase of ['normal', 'failure'] as const) {
       for (const count of ['failed', 'moved'] as const) {
         expect
           .soft(actual[phase][count], `${phase}, ${count}; ${REPLAY}`)
-          .toBeLessThanOrEqual(expected[phase][count] + 5);
+          .toBeLessThanOrEqual(expected[phase][count] + margins[phase]);
       }
     }
     // The twins' probes are out of phase.
