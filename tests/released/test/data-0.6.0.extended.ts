@@ -3,7 +3,6 @@ import { openKv } from '@dsys/kv';
 import { distribute } from '@dsys/kv/distribute';
 import type { ClusterFile } from '@dsys/pbft/service';
 import { describe, expect, test } from 'vitest';
-import { REPAIR_REQUESTS } from '../../../packages/core/src/service/divergence/requested-repair.js';
 import { THREE, until } from './clusters-0.0.0-beta.js';
 import { type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
 import { GROUP_NAME, INVOICING_SHOP, instance, newOrder, ROOMS, shopWith } from './clusters-0.6.0.js';
@@ -14,6 +13,8 @@ const data = useReleasedData('0.6.0');
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = data;
 
 const FORMS = ['log', 'snapshot'];
+/** The key under which the admin API finds a member's `compare`. */
+const REPAIR_REQUESTS = Symbol.for('@dsys/core repair requests');
 
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
   const sample = `${protocol}-paths`;
