@@ -2,7 +2,7 @@
  * Measures `distribute` on three member processes: the time for which a moving item has no worker, and the processor time
  * of idle items. The baselines are the idle store, and a lock per item.
  *
- *     npm run bench -- kv-distribute [--quick]
+ *     npm run bench -- kv-distribute [--without-idle] [--quick]
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -75,10 +75,8 @@ async function handovers(count: number, rounds: number): Promise<void> {
 
 const leaveAll = () => Promise.all(IDS.map((id) => members.run(id, 'leaveGroup')));
 
-try {
-  await handovers(32, isQuick ? 1 : 9);
-  await leaveAll();
-  await handovers(MANY, isQuick ? 1 : 3);
+/** Expects the members to be working on `MANY` items. */
+async function compareIdleCosts(): Promise<void> {
   const idle = await measureIdle(`with ${MANY} idle items`, IDLE_MS);
   await leaveAll();
   const baseline = await measureIdle('the idle store', IDLE_MS);
@@ -86,6 +84,13 @@ try {
   if (!isQuick && idle - baseline >= MAX_IDLE_PERCENT) process.exitCode = 1;
   await members.run('n1', 'holdLocks', LOCKS);
   await measureIdle(`with ${LOCKS} idle locks`, IDLE_MS / 3);
+}
+
+try {
+  await handovers(32, isQuick ? 1 : 9);
+  await leaveAll();
+  await handovers(MANY, isQuick ? 1 : 3);
+  if (!process.argv.includes('--without-idle')) await compareIdleCosts();
 } finally {
   await members.close();
   await rm(folder, { recursive: true, force: true });

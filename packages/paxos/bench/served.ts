@@ -1,12 +1,16 @@
 /**
  * Benchmarks three-process clusters over TCP with synced disks and one request in flight per client: `examples/advanced/lin-kv`
  * with Multi-Paxos, Raft and CASPaxos, and etcd and gryadka if they are installed.
+ *
+ *     npm run bench -- paxos --only 'three processes' [--rounds 7]
  */
+import { parseArgs } from 'node:util';
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd, startLinKv } from '@dsys/bench-kit/served';
 import { gryadka } from './gryadka.js';
 
 const bench = new Bench('paxos', { peers: ['gryadka'], from: import.meta.url });
+const { values: flags } = parseArgs({ options: { rounds: { type: 'string', default: '7' } }, strict: false });
 const title = 'three processes, TCP and fdatasync';
 if (!bench.skips(title))
   await compareServed(bench, {
@@ -19,7 +23,7 @@ if (!bench.skips(title))
       ...gryadka(),
     ],
     loads: [{ what: 'put', clients: 64 }],
-    rounds: bench.isQuick ? 1 : 7,
+    rounds: bench.isQuick ? 1 : Number(flags.rounds),
     seconds: bench.isQuick ? 1 : 2,
     baseline: 'etcd',
   });
