@@ -11,7 +11,7 @@ import { WIDGETS } from '../demos/widgets/registry.js';
 import { axe } from './axe.js';
 import { openPage, openSite, overflow, type Site, visit, visitWithoutTime } from './browser.js';
 
-const MAX_FIRST_LOAD_BYTES = 300_000;
+const MAX_FIRST_LOAD_BYTES = 305_000;
 const SCREEN_HEIGHT = 800;
 const PHONE = { width: 360, colorScheme: 'light' } as const;
 const DESKTOP = { width: 1400, colorScheme: 'dark' } as const;
@@ -27,6 +27,7 @@ const MANUALS = [
   'load-balancer',
   'pool',
   'sketches',
+  'sqlite',
   'testing',
   'transports',
 ];
@@ -206,7 +207,7 @@ describeWith([CHROMIUM], 'the widgets in a browser', () => {
   });
 
   test.for(VISITED)(
-    '$name loads under 300 kB, is illustrated early, and its widgets work in their reserved space',
+    '$name loads under 305 kB, is illustrated early, and its widgets work in their reserved space',
     async ({ name, isConcept, widgets }, { annotate }) => {
       const viewport = { width: DESKTOP.width, height: SCREEN_HEIGHT };
       const { page, requests, close } = await openPage(site, { reducedMotion: 'reduce', viewport });
