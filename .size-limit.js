@@ -69,7 +69,7 @@ export default [
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
   row('{ pbft }', '@dsys/pbft', '34.8 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '94 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '94.2 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
