@@ -1,10 +1,11 @@
 /** The system calls that durability depends on. Only a power failure would reveal their absence in a file's contents. */
-import { constants, writeFileSync } from 'node:fs';
+import { constants, copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { newFolder, POSIX, testWith } from '@dsys/machine-kit';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { libuvPool } from '../src/file/file-call.js';
+import { ioThreads } from '../src/file/io-scheduler.js';
 import { filesOn } from '../src/file/node-files.js';
 
 /** Returns real files, and the paths that the system has made durable since their last write. */
@@ -53,4 +54,28 @@ testWith([POSIX], 'syncFolder() makes the folder durable', async () => {
   const { files, durable, folder } = observedFiles();
   await files.syncFolder(folder);
   expect([...durable]).toEqual([folder]);
+});
+
+test.each([
+  ['an I/O thread', ioThreads],
+  ['the thread pool', libuvPool],
+])('on Windows, a file keeps its identity although stat() reports device 0, through %s', async (_, runner) => {
+  const path = join(newFolder('dsys-node-files-'), 'file');
+  writeFileSync(path, '');
+  copyFileSync(path, `${path}.copy`);
+  const files = filesOn({
+    sharesThreadPool: true,
+    run: (call, done) =>
+      runner.run(call, (error, result) => done(error, call.name === 'stat' ? { ...result, dev: 0n } : result)),
+  });
+  const file = await files.open(path, 'read');
+  const { platform } = process;
+  Object.defineProperty(process, 'platform', { value: 'win32' });
+  onTestFinished(() => {
+    Object.defineProperty(process, 'platform', { value: platform });
+    return file.close();
+  });
+
+  expect(await files.identityOf(path)).toBe(await file.identity());
+  expect(await files.identityOf(`${path}.copy`)).not.toBe(await file.identity());
 });

@@ -9,7 +9,7 @@ interface Transfer {
   readonly position: number;
 }
 
-/** A call whose arguments and result can be represented in JSON. */
+/** A call whose arguments and result can be represented in JSON. An I/O thread returns a `bigint` as a string. */
 interface PlainCall {
   readonly name:
     | 'close'

@@ -27,7 +27,7 @@ export interface FileSystem {
   typeOf(folder: string): Promise<number>;
   /** Returns the absolute path without symbolic links. */
   realPath(path: string): Promise<string>;
-  /** Returns the device and inode number of the file at a path. It needs no file descriptor. */
+  /** Returns what identifies the file at a path, such as its device and inode number. It needs no file descriptor. */
   identityOf(path: string): Promise<string>;
 }
 

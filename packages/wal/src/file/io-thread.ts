@@ -38,7 +38,7 @@ const data = Buffer.from(workerData.data);
 
 function reply(outcome) {
   fields[${KIND}] = ${JSON_TEXT};
-  fields[${LENGTH}] = data.write(JSON.stringify(outcome));
+  fields[${LENGTH}] = data.write(JSON.stringify(outcome, (_, value) => (typeof value === 'bigint' ? String(value) : value)));
 }
 
 function serve() {

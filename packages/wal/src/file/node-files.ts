@@ -4,7 +4,7 @@
  * use both calls: on macOS only Node's `fdatasync` (`F_FULLFSYNC`) flushes the drive's cache, and Windows has no such
  * flag.
  */
-import { constants, type Stats } from 'node:fs';
+import { constants } from 'node:fs';
 import { type CallRunner, libuvPool, perform } from './file-call.js';
 import type { DiskFile, FileSystem } from './filesystem.js';
 
@@ -17,7 +17,15 @@ const FLAGS: Readonly<Record<'create' | 'read' | 'write', number>> = {
   write: constants.O_RDWR | (SYNC_BY_FLAG ? constants.O_DSYNC : 0),
 };
 
-const identityIn = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
+/**
+ * Returns the identity of a file. On Windows it is the file ID alone, because `stat` and `fstat` can report different
+ * devices for one file (https://github.com/libuv/libuv/pull/4698). A `number` would round such an ID, which has 64 bits.
+ */
+async function identify(runner: CallRunner, name: 'stat' | 'fstat', file: string | number): Promise<string> {
+  const call = { name, args: [file, { bigint: true }] };
+  const { dev, ino } = await perform<Record<'dev' | 'ino', bigint | string>>(runner, call);
+  return process.platform === 'win32' ? `${ino}` : `${dev}:${ino}`;
+}
 
 /** Returns the file system of this machine, with its calls run by `runner`. */
 export function filesOn(runner: CallRunner): FileSystem {
@@ -40,7 +48,7 @@ export function filesOn(runner: CallRunner): FileSystem {
     remove: (path) => perform(runner, { name: 'unlink', args: [path] }),
     typeOf: async (folder) => (await perform<{ type: number }>(runner, { name: 'statfs', args: [folder] })).type,
     realPath: (path) => perform(runner, { name: 'realpath', args: [path] }),
-    identityOf: async (path) => identityIn(await perform(runner, { name: 'stat', args: [path] })),
+    identityOf: (path) => identify(runner, 'stat', path),
     async syncFolder(folder) {
       if (process.platform === 'win32') return; // Windows cannot sync a directory; its journal preserves the order.
       const file = await open(folder, 'read');
@@ -68,8 +76,8 @@ class NodeFile implements DiskFile {
     this.isDurable = isDurable;
   }
 
-  async identity(): Promise<string> {
-    return identityIn(await perform(this.runner, { name: 'fstat', args: [this.descriptor] }));
+  identity(): Promise<string> {
+    return identify(this.runner, 'fstat', this.descriptor);
   }
 
   async size(): Promise<number> {

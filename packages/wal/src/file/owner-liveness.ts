@@ -13,9 +13,10 @@
  * On Windows the owner listens on a named pipe instead. A pipe does not depend on a mount, and Windows removes it when
  * its owner exits (https://nodejs.org/api/net.html#identifying-paths-for-ipc-connections), so it needs no confirmation.
  */
+import { randomBytes } from 'node:crypto';
 import { constants } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
-import { join } from 'node:path';
+import { resolve as absolute, join } from 'node:path';
 import { perform } from './file-call.js';
 import { errorCode, isDiskFull } from './filesystem.js';
 import type { Holder, Liveness } from './holder.js';
@@ -24,6 +25,7 @@ import { ioThreads } from './io-scheduler.js';
 const openFolder = (path: string, flags: number) => perform<number>(ioThreads, { name: 'open', args: [path, flags] });
 const closeFolder = (descriptor: number) => perform(ioThreads, { name: 'close', args: [descriptor] });
 const renameFile = (from: string, to: string) => perform(ioThreads, { name: 'rename', args: [from, to] });
+const makeSymlink = (to: string, path: string) => perform(ioThreads, { name: 'symlink', args: [to, path] });
 const removeFile = (path: string) => perform(ioThreads, { name: 'unlink', args: [path] });
 
 /** The socket of an owner. */
@@ -47,6 +49,9 @@ export async function listenAsOwner(folder: string, token: string): Promise<Owne
   if (process.platform === 'win32') return listenOnPipe(token);
 
   const file = join(folder, socketName(token));
+  // Releases up to 0.7 cannot probe such a socket, and would therefore never take over from its owner.
+  if (process.platform !== 'linux' && isTooLong(file)) return null;
+
   let address: Address | null = null;
   let server: Server | null = null;
 
@@ -125,12 +130,28 @@ interface Address {
 /** A socket path is limited to 107 bytes on Linux and 103 on macOS. Node.js silently truncates longer paths. */
 const MAX_PATH_BYTES = 103;
 
+const isTooLong = (path: string): boolean => Buffer.byteLength(path) > MAX_PATH_BYTES;
+
+/** Returns a path to a socket that is short enough to be its address. */
 async function addressOf(folder: string, name: string): Promise<Address> {
   const path = join(folder, name);
-  if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return { path, release: async () => undefined };
-  if (process.platform !== 'linux') throw new Error(`${path} is too long for the address of a socket`);
+  if (!isTooLong(path)) return { path, release: async () => undefined };
+  if (process.platform !== 'linux') return linkedAddress(path);
   const descriptor = await openFolder(folder, constants.O_RDONLY | constants.O_DIRECTORY);
   return { path: `/proc/self/fd/${descriptor}/${name}`, release: () => closeFolder(descriptor) };
+}
+
+/**
+ * Reaches a socket through a temporary symbolic link. Its owner had a shorter path to the directory, which may have been
+ * moved or copied since. The link is in `/tmp` because `os.tmpdir()` can be too long itself.
+ */
+async function linkedAddress(socket: string): Promise<Address> {
+  const path = `/tmp/dsys-wal-${randomBytes(8).toString('hex')}`;
+  await makeSymlink(absolute(socket), path).catch((cause: unknown) => {
+    // The system's error code must not pass for the result of a probe.
+    throw new Error(`${socket} is too long for the address of a socket`, { cause });
+  });
+  return { path, release: () => removeFile(path).catch(() => undefined) };
 }
 
 function listen(path: string): Promise<Server> {
