@@ -79,9 +79,9 @@ test('a failed task is reported once, and a stop cancels the timer', async () =>
   expect([onError.mock.calls, clock.pending.wakers]).toEqual([[['broken']], 0]);
 });
 
-test('on a simulated clock, a sleeping task keeps its own timer, but gets no tick', async () => {
+test('on a clock with `setTimer`, as in the simulator, tasks use the same scheduler', async () => {
   const { clock, tasks, runUntil } = start({}, Object.assign(new ManualClock(30), { setTimer() {} }));
-  expect([await runUntil(450), clock.pending.wakers]).toEqual([[130], 1]);
+  expect([await runUntil(450), clock.pending.wakers]).toEqual([[100], 0]);
   tasks.wake();
-  expect(await runUntil(900)).toEqual([130, 530]);
+  expect(await runUntil(900)).toEqual([100, 500]);
 });

@@ -9,8 +9,7 @@
  * multiples of their interval, so they share the process's wake-ups, and their rate does not grow with the load.
  */
 import type { Clock } from '../../driver/clock.js';
-import { onAbort, pause } from '../deadline.js';
-import { isSimulatedClock } from '../simulated-timing.js';
+import { onAbort } from '../deadline.js';
 
 /** Work that a member does in the background. */
 export interface Task {
@@ -59,7 +58,6 @@ export class BackgroundTasks {
     const scheduled = { task, intervalMs, atMs: NEVER, isRunning: false, needsTick: true };
     this.all.push(scheduled);
     this.schedule(scheduled);
-    if (isSimulatedClock(this.clock)) void this.runOnOwnTimer(scheduled);
   }
 
   /** Adds a task that never sleeps, because it measures time or looks for the absence of events. */
@@ -85,10 +83,6 @@ export class BackgroundTasks {
     const { task, intervalMs, needsTick } = scheduled;
     const now = this.now();
     const dueAtMs = needsTick || task.isPending?.() ? now : (task.dueAtMs?.() ?? NEVER);
-    if (isSimulatedClock(this.clock)) {
-      scheduled.atMs = dueAtMs;
-      return;
-    }
 
     const multiple = Math.max(Math.floor(now / intervalMs) + 1, Math.ceil(dueAtMs / intervalMs));
     scheduled.atMs = Math.min(scheduled.atMs, multiple * intervalMs);
@@ -115,15 +109,6 @@ export class BackgroundTasks {
     // The expired timer has kept the ticks from setting one each.
     this.timer = null;
     this.armTimer(this.all.reduce((earliest, each) => Math.min(earliest, each.atMs), NEVER));
-  }
-
-  /** Sets the timers that saved runs expect. A sleeping task still gets no tick, so simulations reveal a lost wake-up. */
-  private async runOnOwnTimer(scheduled: Scheduled): Promise<void> {
-    for (;;) {
-      await pause(this.clock, scheduled.intervalMs, this.signal);
-      if (this.signal.aborted) return;
-      if (scheduled.atMs <= this.now()) await this.run(scheduled);
-    }
   }
 
   private async run(scheduled: Scheduled): Promise<void> {
