@@ -428,4 +428,13 @@ export const mutants: readonly Mutant[] = [
     killedBy: ['../../tests/service/test/shards-guarantees.test.ts'],
     regression: 'C41: a restored shard is closed',
   },
+  {
+    id: 'C42',
+    sentence: "The timer of a member's background tasks throws. The simulator must run that code too.",
+    file: 'src/service/member/background-tasks.ts',
+    find: 'const atMs = Math.min(dueAtMs, now + MAX_SLEEP_MS);',
+    replace: "const atMs = ((): number => { throw new Error('no timer'); })();",
+    killedBy: ['../raft/test/service-seeds.extended.ts'],
+    regression: 'raft-service: the guarantees hold',
+  },
 ];
