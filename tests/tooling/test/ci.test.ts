@@ -20,8 +20,8 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
     expect(names().slice(2)).toEqual([
       'npm test',
       expect.stringMatching(/^newcomer on Node.js 2\d$/),
-      'npm start',
-      'npm run check',
+      'npm start on Node.js 24',
+      'npm run check on Node.js 24',
       'upgrades from the latest release',
       'seeded tests',
       'twin table',
@@ -34,6 +34,11 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
     const shares = names('--all').filter((each) => each.startsWith(name));
     expect(shares.length).toBeGreaterThan(1);
     expect(shares).toEqual(shares.map((_, i) => `${name} ${i + 1}/${shares.length}`));
+  });
+
+  test("runs the checks on the release job's version of Node.js, and with --all also on the oldest", () => {
+    const [, version] = /^ {2}release:.*?node-version: (\d+)/ms.exec(read('.github/workflows/ci.yml'))!;
+    expect(names('--only', 'npm run check')).toEqual([version, 20].map((each) => `npm run check on Node.js ${each}`));
   });
 
   test('with --only, runs the named step whatever the commit', () => {

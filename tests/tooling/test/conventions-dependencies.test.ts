@@ -133,6 +133,10 @@ describe('imports', () => {
     ]);
   });
 
+  test('a built-in module that exists only with the prefix is accepted', () => {
+    expect(importing('wal', 'src/file.ts', "import { DatabaseSync } from 'node:sqlite';")).toEqual([]);
+  });
+
   test('a pure file cannot import a file that does I/O', () => {
     expect(importing('raft', 'src/log.ts', "import { clock } from './driver/clock.js';")[0]).toContain(
       'is pure, and imports',
