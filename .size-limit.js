@@ -1,6 +1,9 @@
 /**
  * Size budgets for each package's main imports: bundled by esbuild with their dependencies, minified and gzipped. `npm
- * run check -- sizes` measures them. When you raise a budget, give the reason in the commit.
+ * run check -- sizes` measures them.
+ *
+ * A budget is about 3 % above the measured size, so that it catches a new dependency, but not a small edit or another
+ * version of zlib. When you raise one, restore that margin, and give the reason in the commit.
  */
 import { readFileSync } from 'node:fs';
 
@@ -20,67 +23,67 @@ function nodeRow(names, from, limit) {
 
 export default [
   // 0.8 kB of it encode long and non-ASCII strings, and hash them in WebAssembly (decision 0111).
-  row('{ xxh32 }', '@dsys/hash', '2.2 kB'),
+  row('{ xxh32 }', '@dsys/hash', '2.3 kB'),
   // XXH64 for strings, bytes and numbers is 4.1 kB of it, of which its WebAssembly is 1.4 kB.
-  row('{ hashBatches }', '@dsys/hash/batch', '6.2 kB'),
-  row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
-  row('{ openMemory }', '@dsys/wal', '9.1 kB'),
+  row('{ hashBatches }', '@dsys/hash/batch', '6.3 kB'),
+  row('{ ByteReader, ByteWriter }', '@dsys/codec', '1.9 kB'),
+  row('{ openMemory }', '@dsys/wal', '9.2 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
   row('{ Ring }', '@dsys/hashring/lean', '6.8 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '16.4 kB'),
+  row('{ Ring }', '@dsys/hashring', '16.7 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
-  row('{ memoryNetwork }', '@dsys/transport', '5.7 kB'),
-  row('{ openMessagePorts }', '@dsys/transport/message-port', '12.2 kB'),
-  row('{ Executor }', '@dsys/core', '4.4 kB'),
+  row('{ memoryNetwork }', '@dsys/transport', '5.9 kB'),
+  row('{ openMessagePorts }', '@dsys/transport/message-port', '12.5 kB'),
+  row('{ Executor }', '@dsys/core', '4.5 kB'),
   // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '22.7 kB'),
+  row('{ Driver }', '@dsys/core/driver', '23.4 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
-  row('{ BloomFilter }', '@dsys/bloom/lean', '7.3 kB'),
+  row('{ BloomFilter }', '@dsys/bloom/lean', '7.4 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '14.5 kB'),
-  row('{ CountMinSketch }', '@dsys/cms/lean', '7.1 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '14.8 kB'),
+  row('{ CountMinSketch }', '@dsys/cms/lean', '7.2 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '14.7 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '15 kB'),
   // XXH64 and the rules of keys are 3.9 kB of it.
-  row('{ HyperLogLog }', '@dsys/hll/lean', '8.5 kB'),
+  row('{ HyperLogLog }', '@dsys/hll/lean', '8.6 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '16.3 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '16.7 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.6 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
-  row('{ World }', '@dsys/sim', '21.6 kB'),
+  row('{ World }', '@dsys/sim', '22.2 kB'),
   // With the random schedule and the guard, and without the executor.
-  row('{ simulateService }', '@dsys/sim', '32.6 kB'),
+  row('{ simulateService }', '@dsys/sim', '33.4 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
-  row('{ raft }', '@dsys/raft', '34.2 kB'),
+  row('{ raft }', '@dsys/raft', '35.2 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '67.3 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '69.2 kB'),
   // Versions of messages and records are 0.4 kB of it.
-  row('{ paxos }', '@dsys/paxos', '14.9 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '38.1 kB'),
+  row('{ paxos }', '@dsys/paxos', '15.2 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '39.2 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '64.6 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '66.4 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '24.9 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '25.6 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '53.7 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '55.2 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
-  row('{ pbft }', '@dsys/pbft', '34.8 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '94.2 kB'),
+  row('{ pbft }', '@dsys/pbft', '35.8 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '96.5 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
-  row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
+  row('{ PbftClient }', '@dsys/pbft/clients', '36.8 kB'),
   // Versions of messages and records are 0.5 kB of it.
-  row('{ quorum }', '@dsys/quorum', '53.3 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '81.9 kB'),
+  row('{ quorum }', '@dsys/quorum', '54.8 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '84.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '209.8 kB'),
+  row('{ openKv }', '@dsys/kv', '215.9 kB'),
   // Without the store, which the caller passes in.
-  row('{ distribute }', '@dsys/kv/distribute', '20.1 kB'),
+  row('{ distribute }', '@dsys/kv/distribute', '20.5 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
-  nodeRow('{ connect }', '@dsys/raft/service', '44.1 kB'),
-  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '54.4 kB'),
-  nodeRow('{ cluster }', '@dsys/chaos', '11.5 kB'),
+  nodeRow('{ connect }', '@dsys/raft/service', '45.3 kB'),
+  nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '55.9 kB'),
+  nodeRow('{ cluster }', '@dsys/chaos', '11.1 kB'),
 ];
