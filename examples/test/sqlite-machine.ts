@@ -1,9 +1,10 @@
 /** Tests of the SQLite example's state machine. `sqlite.extended.ts` runs them on each Node.js that has `node:sqlite`. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, statSync, truncateSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readdirSync, statSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { DatabaseFile } from '../advanced/sqlite/database-file.js';
 import { operations, schema } from '../advanced/sqlite/orders.js';
 import { decode, encode, SqliteMachine } from '../advanced/sqlite/state-machine.js';
 
@@ -98,4 +99,35 @@ test('a truncated file fails the snapshot', async () => {
   const open = capture(machine);
   truncateSync(join(folder, '1.db'), 2e6);
   await assert.rejects(ordersIn(open), /was truncated/);
+});
+
+test('a stream of over 1 GiB skips the lock bytes, which Windows refuses to read', async () => {
+  const path = join(mkdtempSync(join(process.argv[2]!, 'large-')), 'large.db');
+  await new DatabaseFile(path).close();
+
+  // The file is sparse, and has ones in and around the lock bytes. Offset 28 of the header is its number of pages.
+  const size = 2 ** 30 + 2 * 4096;
+  const pages = Buffer.alloc(4);
+  pages.writeUInt32BE(size / 4096);
+  truncateSync(path, size);
+  const descriptor = openSync(path, 'r+');
+  writeSync(descriptor, pages, 0, 4, 28);
+  writeSync(descriptor, Buffer.alloc(514, 1), 0, 514, 2 ** 30 - 1);
+  closeSync(descriptor);
+
+  const file = new DatabaseFile(path);
+  const lastChunks = [];
+  let length = 0;
+  for await (const chunk of file.stream()) {
+    length += chunk.length;
+    if (length >= 2 ** 30) lastChunks.push(chunk);
+  }
+  await file.close();
+
+  assert.equal(length, size);
+  assert.deepEqual([...Buffer.concat(lastChunks).subarray(2 ** 30 - 1 - size)].slice(0, 514), [
+    1,
+    ...Array(512).fill(0),
+    1,
+  ]);
 });

@@ -12,6 +12,11 @@ import { type Database, DatabaseSync, type Row, type Statement, type Value } fro
 const CHUNK_BYTES = 2 ** 20;
 /** SQLite's default (https://sqlite.org/c3ref/wal_autocheckpoint.html). */
 const CHECKPOINT_PAGES = 1_000;
+/**
+ * SQLite locks these bytes, and stores no data in them (https://sqlite.org/fileformat2.html, "The Lock-Byte Page").
+ * Windows refuses to read them through another descriptor.
+ */
+const LOCK_BYTES = { start: 2 ** 30, length: 512 };
 
 export class DatabaseFile {
   readonly path: string;
@@ -63,11 +68,9 @@ export class DatabaseFile {
       await earlier;
 
       for (let position = 0; position < this.frozenBytes; ) {
-        const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.frozenBytes - position));
-        const { bytesRead } = await promisify(read)(this.descriptor, chunk, 0, chunk.length, position);
-        if (bytesRead === 0) throw new Error(`${this.path} was truncated to ${position} bytes.`);
-        position += bytesRead;
-        yield chunk.subarray(0, bytesRead);
+        const chunk = await this.readChunk(position);
+        position += chunk.length;
+        yield chunk;
       }
     } finally {
       void this.streams.shift();
@@ -81,6 +84,17 @@ export class DatabaseFile {
     await this.streams.at(-1);
     this.db.close();
     await promisify(close)(this.descriptor);
+  }
+
+  /** Reads the next part of the main file, with zeros in place of the lock bytes. */
+  private async readChunk(position: number): Promise<Uint8Array> {
+    if (position === LOCK_BYTES.start) return new Uint8Array(LOCK_BYTES.length);
+
+    const end = position < LOCK_BYTES.start ? Math.min(LOCK_BYTES.start, this.frozenBytes) : this.frozenBytes;
+    const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
+    const { bytesRead } = await promisify(read)(this.descriptor, chunk, 0, chunk.length, position);
+    if (bytesRead === 0) throw new Error(`${this.path} was truncated to ${position} bytes.`);
+    return chunk.subarray(0, bytesRead);
   }
 
   /** Moves all commits into the main file, which then stays unchanged if a stream is open. */
