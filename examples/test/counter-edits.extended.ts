@@ -20,7 +20,7 @@ let packages: Promise<string> | undefined;
 async function firstRun() {
   const cwd = newFolder('counter-');
   packages ??= installPackages();
-  symlinkSync(await packages, join(cwd, 'node_modules'));
+  symlinkSync(await packages, join(cwd, 'node_modules'), 'junction');
   let code = COUNTER;
   for (const [address] of COUNTER.matchAll(/'127\.0\.0\.1:\d+'/g)) {
     code = code.replace(address, `'127.0.0.1:${await freePort()}'`);

@@ -88,7 +88,7 @@ export class Site {
     packages ??= installPackages();
     for (const release of Object.keys(EDITS) as Release[]) {
       cpSync(EXAMPLE, site.project(release), { recursive: true });
-      symlinkSync(await packages, join(site.project(release), 'node_modules'));
+      symlinkSync(await packages, join(site.project(release), 'node_modules'), 'junction');
       writeFileSync(join(site.project(release), 'guests.mjs'), EDITS[release](read('guests.mjs')));
     }
     await execute('./create-secrets.sh', { cwd: site.project() });

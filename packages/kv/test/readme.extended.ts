@@ -19,7 +19,7 @@ async function install() {
   for (const port of ['7001', '7002', '7003']) source = source.replace(`:${port}'`, `:${await freePort()}'`);
   const project = newFolder('kv-readme-');
   mkdirSync(join(project, 'node_modules/@dsys'), { recursive: true });
-  symlinkSync(join(import.meta.dirname, '..'), join(project, 'node_modules/@dsys/kv'));
+  symlinkSync(join(import.meta.dirname, '..'), join(project, 'node_modules/@dsys/kv'), 'junction');
   writeFileSync(join(project, 'job.mjs'), source);
   return { project, argv: new Bundles(project, ['job.mjs']).argv('job.mjs') };
 }

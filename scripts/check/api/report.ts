@@ -3,7 +3,7 @@
  * committed, so that reviews show API changes. It also lists types that signatures mention but no entry point exports.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { codeExports, type Member } from '../workspace.js';
 
@@ -202,7 +202,7 @@ function packageOf(file: string): string {
     if (existsSync(manifest)) {
       name = (JSON.parse(readFileSync(manifest, 'utf8')) as { name?: string }).name ?? folder;
     } else {
-      name = folder === dirname(folder) || !folder.includes(sep) ? folder : packageOf(folder);
+      name = folder === dirname(folder) ? folder : packageOf(folder);
     }
     owners.set(folder, name);
   }

@@ -99,7 +99,8 @@ function prepare(root: string, folder: string, all: readonly Snippet[]): void {
   for (const [name, target] of links) {
     const link = join(folder, 'node_modules', name);
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(target, link, 'dir');
+    // On Windows, other kinds of link need a privilege. Other systems ignore the type.
+    symlinkSync(target, link, 'junction');
   }
 
   for (const snippet of all) {

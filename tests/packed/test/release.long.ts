@@ -178,7 +178,7 @@ if (hasRecentNode())
 /** Copies the sources and builds. Each package's `node_modules` has relative links, which then point into the copy. */
 function copyRepository(copy: string): void {
   for (const file of listFiles(ROOT)) cpSync(join(ROOT, file), join(copy, file));
-  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
   appendFileSync(join(copy, '.gitignore'), '/node_modules\n');
   for (const { folder, path } of members)
     for (const name of ['dist', 'node_modules'].filter((each) => existsSync(join(path, each))))

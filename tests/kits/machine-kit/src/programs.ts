@@ -91,8 +91,10 @@ function newestIn(folder: string): string | null {
   return versions[0] ?? null;
 }
 
+/** A program on the search path. */
 export function command(name: string, aptPackage: string): Program {
-  const paths = (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, name));
+  const fileName = process.platform === 'win32' ? `${name}.exe` : name;
+  const paths = (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, fileName));
   return { name, aptPackage, path: paths.find((path) => existsSync(path)) ?? null };
 }
 

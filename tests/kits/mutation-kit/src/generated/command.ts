@@ -74,8 +74,12 @@ interface Settings {
   readonly equivalent: Readonly<Record<string, string>>;
 }
 
+/** Returns relative paths with `/` on every system, because the settings' patterns and the mutants' IDs use it. */
 const filesBelow = (folder: string, suffix: string): string[] =>
-  (readdirSync(folder, { recursive: true }) as string[]).filter((name) => name.endsWith(suffix)).sort();
+  (readdirSync(folder, { recursive: true }) as string[])
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => name.replaceAll(sep, '/'))
+    .sort();
 
 function generate(folder: string, { include = [''], exclude = [], criticalNames = [] }: Settings) {
   const instrumenter = new Instrumenter(criticalNames.map((pattern) => new RegExp(pattern, 'i')));
