@@ -1,11 +1,23 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { command, testWith } from '@dsys/machine-kit';
+import { POSIX, PS, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { probePort } from '../src/driver/ports.js';
 import { type Cluster, cluster, type NodeOptions } from '../src/index.js';
-import { FORKING, idle, isLinux, pidsIn, pretendPlatform, relay, shell, start, stateOf, until } from './nodes.js';
+import {
+  FORKING,
+  idle,
+  isLinux,
+  pidsIn,
+  pretendPlatform,
+  program,
+  relay,
+  shell,
+  start,
+  stateOf,
+  until,
+} from './nodes.js';
 
 const get = (system: Cluster, id: string, path = '') => fetch(`http://${system.nodes[id]!.address}/${path}`);
 
@@ -29,7 +41,9 @@ describe('processes', () => {
   );
 
   test('data survives a restart but not a wipe, and closing frees the directory and the port', async () => {
-    const system = await start({ a: shell('printf x >> "$0/starts"; echo ready; exec sleep 600') });
+    const system = await start({
+      a: program("fs.appendFileSync(process.argv[1] + '/starts', 'x'); console.log('ready')"),
+    });
     const { dir, port } = system.nodes['a']!;
     await Promise.all([system.kill('a'), system.start('a'), system.start('a')]);
     expect(readFileSync(`${dir}/starts`, 'utf8')).toBe('xx');
@@ -62,14 +76,18 @@ describe('processes', () => {
     expect(system.events.map(({ type }) => type)).not.toContain('exit');
   });
 
-  test('stop lets a program drain although the shell in front of it does not forward SIGTERM', async () => {
-    const program = 'trap "sleep 0.1; echo drained > $0/state; exit" TERM; sleep 600 & echo ready; wait';
-    const system = await start({ a: shell(`sh -c '${program}' "$0"; exit`) });
-    await system.stop('a');
-    expect(readFileSync(`${system.nodes['a']!.dir}/state`, 'utf8')).toBe('drained\n');
-  });
+  testWith(
+    [POSIX],
+    'stop lets a program drain although the shell in front of it does not forward SIGTERM',
+    async () => {
+      const draining = 'trap "sleep 0.1; echo drained > $0/state; exit" TERM; sleep 600 & echo ready; wait';
+      const system = await start({ a: shell(`sh -c '${draining}' "$0"; exit`) });
+      await system.stop('a');
+      expect(readFileSync(`${system.nodes['a']!.dir}/state`, 'utf8')).toBe('drained\n');
+    },
+  );
 
-  testWith([command('ps', 'procps')], 'without /proc, signals reach a child in another session', async () => {
+  testWith([POSIX, PS], 'without /proc, signals reach a child in another session', async () => {
     pretendPlatform('darwin');
     const parent = "console.log('pid ' + child_process.spawn('sleep', ['600'], { detached: true }).pid + ' ready')";
     const system = await start({ a: { command: () => [process.execPath, '-e', parent], ready: /ready/ } });
@@ -84,7 +102,7 @@ describe('processes', () => {
     let checks = 0;
     const system = await start({
       db: { ...idle, ready: () => ++checks === 3 },
-      app: { ...shell('echo $CHECKS ready; exec sleep 600'), env: () => ({ CHECKS: checks }), after: ['db'] },
+      app: { ...program("console.log(process.env.CHECKS, 'ready')"), env: () => ({ CHECKS: checks }), after: ['db'] },
       spare: { ...idle, autoStart: false },
     });
     await system.recover();
@@ -93,7 +111,11 @@ describe('processes', () => {
   });
 
   test.each([
-    ['exits', shell('printf "bad \\033[2Jflag" >&2; exit 3'), /^a did not .* code 3.*\nbad \uFFFD\[2Jflag/],
+    [
+      'exits',
+      program("fs.writeSync(2, 'bad \\x1b[2Jflag'); process.exit(3)"),
+      /^a did not .* code 3.*\nbad \uFFFD\[2Jflag/,
+    ],
     ['is not installed', { command: () => ['dsys-no-such-program'] }, /ENOENT; check that the program is installed/],
   ])('a program that %s is reported with its log', async (_, a, message) => {
     await expect(start({ a, b: idle })).rejects.toThrow(message);
@@ -113,9 +135,9 @@ describe('processes', () => {
   });
 
   test('only the end of a long log is kept', async () => {
-    const system = await start({ a: shell('seq 300000; echo ready; exec sleep 600') });
+    const system = await start({ a: program("console.log('line\\n'.repeat(400000) + 'last\\nready')") });
     expect(system.log('a')).toHaveLength(262_144);
-    expect(system.log('a').endsWith('300000\nready\n')).toBe(true);
+    expect(system.log('a').endsWith('last\nready\n')).toBe(true);
   });
 });
 

@@ -1,3 +1,4 @@
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, cluster, type ExperimentOptions, experiment } from '../src/index.js';
 import { idle, quiet } from './nodes.js';
@@ -9,13 +10,14 @@ beforeAll(async () => {
 afterAll(() => system.close());
 
 const isFaulty = (): boolean => system.events.at(-1)!.isFaulty;
+const lastEvents = (): string[] => system.events.slice(-2).map(({ type, target }) => `${type} ${target}`);
 const respond = (isOk: boolean): Response => new Response(null, { status: isOk ? 200 : 503 });
 const run = (options: Partial<ExperimentOptions>) =>
   experiment(system, {
     control: 'a',
     experiment: 'b',
     request: () => respond(true),
-    fault: (id) => system.pause(id),
+    fault: (id) => system.kill(id),
     durationMs: 30,
     requestsPerSecond: 1000,
     ...quiet,
@@ -25,7 +27,12 @@ const run = (options: Partial<ExperimentOptions>) =>
 test('a tolerated fault is ok, and is ended afterwards', async () => {
   const stats = { requests: 30, errors: 0 };
   expect(await run({})).toMatchObject({ verdict: 'ok', control: stats, experiment: stats });
-  expect(system.events.slice(-2).map(({ type, target }) => `${type} ${target}`)).toEqual(['pause b', 'resume b']);
+  expect(lastEvents()).toEqual(['kill b', 'start b']);
+});
+
+testWith([POSIX], 'a paused node is resumed afterwards', async () => {
+  expect((await run({ fault: (id) => system.pause(id) })).verdict).toBe('ok');
+  expect(lastEvents()).toEqual(['pause b', 'resume b']);
 });
 
 test('an exceeded budget ends the fault without waiting for pending requests', async () => {

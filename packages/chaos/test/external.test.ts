@@ -54,7 +54,7 @@ test('without hooks, process faults are refused, and a random schedule gives the
   const items: number[] = [];
   const { faults, summary } = await record(system, {
     workload: setWorkload({ add: (item) => items.push(item), read: () => items }),
-    faults: randomFaults({ kinds: ['pause'], count: 2, durationMs: 0 }),
+    faults: randomFaults({ kinds: ['kill'], count: 2, durationMs: 0 }),
     intervalMs: 0,
     ...quiet,
   });

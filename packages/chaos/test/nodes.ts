@@ -17,13 +17,19 @@ export async function start(nodes: ClusterOptions['nodes'], options: Partial<Clu
   return system;
 }
 
-/** A shell script that gets its data directory as `$0`, and is ready once it prints "ready". */
+/** A Node.js program that gets its data directory as `process.argv[1]`, is ready once it prints "ready", and then waits. */
+export const program = (source: string): NodeOptions => ({
+  command: ({ dir }) => [process.execPath, '-e', `${source}; setTimeout(() => {}, 600000)`, dir],
+  ready: /ready/,
+});
+
+/** A shell script that gets its data directory as `$0`, and is ready once it prints "ready". It needs a POSIX system. */
 export const shell = (script: string): NodeOptions => ({
   command: ({ dir }) => ['sh', '-c', script, dir],
   ready: /ready/,
 });
 
-export const idle: NodeOptions = shell('echo ready; exec sleep 600');
+export const idle: NodeOptions = program("console.log('ready')");
 
 /** An HTTP server that logs each path. It answers `/PORT/rest` after it has requested `/rest` from that port. */
 const RELAY = `
@@ -37,9 +43,11 @@ const RELAY = `
   }).listen(process.env.PORT, '127.0.0.1');
   const agent = new http.Agent({ keepAlive: true });`;
 
-/** The relay runs as the child of a shell, like a program under `npm start`. */
+/** Runs a command as the child of a shell, like `npm start`. Not on Windows, where `kill` would reach only the shell. */
+const SHELL_PREFIX = process.platform === 'win32' ? [] : ['sh', '-c', '"$0" "$@"; exit'];
+
 export const relay: NodeOptions = {
-  command: () => ['sh', '-c', '"$0" -e "$1"; exit', process.execPath, RELAY],
+  command: () => [...SHELL_PREFIX, process.execPath, '-e', RELAY],
   env: ({ listenPort }) => ({ PORT: listenPort }),
 };
 

@@ -16,12 +16,12 @@ import {
   type Workload,
 } from '../src/index.js';
 import { reportPage } from '../src/report/page.js';
-import { idle, pidsIn, pretendPlatform, quiet, shell, start } from './nodes.js';
+import { idle, pidsIn, pretendPlatform, program, quiet, start } from './nodes.js';
 
 let system: Cluster<'a' | 'b'>;
 beforeAll(async () => {
   system = await cluster({
-    nodes: { a: idle, b: shell('echo "</pre><script>ready"; exec sleep 600') },
+    nodes: { a: idle, b: program("console.log('</pre><script>ready')") },
     proxyPorts: 'per-caller',
     ...quiet,
   });
@@ -177,7 +177,7 @@ test('data from an earlier run is an error, not an anomaly', { tags: 'extended' 
 });
 
 test('a node that exits by itself makes the run unknown, unless that is allowed', async () => {
-  const own = await start({ a: shell('echo pid $$ ready; exec sleep 600') });
+  const own = await start({ a: program("console.log('pid ' + process.pid + ' ready')") });
   const faults: RecordOptions['faults'] = async ({ until, progress }) => {
     process.kill(pidsIn(own.log('a')).at(-1)!);
     await until('its exit', () => !own.isRunning('a'));
@@ -235,7 +235,7 @@ test('a client that cannot write after a fault makes the run unknown, even if th
     write: (key, value, { client }) =>
       client === 3 && system.events.length === from + 2 ? refuse() : store.set(key, value),
   });
-  const faults = randomFaults({ kinds: ['pause'], count: 2, durationMs: 0 });
+  const faults = randomFaults({ kinds: ['kill'], count: 2, durationMs: 0 });
   const { summary } = await run(workload, {
     faults: (context) => faults({ ...context, progress: async () => undefined }),
     waitTimeoutMs: 50,
@@ -355,10 +355,10 @@ test('the report has the faults, the anomaly and the logs, and their text stays 
   const workload = setWorkload({ add: (element) => element % 2 || refuse(), read: () => [] });
   const { summary } = await run(workload, {
     report,
-    faults: randomFaults({ kinds: ['pause'], count: 1, durationMs: 0 }),
+    faults: randomFaults({ kinds: ['kill'], count: 1, durationMs: 0 }),
   });
   const page = readFileSync(report, 'utf8');
-  for (const part of ['</span> pause ', 'lost-write', '&#60;script&#62;ready', '&#60;b&#62;refused'])
+  for (const part of ['</span> kill ', 'lost-write', '&#60;script&#62;ready', '&#60;b&#62;refused'])
     expect(page).toContain(part);
   expect(page).not.toMatch(/<script|<b>refused|NaN/);
   expect(summary).not.toContain('\u001b');
