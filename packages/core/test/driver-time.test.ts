@@ -1,6 +1,6 @@
 import type { Output } from '@dsys/core';
 import { type Clock, ManualClock, systemClock } from '@dsys/core/driver';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { clockOf } from '../src/driver/clock.js';
 import { bytes, logged, Puppet, type PuppetTypes, stage } from './puppet.js';
 
@@ -113,7 +113,10 @@ describe('the system clock', () => {
       queueMicrotask(() => order.push('microtask'));
     });
     expect(order).toEqual(['microtask', 'turn']);
-    expect(clock.now()).toBeCloseTo(performance.now(), -2);
+
+    const now = vi.spyOn(performance, 'now').mockReturnValue(1234.5);
+    onTestFinished(() => now.mockRestore());
+    expect(clock.now()).toBe(1234.5);
     clock.wakeAfter(Number.MAX_SAFE_INTEGER, () => order.push('at once'))();
   });
 
