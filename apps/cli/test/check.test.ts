@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { LinearizabilitySearch } from '@dsys/check';
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { describe, expect, test, vi } from 'vitest';
 import { dsys, file, missing } from './dsys.js';
 
@@ -73,16 +74,24 @@ describe('dsys check', () => {
 
   test('--html writes a self-contained file', async () => {
     const out = file('verdict.html', '');
-    const [good, bad] = [file('a.ndjson', honest), file('b<i>.ndjson', stale)];
+    const [good, bad] = [file('a.ndjson', honest), file('b.ndjson', stale)];
     const { code, err } = await dsys(['check', '--html', out, good, bad]);
     expect(code).toBe(1);
     expect(err).toContain(`the drawing is in ${out}`);
     const html = readFileSync(out, 'utf8');
     expect(html).toContain("default-src 'none'");
-    expect(html).not.toMatch(/https?:|<link|src=|<i>/);
+    expect(html).not.toMatch(/https?:|<link|src=/);
     expect(html.match(/<svg/g)).toHaveLength(2);
     expect(html).toContain('takes effect as number 2');
     expect(html).toContain('After “put 1” one copy of x is 1; that is not what “get → null” of process 2 got');
+  });
+
+  testWith([POSIX], '--html escapes markup in a file name', async () => {
+    const out = file('escaped.html', '');
+    await dsys(['check', '--html', out, file('b<i>.ndjson', stale)]);
+    const html = readFileSync(out, 'utf8');
+    expect(html).toContain('.ndjson');
+    expect(html).not.toContain('<i>');
   });
 
   test('draws only the counterexample of a long history', async () => {

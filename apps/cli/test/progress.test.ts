@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { dsys, file } from './dsys.js';
 
@@ -39,7 +40,7 @@ test('a pipe of unknown length shows a count and a rate', async () => {
   expect(err).not.toContain('%');
 });
 
-test('escapes control characters in the file name', async () => {
+testWith([POSIX], 'escapes control characters in the file name', async () => {
   const keys = file('UNITS\u001b[2J.txt', 'key\n'.repeat(100_000));
   const { err } = await dsys(['ring', 'ownership', '--nodes', 'a,b', '--keys', keys], {
     isTTY: true,

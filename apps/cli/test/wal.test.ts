@@ -138,7 +138,7 @@ describe('dsys wal verify', () => {
     const folder = await logWith('sound', { records: ['a', 'b'], snapshot: 100_000 });
     const { code, out, err } = await dsys(['wal', 'verify', folder]);
     expect([code, err]).toEqual([0, '']);
-    expect(steady(out)).toBe('ROOT/sound: sound, 2 records at 1..2, 1 snapshot\n');
+    expect(steady(out)).toBe(`${join('ROOT', 'sound')}: sound, 2 records at 1..2, 1 snapshot\n`);
   });
 
   test('locates corruption and exits with 1', async () => {

@@ -5,8 +5,9 @@ import { file } from './dsys.js';
 
 test('on Windows, syncFolder does not open the directory', async () => {
   const missing = join(dirname(file('there', '')), 'not-there');
-  await expect(syncFolder(missing)).rejects.toMatchObject({ code: 'ENOENT' });
-  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux');
   onTestFinished(() => platform.mockRestore());
+  await expect(syncFolder(missing)).rejects.toMatchObject({ code: 'ENOENT' });
+  platform.mockReturnValue('win32');
   await expect(syncFolder(missing)).resolves.toBeUndefined();
 });

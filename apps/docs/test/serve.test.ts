@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -8,7 +9,8 @@ import { serve, serveNear } from '../build/serve.js';
 const folder = mkdtempSync(join(tmpdir(), 'dsys-serve-'));
 writeFileSync(join(folder, 'index.html'), 'home');
 writeFileSync(join(folder, '404.html'), 'nothing here');
-afterAll(() => rmSync(folder, { recursive: true }));
+// The server may still be closing a file, and until then Windows can refuse to delete its folder.
+afterAll(() => rm(folder, { recursive: true, maxRetries: 10 }));
 
 test('a folder is served under its path and nowhere else', async () => {
   const { url, close } = await serve({ folder, base: '/some/path/', port: 0 });

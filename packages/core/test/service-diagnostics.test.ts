@@ -4,16 +4,19 @@ import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { thrownError } from '../src/replicated/command-runner.js';
 import { noteFileIn } from '../src/service/diagnostics/note-file.js';
-import { PoisonDetector } from '../src/service/diagnostics/poison-detector.js';
+import { type NoteFile, PoisonDetector } from '../src/service/diagnostics/poison-detector.js';
 import { programmingErrorLog } from '../src/service/diagnostics/programming-errors.js';
 
 describe('poison calls', () => {
   function directory() {
     const dir = newFolder('dsys-note-');
+    let file: NoteFile | undefined;
     /** Starts a member, which completes some calls, and is then killed in another one. */
     function start(completed: number[] = [], killedIn?: number) {
       const codes: unknown[] = [];
-      const file = noteFileIn(dir);
+      // The previous process has ended, which closes its files. On Windows, an open file can outlast its deletion.
+      file?.close();
+      file = noteFileIn(dir);
       onTestFinished(file.close);
       const detector = new PoisonDetector(file, 'n1', (_level, _message, { code }) => code && codes.push(code));
       for (const index of completed) {

@@ -66,6 +66,9 @@ class Inode {
   }
 }
 
+/** Removes the drive and the backslashes that `node:path` adds on Windows, so that tests can name files as `/log/lock`. */
+const normalize = (path: string): string => path.replace(/^[a-z]:/i, '').replaceAll('\\', '/');
+
 type NameChange = (names: Map<string, Inode>) => void;
 
 /** Thrown by every call once the power is gone. */
@@ -109,6 +112,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async list(folder: string): Promise<string[]> {
+    folder = normalize(folder);
     if (!this.folders.has(folder)) throw systemError('ENOENT');
     const prefix = `${folder}/`;
     const inside = [...this.names.keys(), ...this.folders].filter((name) => name.startsWith(prefix));
@@ -116,10 +120,11 @@ export class CrashFiles implements FileSystem {
   }
 
   async makeFolder(folder: string): Promise<void> {
-    this.folders.add(folder);
+    this.folders.add(normalize(folder));
   }
 
   async open(path: string, how: 'create' | 'read' | 'write'): Promise<DiskFile> {
+    path = normalize(path);
     if (this.failing.has('open')) throw this.failing.get('open');
     const there = this.names.get(path);
     if (how !== 'create') {
@@ -134,6 +139,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async rename(from: string, to: string): Promise<void> {
+    [from, to] = [normalize(from), normalize(to)];
     this.step('rename', `${from} ${to}`);
     const inode = this.names.get(from);
     if (inode === undefined) throw systemError('ENOENT');
@@ -145,6 +151,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async link(from: string, to: string): Promise<void> {
+    [from, to] = [normalize(from), normalize(to)];
     this.step('link', `${from} ${to}`);
     const inode = this.names.get(from);
     if (inode === undefined) throw systemError('ENOENT');
@@ -161,6 +168,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async remove(path: string): Promise<void> {
+    path = normalize(path);
     if (!this.names.has(path)) throw systemError('ENOENT');
     this.step('remove', path);
     this.room += this.names.get(path)!.cached.length;
@@ -168,7 +176,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async syncFolder(folder: string): Promise<void> {
-    this.step('syncFolder', folder);
+    this.step('syncFolder', normalize(folder));
     for (const change of this.changes) change(this.durableNames);
     this.changes = [];
   }
@@ -178,6 +186,7 @@ export class CrashFiles implements FileSystem {
   }
 
   async identityOf(path: string): Promise<string> {
+    path = normalize(path);
     if (this.folders.has(path)) return path;
     const inode = this.names.get(path);
     if (this.failing.has('stat') || inode === undefined) throw this.failing.get('stat') ?? systemError('ENOENT');

@@ -1,6 +1,6 @@
 /** An open log waits while its directory is missing or no file descriptor is free. */
 import { mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { DirectoryMonitor } from '../src/file/directory-monitor.js';
@@ -9,6 +9,9 @@ import { nodeFiles } from '../src/file/node-files.js';
 import { openLogOn } from '../src/file/open.js';
 import { systemError, TestMachine } from './crash-files.js';
 import { open, record, reopen, tick, turn } from './crashing.js';
+
+/** The path under which the log reports `/log`. On Windows, it has a drive. */
+const FOLDER = resolve('/log');
 
 async function opened() {
   const machine = new TestMachine();
@@ -36,12 +39,12 @@ test.each([false, true])('a moved log writes nothing until its files return (cop
   await tick(machine, 2);
   const appended = log.append([record(2)]);
   await tick(machine, 3);
-  expect(log.status()).toMatchObject({ state: 'open', missingDirectory: '/log', durablePosition: 1 });
+  expect(log.status()).toMatchObject({ state: 'open', missingDirectory: FOLDER, durablePosition: 1 });
   expect(files.calls).toEqual([]);
 
   moveBack();
   await tick(machine, 2);
-  expect(changes).toEqual(['/log', undefined]);
+  expect(changes).toEqual([FOLDER, undefined]);
   await Promise.all([taken, appended]);
   expect((await reopen(files.kill())).records.size).toBe(2);
 });
@@ -66,7 +69,7 @@ test('a rollover during a deletion waits, and only pending records keep the proc
   await turn();
   files.moveAway();
   await tick(machine, 3);
-  expect(log.status()).toMatchObject({ state: 'open', missingDirectory: '/log' });
+  expect(log.status()).toMatchObject({ state: 'open', missingDirectory: FOLDER });
   expect(keepsAlive(machine)).toBe(false);
 
   void log.append([record(2)]);
@@ -172,9 +175,9 @@ test('a deleted folder of snapshots is recreated durably, but never in a copy of
   made.mockRejectedValueOnce(systemError('ENOSPC'));
   moveBack();
   await tick(machine, 4);
-  expect(made).toHaveBeenLastCalledWith('/log/snapshots', { recursive: false });
-  expect(synced).toHaveBeenLastCalledWith('/log');
-  expect([log.status().snapshotLosses, changes]).toEqual([1, ['/log', undefined, undefined]]);
+  expect(made).toHaveBeenLastCalledWith(join(FOLDER, 'snapshots'), { recursive: false });
+  expect(synced).toHaveBeenLastCalledWith(FOLDER);
+  expect([log.status().snapshotLosses, changes]).toEqual([1, [FOLDER, undefined, undefined]]);
   expect(await snapshot(log)).toMatchObject({ name: 'state' });
 });
 

@@ -1,5 +1,5 @@
 /** The lock on a shared volume, with machines that share a file system in memory and a virtual clock. */
-import { describeWith, LINUX } from '@dsys/machine-kit';
+import { describeWith, LINUX, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import type { FileSystem } from '../src/file/filesystem.js';
 import { type Holder, parseHolder, thisProcess } from '../src/file/holder.js';
@@ -295,10 +295,16 @@ describeWith([LINUX], 'on a shared volume', () => {
   });
 });
 
-test('on a local file system, the lock has no counter and no timer, and opens at once after a reboot', async () => {
-  const { volume, log, other } = await owned(Object.assign(new Volume(), { type: 0xef53 }));
+test('on a local file system, the lock has no counter and no timer', async () => {
+  const { volume, log } = await owned(Object.assign(new Volume(), { type: 0xef53 }));
   expect(volume.lock).toMatch(/^\{"token":"\w+","pid":\d+,"bootId":"first","started":"[^"]*","namespace":"pid:\[1\]"/);
   expect(log.status()).not.toHaveProperty('sharedVolume');
+  expect(volume.tickers.size).toBe(0);
+});
+
+// On Windows, the owner's named pipe needs no folder, so it would outlive this simulated reboot.
+testWith([POSIX], 'on a local file system, a log opens at once after a reboot', async () => {
+  const { volume, other } = await owned(Object.assign(new Volume(), { type: 0xef53 }));
   await other.open();
   expect([volume.time, volume.tickers.size]).toEqual([0, 0]);
 });
