@@ -7,7 +7,7 @@ import { AttemptTimer } from '../src/clients/attempt-timer.js';
 import { openClient } from '../src/clients/client.js';
 import { CongestionWindow } from '../src/clients/congestion-window.js';
 import { httpTransport } from '../src/clients/http.js';
-import { ManualClock } from '../src/driver/manual-clock.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
 
 describe('the congestion window', () => {
   const BYTES = 50_000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { BatchSizer } from '../src/driver/batch-sizer.js';
-import { ManualClock } from '../src/driver/manual-clock.js';
-import { CallSlicer } from '../src/driver/yield.js';
+import { BatchSizer } from '../src/driver/state-machine/batch-sizer.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
+import { CallSlicer } from '../src/driver/time/yield.js';
 import { ApplyQueue } from '../src/executor/apply-queue.js';
 
 /** Returns the sizes of the next batches of an endless backlog. */

@@ -3,10 +3,10 @@ import { getEventListeners } from 'node:events';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { ApplyWorker } from '../src/driver/apply-worker.js';
-import { ManualClock } from '../src/driver/manual-clock.js';
-import { Peers } from '../src/driver/peers.js';
-import { Shutdown } from '../src/driver/shutdown.js';
+import { Shutdown } from '../src/driver/lifecycle/shutdown.js';
+import { Peers } from '../src/driver/network/peers.js';
+import { ApplyWorker } from '../src/driver/state-machine/apply-worker.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
 import { bytes, settled, stage } from './puppet.js';
 
 const nextTurn = () => new Promise(setImmediate);

@@ -1,7 +1,7 @@
 import type { Output } from '@dsys/core';
 import { type Clock, ManualClock, systemClock } from '@dsys/core/driver';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { clockOf } from '../src/driver/clock.js';
+import { clockOf } from '../src/driver/time/clock.js';
 import { bytes, logged, Puppet, type PuppetTypes, stage } from './puppet.js';
 
 describe('the core receives timeout', () => {

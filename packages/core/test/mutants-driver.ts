@@ -12,7 +12,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D1',
     sentence: 'An fsync error is swallowed: the flush counts as durable.',
-    file: 'src/driver/flushes.ts',
+    file: 'src/driver/storage/flushes.ts',
     find: "if (codeOf(error) !== 'log-full') return onFailed(error);",
     replace: "if (codeOf(error) !== 'log-full') return this.flushed(flush, { first: 1, last: flush.records.length });",
     killedBy: DISK,
@@ -20,7 +20,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D4',
     sentence: 'A flush is acknowledged when it is issued.',
-    file: 'src/driver/flushes.ts',
+    file: 'src/driver/storage/flushes.ts',
     find: 'this.write(flush).then(',
     replace:
       'const { nextPosition } = this.options.storage.status(); void this.write(flush); Promise.resolve({ first: nextPosition, last: nextPosition + flush.records.length - 1 }).then(',
@@ -29,7 +29,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D5',
     sentence: 'Frames are decoded lazily in the core, so malformed bytes stop the node.',
-    file: 'src/driver/frames.ts',
+    file: 'src/driver/network/frames.ts',
     find: "return this.options.onFault(from, 'malformed', error);",
     replace: 'throw error;',
     killedBy: FRAMES,
@@ -37,7 +37,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D9',
     sentence: 'A late timer fires before the frames that were waiting in the sockets.',
-    file: 'src/driver/wake.ts',
+    file: 'src/driver/time/deadline-timer.ts',
     find: "if (!isLate || this.hasWaited) return 'timeout';",
     replace: "if (isLate || !isLate || this.hasWaited) return 'timeout';",
     killedBy: TIME,
@@ -78,7 +78,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D2',
     sentence: 'A failed flush is retried, and the retry is trusted.',
-    file: 'src/driver/flushes.ts',
+    file: 'src/driver/storage/flushes.ts',
     find: "if (codeOf(error) !== 'log-full') return onFailed(error);",
     replace:
       "if (codeOf(error) !== 'log-full' && this.again !== flush) return this.begin((this.again = flush)); if (codeOf(error) !== 'log-full') return onFailed(error);",
@@ -87,7 +87,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D3',
     sentence: 'A full disk stops the node.',
-    file: 'src/driver/flushes.ts',
+    file: 'src/driver/storage/flushes.ts',
     find: "if (codeOf(error) !== 'log-full') return onFailed(error);",
     replace: 'return onFailed(error);',
     killedBy: DISK,
@@ -95,7 +95,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D6',
     sentence: 'Frames that verify quickly overtake earlier frames from the same peer.',
-    file: 'src/driver/frames.ts',
+    file: 'src/driver/network/frames.ts',
     find: 'while (queue[0]?.isSettled) {',
     replace: 'queue.sort((a, b) => Number(b.isSettled) - Number(a.isSettled));\n    while (queue[0]?.isSettled) {',
     killedBy: FRAMES,
@@ -103,7 +103,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D7',
     sentence: 'A frame that fails verification is decoded anyway.',
-    file: 'src/driver/frames.ts',
+    file: 'src/driver/network/frames.ts',
     find: "if (bytes === null) {\n      this.options.onFault(from, 'unverified', error);",
     replace: 'if (bytes === null) {\n      this.decode(from, new Uint8Array(size), size);',
     killedBy: FRAMES,
@@ -111,7 +111,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D8',
     sentence: 'The inbox is unbounded.',
-    file: 'src/driver/frames.ts',
+    file: 'src/driver/network/frames.ts',
     find: "if (!this.hasCapacity(from, frame.length)) return onFault(from, 'full', null);",
     replace: '',
     killedBy: FRAMES,
@@ -119,7 +119,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D35',
     sentence: 'One flooding peer can fill the whole inbox.',
-    file: 'src/driver/frames.ts',
+    file: 'src/driver/network/frames.ts',
     find: 'framesOf(mine) > freeFrames',
     replace: 'framesOf(mine) > maxFrames',
     killedBy: FRAMES,
@@ -127,7 +127,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D10',
     sentence: 'After one late deadline has waited for a poll phase, no later deadline does.',
-    file: 'src/driver/wake.ts',
+    file: 'src/driver/time/deadline-timer.ts',
     find: 'if (deadline === null || deadline > now) this.hasWaited = false;',
     replace: '',
     killedBy: TIME,
@@ -135,7 +135,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D11',
     sentence: 'The timer is not rearmed when the deadline moves earlier.',
-    file: 'src/driver/wake.ts',
+    file: 'src/driver/time/deadline-timer.ts',
     find: 'this.armedFor <= deadline) return;',
     replace: 'this.armedFor < Number.POSITIVE_INFINITY) return;',
     killedBy: TIME,
@@ -151,7 +151,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D13',
     sentence: 'A timer delay above 31 bits fires immediately.',
-    file: 'src/driver/clock.ts',
+    file: 'src/driver/time/clock.ts',
     find: 'Math.min(delayMs, LONGEST_TIMER_MS)',
     replace: 'delayMs',
     killedBy: TIME,
@@ -191,7 +191,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D21',
     sentence: 'Missing results are treated as empty ones.',
-    file: 'src/driver/apply-worker.ts',
+    file: 'src/driver/state-machine/apply-worker.ts',
     find: 'checkResults(results, entries);',
     replace: '',
     killedBy: STATE,
@@ -199,7 +199,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D22',
     sentence: 'A snapshot is captured only when the disk is ready, so it includes later entries.',
-    file: 'src/driver/apply-worker.ts',
+    file: 'src/driver/state-machine/apply-worker.ts',
     find: 'const first = chunks.next();',
     replace: 'const first = Promise.resolve().then(() => chunks.next());',
     killedBy: STATE,
@@ -207,7 +207,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D23',
     sentence: 'A partial snapshot remains after a failed write.',
-    file: 'src/driver/apply-worker.ts',
+    file: 'src/driver/state-machine/apply-worker.ts',
     find: 'const fault = failure;\n      await onDisk(async () => writer?.abort());',
     replace: 'const fault = failure;',
     killedBy: STATE,
@@ -215,7 +215,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D24',
     sentence: 'A chunk is written although it leaves a gap.',
-    file: 'src/driver/snapshot-chunks.ts',
+    file: 'src/driver/snapshots/snapshot-chunks.ts',
     find: 'if (writer.bytes !== offset)',
     replace: 'if (writer.bytes > offset)',
     killedBy: STATE,
@@ -223,7 +223,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D25',
     sentence: 'A full-size final chunk of a snapshot is not marked as the last.',
-    file: 'src/driver/snapshot-chunks.ts',
+    file: 'src/driver/snapshots/snapshot-chunks.ts',
     find: 'while (length <= maxBytes) {',
     replace: 'while (length < maxBytes) {',
     killedBy: STATE,
@@ -231,7 +231,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D27',
     sentence: 'A broadcast is encoded for each receiver.',
-    file: 'src/driver/sender.ts',
+    file: 'src/driver/network/sender.ts',
     find: 'else {\n      for (const id of to) this.sendOne(id, bytes, lane);',
     replace: 'else {\n      for (const id of to) this.sendOne(id, this.options.encode(message), lane);',
     killedBy: FRAMES,
@@ -239,7 +239,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D28',
     sentence: 'A close that is waiting for a hung disk cannot be abandoned.',
-    file: 'src/driver/shutdown.ts',
+    file: 'src/driver/lifecycle/shutdown.ts',
     find: 'if (abandon && !this.isAbandoned) {',
     replace: 'if (abandon && !this.isAbandoned && !this.isStarted) {',
     killedBy: FRAMES,
@@ -248,7 +248,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D29',
     sentence: 'A corrupt log is treated as a short one.',
-    file: 'src/driver/load.ts',
+    file: 'src/driver/storage/load.ts',
     find: 'damage: damage === null ? null : { resumeAt: damage.resumeAt },',
     replace: 'damage: null,',
     killedBy: FRAMES,
@@ -256,7 +256,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D30',
     sentence: 'A node with a hung disk stays ready.',
-    file: 'src/driver/flushes.ts',
+    file: 'src/driver/storage/flushes.ts',
     find: 'begin(flush: Flush): void {\n    this.since = this.options.now();',
     replace: 'begin(flush: Flush): void {',
     killedBy: DISK,
@@ -264,7 +264,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D31',
     sentence: 'A meter that throws loses the flush completion, and the node hangs.',
-    file: 'src/driver/metrics.ts',
+    file: 'src/driver/telemetry/metrics.ts',
     find: 'callSafely(() => this.records[name].record(value, attributes));',
     replace: 'this.records[name].record(value, attributes);',
     killedBy: ['test/driver-observe.test.ts'],
@@ -273,7 +273,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D32',
     sentence: 'The storage lock is not released if the transport cannot be closed.',
-    file: 'src/driver/shutdown.ts',
+    file: 'src/driver/lifecycle/shutdown.ts',
     find: 'await attempt(end).catch((fault: unknown) => faults.push(fault));',
     replace: 'await attempt(end);',
     killedBy: ['test/driver-close.test.ts'],
@@ -281,7 +281,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D33',
     sentence: 'A snapshot that is being read while the node closes stays open.',
-    file: 'src/driver/snapshot-chunks.ts',
+    file: 'src/driver/snapshots/snapshot-chunks.ts',
     find: 'this.isStopped = true;',
     replace: '',
     killedBy: ['test/driver-close.test.ts'],
@@ -297,7 +297,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D36',
     sentence: 'Events from recovery are emitted before the caller can subscribe.',
-    file: 'src/driver/observer.ts',
+    file: 'src/driver/telemetry/observer.ts',
     find: 'if (this.early === null)',
     replace: 'if (this.early !== undefined)',
     killedBy: ['test/driver-observe.test.ts'],
@@ -321,7 +321,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D39',
     sentence: 'A node that has lost its disk reinitializes itself, and may vote twice.',
-    file: 'src/driver/startup.ts',
+    file: 'src/driver/lifecycle/startup.ts',
     find: "    if (how === 'restart' && !hasState)",
     replace: '    if (how !== how && !hasState)',
     killedBy: LOG_NODE,
@@ -329,7 +329,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D40',
     sentence: 'A cluster is bootstrapped on storage that is already initialized.',
-    file: 'src/driver/startup.ts',
+    file: 'src/driver/lifecycle/startup.ts',
     find: "    if (how !== 'restart' && hasState)",
     replace: '    if (how !== how && hasState)',
     killedBy: LOG_NODE,
@@ -353,7 +353,7 @@ export const driverMutants: readonly Mutant[] = [
   {
     id: 'D60',
     sentence: 'A suspended node keeps sending.',
-    file: 'src/driver/sender.ts',
+    file: 'src/driver/network/sender.ts',
     find: 'if (this.options.isMuted()) return;',
     replace: '',
     killedBy: SUSPENSION,

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { Outstanding } from '../src/driver/outstanding.js';
+import { Outstanding } from '../src/driver/requests/outstanding.js';
 
 const APPLIED = { outcome: 'applied', index: 1, result: new Uint8Array(0) } as const;
 const newOutstanding = () =>

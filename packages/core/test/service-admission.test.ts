@@ -1,7 +1,7 @@
 /** The window and the budget of a queue of calls, time slices of reads, and the bound on cached results. */
 import { expect, test } from 'vitest';
-import { systemClock } from '../src/driver/clock.js';
-import { heapLimitBytes } from '../src/driver/heap.js';
+import { heapLimitBytes } from '../src/driver/configuration/heap.js';
+import { systemClock } from '../src/driver/time/clock.js';
 import { Admission } from '../src/service/client/admission.js';
 import { CallQueue, type CallWindow } from '../src/service/client/call-queue.js';
 import { QueryScheduler } from '../src/service/member/query-scheduler.js';

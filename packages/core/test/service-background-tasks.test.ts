@@ -1,6 +1,6 @@
 /** When a background task ticks. Its interval is 100 ms. */
 import { expect, test, vi } from 'vitest';
-import { ManualClock } from '../src/driver/manual-clock.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
 import { pause } from '../src/service/deadline.js';
 import { BackgroundTasks, type Task } from '../src/service/member/background-tasks.js';
 

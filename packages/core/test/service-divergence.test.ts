@@ -2,7 +2,7 @@
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
-import { ManualClock } from '../src/driver/manual-clock.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
 import { Quarantine } from '../src/service/divergence/quarantine.js';
 import { ReplaceableMachine } from '../src/service/divergence/replaceable-machine.js';
 import { StateTransfer } from '../src/service/divergence/state-transfer.js';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { systemClock } from '../src/driver/clock.js';
-import * as heap from '../src/driver/heap.js';
+import * as heap from '../src/driver/configuration/heap.js';
+import { systemClock } from '../src/driver/time/clock.js';
 import { HeapMonitor } from '../src/service/member/heap-monitor.js';
 
 test('heap-low ends when the live heap falls below 40 % of the limit', () => {

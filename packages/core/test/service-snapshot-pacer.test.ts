@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ManualClock } from '../src/driver/manual-clock.js';
+import { ManualClock } from '../src/driver/time/manual-clock.js';
 import { SnapshotPacer } from '../src/service/member/snapshot-pacer.js';
 import { ENTRY_HEAP_BYTES } from '../src/snapshots/log-limits.js';
 

@@ -8,7 +8,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'TW1',
     sentence: 'One late frame after a pause counts as a slow link, which delays the next failover.',
-    file: `${CORE}/driver/link-monitor.ts`,
+    file: `${CORE}/driver/network/link-monitor.ts`,
     find: 'if (wasPaused()) return;',
     // An earlier copy of the arrival defeats the rule that a backoff needs two.
     replace:

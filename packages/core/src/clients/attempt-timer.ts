@@ -10,7 +10,7 @@
  * A low estimate of the throughput delays a failover, by at most the time that the caller grants. It ends with the next
  * large request that completes quickly. After `ESTIMATE_MS` without a large request, it is no lower than a new client's.
  */
-import type { Clock } from '../driver/clock.js';
+import type { Clock } from '../driver/time/clock.js';
 
 /** Fewer bytes than this take no significant time, on any link that a cluster can use. */
 export const SMALL_BYTES: number = 16 * 1_024;

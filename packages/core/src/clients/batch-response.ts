@@ -1,5 +1,5 @@
 /** Streams the replies to a batch. Replies that become ready in the same turn of the event loop share one write. */
-import type { Clock } from '../driver/clock.js';
+import type { Clock } from '../driver/time/clock.js';
 import { encodeFrames, type Frame, MAX_BATCH_BYTES } from './batch-format.js';
 
 /** The body of an HTTP response. */

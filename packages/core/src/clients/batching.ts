@@ -7,7 +7,7 @@
  * its batch provably was not executed.
  */
 import { isDecodeError } from '@dsys/codec';
-import { systemClock } from '../driver/clock.js';
+import { systemClock } from '../driver/time/clock.js';
 import {
   BATCH_CONTENT_TYPE,
   BATCH_VERSION,

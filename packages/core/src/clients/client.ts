@@ -15,10 +15,10 @@ import {
   resolveOptions,
   wrongType,
 } from '@dsys/codec';
-import { checkSignal } from '../driver/admission.js';
-import { type Clock, systemClock } from '../driver/clock.js';
-import { type Logger, logOf } from '../driver/logger.js';
-import type { Log } from '../driver/observe.js';
+import { checkSignal } from '../driver/requests/admission.js';
+import type { Log } from '../driver/telemetry/hooks.js';
+import { type Logger, logOf } from '../driver/telemetry/logger.js';
+import { type Clock, systemClock } from '../driver/time/clock.js';
 import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';

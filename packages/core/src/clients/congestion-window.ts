@@ -5,7 +5,7 @@
  * As in TCP, the calls form a stream of bytes with a cumulative acknowledgement, and one position is timed at a time. A
  * call that others have overtaken waits for something other than the link, so it no longer counts.
  */
-import type { Clock } from '../driver/clock.js';
+import type { Clock } from '../driver/time/clock.js';
 
 const MIN_BYTES = 64 * 1_024;
 const QUEUE_MS = 250;

@@ -13,7 +13,7 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { checkCredentials, dnsDelayOf, sharedLookup } from '@dsys/transport';
-import { systemClock } from '../driver/clock.js';
+import { systemClock } from '../driver/time/clock.js';
 import type { ClientCredentials } from './credentials.js';
 import type { HeaderMap } from './headers.js';
 import { MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.js';

@@ -1,7 +1,7 @@
 /** Renews and monitors the `tls` option. Every member, server and client has one monitor, so they all behave alike. */
 import { CredentialReport, checkCredentials, type PemCredentials } from '@dsys/transport';
-import type { HealthIssue, ServiceHealth } from '../driver/health.js';
-import type { Log } from '../driver/observe.js';
+import type { HealthIssue, ServiceHealth } from '../driver/telemetry/health.js';
+import type { Log } from '../driver/telemetry/hooks.js';
 import { nodeModule } from './runtime.js';
 
 export interface CredentialMonitorOptions {

@@ -1,5 +1,5 @@
-import type { Clock } from '../driver/clock.js';
-import { RequestTable } from '../driver/request-table.js';
+import { RequestTable } from '../driver/requests/request-table.js';
+import type { Clock } from '../driver/time/clock.js';
 import { AttemptTimer } from './attempt-timer.js';
 import { Cancellation, type CancelSignal, signalFor } from './cancellation.js';
 import { CongestionWindow } from './congestion-window.js';

@@ -8,9 +8,9 @@
  */
 import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials, isLoopbackHost, OpenConnections, type PemCredentials } from '@dsys/transport';
-import { systemClock } from '../driver/clock.js';
-import { type Logger, logOf } from '../driver/logger.js';
-import type { Log } from '../driver/observe.js';
+import type { Log } from '../driver/telemetry/hooks.js';
+import { type Logger, logOf } from '../driver/telemetry/logger.js';
+import { systemClock } from '../driver/time/clock.js';
 import {
   BATCH_CONTENT_TYPE,
   BATCH_VERSION,

@@ -2,8 +2,6 @@
 import { requireOptions } from '@dsys/codec';
 import type { CoreOf } from '../protocol/core.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { CallOptions } from './admission.js';
-import type { FrameAuthenticator } from './authenticator.js';
 import type { Driver } from './driver.js';
 import {
   AlreadyInitialized,
@@ -11,7 +9,9 @@ import {
   NotInitialized,
   type StartOptions,
   startLogDriver,
-} from './startup.js';
+} from './lifecycle/startup.js';
+import type { FrameAuthenticator } from './network/authenticator.js';
+import type { CallOptions } from './requests/admission.js';
 
 /** @deprecated Use {@link CallOptions}. */
 export type AskOptions = CallOptions;

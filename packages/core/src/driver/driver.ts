@@ -10,6 +10,18 @@ import { optionsOrIndex } from '../protocol/options-or-index.js';
 import type { Answer } from '../protocol/output.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { suspendResumeInput } from '../protocol/suspend-resume.js';
+import { type CheckedLimits, checkedLimits } from './configuration/limits.js';
+import { checkOptions, type DriverOptions } from './configuration/options.js';
+import { hostOf } from './host.js';
+import { type FailedPart, NodeClosed, NodeFailed, type TimedInput } from './lifecycle/failure.js';
+import { Shutdown } from './lifecycle/shutdown.js';
+import { Suspension } from './lifecycle/suspension.js';
+import { Loop } from './loop.js';
+import { FrameGate } from './network/frames.js';
+import { LinkMonitor } from './network/link-monitor.js';
+import { Peers } from './network/peers.js';
+import { Sender } from './network/sender.js';
+import { WarningWatcher } from './network/transport-warnings.js';
 import {
   Admission,
   BUSY,
@@ -18,36 +30,24 @@ import {
   checkedInput,
   checkSignal,
   type InputOptions,
-} from './admission.js';
-import { ApplyWorker } from './apply-worker.js';
-import { BatchSizer } from './batch-sizer.js';
-import { type Clock, isSystemClock, systemClock } from './clock.js';
-import type { DriverEvents } from './events.js';
-import { type FailedPart, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
-import { Flushes } from './flushes.js';
-import { FrameGate } from './frames.js';
-import { type Health, healthOf } from './health.js';
-import { hostOf } from './host.js';
-import { type CheckedLimits, checkedLimits } from './limits.js';
-import { LinkMonitor } from './link-monitor.js';
-import { codeOf, loadStorage, recoveryOf } from './load.js';
-import { Loop } from './loop.js';
-import type { Gauges } from './metrics.js';
-import { NO_STATE_MACHINE, NO_STORAGE } from './null-storage.js';
-import { Observer } from './observer.js';
-import { checkOptions, type DriverOptions } from './options.js';
-import { Outstanding, UNKNOWN } from './outstanding.js';
-import { Peers } from './peers.js';
-import type { RescueHost } from './rescue-backup.js';
-import { retainedCommand } from './retained-command.js';
-import { Sender } from './sender.js';
-import { Shutdown } from './shutdown.js';
-import { SnapshotChunks } from './snapshot-chunks.js';
-import { onSnapshotLoss, retryUntilDone } from './snapshot-loss.js';
-import type { DriverStatus } from './status.js';
-import { Suspension } from './suspension.js';
-import { WarningWatcher } from './transport-warnings.js';
-import { StartupSlicer, type TimeSlicer } from './yield.js';
+} from './requests/admission.js';
+import { Outstanding, UNKNOWN } from './requests/outstanding.js';
+import { retainedCommand } from './requests/retained-command.js';
+import type { RescueHost } from './snapshots/rescue-backup.js';
+import { SnapshotChunks } from './snapshots/snapshot-chunks.js';
+import { onSnapshotLoss, retryUntilDone } from './snapshots/snapshot-loss.js';
+import { ApplyWorker } from './state-machine/apply-worker.js';
+import { BatchSizer } from './state-machine/batch-sizer.js';
+import { Flushes } from './storage/flushes.js';
+import { codeOf, loadStorage, recoveryOf } from './storage/load.js';
+import { NO_STATE_MACHINE, NO_STORAGE } from './storage/null-storage.js';
+import type { DriverEvents } from './telemetry/events.js';
+import { type Health, healthOf } from './telemetry/health.js';
+import type { Gauges } from './telemetry/metrics.js';
+import { Observer } from './telemetry/observer.js';
+import type { DriverStatus } from './telemetry/status.js';
+import { type Clock, isSystemClock, systemClock } from './time/clock.js';
+import { StartupSlicer, type TimeSlicer } from './time/yield.js';
 
 /**
  * Runs one node of any protocol. It connects a core to a transport, storage, a state machine and a clock.

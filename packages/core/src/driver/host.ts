@@ -1,13 +1,13 @@
 import type { NodeId } from '@dsys/transport';
 import type { Host } from '../executor/host.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { ApplyWorker } from './apply-worker.js';
-import type { Flushes } from './flushes.js';
-import type { Observer } from './observer.js';
-import type { Outstanding } from './outstanding.js';
-import type { Peers } from './peers.js';
-import type { Sender } from './sender.js';
-import type { SnapshotChunks } from './snapshot-chunks.js';
+import type { Peers } from './network/peers.js';
+import type { Sender } from './network/sender.js';
+import type { Outstanding } from './requests/outstanding.js';
+import type { SnapshotChunks } from './snapshots/snapshot-chunks.js';
+import type { ApplyWorker } from './state-machine/apply-worker.js';
+import type { Flushes } from './storage/flushes.js';
+import type { Observer } from './telemetry/observer.js';
 
 /** The components that perform an executor's side effects. */
 export interface HostParts<V extends ProtocolTypes> {

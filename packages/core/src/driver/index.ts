@@ -6,16 +6,19 @@
  * @module
  */
 export type { StateMachine } from '../protocol/state-machine.js';
-export type { Busy, CallOptions, InputOptions, Lag } from './admission.js';
-export type { FrameAuthenticator } from './authenticator.js';
-export { type BackupParts, backUpLog, type LogBackup } from './backup.js';
-export { type Clock, systemClock } from './clock.js';
+export type { DriverLimits } from './configuration/limits.js';
+export type { DriverOptions } from './configuration/options.js';
 export { Driver } from './driver.js';
-export type { DriverEvents } from './events.js';
-export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
-export type { FrameFault } from './frames.js';
-export type { Health, HealthCode, HealthReason, HealthWarning } from './health.js';
-export type { DriverLimits } from './limits.js';
+export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './lifecycle/failure.js';
+export {
+  AlreadyInitialized,
+  type LogNodeOptions,
+  type NodeOptions,
+  NotInitialized,
+  type StartOptions,
+  startDriver,
+  startLogDriver,
+} from './lifecycle/startup.js';
 export {
   LogNode,
   type LogNodeEvents,
@@ -25,7 +28,15 @@ export {
   type ProposeResult,
   type ReadResult,
 } from './log-node.js';
-export { ManualClock } from './manual-clock.js';
+export type { FrameAuthenticator } from './network/authenticator.js';
+export type { FrameFault } from './network/frames.js';
+export { ProtocolNode, type ProtocolNodeParts } from './node.js';
+export type { Busy, CallOptions, InputOptions, Lag } from './requests/admission.js';
+export { type BackupParts, backUpLog, type LogBackup } from './snapshots/backup.js';
+export type { RescueResult, RescueSource } from './snapshots/rescue-backup.js';
+export type { DriverEvents } from './telemetry/events.js';
+export type { Health, HealthCode, HealthReason, HealthWarning } from './telemetry/health.js';
+export type { Log, LogField, LogLevel, Trace, TraceStep } from './telemetry/hooks.js';
 export type {
   Attributes,
   Counts,
@@ -34,28 +45,22 @@ export type {
   Meter,
   Observable,
   ObservableResult,
-} from './metrics.js';
-export { ProtocolNode, type ProtocolNodeParts } from './node.js';
-export type { Log, LogField, LogLevel, Trace, TraceStep } from './observe.js';
-export type { DriverOptions } from './options.js';
-export type { RescueResult, RescueSource } from './rescue-backup.js';
-export {
-  AlreadyInitialized,
-  type LogNodeOptions,
-  type NodeOptions,
-  NotInitialized,
-  type StartOptions,
-  startDriver,
-  startLogDriver,
-} from './startup.js';
-export type { DriverStatus } from './status.js';
+} from './telemetry/metrics.js';
+export type { DriverStatus } from './telemetry/status.js';
+export { type Clock, systemClock } from './time/clock.js';
+export { ManualClock } from './time/manual-clock.js';
 
 // Internal exports, which are not a stable API.
 
-export { heapLimitBytes } from './heap.js';
-export { defaultSnapshotAfterEntries } from './log-budget.js';
-export type { LogView } from './log-view.js';
-export { CALL_OPTION_NAMES, callOptions, LOG_NODE_OPTION_NAMES, NODE_OPTION_NAMES } from './option-names.js';
+export { heapLimitBytes } from './configuration/heap.js';
+export { defaultSnapshotAfterEntries } from './configuration/log-budget.js';
+export {
+  CALL_OPTION_NAMES,
+  callOptions,
+  LOG_NODE_OPTION_NAMES,
+  NODE_OPTION_NAMES,
+} from './configuration/option-names.js';
+export type { LogView } from './storage/log-view.js';
 
 // Deprecated exports.
 

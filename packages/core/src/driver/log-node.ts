@@ -9,11 +9,11 @@ import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';
 import { answerOf, commandOf, openedSession, refuseUnreadable } from '../sessions/proposal.js';
 import { hasSessions } from '../sessions/with-sessions.js';
-import type { Busy, CallOptions } from './admission.js';
-import type { DriverEvents } from './events.js';
+import { CALL_OPTION_NAMES } from './configuration/option-names.js';
 import { ProtocolNode, type ProtocolNodeParts } from './node.js';
-import { CALL_OPTION_NAMES } from './option-names.js';
-import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './rescue-backup.js';
+import type { Busy, CallOptions } from './requests/admission.js';
+import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './snapshots/rescue-backup.js';
+import type { DriverEvents } from './telemetry/events.js';
 
 /** Options of {@link LogNode.propose}. */
 export interface ProposeOptions extends CallOptions {

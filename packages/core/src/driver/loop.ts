@@ -12,12 +12,12 @@ import type { Executor } from '../executor/executor.js';
 import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.js';
 import type { Command, Input } from '../protocol/input.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { bindContext } from './async-context.js';
-import type { BatchSizer } from './batch-sizer.js';
-import type { Clock } from './clock.js';
-import { LastInputs, type TimedInput } from './failure.js';
-import { SuspendDetector } from './suspend-detector.js';
-import { Wake } from './wake.js';
+import { LastInputs, type TimedInput } from './lifecycle/failure.js';
+import { bindContext } from './requests/async-context.js';
+import type { BatchSizer } from './state-machine/batch-sizer.js';
+import type { Clock } from './time/clock.js';
+import { Wake } from './time/deadline-timer.js';
+import { SuspendDetector } from './time/suspend-detector.js';
 
 /** Completed work: the input that the core will receive, and the call that notifies the executor. */
 export interface Completion<V extends ProtocolTypes> {

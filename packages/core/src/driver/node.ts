@@ -5,7 +5,7 @@ import type { CloseOptions } from '@dsys/wal';
 import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { Driver } from './driver.js';
-import type { DriverEvents } from './events.js';
+import type { DriverEvents } from './telemetry/events.js';
 
 /** The constructor argument of {@link ProtocolNode}. */
 export interface ProtocolNodeParts<V extends ProtocolTypes> {

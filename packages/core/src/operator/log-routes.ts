@@ -20,7 +20,7 @@
  *
  * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the node's `outcome`.
  */
-import type { CallOptions } from '../driver/admission.js';
+import type { CallOptions } from '../driver/requests/admission.js';
 import { metricsRoute } from './metrics-route.js';
 import {
   BadRequest,

@@ -1,10 +1,10 @@
 /** The part of a consensus protocol that a service uses. `RaftNode` and `MultiPaxosNode` both provide it. */
 import type { NodeId, Transport } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
-import type { CallOptions } from '../driver/admission.js';
-import type { ServiceHealth } from '../driver/health.js';
-import type { LogView } from '../driver/log-view.js';
-import type { RescueResult } from '../driver/rescue-backup.js';
+import type { CallOptions } from '../driver/requests/admission.js';
+import type { RescueResult } from '../driver/snapshots/rescue-backup.js';
+import type { LogView } from '../driver/storage/log-view.js';
+import type { ServiceHealth } from '../driver/telemetry/health.js';
 import type { Peer } from '../protocol/output.js';
 import type { StateMachine } from '../protocol/state-machine.js';
 

@@ -2,7 +2,7 @@
 import { type PortError, PortRequester } from '@dsys/transport/port';
 import type { Credentials } from '@dsys/transport/tcp';
 import { CredentialMonitor } from '../clients/credential-monitor.js';
-import type { Log } from '../driver/observe.js';
+import type { Log } from '../driver/telemetry/hooks.js';
 import { type Requester, RequestFailed } from './cluster/network.js';
 import { checkAddress, type SecurityOptions, securityOf } from './tcp-options.js';
 

@@ -13,7 +13,7 @@
  * before every shard has learned of an abort. Every step is safe to repeat, also for a deposed leader.
  */
 
-import type { HealthIssue } from '../driver/health.js';
+import type { HealthIssue } from '../driver/telemetry/health.js';
 import type { Registry } from '../replicated/registry.js';
 import type { Attempt } from '../replicated/releases/attempt-format.js';
 import { migrationStatus } from '../replicated/releases/attempts.js';

@@ -2,7 +2,7 @@
  * Lets a client's calls that are blocked on one key of their home share the polling. They take no lock on that key, so
  * all of them can proceed once one does.
  */
-import type { Clock } from '../driver/clock.js';
+import type { Clock } from '../driver/time/clock.js';
 import { type Deadline, onAbort } from '../service/deadline.js';
 
 /** The poller may have stalled, or wait for another of its keys, so the others also check for themselves at this interval. */

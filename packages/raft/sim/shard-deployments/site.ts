@@ -2,7 +2,7 @@
 import { chance, pick } from '@dsys/core';
 import { Repairs } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceRun } from '@dsys/sim';
-import type { ServiceHealth } from '../../../core/src/driver/health.js';
+import type { ServiceHealth } from '../../../core/src/driver/telemetry/health.js';
 import type { Registry } from '../../../core/src/replicated/registry.js';
 import type { ShardState } from '../../../core/src/replicated/shards/state.js';
 import { readValues } from '../../../core/src/replicated/shards/store.js';

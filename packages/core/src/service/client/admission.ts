@@ -4,9 +4,10 @@
  * A call is checked once, before anything is sent, so a refusal is always `NotApplied`. Its later steps and retries count
  * towards the budget, but are never refused.
  */
-import { type Clock, isSystemClock } from '../../driver/clock.js';
-import type { HealthIssue } from '../../driver/health.js';
-import { heapLimitBytes } from '../../driver/heap.js';
+
+import { heapLimitBytes } from '../../driver/configuration/heap.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
+import { type Clock, isSystemClock } from '../../driver/time/clock.js';
 import { NotApplied } from '../../replicated/errors.js';
 import type { MetricSet } from '../telemetry/metric-set.js';
 

@@ -8,8 +8,8 @@
  * results that come too late, so a call is dropped if it has less time left than calls have recently needed.
  */
 import { CongestionWindow } from '../../clients/congestion-window.js';
-import { bindContext } from '../../driver/async-context.js';
-import type { Clock } from '../../driver/clock.js';
+import { bindContext } from '../../driver/requests/async-context.js';
+import type { Clock } from '../../driver/time/clock.js';
 import type { NotApplied } from '../../replicated/errors.js';
 import { type Deadline, type Interruption, interrupted, interruptionOf } from '../deadline.js';
 import { type Admission, withoutStack } from './admission.js';

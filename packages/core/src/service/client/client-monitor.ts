@@ -1,8 +1,8 @@
 /** The health, metrics and credentials of a remote client. The clients of all services share it. */
 
 import { CredentialMonitor } from '../../clients/credential-monitor.js';
-import type { HealthIssue, ServiceHealth } from '../../driver/health.js';
-import type { Log } from '../../driver/observe.js';
+import type { HealthIssue, ServiceHealth } from '../../driver/telemetry/health.js';
+import type { Log } from '../../driver/telemetry/hooks.js';
 import { observeWarnings } from '../telemetry/member-telemetry.js';
 import { STATE_UNIT } from '../telemetry/meter-slot.js';
 import { MetricSet } from '../telemetry/metric-set.js';

@@ -3,8 +3,8 @@
  * cluster can lack everything that the client has written, so the client never moves to it silently.
  */
 import { wrongType } from '@dsys/codec';
-import type { HealthIssue } from '../../driver/health.js';
-import type { Log } from '../../driver/observe.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
+import type { Log } from '../../driver/telemetry/hooks.js';
 
 export const CLUSTER_REPLACED = 'cluster-replaced';
 

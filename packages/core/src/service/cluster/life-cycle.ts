@@ -1,5 +1,5 @@
 /** What every kind of member shares: an abortable start, background tasks, and a shutdown that runs exactly once. */
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { NotApplied } from '../../replicated/errors.js';
 import { onAbort, pause } from '../deadline.js';
 import type { CommonSettings } from '../options.js';

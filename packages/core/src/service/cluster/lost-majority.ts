@@ -1,5 +1,5 @@
 /** The remedy for a cluster that cannot elect a leader again. A member cannot tell a lost disk from one that is offline. */
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { ServiceNode } from '../protocol.js';
 
 /** With two voters, a single lost disk already ends the cluster. */

@@ -1,6 +1,6 @@
 /** Sends a request to several nodes at once, and diagnoses a wrong secret or cluster name from their replies. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import type { Peer } from '../../protocol/output.js';
 import { messageOf, StartupFailed } from '../../replicated/errors.js';
 import { decodeReply, encodeRequest, type RequestBody } from '../../replicated/wire-format.js';

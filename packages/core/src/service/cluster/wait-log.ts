@@ -1,5 +1,5 @@
-import type { Clock } from '../../driver/clock.js';
-import type { Log } from '../../driver/observe.js';
+import type { Log } from '../../driver/telemetry/hooks.js';
+import type { Clock } from '../../driver/time/clock.js';
 
 /** An ordinary start is shorter than this, and logs nothing. */
 const QUIET_MS = 2_000;

@@ -7,7 +7,7 @@
  *
  * Guarantee: a note only causes log messages. It never changes which calls run, or prevents a start.
  */
-import type { Log } from '../../driver/observe.js';
+import type { Log } from '../../driver/telemetry/hooks.js';
 import { type CallIdentity, type CallTracker, describeCall, poisonRemedy } from '../../replicated/poison-call.js';
 
 /** One line of text that outlives the process. Its methods are synchronous, and never throw. */

@@ -2,8 +2,9 @@
  * Logs the bugs in an application's functions with their stack traces. A command also throws in order to refuse a call,
  * so only the kinds of error that the runtime throws count as bugs.
  */
-import type { Clock } from '../../driver/clock.js';
-import type { Log } from '../../driver/observe.js';
+
+import type { Log } from '../../driver/telemetry/hooks.js';
+import type { Clock } from '../../driver/time/clock.js';
 import type { ErrorListener } from '../../replicated/command-runner.js';
 import type { ThrownError } from '../../replicated/errors.js';
 import { stackOf } from '../../replicated/local-errors.js';

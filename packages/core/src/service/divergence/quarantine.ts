@@ -15,7 +15,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { CommandRunner } from '../../replicated/command-runner.js';
 import { NotApplied } from '../../replicated/errors.js';
 import type { Registry, Standing } from '../../replicated/registry.js';

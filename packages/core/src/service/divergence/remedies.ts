@@ -1,6 +1,6 @@
 /** The remedies that a member prints if states differ. */
 
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { Checksum, Registry } from '../../replicated/registry.js';
 import { openRepair, REPAIR_LEVEL } from '../../replicated/repairs.js';
 import type { Stage } from './quarantine.js';

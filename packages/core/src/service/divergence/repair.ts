@@ -3,7 +3,7 @@
  * one. A donor sends its state, and a second check confirms the result. Every step may fail, and is repeated with a backoff.
  */
 import type { NodeId } from '@dsys/transport';
-import { TimeSlicer } from '../../driver/yield.js';
+import { TimeSlicer } from '../../driver/time/yield.js';
 import { messageOf } from '../../replicated/errors.js';
 import type { Checksum } from '../../replicated/registry.js';
 import { type ChosenRepair, isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.js';

@@ -6,7 +6,7 @@
  * commands, and this member's report of it is from this process. A later check may therefore replace the requested one.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { NotApplied } from '../../replicated/errors.js';
 import { type Deadline, interruptionOf, pause } from '../deadline.js';
 import type { LogAccess } from '../member/log-access.js';

@@ -4,7 +4,7 @@
  */
 import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { NotApplied, OutcomeUnknown } from '../../replicated/errors.js';
 import type { Registry, Standing } from '../../replicated/registry.js';
 import { openRepair, REPAIR_LEVEL } from '../../replicated/repairs.js';

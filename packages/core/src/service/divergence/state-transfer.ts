@@ -4,7 +4,7 @@
  */
 import * as f from '@dsys/codec/schema';
 import { type NodeId, type RequestReply, requestReply, type Transport } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { deadlineIn, withSignal } from '../deadline.js';
 import type { BackgroundTasks } from '../member/background-tasks.js';
 import type { Quarantine } from './quarantine.js';

@@ -7,8 +7,8 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { bindContext } from '../../driver/async-context.js';
-import type { Clock } from '../../driver/clock.js';
+import { bindContext } from '../../driver/requests/async-context.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { onAbort, pause } from '../deadline.js';
 
 /** The encoded result of a query, and its digest. */

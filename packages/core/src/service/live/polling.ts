@@ -3,7 +3,7 @@
  * that any member has shown before. Results therefore stay in log order across failovers, and a member that is cut off
  * from the majority fails its next poll.
  */
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { type Deadline, deadlineIn, onAbort, pause } from '../deadline.js';
 import type { NextResult } from './subscription.js';
 

@@ -1,5 +1,5 @@
 /** Bounds a step of `close()` in time, even if the member's clock stands still. */
-import { type Clock, isSystemClock, systemClock } from '../../driver/clock.js';
+import { type Clock, isSystemClock, systemClock } from '../../driver/time/clock.js';
 import { type Deadline, deadlineIn } from '../deadline.js';
 
 const FROZEN_CLOCK_MS = 250;

@@ -1,6 +1,6 @@
 /** Gives the node start-up hints, so that a cluster whose members start together need not wait for an election timeout. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { pause } from '../deadline.js';
 import type { ServiceNode } from '../protocol.js';
 

@@ -11,7 +11,7 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
 import { STALL_TICK_MS } from './stall-detector.js';
 

@@ -4,8 +4,8 @@
  *
  * Concurrent reads wait in batches. A batch is complete before it requests its barrier, so every read is linearizable.
  */
-import { bindContext } from '../../driver/async-context.js';
-import type { Clock } from '../../driver/clock.js';
+import { bindContext } from '../../driver/requests/async-context.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { MAX_BATCH_BYTES } from '../../replicated/batch-format.js';
 import { type Admission, CALL_BYTES, refuse } from '../client/admission.js';
 import { mayJoin, ownCopy } from '../client/batcher.js';

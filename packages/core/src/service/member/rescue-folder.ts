@@ -4,7 +4,7 @@
  * Like the log, the file is readable only by the member's user.
  */
 import { nodeModule } from '../../clients/runtime.js';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { messageOf } from '../../replicated/errors.js';
 import { pause } from '../deadline.js';
 import type { Settings } from '../options.js';

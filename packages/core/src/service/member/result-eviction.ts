@@ -7,7 +7,7 @@
  * Guarantee: no command runs twice. The keep-alive raises the session's `firstUnanswered` above the dropped results, and the
  * table never applies a command below that number. The caller reports such a retry as `OutcomeUnknown`.
  */
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { encodeCommand } from '../../sessions/commands.js';
 import type { CachedResults } from '../../sessions/table.js';
 import { deadlineIn } from '../deadline.js';

@@ -9,7 +9,7 @@
  * no entry waits until it does. An urgent entry never waits, and takes the earlier ones with it. Pacing ends with the
  * snapshot.
  */
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.js';
 import type { ServiceNode } from '../protocol.js';
 

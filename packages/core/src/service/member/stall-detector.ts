@@ -8,7 +8,7 @@
  * Time is counted in ticks, so that a pause of the process or a blocked event loop is not mistaken for a stall.
  */
 import type { NodeId } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { StateMachine } from '../../protocol/state-machine.js';
 import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
 

@@ -13,7 +13,7 @@
  * not all have that path.
  */
 import type { NodeId } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/health.js';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { CommandRunner } from '../../replicated/command-runner.js';
 import { manifestsOf } from '../../replicated/definition.js';
 import { activeVersions, unpublishedMembers } from '../../replicated/releases/activation.js';

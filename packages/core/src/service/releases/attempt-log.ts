@@ -1,5 +1,5 @@
 /** The access to a member's log that migration attempts need. */
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import { encodeSystemCommand } from '../../replicated/log-format.js';
 import type { Registry, SystemCommand } from '../../replicated/registry.js';
 import type { ServiceMachine } from '../../replicated/service-machine.js';

@@ -1,6 +1,6 @@
 /** A member's part in a migration attempt: it reports its dry run, and as the leader it enforces the deadline. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import type { CommandRunner } from '../../replicated/command-runner.js';
 import { messageOf } from '../../replicated/errors.js';
 import type { Registry } from '../../replicated/registry.js';

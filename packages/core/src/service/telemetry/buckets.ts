@@ -1,4 +1,4 @@
-import type { Attributes } from '../../driver/metrics.js';
+import type { Attributes } from '../../driver/telemetry/metrics.js';
 import type { Sample } from './prometheus-text.js';
 
 /** The distribution of one series of a histogram. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../driver/clock.js';
+import type { Clock } from '../../driver/time/clock.js';
 import type { Labelled, MetricSet } from './metric-set.js';
 
 /** The latency and the errors of calls, by name. */

@@ -9,6 +9,8 @@
  *
  * A released slot does not refer to its owner. The next owner with the same attributes continues its series.
  */
+
+import { callSafely } from '../../driver/telemetry/hooks.js';
 import type {
   Attributes,
   Histogram,
@@ -16,8 +18,7 @@ import type {
   Meter,
   Observable,
   ObservableResult,
-} from '../../driver/metrics.js';
-import { callSafely } from '../../driver/observe.js';
+} from '../../driver/telemetry/metrics.js';
 
 export type Callback = (result: ObservableResult) => void;
 

@@ -3,6 +3,7 @@
  * OpenTelemetry meter. The set is itself a `Meter`, so that a node's instruments take both routes too.
  */
 import { wrongType } from '@dsys/codec';
+import { callSafely } from '../../driver/telemetry/hooks.js';
 import {
   type Attributes,
   type Histogram,
@@ -10,8 +11,7 @@ import {
   type Meter,
   type Observable,
   SHORT_SECONDS,
-} from '../../driver/metrics.js';
-import { callSafely } from '../../driver/observe.js';
+} from '../../driver/telemetry/metrics.js';
 import { Buckets } from './buckets.js';
 import { type Callback, MeterSlot } from './meter-slot.js';
 import { labelText, type MetricFamily, prometheusText, type Sample } from './prometheus-text.js';

@@ -1,6 +1,7 @@
 /** Explains why a test cluster does not start under fake timers. It only warns, because the test may advance them later. */
-import { type Clock, isSystemClock } from '../../driver/clock.js';
-import { logOf } from '../../driver/logger.js';
+
+import { logOf } from '../../driver/telemetry/logger.js';
+import { type Clock, isSystemClock } from '../../driver/time/clock.js';
 import { onAbort } from '../deadline.js';
 
 const WARN_AFTER_MS = 1_000;

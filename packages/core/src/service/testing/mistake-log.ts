@@ -1,5 +1,5 @@
-import { logOf } from '../../driver/logger.js';
-import type { Log } from '../../driver/observe.js';
+import type { Log } from '../../driver/telemetry/hooks.js';
+import { logOf } from '../../driver/telemetry/logger.js';
 import { RETURNED_STATE } from '../../replicated/returned-state.js';
 import { PROGRAMMING_ERROR } from '../diagnostics/programming-errors.js';
 import { FIELD_MISSING } from '../releases/added-fields.js';

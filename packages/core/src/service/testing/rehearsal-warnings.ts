@@ -4,7 +4,7 @@
  * it is only a warning.
  */
 
-import { logOf } from '../../driver/logger.js';
+import { logOf } from '../../driver/telemetry/logger.js';
 import type { Handlers } from '../../replicated/definition.js';
 import { expressionOf } from '../../replicated/releases/path-text.js';
 import { pathsOf } from '../../replicated/releases/state-paths.js';

@@ -1,0 +1,56 @@
+/** The names of the options that all node classes share, as tables for `resolveOptions` from `@dsys/codec`. */
+import { warnOfUnknownOptions } from '../../protocol/options-or-index.js';
+import type { CallOptions } from '../requests/admission.js';
+
+/**
+ * The options that every node class passes on to its driver. A node class spreads this table into its own.
+ *
+ * @internal
+ */
+export const NODE_OPTION_NAMES = {
+  id: true,
+  transport: true,
+  storage: true,
+  clock: true,
+  log: true,
+  metrics: true,
+  trace: true,
+  limits: true,
+  signal: true,
+} as const;
+
+/**
+ * All of `LogNodeOptions`: {@link NODE_OPTION_NAMES}, plus the options of a node with a state machine.
+ *
+ * @internal
+ */
+export const LOG_NODE_OPTION_NAMES = {
+  id: true,
+  transport: true,
+  storage: true,
+  clock: true,
+  log: true,
+  metrics: true,
+  trace: true,
+  limits: true,
+  signal: true,
+  stateMachine: true,
+  commandBytes: true,
+} as const;
+
+/**
+ * The options of a single call on a node.
+ *
+ * @internal
+ */
+export const CALL_OPTION_NAMES = { signal: true } as const;
+
+/**
+ * Warns about unknown options of a call on a node, and returns the options. The driver validates the values.
+ *
+ * @internal
+ */
+export function callOptions(caller: string, options: CallOptions): CallOptions {
+  warnOfUnknownOptions(caller, options, CALL_OPTION_NAMES);
+  return options;
+}
