@@ -2,7 +2,7 @@
 import { leasesEndFirst, ms, withLeaderDownHints } from '@dsys/scenario-kit/systems';
 import type { Monitor, System } from '@dsys/sim';
 import type { MultiPaxosTypes } from '../src/index.js';
-import { leaseFreeBallotOf } from '../src/multi/leader-down.js';
+import { leaseFreeBallotOf } from '../src/multi/election/leader-down.js';
 import type { Accept } from '../src/multi/message.js';
 import { isSameBallot } from '../src/multi/state.js';
 import { type LogOptions, logSystem, RUN } from './multi-cluster.js';

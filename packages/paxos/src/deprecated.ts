@@ -3,10 +3,10 @@
 import type { CasTypes } from './cas/types.js';
 import { NonIntersectingQuorums } from './disjoint-quorums.js';
 import { QuorumConfigMismatch } from './errors.js';
-import type { InitialMember } from './multi/group.js';
-import type { ConfigurationEpoch, MemberInput, MembersInput } from './multi/members.js';
+import type { ConfigurationEpoch, MemberInput, MembersInput } from './multi/membership/configuration.js';
+import type { InitialMember } from './multi/membership/group.js';
 import type { LogMessageBody } from './multi/message.js';
-import { AcceptorStateLost } from './multi/recover.js';
+import { AcceptorStateLost } from './multi/storage/recover.js';
 import type { MultiPaxosTypes } from './multi/types.js';
 import type { ExplicitQuorums, ThresholdQuorums } from './quorums.js';
 import type { PaxosTypes } from './single/types.js';

@@ -25,9 +25,9 @@ import {
 } from '@dsys/core/service-tcp';
 import type { DefinedSharded } from '@dsys/core/shards';
 import { MultiPaxosNode } from './driver/multi-paxos-node.js';
-import { openLogBackup } from './multi/backup.js';
 import type { MultiPaxosOptions } from './multi/options.js';
-import { storedSlots } from './multi/stored-slots.js';
+import { openLogBackup } from './multi/snapshots/backup.js';
+import { storedSlots } from './multi/storage/stored-slots.js';
 import { operatorListener } from './operator/routes.js';
 
 export {

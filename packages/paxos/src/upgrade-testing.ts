@@ -13,7 +13,7 @@ import { casPaxos, casPaxosOf } from './cas/protocol.js';
 import type { CasTypes } from './cas/types.js';
 import type { PaxosInstance } from './instance.js';
 import { LOG_CODEC } from './multi/codec/versioned-codec.js';
-import type { MultiPaxosGroup } from './multi/group.js';
+import type { MultiPaxosGroup } from './multi/membership/group.js';
 import type { LogMessage } from './multi/message.js';
 import { multiPaxos, multiPaxosOf } from './multi/protocol.js';
 import type { MultiPaxosTypes } from './multi/types.js';

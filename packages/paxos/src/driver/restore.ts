@@ -6,9 +6,9 @@ import type { RegisterBackup } from '../cas/backup.js';
 import { encodeRecords as encodeRegisters } from '../cas/codec/records.js';
 import { checkGroup as checkRegisters, identityOf as registerIdentity } from '../cas/group.js';
 import { voteOn } from '../cas/vote.js';
-import { type LogBackup, WrongLogBackup } from '../multi/backup.js';
 import { encodeRecords } from '../multi/codec/records.js';
-import { checkGroup, type InitialMember, identityOf } from '../multi/group.js';
+import { checkGroup, type InitialMember, identityOf } from '../multi/membership/group.js';
+import { type LogBackup, WrongLogBackup } from '../multi/snapshots/backup.js';
 
 /** The new cluster that a restore creates. It has one member; others can join once it runs. */
 export interface RestoreTarget {

@@ -8,17 +8,17 @@ import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { MAX_SLOTS } from './codec/limits.js';
-import type { Written } from './durability.js';
-import { advanceDurable } from './durability.js';
-import { type SlotEntry, sizeOf } from './entry.js';
-import { hasLeader, joinBallot, onLeaderContact, resetElectionTimer } from './follower.js';
-import type { LargePage } from './large-pages.js';
-import { isLinkCongested, recordPage, sentPageOf } from './large-pages.js';
-import { epochsAfter, isVoterIn } from './members.js';
-import { learnInitialMembers, newestEpoch } from './membership.js';
+import { hasLeader, joinBallot, onLeaderContact, resetElectionTimer } from './election/follower.js';
+import type { LargePage } from './election/large-pages.js';
+import { isLinkCongested, recordPage, sentPageOf } from './election/large-pages.js';
+import { epochsAfter, isVoterIn } from './membership/configuration.js';
+import { learnInitialMembers, newestEpoch } from './membership/membership.js';
 import type { Accept, LeaderMessage, LogMessage } from './message.js';
+import { type SlotEntry, sizeOf } from './replication/entry.js';
 import { send } from './send.js';
 import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
+import type { Written } from './storage/durability.js';
+import { advanceDurable } from './storage/durability.js';
 
 /** The acceptor's progress in the ballot that it has promised. */
 export interface AcceptorFields {

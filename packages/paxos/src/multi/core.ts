@@ -2,23 +2,23 @@
  * The state machine of a Multi-Paxos node (Paxos Made Simple §3). Each log slot is a separate decision, but all slots
  * share one phase 1: once a quorum has promised its ballot, a leader can propose in any future slot.
  *
- *     phase1.ts                leader election and recovery of earlier leaders' slots
- *     leader.ts                proposals, heartbeats and stepping down
- *     leader-state.ts          the leader's volatile state
- *     leader-down.ts           early elections after the leader's process has died
- *     slow-link.ts             longer timeouts while a large frame is in transit
- *     replication.ts           the leader's side of phase 2
+ *     election/phase1.ts                leader election and recovery of earlier leaders' slots
+ *     election/leader.ts                proposals, heartbeats and stepping down
+ *     election/leader-state.ts          the leader's volatile state
+ *     election/leader-down.ts           early elections after the leader's process has died
+ *     election/slow-link.ts             longer timeouts while a large frame is in transit
+ *     replication/replication.ts           the leader's side of phase 2
  *     acceptor.ts              promises and votes
- *     large-pages.ts           limits the copies of a large promise
- *     follower.ts              tracks the current ballot and leader
- *     members.ts               configurations per slot
- *     membership.ts            learns configurations from the log
- *     membership-change.ts     reconfiguration
- *     leadership-transfer.ts   leadership transfer
- *     apply.ts              passes chosen commands to the state machine
- *     reads.ts                 linearizable reads
- *     snapshotting.ts          takes and installs snapshots
- *     durability.ts            tracks durable and in-flight writes
+ *     election/large-pages.ts           limits the copies of a large promise
+ *     election/follower.ts              tracks the current ballot and leader
+ *     membership/configuration.ts               configurations per slot
+ *     membership/membership.ts            learns configurations from the log
+ *     membership/membership-change.ts     reconfiguration
+ *     election/leadership-transfer.ts   leadership transfer
+ *     replication/apply.ts              passes chosen commands to the state machine
+ *     replication/reads.ts                 linearizable reads
+ *     snapshots/snapshots.ts          takes and installs snapshots
+ *     storage/durability.ts            tracks durable and in-flight writes
  */
 
 import { unreachable } from '@dsys/codec';
@@ -27,22 +27,21 @@ import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { type LogStateInit, withLogAliases } from '../deprecated-state.js';
 import { onAccept, onPrepare, sendDurable } from './acceptor.js';
-import { applyChosen } from './apply.js';
-import { onPersisted, onRefused as onWriteRefused, persistChanges } from './durability.js';
+import { resetElectionTimer } from './election/follower.js';
+import { answerUnknown, onLeaderTimeout, propose } from './election/leader.js';
+import { onLeaderDown } from './election/leader-down.js';
+import { followTransfer, onLeadershipTransfer, transfer } from './election/leadership-transfer.js';
+import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepares } from './election/phase1.js';
+import { onSlowLink } from './election/slow-link.js';
 import { fingerprintState } from './fingerprint.js';
-import { resetElectionTimer } from './follower.js';
-import { answerUnknown, onLeaderTimeout, propose } from './leader.js';
-import { onLeaderDown } from './leader-down.js';
-import { followTransfer, onLeadershipTransfer, transfer } from './leadership-transfer.js';
-import { endLease } from './leases.js';
-import { partsOf } from './members.js';
-import { learnEpochs, updateTransportPeers } from './membership.js';
-import { cancelChange, changeMembers, settleMembers } from './membership-change.js';
+import { partsOf } from './membership/configuration.js';
+import { learnEpochs, updateTransportPeers } from './membership/membership.js';
+import { cancelChange, changeMembers, settleMembers } from './membership/membership-change.js';
 import type { LogMessage } from './message.js';
-import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepares } from './phase1.js';
-import { onRead, onReadable, onReadIndex, onReadTimeout, readDeadline, serveReads } from './reads.js';
-import { advanceChosen, nextHeartbeatAt, onAccepted, onSnapshotRead } from './replication.js';
-import { onSlowLink } from './slow-link.js';
+import { applyChosen } from './replication/apply.js';
+import { endLease } from './replication/leases.js';
+import { onRead, onReadable, onReadIndex, onReadTimeout, readDeadline, serveReads } from './replication/reads.js';
+import { advanceChosen, nextHeartbeatAt, onAccepted, onSnapshotRead } from './replication/replication.js';
 import {
   maybeInstall,
   maybeTakeSnapshot,
@@ -51,10 +50,11 @@ import {
   onSnapshotUnreadable,
   onSnapshotWritten,
   takeSnapshot,
-} from './snapshotting.js';
+} from './snapshots/snapshots.js';
 import { cloneState, type LogState, type Outputs } from './state.js';
+import { onPersisted, onRefused as onWriteRefused, persistChanges } from './storage/durability.js';
 import type { MultiPaxosTypes } from './types.js';
-import { applyWriteVersion } from './versions.js';
+import { applyWriteVersion } from './upgrades/versions.js';
 
 /**
  * The deterministic state machine of a Multi-Paxos node. It does no I/O. Created by `recover` on the protocol that

@@ -26,13 +26,13 @@ import { ballot } from '../fingerprint.js';
 import type { QuorumSystem } from '../quorums.js';
 import { decodeChange } from './codec/members.js';
 import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
-import type { SlotEntry } from './entry.js';
-import type { Leading } from './leader-state.js';
-import type { LogMembers } from './members.js';
+import type { Leading } from './election/leader-state.js';
+import type { Attempt } from './election/phase1.js';
+import type { LogMembers } from './membership/configuration.js';
 import type { LogMessage } from './message.js';
-import type { Attempt } from './phase1.js';
-import { type ReplayedState, replay } from './replay.js';
+import type { SlotEntry } from './replication/entry.js';
 import type { LogState } from './state.js';
+import { type ReplayedState, replay } from './storage/replay.js';
 
 const memberList = unordered(labeled({ id: node, address: omit }));
 /** Custom quorums are not renamed, so symmetry reduction never merges states that differ in them. */

@@ -9,8 +9,8 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
-import type { LogSnapshot, SlotEntry } from './entry.js';
-import type { LogMembers } from './members.js';
+import type { LogMembers } from './membership/configuration.js';
+import type { LogSnapshot, SlotEntry } from './replication/entry.js';
 
 /** The header of every Multi-Paxos message. */
 export interface MessageHead {

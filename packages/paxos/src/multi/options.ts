@@ -2,7 +2,7 @@ import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/c
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
-import { MAX_BOOTS } from './members.js';
+import { MAX_BOOTS } from './membership/configuration.js';
 
 /** Per-node settings of Multi-Paxos. */
 export interface MultiPaxosOptions {

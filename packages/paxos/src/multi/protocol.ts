@@ -2,8 +2,8 @@ import { resolveOptions } from '@dsys/codec';
 import { incrementalRecovery, type Protocol, suspendResumeHooks } from '@dsys/core';
 import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './group.js';
-import { recovering } from './recover.js';
+import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './membership/group.js';
+import { recovering } from './storage/recover.js';
 import type { MultiPaxosTypes } from './types.js';
 
 /**

@@ -3,19 +3,19 @@ import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import type { DeprecatedLogFields } from '../deprecated-state.js';
 import type { AcceptorFields } from './acceptor.js';
-import type { ApplyFields } from './apply.js';
-import type { StorageFields } from './durability.js';
-import type { FollowerFields } from './follower.js';
-import type { LeaderFields, Leading } from './leader-state.js';
-import { epochsAfter, isVoterIn } from './members.js';
-import type { MembershipFields } from './membership.js';
+import type { FollowerFields } from './election/follower.js';
+import type { LeaderFields, Leading } from './election/leader-state.js';
+import type { Attempt } from './election/phase1.js';
+import { epochsAfter, isVoterIn } from './membership/configuration.js';
+import type { MembershipFields } from './membership/membership.js';
 import type { LogSettings } from './options.js';
-import type { Attempt } from './phase1.js';
-import type { ReadFields } from './reads.js';
-import type { SlotLog } from './slot-log.js';
-import type { SnapshotFields } from './snapshotting.js';
+import type { ApplyFields } from './replication/apply.js';
+import type { ReadFields } from './replication/reads.js';
+import type { SlotLog } from './replication/slot-log.js';
+import type { SnapshotFields } from './snapshots/snapshots.js';
+import type { StorageFields } from './storage/durability.js';
 import type { LogRole, MultiPaxosTypes } from './types.js';
-import type { VersionFields } from './versions.js';
+import type { VersionFields } from './upgrades/versions.js';
 
 /**
  * The state of the three roles, which every node has for all slots (Paxos Made Simple §3).

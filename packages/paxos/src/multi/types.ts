@@ -1,10 +1,10 @@
 import type { Ref, SlowLinkHint } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
-import type { LogMembers, MembersInput } from './members.js';
+import type { LogMembers, MembersInput } from './membership/configuration.js';
 import type { LogMessage } from './message.js';
 import type { MultiPaxosOptions } from './options.js';
-import type { LogRecord } from './record.js';
+import type { LogRecord } from './storage/record.js';
 
 /** The target of a Multi-Paxos membership change. */
 export type LogTarget = Required<Pick<MembersInput, 'voters' | 'learners'>> & Pick<MembersInput, 'quorums'>;

@@ -1,7 +1,7 @@
 /** Full disks, snapshots, compaction and restarts of a Multi-Paxos node. */
 import { expect, test } from 'vitest';
 import { readLogDisk } from '../../src/index.js';
-import { isBehind } from '../../src/multi/follower.js';
+import { isBehind } from '../../src/multi/election/follower.js';
 import type { Harness } from './harness.js';
 import {
   accept,

@@ -1,6 +1,6 @@
 /** The leader's admission limits, batching, flow control and retransmission. */
 import { expect, test } from 'vitest';
-import { hasCapacity } from '../../src/multi/leader.js';
+import { hasCapacity } from '../../src/multi/election/leader.js';
 import type { LogMessage } from '../../src/multi/message.js';
 import { accepted, led, receive, sent } from './scripted.js';
 

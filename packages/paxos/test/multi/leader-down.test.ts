@@ -1,7 +1,7 @@
 /** The leader-down hint. n1 leads, and the election timeout is 300 ms. */
 import { expect, test } from 'vitest';
 import type { MultiPaxosOptions } from '../../src/index.js';
-import { leaseFreeBallotOf } from '../../src/multi/leader-down.js';
+import { leaseFreeBallotOf } from '../../src/multi/election/leader-down.js';
 import { Harness } from './harness.js';
 
 const FOLLOWERS = ['n2', 'n3'];

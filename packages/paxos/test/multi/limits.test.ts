@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { SlotEntry } from '../../src/index.js';
 import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
-import { hasCapacity } from '../../src/multi/leader.js';
+import { hasCapacity } from '../../src/multi/election/leader.js';
 import { Harness } from './harness.js';
 
 test('a record of recovered votes stays within the size limit, even with long node IDs', () => {

@@ -24,7 +24,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P2e',
     sentence: 'A Multi-Paxos acceptor sends a vote before it is durable.',
-    file: 'src/multi/slot-log.ts',
+    file: 'src/multi/replication/slot-log.ts',
     find: 'return i < this.votes.length && this.votes[i] !== null && this.writes[i]! <= persistedId;',
     replace: 'return i < this.votes.length && this.votes[i] !== null && persistedId >= 0;',
     killedBy: SCENARIOS,
@@ -34,7 +34,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P7',
     sentence: 'A leader serves reads without confirming its leadership.',
-    file: 'src/multi/reads.ts',
+    file: 'src/multi/replication/reads.ts',
     find: 'if (round > leading.quorumRound || index > s.chosenIndex) continue;',
     replace: 'if (index > s.chosenIndex) continue;',
     killedBy: SCENARIOS,
@@ -44,7 +44,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P8',
     sentence: 'A phase 2 quorum elects a leader.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: 'every(({ members }) => votersHave(members, members.phase1, hasPromised));',
     replace: 'every(({ members }) => votersHave(members, members.phase2, hasPromised));',
     killedBy: SCENARIOS,
@@ -54,7 +54,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P11',
     sentence: 'A client receives the result of another command that was chosen in its slot.',
-    file: 'src/multi/apply.ts',
+    file: 'src/multi/replication/apply.ts',
     find: 'if (isSameBallot(origin, own)) return ref;',
     replace: 'if (own !== null) return ref;',
     killedBy: SCENARIOS,
@@ -64,7 +64,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P12',
     sentence: 'A new leader does not fill gaps in the log.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: "if (highest === null) {\n      log.put({ index, ballot, origin: ballot, kind: 'noop', timeMs, bytes: NO_BYTES });",
     replace: 'if (highest === null) {\n      continue;',
     killedBy: SCENARIOS,
@@ -74,7 +74,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P12b',
     sentence: 'A new leader serves reads before the recovered slots are chosen.',
-    file: 'src/multi/reads.ts',
+    file: 'src/multi/replication/reads.ts',
     find: 'const index = Math.max(chosenIndex, leading.recoveredIndex);',
     replace: 'const index = chosenIndex;',
     killedBy: SCENARIOS,
@@ -84,7 +84,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P13',
     sentence: 'A lease lasts a full election timeout, ignoring clock drift.',
-    file: 'src/multi/leases.ts',
+    file: 'src/multi/replication/leases.ts',
     find: 'electionTimeoutMs.min * (1 - leaseReads.maxDriftPpm / 1_000_000) - 2;',
     replace: 'electionTimeoutMs.max;',
     killedBy: LEASES,
@@ -104,7 +104,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P13c',
     sentence: 'A restarted acceptor promises while a lease still depends on it.',
-    file: 'src/multi/leases.ts',
+    file: 'src/multi/replication/leases.ts',
     find: 'leaseReads === null ? now : now + electionTimeoutMs.min;',
     replace: 'leaseReads === null ? now : Math.min(now, electionTimeoutMs.min);',
     killedBy: LEASES,
@@ -114,7 +114,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P13d',
     sentence: 'A lease survives a reconfiguration.',
-    file: 'src/multi/membership.ts',
+    file: 'src/multi/membership/membership.ts',
     find: 'endLease(s);',
     replace: '',
     killedBy: LEASES,
@@ -124,7 +124,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P14c',
     sentence: 'Votes from a replacement disk count for the lost one.',
-    file: 'src/multi/replication.ts',
+    file: 'src/multi/replication/replication.ts',
     find: 'return peer?.disk === diskOf(voter) ? peer : null;',
     replace: 'return peer ?? null;',
     killedBy: ['test/multi/node.test.ts'],
@@ -134,7 +134,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P14d',
     sentence: 'A delayed read index for a lost disk completes reads on its replacement.',
-    file: 'src/multi/reads.ts',
+    file: 'src/multi/replication/reads.ts',
     find: 'if (boot !== s.boot || incarnation !== s.settings.incarnation) return;',
     replace: 'if (boot !== s.boot || incarnation < 0) return;',
     killedBy: CATCHING_UP,
@@ -144,7 +144,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P15b',
     sentence: 'An acceptor keeps voting with the remainder of a corrupted log.',
-    file: 'src/multi/recover.ts',
+    file: 'src/multi/storage/recover.ts',
     find: 'const left = { identity, since: boot,',
     replace: 'const left = { identity, since: 0 * boot,',
     killedBy: ['test/multi/damage.test.ts'],
@@ -154,7 +154,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P21b',
     sentence: 'After log corruption, the state machine receives decreasing timestamps.',
-    file: 'src/multi/apply.ts',
+    file: 'src/multi/replication/apply.ts',
     find: 'if (!s.isTimeKnown) restoreTime(s);',
     replace: '',
     killedBy: ['test/multi/damage.test.ts'],
@@ -164,7 +164,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P17',
     sentence: 'A leader uses slots of a new configuration before the reconfiguration is chosen.',
-    file: 'src/multi/leader.ts',
+    file: 'src/multi/election/leader.ts',
     find: '(leading!.proposed !== null && log.lastIndex >= leading!.proposed.lastIndex);',
     replace: '(leading!.proposed !== null && log.lastIndex < 0);',
     killedBy: MEMBERS,
@@ -174,7 +174,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P17b',
     sentence: 'A leader that recovers a reconfiguration continues with promises from only the old members.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: "if (highest?.kind === 'members') return index;",
     replace: '',
     killedBy: MEMBERS,
@@ -184,7 +184,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P17c',
     sentence: 'The new members alone elect a leader for slots of the old configuration.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: 'return epochsAfter(epochs, chosenIndex).every(',
     replace: 'return epochsAfter(epochs, chosenIndex).some(',
     killedBy: MEMBERS,
@@ -204,7 +204,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P17e',
     sentence: 'A membership change completes before the new members have persisted it.',
-    file: 'src/multi/membership-change.ts',
+    file: 'src/multi/membership/membership-change.ts',
     find: 'if (from === 1) return true;',
     replace: 'if (from > 0) return true;',
     killedBy: MEMBERS,
@@ -214,7 +214,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P18c',
     sentence: 'A follower that has missed slots never learns them.',
-    file: 'src/multi/replication.ts',
+    file: 'src/multi/replication/replication.ts',
     find: 'peer.nextIndex = missing;',
     replace: '',
     killedBy: SCENARIOS,
@@ -224,7 +224,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P18d',
     sentence: 'A leader never resends acknowledged slots to a follower that lost its chosen index in a restart.',
-    file: 'src/multi/replication.ts',
+    file: 'src/multi/replication/replication.ts',
     find: 'if (missing > 0 && missing < peer.nextIndex',
     replace: 'if (missing > peer.matchIndex && missing < peer.nextIndex',
     killedBy: CATCHING_UP,
@@ -234,7 +234,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P20',
     sentence: 'An acceptor truncates its log after a slot in which it votes again.',
-    file: 'src/multi/slot-log.ts',
+    file: 'src/multi/replication/slot-log.ts',
     find: 'votes[i] = vote;',
     replace: 'votes.length = i;\n    writes.length = i;\n    votes[i] = vote;',
     killedBy: SCENARIOS,
@@ -244,7 +244,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P21',
     sentence: 'The state machine receives the log’s raw timestamps, which can decrease.',
-    file: 'src/multi/apply.ts',
+    file: 'src/multi/replication/apply.ts',
     find: 'entries[count++] = entry.timeMs === applyingTimeMs ? entry : { ...entry, timeMs: applyingTimeMs };',
     replace: 'entries[count++] = entry;',
     killedBy: SCENARIOS,
@@ -264,7 +264,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P22b',
     sentence: 'An acceptor counts toward the quorum after the first page of its promise.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: 'asked: new Map(attempt.asked).set(from, next),',
     replace: 'asked: new Map(attempt.asked).set(from, null),',
     killedBy: SCENARIOS,
@@ -284,7 +284,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P22d',
     sentence: 'An acceptor campaigns while a candidate is fetching pages from other acceptors.',
-    file: 'src/multi/phase1.ts',
+    file: 'src/multi/election/phase1.ts',
     find: 'const first = page ?? (furthest > s.chosenIndex + 1 ? furthest : VOTES_UNAVAILABLE);',
     replace: 'const first = page ?? VOTES_UNAVAILABLE;',
     killedBy: PAGES,
@@ -294,7 +294,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P23',
     sentence: 'Slots are recorded as chosen although the disk rejected their votes.',
-    file: 'src/multi/durability.ts',
+    file: 'src/multi/storage/durability.ts',
     find: 'const chosenIndex = Math.min(s.chosenIndex, s.durableIndex);',
     replace: 'const { chosenIndex } = s;',
     killedBy: SCENARIOS,
@@ -304,7 +304,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P24',
     sentence: 'A leader counts acknowledgements from another ballot.',
-    file: 'src/multi/replication.ts',
+    file: 'src/multi/replication/replication.ts',
     find: 'if (peer === undefined || !isSameBallot(message.ballot, s.promised)) return;',
     replace: 'if (peer === undefined) return;',
     killedBy: SCENARIOS,
@@ -314,7 +314,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'G5',
     sentence: 'A node reports that it is ready while it is missing chosen slots.',
-    file: 'src/multi/follower.ts',
+    file: 'src/multi/election/follower.ts',
     find: 'acceptedIndex < leaderChosenIndex ||',
     replace: '',
     killedBy: CATCHING_UP,
@@ -324,7 +324,7 @@ export const logRows: readonly Row[] = [
   {
     id: 'P13e',
     sentence: 'Acceptors act on a leader-down hint although their leader serves lease reads.',
-    file: 'src/multi/leader-down.ts',
+    file: 'src/multi/election/leader-down.ts',
     find: ' && s.settings.leaseReads === null',
     replace: '',
     killedBy: ['test/multi/leader-down.test.ts'],

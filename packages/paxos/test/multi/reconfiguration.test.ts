@@ -1,8 +1,8 @@
 /** The leader's rules for validating, starting and completing a membership change or a leadership transfer. */
 import { expect, test } from 'vitest';
 import { type MultiPaxosOptions, readLogDisk } from '../../src/index.js';
-import { hasCapacity } from '../../src/multi/leader.js';
-import { type MemberInput, withEpoch } from '../../src/multi/members.js';
+import { hasCapacity } from '../../src/multi/election/leader.js';
+import { type MemberInput, withEpoch } from '../../src/multi/membership/configuration.js';
 import { Harness } from './harness.js';
 import {
   accept,

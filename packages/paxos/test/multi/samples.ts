@@ -1,7 +1,7 @@
 /** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
 import type { Ballot, ConfigurationEpoch, LogMember, LogMessage, LogRecord, Said, SlotEntry } from '../../src/index.js';
 import { encodeChange } from '../../src/multi/codec/members.js';
-import { checkMembers } from '../../src/multi/members.js';
+import { checkMembers } from '../../src/multi/membership/configuration.js';
 
 const ballot: Ballot = { round: 300, incarnation: 1, boot: 2, id: 'n1' };
 const higher: Ballot = { round: 301, incarnation: 1, boot: 1, id: 'Zürich' };

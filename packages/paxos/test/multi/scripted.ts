@@ -1,8 +1,8 @@
 /** Helpers for tests of single Multi-Paxos rules. The election timeout is 300 ms, and the heartbeat interval 50 ms. */
 import { bytesOf, type Filter } from '@dsys/scenario-kit';
 import type { Ballot, LogMessage, MultiPaxosEvent, MultiPaxosOptions } from '../../src/index.js';
-import type { SlotEntry } from '../../src/multi/entry.js';
 import type { LogMessageBody } from '../../src/multi/message.js';
+import type { SlotEntry } from '../../src/multi/replication/entry.js';
 import { Harness } from './harness.js';
 
 export const THREE = ['n1', 'n2', 'n3'];

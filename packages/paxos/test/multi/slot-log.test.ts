@@ -1,6 +1,6 @@
 /** The in-memory log of votes. Each vote here counts as 33 bytes. */
 import { expect, test } from 'vitest';
-import { SlotLog } from '../../src/multi/slot-log.js';
+import { SlotLog } from '../../src/multi/replication/slot-log.js';
 import { ballotOf, voteOf } from './scripted.js';
 
 const BALLOT = ballotOf(1, 'n1');

@@ -24,7 +24,7 @@ import {
 } from '@dsys/codec';
 import { type Ballot, compareBallots } from '../../ballot.js';
 import { REGULAR_BALLOT, writeBallot } from '../../codec/ballot.js';
-import type { SlotEntry } from '../entry.js';
+import type { SlotEntry } from '../replication/entry.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './limits.js';
 import { decodeChange } from './members.js';
 

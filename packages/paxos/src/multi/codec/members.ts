@@ -25,7 +25,7 @@ import {
   type LogMembers,
   MAX_ADDRESS_BYTES,
   MAX_MEMBERS,
-} from '../members.js';
+} from '../membership/configuration.js';
 
 /** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;

@@ -16,9 +16,9 @@ import {
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
 import { REGULAR_BALLOT as BALLOT, writeBallot } from '../../codec/ballot.js';
-import type { SlotEntry } from '../entry.js';
-import type { Group } from '../group.js';
+import type { Group } from '../membership/group.js';
 import type { Accept, LogMessage, MessageHead } from '../message.js';
+import type { SlotEntry } from '../replication/entry.js';
 import { readEntries, writeEntries } from './entries.js';
 import { MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_SLOTS, VERSION } from './limits.js';
 import { MEMBERS } from './members.js';

@@ -8,9 +8,9 @@ import { assert, type ByteReader, type ByteWriter, readVarint, writeVarint } fro
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
 import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import type { SlotEntry } from '../entry.js';
-import { MAX_BOOTS } from '../members.js';
-import type { LogRecord } from '../record.js';
+import { MAX_BOOTS } from '../membership/configuration.js';
+import type { SlotEntry } from '../replication/entry.js';
+import type { LogRecord } from '../storage/record.js';
 import { readEntries, writeEntries } from './entries.js';
 import { MAX_SLOTS, VERSION } from './limits.js';
 import { MEMBERS } from './members.js';

@@ -1,7 +1,7 @@
 /** Encoding of snapshot metadata, used in the snapshot record and in every chunk. */
 import * as f from '@dsys/codec/schema';
 import { snapshotNameField } from '@dsys/core/format';
-import type { LogSnapshot } from '../entry.js';
+import type { LogSnapshot } from '../replication/entry.js';
 import { MAX_NAME_BYTES } from './limits.js';
 import { EPOCHS } from './members.js';
 

@@ -1,7 +1,7 @@
 import type { Codec } from '@dsys/core/format';
-import type { Group } from '../group.js';
+import type { Group } from '../membership/group.js';
 import type { LogMessage } from '../message.js';
-import type { LogRecord } from '../record.js';
+import type { LogRecord } from '../storage/record.js';
 import { VERSION } from './limits.js';
 import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';

@@ -2,10 +2,10 @@
 import type { Identity } from '@dsys/core';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import type { Ballot } from '../ballot.js';
-import { decodeChange } from './codec/members.js';
-import type { LogSnapshot } from './entry.js';
-import type { LogMembers } from './members.js';
+import type { Ballot } from '../../ballot.js';
+import { decodeChange } from '../codec/members.js';
+import type { LogMembers } from '../membership/configuration.js';
+import type { LogSnapshot } from '../replication/entry.js';
 import { replay } from './replay.js';
 
 /** The state that a Multi-Paxos node would recover from its storage. */

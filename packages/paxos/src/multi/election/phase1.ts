@@ -16,16 +16,16 @@ import { assert } from '@dsys/codec';
 import type { SlowLinkHint } from '@dsys/core';
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { isDiskHung } from './durability.js';
-import type { SlotEntry } from './entry.js';
+import { type Ballot, compareBallots } from '../../ballot.js';
+import { diskOf, epochsAfter, type LogMember, memberIn, votersHave } from '../membership/configuration.js';
+import { newestEpoch } from '../membership/membership.js';
+import type { LogMessage } from '../message.js';
+import type { SlotEntry } from '../replication/entry.js';
+import { send } from '../send.js';
+import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from '../state.js';
+import { isDiskHung } from '../storage/durability.js';
 import { becomeFollower, emitRole, raisePromise, resetElectionTimer } from './follower.js';
 import { startLeading } from './leader.js';
-import { diskOf, epochsAfter, type LogMember, memberIn, votersHave } from './members.js';
-import { newestEpoch } from './membership.js';
-import type { LogMessage } from './message.js';
-import { send } from './send.js';
-import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
 
 /**
  * A candidate's phase 1 state.

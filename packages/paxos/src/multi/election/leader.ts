@@ -2,17 +2,17 @@
 import { assert } from '@dsys/codec';
 import { type Command, lastContactAt, maxTransferMs, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { isDiskHung } from './durability.js';
-import { SLOT_OVERHEAD_BYTES, type SlotEntry } from './entry.js';
+import { diskOf, epochsAfter, type LogMember, votersHave } from '../membership/configuration.js';
+import { possibleMembers } from '../membership/membership.js';
+import { SLOT_OVERHEAD_BYTES, type SlotEntry } from '../replication/entry.js';
+import { nextHeartbeatAt, replicate, sendHeartbeats } from '../replication/replication.js';
+import { isPromiseDurable, type LogState, type Outputs } from '../state.js';
+import { isDiskHung } from '../storage/durability.js';
+import type { MultiPaxosAnswer } from '../types.js';
 import { becomeFollower, emitRole } from './follower.js';
 import { forgetPages } from './large-pages.js';
 import type { Peer } from './leader-state.js';
-import { diskOf, epochsAfter, type LogMember, votersHave } from './members.js';
-import { possibleMembers } from './membership.js';
 import type { Attempt } from './phase1.js';
-import { nextHeartbeatAt, replicate, sendHeartbeats } from './replication.js';
-import { isPromiseDurable, type LogState, type Outputs } from './state.js';
-import type { MultiPaxosAnswer } from './types.js';
 
 /** Maximum number of unchosen slots. Must stay below what a candidate accepts from a promise (`MAX_RECOVERED_SLOTS`). */
 const MAX_UNCHOSEN_SLOTS = 1 << 21;

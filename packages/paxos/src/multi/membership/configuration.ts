@@ -11,8 +11,8 @@
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import { checkInstance } from '../instance.js';
-import { hasQuorum, type QuorumSystem } from '../quorums.js';
+import { checkInstance } from '../../instance.js';
+import { hasQuorum, type QuorumSystem } from '../../quorums.js';
 
 /** A Multi-Paxos member. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface LogMember {

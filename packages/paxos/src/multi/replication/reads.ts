@@ -10,12 +10,12 @@
  */
 import { electionTimeoutOf, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { learnChosen } from './acceptor.js';
+import { learnChosen } from '../acceptor.js';
+import type { LogMessage } from '../message.js';
+import { send } from '../send.js';
+import { isSameBallot, type LogState, type Outputs } from '../state.js';
 import { hasLease } from './leases.js';
-import type { LogMessage } from './message.js';
 import { sendHeartbeats } from './replication.js';
-import { send } from './send.js';
-import { isSameBallot, type LogState, type Outputs } from './state.js';
 
 /** The fields of a node's state for linearizable reads. */
 export interface ReadFields {

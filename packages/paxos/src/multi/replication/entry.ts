@@ -1,7 +1,7 @@
 import type { Entry } from '@dsys/core';
 import type { SnapshotHead } from '@dsys/core/snapshots';
-import type { Ballot } from '../ballot.js';
-import type { ConfigurationEpoch } from './members.js';
+import type { Ballot } from '../../ballot.js';
+import type { ConfigurationEpoch } from '../membership/configuration.js';
 
 /** A log entry: this node's latest vote in a slot. Immutable. */
 export interface SlotEntry extends Entry {

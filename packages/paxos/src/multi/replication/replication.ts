@@ -5,15 +5,15 @@
 import { assert } from '@dsys/codec';
 import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { MAX_SLOTS } from './codec/limits.js';
-import { TERM } from './codec/snapshot.js';
-import type { Peer } from './leader-state.js';
+import { MAX_SLOTS } from '../codec/limits.js';
+import { TERM } from '../codec/snapshot.js';
+import type { Peer } from '../election/leader-state.js';
+import { diskOf, epochsAfter, type LogMember, type LogMembers, votersHave } from '../membership/configuration.js';
+import type { LogMessage } from '../message.js';
+import { send } from '../send.js';
+import { isSameBallot, type LogState, type Outputs } from '../state.js';
+import { readableVersion } from '../upgrades/versions.js';
 import { settleLease, startRound } from './leases.js';
-import { diskOf, epochsAfter, type LogMember, type LogMembers, votersHave } from './members.js';
-import type { LogMessage } from './message.js';
-import { send } from './send.js';
-import { isSameBallot, type LogState, type Outputs } from './state.js';
-import { readableVersion } from './versions.js';
 
 type Accepted = Extract<LogMessage, { type: 'accepted' }>;
 

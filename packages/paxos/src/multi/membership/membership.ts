@@ -1,8 +1,10 @@
 /** Learns configurations from chosen slots, from snapshots and, on a joining node, from the leader. */
 import type { NodeId } from '@dsys/transport';
-import { decodeChange } from './codec/members.js';
-import type { LogSnapshot } from './entry.js';
-import { endLease } from './leases.js';
+import { decodeChange } from '../codec/members.js';
+import type { Accept } from '../message.js';
+import type { LogSnapshot } from '../replication/entry.js';
+import { endLease } from '../replication/leases.js';
+import type { LogState, Outputs } from '../state.js';
 import {
   activeEpochStart,
   type ConfigurationEpoch,
@@ -10,9 +12,7 @@ import {
   type LogMember,
   memberIn,
   withEpoch,
-} from './members.js';
-import type { Accept } from './message.js';
-import type { LogState, Outputs } from './state.js';
+} from './configuration.js';
 
 /** The fields of a node's state for membership. */
 export interface MembershipFields {

@@ -8,16 +8,16 @@
  */
 import { electionTimeoutOf, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { learnChosen } from './acceptor.js';
-import { isDiskHung } from './durability.js';
+import { learnChosen } from '../acceptor.js';
+import { diskOf, memberIn } from '../membership/configuration.js';
+import { newestEpoch, possibleMembers } from '../membership/membership.js';
+import type { LogMessage } from '../message.js';
+import { send } from '../send.js';
+import { isSameBallot, type LogState, mayLead, type Outputs } from '../state.js';
+import { isDiskHung } from '../storage/durability.js';
+import type { MultiPaxosAnswer, Refused } from '../types.js';
 import { becomeFollower, resetElectionTimer } from './follower.js';
-import { diskOf, memberIn } from './members.js';
-import { newestEpoch, possibleMembers } from './membership.js';
-import type { LogMessage } from './message.js';
 import { campaign } from './phase1.js';
-import { send } from './send.js';
-import { isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
-import type { MultiPaxosAnswer, Refused } from './types.js';
 
 /** Starts a transfer, or returns the reason for rejecting it. */
 export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Outputs): void {

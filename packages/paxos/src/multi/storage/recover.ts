@@ -12,20 +12,20 @@ import {
 } from '@dsys/core';
 import { FIRST_VERSION } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { withLogAliases } from '../deprecated-state.js';
-import { advanceAccepted } from './acceptor.js';
-import type { LogCodec } from './codec/versioned-codec.js';
-import { MultiPaxosCore, settle } from './core.js';
-import { resetElectionTimer } from './follower.js';
-import { type Group, identityOf } from './group.js';
-import { noPromisesUntil } from './leases.js';
-import { activeEpochStart, diskOf, isVoterIn } from './members.js';
-import { learnEpochs } from './membership.js';
-import { type MultiPaxosOptions, withDefaults } from './options.js';
+import { withLogAliases } from '../../deprecated-state.js';
+import { advanceAccepted } from '../acceptor.js';
+import type { LogCodec } from '../codec/versioned-codec.js';
+import { MultiPaxosCore, settle } from '../core.js';
+import { resetElectionTimer } from '../election/follower.js';
+import { activeEpochStart, diskOf, isVoterIn } from '../membership/configuration.js';
+import { type Group, identityOf } from '../membership/group.js';
+import { learnEpochs } from '../membership/membership.js';
+import { type MultiPaxosOptions, withDefaults } from '../options.js';
+import { noPromisesUntil } from '../replication/leases.js';
+import { SlotLog } from '../replication/slot-log.js';
+import type { LogState, Outputs } from '../state.js';
+import type { MultiPaxosTypes } from '../types.js';
 import { type ReplayedState, replaying } from './replay.js';
-import { SlotLog } from './slot-log.js';
-import type { LogState, Outputs } from './state.js';
-import type { MultiPaxosTypes } from './types.js';
 
 /**
  * The log is intact, but other durable state is missing. Either the state machine is ahead of the log, which is then an

@@ -4,9 +4,9 @@ import { assert } from '@dsys/codec';
 import type { Contact } from '@dsys/core';
 import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
+import { type Ballot, compareBallots } from '../../ballot.js';
+import type { LogState, Outputs } from '../state.js';
 import { forgetPages } from './large-pages.js';
-import type { LogState, Outputs } from './state.js';
 
 /** The fields of a node's state for tracking the leader. */
 export interface FollowerFields extends Contact {

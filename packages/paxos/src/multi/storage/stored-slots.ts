@@ -1,5 +1,5 @@
 import type { StoredRecord } from '@dsys/wal';
-import type { LogSnapshot, SlotEntry } from './entry.js';
+import type { LogSnapshot, SlotEntry } from '../replication/entry.js';
 import { replay } from './replay.js';
 
 /** Returns a disk's snapshot and the slots after it, up to the first hole. The last slots may not be chosen. */
@@ -9,7 +9,7 @@ export function storedSlots(records: readonly StoredRecord[]): { snapshot: LogSn
   let timeMs = snapshot?.timeMs ?? 0;
   for (let index = (snapshot?.index ?? 0) + 1; votes.has(index); index++) {
     const vote = votes.get(index)!;
-    // As in `apply.ts`, the time that a state machine sees never decreases.
+    // As in `replication/apply.ts`, the time that a state machine sees never decreases.
     timeMs = Math.max(timeMs, vote.timeMs);
     entries.push({ ...vote, timeMs });
   }

@@ -7,10 +7,10 @@
 import { hungDiskMsOf, recordFlush } from '@dsys/core';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { Position } from '@dsys/wal';
-import type { Ballot } from '../ballot.js';
-import { activeEpochStart, partsOf } from './members.js';
+import type { Ballot } from '../../ballot.js';
+import { activeEpochStart, partsOf } from '../membership/configuration.js';
+import { isSameBallot, type LogState, type Outputs, snapshotIndexOf } from '../state.js';
 import type { LogRecord } from './record.js';
-import { isSameBallot, type LogState, type Outputs, snapshotIndexOf } from './state.js';
 
 /** The fields of a node's state for its disk. */
 export interface StorageFields {

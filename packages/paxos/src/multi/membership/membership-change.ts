@@ -8,9 +8,13 @@
  * leader change, so the caller must repeat it on the next leader.
  */
 import type { Ref } from '@dsys/core';
-import { decodeChange, encodeChange } from './codec/members.js';
-import { becomeFollower } from './follower.js';
-import { newPeer, put } from './leader.js';
+import { decodeChange, encodeChange } from '../codec/members.js';
+import { becomeFollower } from '../election/follower.js';
+import { newPeer, put } from '../election/leader.js';
+import { campaign } from '../election/phase1.js';
+import { replicate } from '../replication/replication.js';
+import type { LogState, Outputs } from '../state.js';
+import type { LogTarget, MultiPaxosAnswer, Refused } from '../types.js';
 import {
   type ConfigurationEpoch,
   checkMembers,
@@ -21,12 +25,8 @@ import {
   type LogMembers,
   partsOf,
   votersHave,
-} from './members.js';
+} from './configuration.js';
 import { newestEpoch, possibleMembers } from './membership.js';
-import { campaign } from './phase1.js';
-import { replicate } from './replication.js';
-import type { LogState, Outputs } from './state.js';
-import type { LogTarget, MultiPaxosAnswer, Refused } from './types.js';
 
 /**
  * A pending membership change.
