@@ -9,7 +9,7 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { restoreKv } from '@dsys/kv';
-import { etcdSnapshotOf } from '../src/driver/backup-to-etcd.js';
+import { etcdSnapshotOf } from '../src/driver/backup/backup-to-etcd.js';
 import type { Item } from '../src/etcd/snapshot/bbolt-format.js';
 import { encodeKeyValue, encodeRevision } from '../src/etcd/snapshot/records.js';
 

@@ -7,7 +7,7 @@ import { recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { type Application, commonEpisodes, lifeCycleSystem, NODE_OPTIONS } from '@dsys/scenario-kit/life-cycle';
 import type { SystemModule } from '@dsys/sim';
-import { openBackupFile } from '../src/driver/backup-file.js';
+import { openBackupFile } from '../src/driver/backup/backup-file.js';
 import type { KvMember } from '../src/driver/kv-member.js';
 import { KvError } from '../src/errors.js';
 import { openKvIn } from '../src/testing/index.js';

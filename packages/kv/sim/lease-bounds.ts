@@ -5,7 +5,7 @@
 import { pick } from '@dsys/core';
 import type { Episode, Workload } from '@dsys/scenario-kit/life-cycle';
 import type { KvMember } from '../src/driver/kv-member.js';
-import { CHECKPOINT_FORMAT_LEVEL } from '../src/driver/lease-checkpoints.js';
+import { CHECKPOINT_FORMAT_LEVEL } from '../src/driver/leases/lease-checkpoints.js';
 
 const TTL_MS = 2_000;
 /** The documented values for this TTL. */

@@ -2,8 +2,8 @@
 
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
-import { Proposer } from '../src/driver/proposer.js';
-import { checkRequest, refusalError } from '../src/driver/request-checks.js';
+import { Proposer } from '../src/driver/requests/proposer.js';
+import { checkRequest, refusalError } from '../src/driver/requests/request-checks.js';
 import { decodeCommand, encodeResults } from '../src/store/commands.js';
 import { bytes, del, put, range, text, txn } from './store-harness.js';
 import { track, virtualCluster } from './virtual-cluster.js';

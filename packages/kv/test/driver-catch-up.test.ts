@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
 import { Scheduler } from '../src/driver/scheduler.js';
-import { WatchHub } from '../src/driver/watch-hub.js';
+import { WatchHub } from '../src/driver/watches/watch-hub.js';
 import { bytes, Machine, put, snapshotOf, text } from './store-harness.js';
 import { track, virtualCluster } from './virtual-cluster.js';
 

@@ -6,7 +6,7 @@ import { inChunks } from '@dsys/machine-kit';
 import { openLog } from '@dsys/wal/file';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { reported, storeIn } from '../src/driver/backup-source.js';
+import { reported, storeIn } from '../src/driver/backup/backup-source.js';
 import { decode, encode } from '../src/etcd/proto/index.js';
 import { BRANCH, type Item, LEAF, META, metaChecksum, PAGE, PAGE_TYPE } from '../src/etcd/snapshot/bbolt-format.js';
 import { BboltReader } from '../src/etcd/snapshot/bbolt-reader.js';

@@ -1,6 +1,6 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { IntervalTree } from '../src/driver/interval-tree.js';
+import { IntervalTree } from '../src/driver/watches/interval-tree.js';
 import { prefixRange, rangeIncludes, ZERO_BYTE } from '../src/keys.js';
 import type { KeyRange } from '../src/model.js';
 import { bytes } from './store-harness.js';

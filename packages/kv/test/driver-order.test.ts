@@ -1,7 +1,7 @@
 /** The order of a member's writes, and of a leader's lease timers. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { LeaseSchedule } from '../src/driver/lease-schedule.js';
+import { LeaseSchedule } from '../src/driver/leases/lease-schedule.js';
 import { Machine, put, txn } from './store-harness.js';
 import { virtualInstances } from './virtual-instances.js';
 

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { inChunks } from '@dsys/machine-kit';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { paddingAfter } from '../src/driver/backup-trailer.js';
+import { paddingAfter } from '../src/driver/backup/backup-trailer.js';
 import { openKv } from '../src/index.js';
 import { bytesOf, folder, newDir, restore } from './restore-harness.js';
 

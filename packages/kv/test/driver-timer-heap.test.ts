@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TimerHeap } from '../src/driver/timer-heap.js';
+import { TimerHeap } from '../src/driver/leases/timer-heap.js';
 
 test('the heap returns exactly the due timers after any additions, changes and removals', () => {
   const step = fc.tuple(fc.constantFrom('add', 'add', 'change', 'remove'), fc.nat(), fc.nat(30));

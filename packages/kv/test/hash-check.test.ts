@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { HashCheck } from '../src/driver/hash-check.js';
+import { HashCheck } from '../src/driver/maintenance/hash-check.js';
 import { Scheduler } from '../src/driver/scheduler.js';
 import type { KvMember } from '../src/index.js';
 import { Store } from '../src/store/store.js';

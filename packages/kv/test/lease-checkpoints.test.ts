@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
-import { LeaseTimers } from '../src/driver/lease-timers.js';
+import { LeaseTimers } from '../src/driver/leases/lease-timers.js';
 import { type Command, decodeCommand, decodeResults, encodeCommand } from '../src/store/commands.js';
 import { Lease } from '../src/store/leases.js';
 import { writeSnapshot } from '../src/store/snapshot.js';

@@ -3,8 +3,8 @@ import { ManualClock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { memoryNetwork, multiplex } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
-import { LeaseRequests } from '../src/driver/lease-requests.js';
-import type { LeaseAnswer } from '../src/driver/lease-timers.js';
+import { LeaseRequests } from '../src/driver/leases/lease-requests.js';
+import type { LeaseAnswer } from '../src/driver/leases/lease-timers.js';
 import { track, virtualCluster } from './virtual-cluster.js';
 
 const ALIVE = { type: 'alive', ttlSeconds: 9, remainingSeconds: 9 } as const;

@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { LeaseTimers } from '../src/driver/lease-timers.js';
+import { LeaseTimers } from '../src/driver/leases/lease-timers.js';
 import { Machine } from './store-harness.js';
 
 /** A leader in term 1, without checkpoints, with one lease, whose timer has started. Its expiries stay in `proposed`. */

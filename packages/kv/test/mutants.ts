@@ -52,7 +52,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K5',
     sentence: 'A watch that catches up skips its first revision.',
-    file: 'src/driver/watch-hub.ts',
+    file: 'src/driver/watches/watch-hub.ts',
     find: 'history.positionOf(watcher.from);',
     replace: 'history.positionOf(watcher.from + 2);',
     killedBy: WATCHES,
@@ -62,7 +62,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K6',
     sentence: 'A full queue ends a batch in the middle of a revision.',
-    file: 'src/driver/watch-hub.ts',
+    file: 'src/driver/watches/watch-hub.ts',
     find: '!watcher.hasStaged && this.isFull(watcher)',
     replace: 'this.isFull(watcher) && (watcher.commit(), true)',
     killedBy: WATCHES,
@@ -72,7 +72,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K7',
     sentence: 'A watch behind the compaction point continues with a gap.',
-    file: 'src/driver/watch-hub.ts',
+    file: 'src/driver/watches/watch-hub.ts',
     find: 'watcher.from < compactRevision',
     replace: 'false',
     killedBy: WATCHES,
@@ -93,7 +93,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K9',
     sentence: 'A watch misses the changes in an installed snapshot.',
-    file: 'src/driver/watch-hub.ts',
+    file: 'src/driver/watches/watch-hub.ts',
     find: 'for (const watcher of synced) this.resume(watcher);',
     replace: 'for (const watcher of synced) this.sync(watcher);',
     killedBy: WATCHES,
@@ -103,7 +103,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K10',
     sentence: 'A leader renews a lease without confirming that it still leads.',
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/leases/lease-timers.ts',
     find: 'term === 0 || !(await sync()) ||',
     replace: 'term === 0 ||',
     killedBy: LEASES,
@@ -113,7 +113,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K11',
     sentence: "A deposed leader takes a follower's read barrier as confirmation.",
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/leases/lease-timers.ts',
     find: '|| leadingTerm() !== term) return null;',
     replace: ') return null;',
     killedBy: LEASES,
@@ -123,7 +123,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K12',
     sentence: 'A lease is renewed while its expiry is being replicated.',
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/leases/lease-timers.ts',
     find: "if (timer.expiresAt === EXPIRING) return { type: 'retry' };",
     replace: '',
     killedBy: LEASES,
@@ -133,7 +133,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K13',
     sentence: 'A lease expires although it was renewed while the leader confirmed its leadership.',
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/leases/lease-timers.ts',
     find: '.filter(isDue);',
     replace: ';',
     killedBy: LEASES,
@@ -143,7 +143,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K14',
     sentence: 'A leader that is elected again keeps the timers of its earlier term.',
-    file: 'src/driver/lease-timers.ts',
+    file: 'src/driver/leases/lease-timers.ts',
     find: 'if (this.leadership?.term !== term) this.endLeadership();',
     replace: '',
     killedBy: LEASES,
@@ -173,7 +173,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K40',
     sentence: 'Every new leader gives a full grace period, so frequent handovers keep a lease alive.',
-    file: 'src/driver/lease-schedule.ts',
+    file: 'src/driver/leases/lease-schedule.ts',
     find: ' - Math.max(0, idleMs - ttlMs);',
     replace: ';',
     killedBy: CHECKPOINTS,
@@ -183,7 +183,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K41',
     sentence: "A renewal leaves an earlier leader's checkpoint in effect.",
-    file: 'src/driver/lease-checkpoints.ts',
+    file: 'src/driver/leases/lease-checkpoints.ts',
     find: 'lease.idleMs > 0 || ',
     replace: '',
     killedBy: CHECKPOINTS,
@@ -230,7 +230,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K64',
     sentence: 'Reads of a range skip their read barrier.',
-    file: 'src/driver/reader.ts',
+    file: 'src/driver/requests/reader.ts',
     find: 'deadline, stale, byteCount)',
     replace: 'deadline, true, byteCount)',
     killedBy: ['test/driver-guarantees.test.ts'],

@@ -1,7 +1,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test, vi } from 'vitest';
 import { Scheduler } from '../src/driver/scheduler.js';
-import { WatchHub } from '../src/driver/watch-hub.js';
+import { WatchHub } from '../src/driver/watches/watch-hub.js';
 import { bytes, del, Machine, put, snapshotOf, text, txn } from './store-harness.js';
 
 function setUp(maxQueueBytes = 2 ** 20) {

@@ -20,13 +20,13 @@ import { lookUp } from '../store/range.js';
 import { hashOf } from '../store/snapshot.js';
 import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
 import { withLease } from '../with-lease.js';
-import type { LeaseRequests } from './lease-requests.js';
+import type { LeaseRequests } from './leases/lease-requests.js';
 import type { LocalBackend, StoreHash, StoreStatus } from './local-backend.js';
 import type { LocalStore } from './local-store.js';
 import type { KvSettings } from './options.js';
-import type { Proposer } from './proposer.js';
-import { Reader } from './reader.js';
-import { checkLeaseId, checkRange, checkRequest, refusalError } from './request-checks.js';
+import type { Proposer } from './requests/proposer.js';
+import { Reader } from './requests/reader.js';
+import { checkLeaseId, checkRange, checkRequest, refusalError } from './requests/request-checks.js';
 
 export interface BackendParts {
   readonly settings: KvSettings;

@@ -5,17 +5,17 @@ import * as shared from '@dsys/core/service/internal';
 import { RaftNode } from '@dsys/raft/driver';
 import { KvError } from '../errors.js';
 import type { Command } from '../store/commands.js';
-import { AutoCompaction } from './auto-compaction.js';
-import { isAdopted } from './backup-revisions.js';
+import { isAdopted } from './backup/backup-revisions.js';
 import { EmbeddedBackend } from './embedded-backend.js';
-import { HashCheck } from './hash-check.js';
-import { quotaWarnings } from './health.js';
-import { LeaseRequests } from './lease-requests.js';
-import { LeaseTimers } from './lease-timers.js';
+import { LeaseRequests } from './leases/lease-requests.js';
+import { LeaseTimers } from './leases/lease-timers.js';
 import type { LocalBackend } from './local-backend.js';
 import { LocalStore } from './local-store.js';
+import { AutoCompaction } from './maintenance/auto-compaction.js';
+import { HashCheck } from './maintenance/hash-check.js';
 import type { KvSettings } from './options.js';
-import { Proposer } from './proposer.js';
+import { Proposer } from './requests/proposer.js';
+import { quotaWarnings } from './telemetry/health.js';
 
 /** The parts of a running member. */
 export interface Embedded {

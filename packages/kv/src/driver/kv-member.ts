@@ -15,13 +15,13 @@ import type { NodeId } from '@dsys/transport';
 import type { Credentials } from '@dsys/transport/tcp';
 import { Kv } from '../api/kv.js';
 import type { CallOptions } from '../backend.js';
-import { backUp, type KvBackup } from './backup.js';
-import { adoptRevisions } from './backup-revisions.js';
+import { backUp, type KvBackup } from './backup/backup.js';
+import { adoptRevisions } from './backup/backup-revisions.js';
 import type { Embedded } from './embedded.js';
 import type { LocalBackend, StoreStatus } from './local-backend.js';
-import { numericClusterId, numericMemberId, transferLeadership } from './members.js';
-import { observeStore } from './metrics.js';
-import { StatusReports } from './status-reports.js';
+import { numericClusterId, numericMemberId, transferLeadership } from './maintenance/members.js';
+import { StatusReports } from './maintenance/status-reports.js';
+import { observeStore } from './telemetry/metrics.js';
 
 /** A member's role, and the size and position of its copy of the store. */
 export interface KvStatus extends StoreStatus {

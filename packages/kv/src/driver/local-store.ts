@@ -9,7 +9,7 @@ import { SLICE_ITEMS, type Sliced } from '../store/slices.js';
 import type { Store } from '../store/store.js';
 import type { KvSettings } from './options.js';
 import { Scheduler } from './scheduler.js';
-import { WatchHub } from './watch-hub.js';
+import { WatchHub } from './watches/watch-hub.js';
 
 /** A write whose response this member builds when it applies the write. */
 export interface AwaitedWrite {

@@ -8,7 +8,7 @@ import type { RaftNode } from '@dsys/raft/driver';
 import { operatorListener } from '@dsys/raft/operator';
 import { startEmbedded } from './embedded.js';
 import { type KvMember, kvMemberOf } from './kv-member.js';
-import { withHandover } from './members.js';
+import { withHandover } from './maintenance/members.js';
 import { IN_MEMORY_OPTION_NAMES, openInMemory } from './open-in-memory.js';
 import {
   type FixedOptions,

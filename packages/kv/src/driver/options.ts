@@ -6,8 +6,8 @@ import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
 import { MAX_REQUEST_BYTES } from '../store/request-codec.js';
 import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from '../store/validation.js';
-import type { HistoryLimits } from './auto-compaction.js';
-import type { WatchLimits } from './watch-hub.js';
+import type { HistoryLimits } from './maintenance/auto-compaction.js';
+import type { WatchLimits } from './watches/watch-hub.js';
 
 /** How much history automatic compaction keeps. It applies whichever limit is reached first. */
 export interface HistoryOptions {

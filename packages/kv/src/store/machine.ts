@@ -146,7 +146,7 @@ export class KvMachine implements StateMachine {
         return null;
       case 'checkpoint':
       case 'clocked-checkpoint': {
-        // A renewal may have been acknowledged since it was proposed; see `driver/lease-checkpoints.ts`.
+        // A renewal may have been acknowledged since it was proposed; see `driver/leases/lease-checkpoints.ts`.
         if (command.term !== term || command.sequence !== store.checkpointSequence + 1) return 'superseded';
         store.checkpointSequence++;
         const clockMs = command.type === 'checkpoint' ? null : command.clockMs;

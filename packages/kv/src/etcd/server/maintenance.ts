@@ -1,6 +1,6 @@
 /** etcd's Maintenance service. */
 import { createHash } from 'node:crypto';
-import { paddingAfter } from '../../driver/backup-trailer.js';
+import { paddingAfter } from '../../driver/backup/backup-trailer.js';
 import { etcdError, GrpcError, Status } from '../grpc/index.js';
 import { ENUMS } from '../proto/index.js';
 import { optionsOf, rethrow } from './cluster.js';

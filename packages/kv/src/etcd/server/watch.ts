@@ -6,7 +6,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChangeStream } from '../../backend.js';
-import { sizeOf as sizeOfChange } from '../../driver/watcher.js';
+import { sizeOf as sizeOfChange } from '../../driver/watches/watcher.js';
 import { Compacted, WatchStalled } from '../../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../../keys.js';
 import type { Change, ChangeBatch, WatchRequest } from '../../model.js';

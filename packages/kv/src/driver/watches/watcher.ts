@@ -1,11 +1,11 @@
 /** One watch: its filter, its position and its bounded queue. `watch-hub.ts` fills the queue. */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import type { ChangeStream } from '../backend.js';
-import { WatchStalled } from '../errors.js';
-import { isOpenEnded, isSingleKey } from '../keys.js';
-import type { Change, ChangeBatch, WatchRequest } from '../model.js';
-import { VERSION_OVERHEAD_BYTES, type Versions } from '../store/versions.js';
+import type { ChangeStream } from '../../backend.js';
+import { WatchStalled } from '../../errors.js';
+import { isOpenEnded, isSingleKey } from '../../keys.js';
+import type { Change, ChangeBatch, WatchRequest } from '../../model.js';
+import { VERSION_OVERHEAD_BYTES, type Versions } from '../../store/versions.js';
 
 /** The part of the hub that a watcher uses. */
 export interface WatcherOwner {

@@ -15,7 +15,7 @@
  * working leader, one grace period in total, and one checkpoint interval for each leader that ends without a handover.
  */
 import { assert } from '@dsys/codec';
-import { MAX_CHECKPOINTED_LEASES, MAX_EXPIRED_LEASES } from '../store/commands.js';
+import { MAX_CHECKPOINTED_LEASES, MAX_EXPIRED_LEASES } from '../../store/commands.js';
 import { CHECKPOINT_FORMAT_LEVEL, type CheckpointContext, LeaseCheckpoints } from './lease-checkpoints.js';
 import {
   checkpointIntervalMs,

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { requireOptions, resolveOptions } from '@dsys/codec';
 import { WrongBackup } from '@dsys/raft';
-import { type Buckets, writeBbolt } from '../etcd/snapshot/bbolt-writer.js';
-import { bucketsOf } from '../etcd/snapshot/export.js';
-import { REVISIONS_PER_MS } from '../revisions.js';
-import { SLICE_BYTES } from '../store/slices.js';
+import { type Buckets, writeBbolt } from '../../etcd/snapshot/bbolt-writer.js';
+import { bucketsOf } from '../../etcd/snapshot/export.js';
+import { REVISIONS_PER_MS } from '../../revisions.js';
+import { SLICE_BYTES } from '../../store/slices.js';
 import { openBackupFile } from './backup-file.js';
 import { FALLBACK_INCREMENT } from './backup-revisions.js';
 import {

@@ -7,10 +7,10 @@
  */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { PriorityOptions } from '../backend.js';
-import { KvError } from '../errors.js';
-import type { KvResponse } from '../model.js';
-import { PendingWrites } from '../pending-writes.js';
+import type { PriorityOptions } from '../../backend.js';
+import { KvError } from '../../errors.js';
+import type { KvResponse } from '../../model.js';
+import { PendingWrites } from '../../pending-writes.js';
 import {
   type Command,
   decodeCommand,
@@ -18,11 +18,11 @@ import {
   encodeCommand,
   type Result,
   type Write,
-} from '../store/commands.js';
-import { isLargeTxn } from '../store/validation.js';
-import type { AwaitedWrite, LocalStore } from './local-store.js';
-import { ProposalCounts } from './metrics.js';
-import type { KvSettings } from './options.js';
+} from '../../store/commands.js';
+import { isLargeTxn } from '../../store/validation.js';
+import type { AwaitedWrite, LocalStore } from '../local-store.js';
+import type { KvSettings } from '../options.js';
+import { ProposalCounts } from '../telemetry/metrics.js';
 import { refusalError } from './request-checks.js';
 import { type BatchResults, MAX_BATCH_BYTES, WriteBatcher } from './write-batcher.js';
 

@@ -19,9 +19,9 @@
  */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import { type Command, MAX_CHECKPOINTED_LEASES, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
-import type { Lease } from '../store/leases.js';
-import type { Store } from '../store/store.js';
+import { type Command, MAX_CHECKPOINTED_LEASES, VERSION_3_FORMAT_LEVEL } from '../../store/commands.js';
+import type { Lease } from '../../store/leases.js';
+import type { Store } from '../../store/store.js';
 
 /** The format level at which all members can apply checkpoints. */
 export const CHECKPOINT_FORMAT_LEVEL = 3;

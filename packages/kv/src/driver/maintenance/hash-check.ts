@@ -7,9 +7,9 @@
  * the check's log entries, and report no checksum.
  */
 import { xxh32 } from '@dsys/hash';
-import type { Sliced } from '../store/slices.js';
-import { writeSnapshot } from '../store/snapshot.js';
-import type { LocalStore } from './local-store.js';
+import type { Sliced } from '../../store/slices.js';
+import { writeSnapshot } from '../../store/snapshot.js';
+import type { LocalStore } from '../local-store.js';
 
 export class HashCheck {
   readonly cause: string = "A member's copy of the store is corrupt, most likely one that differs from the majority.";

@@ -4,11 +4,11 @@
  * one has joined, so each is linearizable.
  */
 import type * as shared from '@dsys/core/service/internal';
-import type { ReadOptions } from '../backend.js';
-import { isSingleKey } from '../keys.js';
-import type { KvRequest, KvResponse } from '../model.js';
-import { execute } from '../store/execution.js';
-import type { LocalStore } from './local-store.js';
+import type { ReadOptions } from '../../backend.js';
+import { isSingleKey } from '../../keys.js';
+import type { KvRequest, KvResponse } from '../../model.js';
+import { execute } from '../../store/execution.js';
+import type { LocalStore } from '../local-store.js';
 import { refusalError } from './request-checks.js';
 
 type Response = KvResponse | Promise<KvResponse>;

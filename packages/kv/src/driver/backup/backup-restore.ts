@@ -8,7 +8,7 @@ import { recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import type { Store } from '../store/store.js';
+import type { Store } from '../../store/store.js';
 import { openBackupFile } from './backup-file.js';
 import { restoreFromEtcd } from './backup-from-etcd.js';
 import {

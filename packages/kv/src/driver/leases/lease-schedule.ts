@@ -3,7 +3,7 @@
  * keeps the timers in a heap, so a lease costs nothing until it is due.
  */
 import type { Clock } from '@dsys/core/driver';
-import type { Lease, LeaseObserver, LeaseTable } from '../store/leases.js';
+import type { Lease, LeaseObserver, LeaseTable } from '../../store/leases.js';
 import { TimerHeap } from './timer-heap.js';
 
 export const MAX_CHECKPOINT_INTERVAL_MS = 60_000;

@@ -5,14 +5,14 @@
  */
 import type { Clock } from '@dsys/core/driver';
 import { xxh32 } from '@dsys/hash';
-import { Compacted } from '../errors.js';
-import { isSingleKey, NO_BYTES } from '../keys.js';
-import type { Change, WatchRequest } from '../model.js';
-import { SLICE_BYTES, type Sliced } from '../store/slices.js';
-import type { Pin, Store } from '../store/store.js';
-import { NO_SLOT } from '../store/versions.js';
+import { Compacted } from '../../errors.js';
+import { isSingleKey, NO_BYTES } from '../../keys.js';
+import type { Change, WatchRequest } from '../../model.js';
+import { SLICE_BYTES, type Sliced } from '../../store/slices.js';
+import type { Pin, Store } from '../../store/store.js';
+import { NO_SLOT } from '../../store/versions.js';
+import type { Scheduler } from '../scheduler.js';
 import { IntervalTree } from './interval-tree.js';
-import type { Scheduler } from './scheduler.js';
 import { sizeOf, Watcher, type WatcherOwner } from './watcher.js';
 
 /** The queues of all watchers together may hold this many times the limit of one. */

@@ -2,8 +2,8 @@
 import * as f from '@dsys/codec/schema';
 import * as shared from '@dsys/core/service/internal';
 import { type RequestReply, requestReply } from '@dsys/transport';
-import { LightScope } from '../api/scope.js';
-import { LEASE_ID } from '../store/request-codec.js';
+import { LightScope } from '../../api/scope.js';
+import { LEASE_ID } from '../../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';
 
 type Request = { readonly type: 'lease'; readonly id: bigint; readonly renews: boolean };
