@@ -8,13 +8,13 @@ import { decodeCallResult, decodeValue, encodeCall, encodeValue, RESULT_KIND } f
 import type { SynchronousMachine } from '@dsys/core/sessions';
 import type { System } from '@dsys/sim';
 import { checkCluster, type PbftEntry, type PbftTypes } from '../src/index.js';
-import { clientMachine } from '../src/reply-cache/client-machine.js';
 import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
 import { defineService, pbftHandlersOf } from '../src/service/replicated/definition.js';
 import { Executor } from '../src/service/replicated/executor.js';
 import { encodeOperation } from '../src/service/replicated/operation.js';
 import { serviceRulesOf } from '../src/service/replicated/signed-results.js';
 import { anyAttack } from './byzantine.js';
+import { clientMachine } from './client-machine.js';
 import { clusterOf, pbftSystem } from './cluster.js';
 import { stepMonitor } from './request-monitors.js';
 import { askedAs } from './symbolic.js';

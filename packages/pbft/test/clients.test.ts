@@ -1,10 +1,10 @@
 /** The reply cache, and the client's reply tally and timestamps. */
 import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
+import { clientMachine } from '../sim/client-machine.js';
 import { Tally } from '../src/clients/tally.js';
 import { SPAN, Timestamps } from '../src/clients/timestamps.js';
 import { decodeReply, encodeReply, type Reply } from '../src/clients/wire-format.js';
-import { clientMachine } from '../src/reply-cache/client-machine.js';
 import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
 import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../src/reply-cache/table.js';
 import { withClients } from '../src/reply-cache/with-clients.js';
