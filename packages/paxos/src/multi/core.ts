@@ -2,23 +2,24 @@
  * The state machine of a Multi-Paxos node (Paxos Made Simple §3). Each log slot is a separate decision, but all slots
  * share one phase 1: once a quorum has promised its ballot, a leader can propose in any future slot.
  *
+ *     acceptor.ts                       promises and votes
  *     election/phase1.ts                leader election and recovery of earlier leaders' slots
+ *     election/follower.ts              tracks the current ballot and leader
  *     election/leader.ts                proposals, heartbeats and stepping down
  *     election/leader-state.ts          the leader's volatile state
  *     election/leader-down.ts           early elections after the leader's process has died
  *     election/slow-link.ts             longer timeouts while a large frame is in transit
- *     replication/replication.ts           the leader's side of phase 2
- *     acceptor.ts              promises and votes
  *     election/large-pages.ts           limits the copies of a large promise
- *     election/follower.ts              tracks the current ballot and leader
- *     membership/configuration.ts               configurations per slot
- *     membership/membership.ts            learns configurations from the log
- *     membership/membership-change.ts     reconfiguration
  *     election/leadership-transfer.ts   leadership transfer
+ *     replication/replication.ts        the leader's side of phase 2
  *     replication/apply.ts              passes chosen commands to the state machine
- *     replication/reads.ts                 linearizable reads
- *     snapshots/snapshots.ts          takes and installs snapshots
- *     storage/durability.ts            tracks durable and in-flight writes
+ *     replication/reads.ts              linearizable reads
+ *     membership/configuration.ts       configurations per slot
+ *     membership/membership.ts          learns configurations from the log
+ *     membership/membership-change.ts   reconfiguration
+ *     upgrades/versions.ts              format version negotiation
+ *     snapshots/snapshots.ts            takes and installs snapshots
+ *     storage/durability.ts             tracks durable and in-flight writes
  */
 
 import { unreachable } from '@dsys/codec';
