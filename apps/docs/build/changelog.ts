@@ -6,8 +6,12 @@ import { readText } from './page-files.js';
 import { ROOT } from './paths.js';
 import { entriesOf } from './repository-files.js';
 
-/** The page's heading for each heading of Changesets, in the page's order. A package's first release has none. */
+/**
+ * The page's heading for each heading of a changelog, in the page's order. A package's first release has none. Changesets
+ * writes all but "Upgrade Steps", which holds the steps that have left the upgrading guide.
+ */
 const HEADINGS: ReadonlyMap<string | undefined, string> = new Map([
+  ['Upgrade Steps', 'Upgrade steps'],
   [undefined, 'New packages'],
   ['Major Changes', 'Breaking changes'],
   ['Minor Changes', 'Features'],
@@ -23,7 +27,7 @@ outline: 2
 # Changelog
 
 All packages share one version. Changes to \`core\` also affect the protocols and stores that run on it.
-[Upgrading](../guide/upgrading.md) lists the steps that a new version requires.`;
+[Upgrading](../guide/upgrading.md) has the procedure, and the steps from the previous release.`;
 
 interface Change {
   readonly version: string;

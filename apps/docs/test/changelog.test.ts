@@ -30,6 +30,11 @@ test("a package's first release is one item, whose links lead to the site's page
   expect(lines).toEqual(['## 0.1.0', '### New packages', '- **a:** New.', '  [More](../guide/a.md)']);
 });
 
+test("a release's upgrade steps come before its changes", () => {
+  const lines = releasesOf({ 'packages/a': '## 0.1.0\nNew.\n### Upgrade Steps\n- Restart.', 'apps/b': '' });
+  expect(lines).toEqual(['## 0.1.0', '### Upgrade steps', '- **a:** Restart.', '### New packages', '- **a:** New.']);
+});
+
 test('an unknown heading is an error, so that its changes are not dropped', () => {
   expect(() => releasesOf({ 'packages/a': '## 0.1.0\n### Notes\n- One.' })).toThrow('unknown heading "Notes"');
 });
