@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { hastenFirstElection } from '../src/service/member/first-election.js';
+import { expediteFirstElection } from '../src/service/member/first-election.js';
 import { manualTime } from './service-fakes.js';
 
 test.each([
@@ -11,7 +11,7 @@ test.each([
   const stopping = new AbortController();
   const node = { status: () => ({ term: 3 + clock.now() }), hintStarting: vi.fn() };
   const member = { node, clock, leader: null, signal: stopping.signal, silenceMs: 200 };
-  const ended = hastenFirstElection(member as never);
+  const ended = expediteFirstElection(member as never);
   change(member, stopping);
   for (let i = 0; i < 10; i++) await advance(20);
   await ended;

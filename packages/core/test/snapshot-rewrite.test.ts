@@ -52,7 +52,7 @@ test('an installation overtakes a snapshot at its index only if that was request
   const queue = new ApplyQueue({ maxEntries: 1, maxBytes: 1 }, 5);
   queue.push({ type: 'snapshot', index: 5, name: 'before' });
   queue.install(5, 'received');
-  expect([queue.isOvertaken(5, 'before'), queue.isOvertaken(6, 'later')]).toEqual([true, false]);
+  expect([queue.isSuperseded(5, 'before'), queue.isSuperseded(6, 'later')]).toEqual([true, false]);
   queue.push({ type: 'snapshot', index: 5, name: 'after' });
-  expect(queue.clone().isOvertaken(5, 'after')).toBe(false);
+  expect(queue.clone().isSuperseded(5, 'after')).toBe(false);
 });

@@ -17,8 +17,8 @@ export const isWeighed = (system: QuorumSystem): system is Weighed =>
  * there is none.
  */
 export function partitionByWeight(first: Weighed, second: Weighed): NodeId[] | null {
-  const [ours, theirs] = [weightsOf(first), weightsOf(second)];
-  const members = [...new Set([...ours.keys(), ...theirs.keys()])];
+  const [firstWeights, secondWeights] = [weightsOf(first), weightsOf(second)];
+  const members = [...new Set([...firstWeights.keys(), ...secondWeights.keys()])];
   const needed = neededOf(first);
 
   // left[w] is the maximum weight of `second` outside a side of weight w, or -1 if there is no such side. The last
@@ -31,14 +31,14 @@ export function partitionByWeight(first: Weighed, second: Weighed): NodeId[] | n
   const cameFrom = new Int16Array(members.length * width).fill(-1);
 
   for (const [i, member] of members.entries()) {
-    const [our, their] = [ours.get(member) ?? 0, theirs.get(member) ?? 0];
+    const [firstWeight, secondWeight] = [firstWeights.get(member) ?? 0, secondWeights.get(member) ?? 0];
     // Iterate downward, so that no member is counted twice.
     for (let weight = needed; weight >= 0; weight--) {
       const before = left[weight]!;
       if (before < 0) continue;
-      const reached = Math.min(weight + our, needed);
-      left[weight] = before + their;
-      if (our > 0 && before > left[reached]!) {
+      const reached = Math.min(weight + firstWeight, needed);
+      left[weight] = before + secondWeight;
+      if (firstWeight > 0 && before > left[reached]!) {
         left[reached] = before;
         cameFrom[i * width + reached] = weight;
       }

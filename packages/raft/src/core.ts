@@ -4,7 +4,7 @@
  *     election/election.ts              pre-vote and elections                      §5.2, §5.4.1, thesis §9.6
  *     election/leader.ts                becoming leader, proposals, stepping down
  *     election/leader-down.ts           early elections after the leader's process has died
- *     election/starting.ts              early elections after the whole cluster has started
+ *     election/startup-hint.ts              early elections after the whole cluster has started
  *     election/slow-link.ts             longer timeouts while a large frame is in transit
  *     election/leadership-transfer.ts   leadership transfer                         thesis §3.10
  *     replication/replication.ts        log replication on the leader               §5.3
@@ -47,7 +47,7 @@ import { onLeaderDown } from './election/leader-down.js';
 import { stateWith } from './election/leader-state.js';
 import { followTransfer, transfer } from './election/leadership-transfer.js';
 import { onSlowLink } from './election/slow-link.js';
-import { onStarting } from './election/starting.js';
+import { onStarting } from './election/startup-hint.js';
 import { fingerprintState } from './fingerprint.js';
 import { isFromOtherCluster } from './membership/cluster-uid.js';
 import { cancelChange, changeMembers, settleMembership } from './membership/membership-change.js';
@@ -96,8 +96,8 @@ import { sendAfterPersist } from './storage/after-persist.js';
 import { maybeFinishRepair, onRepairPoint } from './storage/corruption-recovery.js';
 import { onPersisted, onRefused, persistChanges, retryRefused } from './storage/durability.js';
 import type { RaftTypes } from './types.js';
-import { recordVersion, settleVersion } from './upgrades/upgrading.js';
 import { applyWriteVersion } from './upgrades/version.js';
+import { recordVersion, settleVersion } from './upgrades/version-negotiation.js';
 
 /**
  * One Raft node as a deterministic state machine without I/O. Each step consumes an input and returns outputs for a

@@ -46,7 +46,7 @@ interface StateContext extends Context {
 const stateIn = (at: Context): RaftState => (at as StateContext).s;
 
 /** A relative time, clamped to `ms` in the past, after which it has no effect. */
-const past = (at: number, { now }: Context, ms: number): string => `${Math.max(at - now, -ms)}`;
+const clampedAge = (at: number, { now }: Context, ms: number): string => `${Math.max(at - now, -ms)}`;
 
 const members = unordered(labeled({ id: node }));
 const configuration = cached(labeled<Configuration>({ voters: members, outgoing: members, learners: members }));
@@ -80,7 +80,7 @@ const progress = structural<Progress>(
   {
     heardAt(heardAt, at) {
       const { checkQuorum, electionTimeoutMs } = stateIn(at).settings;
-      return checkQuorum ? past(heardAt, at, electionTimeoutMs.max) : '';
+      return checkQuorum ? clampedAge(heardAt, at, electionTimeoutMs.max) : '';
     },
   },
   value,
@@ -90,7 +90,7 @@ const LEADING: Rules<Leading> = {
   progress: unordered(entry(node, progress)),
   pace({ since, commitIndex, bytes }, at) {
     const s = stateIn(at);
-    return isTooShortToThrottle(s) ? '' : `${past(since, at, s.settings.heartbeatMs)},${commitIndex},${bytes}`;
+    return isTooShortToThrottle(s) ? '' : `${clampedAge(since, at, s.settings.heartbeatMs)},${commitIndex},${bytes}`;
   },
   clock: omit,
   stuckSince: omit, // Only the health check reads it.
@@ -99,7 +99,8 @@ const leading = structural<Leading>({ ...LEADING, rounds: omit, quorumSince: omi
 const leadingWithLease = structural<Leading>(
   {
     ...LEADING,
-    quorumSince: (since, at) => (since === null ? '-' : past(since, at, stateIn(at).settings.electionTimeoutMs.min)),
+    quorumSince: (since, at) =>
+      since === null ? '-' : clampedAge(since, at, stateIn(at).settings.electionTimeoutMs.min),
   },
   value,
 );
@@ -129,7 +130,7 @@ const state = structural<RaftState>(
         votedFor: node,
         id: omit,
         snapshotName: omit,
-        since: (since: number, at) => past(since, at, hungDiskMsOf(stateIn(at))),
+        since: (since: number, at) => clampedAge(since, at, hungDiskMsOf(stateIn(at))),
       }),
     ),
     lastId: omit,
@@ -142,7 +143,7 @@ const state = structural<RaftState>(
     leading: (it, at, { settings }) => (settings.leaseReads === null ? leading : leadingWithLease)(it, at),
     electionAt: onlyIf(isFollowing, time),
     heardAt: (heardAt, at, s) =>
-      isFollowing(s) && s.settings.checkQuorum ? past(heardAt, at, s.settings.electionTimeoutMs.min) : '',
+      isFollowing(s) && s.settings.checkQuorum ? clampedAge(heardAt, at, s.settings.electionTimeoutMs.min) : '',
     sizeLimitReportAt: onlyIf((s) => isFollowing(s) && s.settings.entryBytes !== null, deadline),
     matchedIndex: onlyIf(isFollowing, value),
     ackedIndex: onlyIf(isFollowing, value),

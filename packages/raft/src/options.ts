@@ -307,11 +307,11 @@ export function checkGroup(of: RaftGroup): Required<RaftGroup> {
 function integer(
   option: string,
   value: number | undefined,
-  byDefault: number,
+  defaultValue: number,
   min: number,
   max: number = Number.MAX_SAFE_INTEGER,
 ): number {
-  return value === undefined ? byDefault : checkInteger(option, value, min, max);
+  return value === undefined ? defaultValue : checkInteger(option, value, min, max);
 }
 
 /** Validates `initialClusterUid`. `error.option` is the name that the caller used, even the deprecated one. */

@@ -1,8 +1,8 @@
 /** Upgrades and rollbacks: which release may run when, and that no node receives a format that it cannot read. */
 import { describe, expect, test } from 'vitest';
 import type { NewerDisk, RaftOptions } from '../src/index.js';
-import { nextVersion } from '../src/upgrades/upgrading.js';
 import type { Version } from '../src/upgrades/version.js';
+import { nextVersion } from '../src/upgrades/version-negotiation.js';
 import { Harness, NEXT, THIS } from './harness.js';
 import { inject } from './message-builders.js';
 

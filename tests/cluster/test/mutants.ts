@@ -29,7 +29,7 @@ export const mutants: readonly Mutant[] = [
     id: 'TW3',
     sentence: 'A leader keeps offering a snapshot that it cannot read.',
     file: `${CORE}/snapshots/rewrite.ts`,
-    find: 'if (name !== keeper.snapshot?.name) return false;',
+    find: 'if (name !== state.snapshot?.name) return false;',
     replace: 'return false;',
     killedBy,
     regression: 'the leader has a damaged snapshot',

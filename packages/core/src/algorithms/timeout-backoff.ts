@@ -12,10 +12,10 @@
 /** Time without a slow flush after which a follower drops its backoff. */
 const BACKOFF_EXPIRY_MS = 15_000;
 
-const isFast = (tookMs: number, timeoutMs: number): boolean => tookMs * 4 < timeoutMs;
+const isFast = (durationMs: number, timeoutMs: number): boolean => durationMs * 4 < timeoutMs;
 
 /**
- * Returns the backoff after a step that took `tookMs`. `timeoutMs` is the configured timeout.
+ * Returns the backoff after a step that took `durationMs`. `timeoutMs` is the configured timeout.
  *
  * The backoff grows exponentially rather than at once, so that a single stall has little effect. It decays slowly,
  * because a busy disk alternates between fast and slow flushes. It is 0 while steps take less than a quarter of the
@@ -23,9 +23,11 @@ const isFast = (tookMs: number, timeoutMs: number): boolean => tookMs * 4 < time
  *
  * @internal
  */
-export function nextBackoffMs(backoffMs: number, tookMs: number, timeoutMs: number): number {
+export function nextBackoffMs(backoffMs: number, durationMs: number, timeoutMs: number): number {
   const next =
-    tookMs >= backoffMs ? Math.min(tookMs, 2 * backoffMs + timeoutMs) : Math.floor((15 * backoffMs + tookMs) / 16);
+    durationMs >= backoffMs
+      ? Math.min(durationMs, 2 * backoffMs + timeoutMs)
+      : Math.floor((15 * backoffMs + durationMs) / 16);
   return isFast(next, timeoutMs) ? 0 : next;
 }
 
@@ -52,10 +54,10 @@ export interface DiskBackoffState {
  *
  * @internal
  */
-export function recordFlush(s: DiskBackoffState, tookMs: number): void {
+export function recordFlush(s: DiskBackoffState, durationMs: number): void {
   const { electionTimeoutMs, maxDiskBackoffMs } = s.settings;
-  s.diskBackoffMs = Math.min(maxDiskBackoffMs, nextBackoffMs(s.diskBackoffMs, tookMs, electionTimeoutMs.min));
-  if (s.diskBackoffMs === 0 || !isFast(tookMs, electionTimeoutMs.min)) s.diskBackoffUntil &&= null;
+  s.diskBackoffMs = Math.min(maxDiskBackoffMs, nextBackoffMs(s.diskBackoffMs, durationMs, electionTimeoutMs.min));
+  if (s.diskBackoffMs === 0 || !isFast(durationMs, electionTimeoutMs.min)) s.diskBackoffUntil &&= null;
 }
 
 /**

@@ -26,7 +26,7 @@ import { decodeResult, type SessionResult } from '../sessions/results.js';
 import type { CancelSignal } from './cancellation.js';
 import { CredentialMonitor } from './credential-monitor.js';
 import type { ClientCredentials, Renewable } from './credentials.js';
-import { Deadlines, GIVEN_UP, unless } from './deadlines.js';
+import { Deadlines, GIVEN_UP, unlessAborted } from './deadlines.js';
 import type { ClientFetch } from './fetch-transport.js';
 import { transportFor } from './http.js';
 import { isUrl, Nodes } from './nodes.js';
@@ -238,12 +238,12 @@ export class Client implements Renewable {
       throw wrongType('allowRedirect', 'a function', allowRedirect);
     }
 
-    const byDefault = this.transport.isAuthenticated
+    const defaultRule = this.transport.isAuthenticated
       ? fromAuthenticatedNode
       : custom === undefined
         ? fromHttpNode
         : () => false;
-    this.nodes = new Nodes(nodes, allowRedirect === undefined ? byDefault : (to) => allowRedirect(to) === true);
+    this.nodes = new Nodes(nodes, allowRedirect === undefined ? defaultRule : (to) => allowRedirect(to) === true);
 
     if (resolved.transport === undefined) {
       checkUrls(nodes, tls === undefined ? /^https?:\/\/[^/]/i : /^https:\/\/[^/]/i);
@@ -324,7 +324,7 @@ export class Client implements Renewable {
 
   /** Resends the same bytes until their outcome is known or the request times out. */
   private async repeat(command: Uint8Array, over: CancelSignal): Promise<ProposeResult | Renumber> {
-    let mayHaveHappened = false;
+    let mayHaveApplied = false;
     for (let tries = 0; ; tries++) {
       const attempt = await this.attempt({ type: 'propose', bytes: command }, over);
       let reason = reasonOf(attempt, this.nodes);
@@ -334,15 +334,15 @@ export class Client implements Renewable {
         // This client never acknowledges a command that it is still retrying, so another client has taken over the
         // session.
         reason = result.outcome === 'acknowledged' ? 'session-expired' : result.outcome;
-        if (!mayHaveHappened && (reason === 'session-expired' || reason === 'too-many-unanswered')) {
+        if (!mayHaveApplied && (reason === 'session-expired' || reason === 'too-many-unanswered')) {
           return { outcome: 'renumber', reason };
         }
         if (reason !== 'too-many-unanswered') return { outcome: 'unknown', reason };
       }
 
-      mayHaveHappened ||= attempt.type === 'unknown' || attempt.type === 'lost';
+      mayHaveApplied ||= attempt.type === 'unknown' || attempt.type === 'lost';
       if (attempt.type === 'refused' || !(await this.backOff(tries, over))) {
-        return { outcome: mayHaveHappened ? 'unknown' : 'failed', reason };
+        return { outcome: mayHaveApplied ? 'unknown' : 'failed', reason };
       }
     }
   }
@@ -352,7 +352,7 @@ export class Client implements Renewable {
     try {
       while (!over.aborted) {
         const opening = (this.session ??= this.openSession());
-        const opened = await unless(over, opening);
+        const opened = await unlessAborted(over, opening);
         if (opened === null) continue;
         if ('outcome' in opened) return opened;
 
@@ -365,7 +365,7 @@ export class Client implements Renewable {
         }
 
         let wake = (): void => undefined;
-        await unless(over, new Promise<void>((resolve) => this.waiting.add((wake = resolve))));
+        await unlessAborted(over, new Promise<void>((resolve) => this.waiting.add((wake = resolve))));
         this.waiting.delete(wake);
       }
       return { outcome: 'failed', reason: this.openFailure || GIVEN_UP };

@@ -49,10 +49,12 @@ export class Deadlines {
    * @param bytes - The size of its payload. Unless it is 0, the request first waits for the congestion window or `over`.
    */
   async request<T>(signal: AbortSignal | undefined, run: (over: CancelSignal) => Promise<T>, bytes = 0): Promise<T> {
-    const ending = new Cancellation();
+    const callCancellation = new Cancellation();
     // The caller's abort reason can be any value, but transports expect an Error.
-    const end = (): void => ending.abort(new Error(GIVEN_UP));
-    const cancel = this.clock.wakeAfter(this.timeoutMs, () => ending.abort(new Error('no node answered in time')));
+    const end = (): void => callCancellation.abort(new Error(GIVEN_UP));
+    const cancel = this.clock.wakeAfter(this.timeoutMs, () =>
+      callCancellation.abort(new Error('no node answered in time')),
+    );
     const number = ++this.lastNumber;
     this.requests.add(number, end);
     signal?.addEventListener('abort', end);
@@ -60,10 +62,10 @@ export class Deadlines {
 
     let position: number | null = null;
     try {
-      if (bytes > 0 && !ending.aborted) {
-        position = this.window.isOpen ? this.window.enter(bytes) : await this.enterLater(bytes, ending);
+      if (bytes > 0 && !callCancellation.aborted) {
+        position = this.window.isOpen ? this.window.enter(bytes) : await this.enterLater(bytes, callCancellation);
       }
-      return await run(ending);
+      return await run(callCancellation);
     } finally {
       if (position !== null) this.leave(bytes, position);
       cancel();
@@ -87,19 +89,19 @@ export class Deadlines {
   ): Promise<AttemptResult> {
     if (over.aborted) return { type: 'unsent', reason: GIVEN_UP };
 
-    const asking = new Cancellation();
-    const giveUp = (): void => asking.abort(over.reason);
+    const requestCancellation = new Cancellation();
+    const giveUp = (): void => requestCancellation.abort(over.reason);
     const expirations = this.expirations.get(over) ?? 0;
     const timed = this.attempts.start(id, request.length, this.timeoutMs / 2 ** Math.min(expirations + 1, failovers));
     const cancel = timed.expireAfter(this.attemptTimeoutMs, Number.POSITIVE_INFINITY, () => {
       this.expirations.set(over, expirations + 1);
-      asking.abort(new Error(`${id} gave no answer in time`));
+      requestCancellation.abort(new Error(`${id} gave no answer in time`));
     });
     over.addEventListener('abort', giveUp);
 
     let result: AttemptResult | undefined;
     try {
-      result = await transport.request(id, url, request, signalFor(transport, asking), timed.onProgress);
+      result = await transport.request(id, url, request, signalFor(transport, requestCancellation), timed.onProgress);
       return result;
     } finally {
       timed.end(result?.type === 'reply');
@@ -112,7 +114,7 @@ export class Deadlines {
   async pause(ms: number, over: CancelSignal): Promise<void> {
     if (over.aborted) return;
     let cancel = (): void => undefined;
-    await unless(over, new Promise<void>((resolve) => (cancel = this.clock.wakeAfter(ms, resolve))));
+    await unlessAborted(over, new Promise<void>((resolve) => (cancel = this.clock.wakeAfter(ms, resolve))));
     cancel();
   }
 
@@ -153,7 +155,7 @@ export class Deadlines {
 }
 
 /** Resolves to the promise's value, or to null as soon as the signal aborts. */
-export function unless<T>(over: CancelSignal, promise: Promise<T>): Promise<T | null> {
+export function unlessAborted<T>(over: CancelSignal, promise: Promise<T>): Promise<T | null> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => resolve(null);
     const stopListening = (): void => over.removeEventListener('abort', onAbort);

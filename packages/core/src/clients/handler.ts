@@ -64,7 +64,7 @@ export const HANDLER_OPTION_NAMES = {
 } as const;
 
 /** Handles one encoded request and resolves with the encoded reply. It rejects only if `query` or `urlOf` throws. */
-export type ClientHandler = (question: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
+export type ClientHandler = (request: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
 
 /**
  * Creates a handler that decodes a client request, runs it on the node and returns the encoded reply. Use it to serve

@@ -150,7 +150,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   let open = 0;
 
   /** Number of fully received requests whose replies have not been sent. */
-  let answering = 0;
+  let pendingReplies = 0;
   let isClosing = false;
   let lastReplyMs = Number.NEGATIVE_INFINITY;
 
@@ -159,7 +159,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
 
   /** Closing waits only for fully received requests, because a partial one may never complete. */
   const maybeEndAll = (): void => {
-    if (isClosing && endLinger === null && answering === 0) for (const socket of sockets) socket.destroy();
+    if (isClosing && endLinger === null && pendingReplies === 0) for (const socket of sockets) socket.destroy();
   };
 
   const overloaded = encodeReply({ type: 'later', reason: `the limit of ${maxOpen} concurrent requests is reached` });
@@ -187,11 +187,11 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
 
   const serve = async (request: Incoming, response: Outgoing): Promise<void> => {
     const left = new AbortController();
-    let isAnswering = false;
+    let isReplyPending = false;
     response.on('close', () => {
       // An abort creates an error with a stack trace, which is too expensive for every completed request.
       if (!response.writableEnded) left.abort();
-      if (isAnswering) answering--;
+      if (isReplyPending) pendingReplies--;
       lastReplyMs = clock.now();
       maybeEndAll();
     });
@@ -233,8 +233,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       body = await readAtMost(request, maxBytes);
       if (body === null) return respond(413, tooLong);
       if (left.signal.aborted) return;
-      isAnswering = true;
-      answering++;
+      isReplyPending = true;
+      pendingReplies++;
       if (!isBatch) return reply(await handler(body, { signal: left.signal }));
     } finally {
       open--;
@@ -278,7 +278,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const close = async (): Promise<void> => {
     credentials.close();
     isClosing = true;
-    const lingerMs = answering > 0 ? LINGER_MS : Math.ceil(lastReplyMs + LINGER_MS - clock.now());
+    const lingerMs = pendingReplies > 0 ? LINGER_MS : Math.ceil(lastReplyMs + LINGER_MS - clock.now());
     if (node.lacksDeduplication && sockets.size > 0 && lingerMs > 0) {
       const cancel = clock.wakeAfter(lingerMs, () => endLinger!());
       await new Promise<void>((resolve) => (endLinger = resolve));
@@ -350,7 +350,7 @@ interface Outgoing {
 interface Server {
   on(event: string, listener: never): unknown;
   prependListener(event: string, listener: object): unknown;
-  listen(where: { readonly host: string; readonly port: number }, listening: () => void): unknown;
+  listen(address: { readonly host: string; readonly port: number }, listening: () => void): unknown;
   setSecureContext(options: object): void;
   address(): { readonly port: number };
   close(closed: () => void): unknown;

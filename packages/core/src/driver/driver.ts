@@ -86,7 +86,7 @@ export class Driver<V extends ProtocolTypes> {
   private readonly gate: FrameGate<V['message']>;
   private readonly flushes: Flushes<V>;
   private readonly work: ApplyWorker<V>;
-  private readonly ending: Shutdown;
+  private readonly shutdown: Shutdown;
   private readonly peers: Peers;
   private readonly warnings: WarningWatcher;
   private readonly suspension: Suspension;
@@ -150,7 +150,7 @@ export class Driver<V extends ProtocolTypes> {
     const now = () => clock.now();
     const observer = new Observer<V>(given, storage.boot, now, () => this.gauges());
     this.observer = observer;
-    this.outstanding = new Outstanding<V>(now, (outcome, tookMs) => observer.answered(outcome, tookMs));
+    this.outstanding = new Outstanding<V>(now, (outcome, durationMs) => observer.answered(outcome, durationMs));
     this.admission = new Admission(this.outstanding, this.limits);
 
     const sizer = new BatchSizer();
@@ -180,9 +180,9 @@ export class Driver<V extends ProtocolTypes> {
       storage,
       now,
       post,
-      onFlushed: (records, tookMs) => observer.flushed(records, tookMs),
+      onFlushed: (records, durationMs) => observer.flushed(records, durationMs),
       onFull: () => observer.full(),
-      onFailed: (error) => this.fail(partAtFault(error, 'storage'), error),
+      onFailed: (error) => this.fail(failedPartOf(error, 'storage'), error),
     });
 
     const { snapshots } = storage;
@@ -200,10 +200,10 @@ export class Driver<V extends ProtocolTypes> {
       clock,
       sizer,
       post,
-      onApplied: (entries, tookMs) => observer.applied(entries, tookMs),
-      onFailed: (error) => this.fail(partAtFault(error, isOfSnapshot(error) ? 'storage' : 'state-machine'), error),
+      onApplied: (entries, durationMs) => observer.applied(entries, durationMs),
+      onFailed: (error) => this.fail(failedPartOf(error, isSnapshotError(error) ? 'storage' : 'state-machine'), error),
       onSnapshotFailed,
-      onSnapshot: (operation, index, tookMs) => observer.snapshotted(operation, index, tookMs),
+      onSnapshot: (operation, index, durationMs) => observer.snapshotted(operation, index, durationMs),
     });
 
     const chunks = new SnapshotChunks<V>({ snapshots, post, onFailed: onSnapshotFailed });
@@ -222,13 +222,13 @@ export class Driver<V extends ProtocolTypes> {
       },
     });
 
-    this.peers = new Peers(transport, observer.ofPeers);
+    this.peers = new Peers(transport, observer.peersHooks);
     const onWarning = (warning: TransportWarning) => observer.warning(warning);
     this.warnings = new WarningWatcher({ transport, clock, peers: this.peers, onWarning });
 
     const { flushes, work, outstanding, peers } = this;
     this.host = hostOf({ id, peers, sender, flushes, work, chunks, outstanding, observer });
-    this.ending = new Shutdown({
+    this.shutdown = new Shutdown({
       transport,
       storage,
       busy: [() => work.idle(), () => chunks.stop()],
@@ -442,8 +442,8 @@ export class Driver<V extends ProtocolTypes> {
     }
 
     // A storage wrapper without `onDirectoryChange` never suspends the node, but its calls wait for the directory too.
-    const lacksDirectory = this.state === 'closing' && this.suspension.detail() !== null;
-    return this.ending.begin(abandon || lacksDirectory);
+    const isDirectoryMissing = this.state === 'closing' && this.suspension.detail() !== null;
+    return this.shutdown.begin(abandon || isDirectoryMissing);
   }
 
   /** As `close()`, for `await using`. */
@@ -518,7 +518,7 @@ export class Driver<V extends ProtocolTypes> {
       this.outstanding.giveUpAll();
     } else {
       // A graceful shutdown would wait for the directory.
-      void this.ending.begin(true);
+      void this.shutdown.begin(true);
     }
   }
 
@@ -537,7 +537,7 @@ export class Driver<V extends ProtocolTypes> {
     const failure = new NodeFailed({ node: this.id, part, cause, inputs });
     this.failure = failure;
     this.halt();
-    void this.ending.begin(true);
+    void this.shutdown.begin(true);
     this.observer.log('error', 'the node has stopped', { part, error: failure.message });
     if (this.observer.listening.emit('failed', failure)) return;
 
@@ -576,10 +576,10 @@ export class Driver<V extends ProtocolTypes> {
  * Attributes an error to a component. An oversized record, or the use of missing storage or a missing state machine, is
  * a bug in the core.
  */
-function partAtFault(error: unknown, otherwise: FailedPart): FailedPart {
+function failedPartOf(error: unknown, fallback: FailedPart): FailedPart {
   const code = codeOf(error);
-  return code === 'record-too-large' || code === 'missing-part' ? 'core' : otherwise;
+  return code === 'record-too-large' || code === 'missing-part' ? 'core' : fallback;
 }
 
 /** An unreadable snapshot is a failure of the storage, not of the state machine that was restoring it. */
-const isOfSnapshot = (error: unknown): boolean => String(codeOf(error)).startsWith('snapshot-');
+const isSnapshotError = (error: unknown): boolean => String(codeOf(error)).startsWith('snapshot-');

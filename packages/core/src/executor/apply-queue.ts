@@ -37,9 +37,9 @@ export interface Dropped {
 export class ApplyQueue {
   private waiting: ApplyWork[] = [];
   private inFlight: ApplyWork | null = null;
-  /** `lastIndex` is the last index queued, and `handedIndex` is the last index passed to the state machine. */
+  /** `lastIndex` is the last index queued, and `applyingIndex` is the last index passed to the state machine. */
   private lastIndex: number;
-  private handedIndex: number;
+  private applyingIndex: number;
   /** The index of the last snapshot that was, or will be, installed; −1 before the first. */
   private installedIndex = -1;
   /** The latest snapshot that was requested since that installation was queued. */
@@ -53,7 +53,7 @@ export class ApplyQueue {
   constructor(limits: BatchLimits, appliedIndex: number) {
     this.limits = limits;
     this.lastIndex = appliedIndex;
-    this.handedIndex = appliedIndex;
+    this.applyingIndex = appliedIndex;
   }
 
   push(work: Exclude<ApplyWork, { type: 'install' }>): void {
@@ -73,14 +73,14 @@ export class ApplyQueue {
   }
 
   /** Whether a snapshot is covered by one whose installation was queued after it. */
-  isOvertaken(index: number, name: string): boolean {
+  isSuperseded(index: number, name: string): boolean {
     return index <= this.installedIndex && name !== this.requestedName;
   }
 
   /** Queues a snapshot for installation, and drops the queued work that it covers. */
   install(index: number, name: string): Dropped {
     assert(index > this.installedIndex, 'an installed snapshot must be newer than the previous one');
-    assert(index >= this.handedIndex, 'an installed snapshot must not roll back the state machine');
+    assert(index >= this.applyingIndex, 'an installed snapshot must not roll back the state machine');
     const refs: Ref[] = [];
     const snapshots: { name: string; index: number }[] = [];
     const installs: string[] = [];
@@ -115,7 +115,7 @@ export class ApplyQueue {
     if (maxEntries === 0) return null;
     if (this.inFlight !== null || this.waiting.length === 0) return null;
     this.inFlight = this.waiting[0]!.type === 'entries' ? this.batch(maxEntries) : this.waiting.shift()!;
-    this.handedIndex = this.inFlight.index;
+    this.applyingIndex = this.inFlight.index;
     return this.inFlight;
   }
 
@@ -140,7 +140,7 @@ export class ApplyQueue {
   }
 
   clone(): ApplyQueue {
-    const copy = new ApplyQueue(this.limits, this.handedIndex);
+    const copy = new ApplyQueue(this.limits, this.applyingIndex);
     copy.waiting = [...this.waiting];
     copy.inFlight = this.inFlight;
     copy.lastIndex = this.lastIndex;
@@ -154,7 +154,7 @@ export class ApplyQueue {
   /** Includes the entries' bytes, because the core may already have discarded a queued entry. */
   fingerprint(): string {
     const inFlight = this.inFlight === null ? '' : describe(this.inFlight);
-    return `${inFlight}<${this.waiting.map(describe).join()}<${this.lastIndex},${this.handedIndex},${this.installedIndex}`;
+    return `${inFlight}<${this.waiting.map(describe).join()}<${this.lastIndex},${this.applyingIndex},${this.installedIndex}`;
   }
 
   /** Dequeues as many entries as fit in one batch. */

@@ -75,7 +75,7 @@ export class Executor<V extends ProtocolTypes> {
   private applies: ApplyQueue;
   private pins: SnapshotPins;
   /** Inputs that notify the core of dropped work. They are stepped after the current step. */
-  private owed: Input<V>[] = [];
+  private pendingNotifications: Input<V>[] = [];
   private lastNow: number = Number.MIN_SAFE_INTEGER;
   private isBusy = false;
   private dead: string | null = null;
@@ -99,7 +99,7 @@ export class Executor<V extends ProtocolTypes> {
     this.begin(now);
     try {
       this.perform(null, outputs, now);
-      this.stepOwed(now);
+      this.stepNotifications(now);
     } catch (error) {
       throw this.markFailed(error);
     } finally {
@@ -118,7 +118,7 @@ export class Executor<V extends ProtocolTypes> {
         assert(isReached(this.deadline(), now), 'a timeout must not be stepped before its deadline');
       }
       this.perform(input, this.core.step(input, now), now);
-      this.stepOwed(now);
+      this.stepNotifications(now);
     } catch (error) {
       throw this.markFailed(error);
     } finally {
@@ -224,9 +224,9 @@ export class Executor<V extends ProtocolTypes> {
   snapshotted(now: number, name: string, index: number, info: SnapshotInfo | null): void {
     this.guarded(now, () => {
       // A snapshot that was installed in the meantime is newer, so this one must not replace it.
-      const isOvertaken = this.applies.isOvertaken(index, name);
-      if (isOvertaken && info !== null) this.removeSnapshot(name);
-      this.stepCore({ type: 'snapshotted', name, index, info: isOvertaken ? null : info }, now);
+      const isSuperseded = this.applies.isSuperseded(index, name);
+      if (isSuperseded && info !== null) this.removeSnapshot(name);
+      this.stepCore({ type: 'snapshotted', name, index, info: isSuperseded ? null : info }, now);
     });
   }
 
@@ -296,12 +296,12 @@ export class Executor<V extends ProtocolTypes> {
 
   private stepCore(input: Input<V>, now: number): void {
     this.perform(input, this.core.step(input, now), now);
-    this.stepOwed(now);
+    this.stepNotifications(now);
   }
 
-  private stepOwed(now: number): void {
-    while (this.owed.length > 0) {
-      const next = this.owed.shift()!;
+  private stepNotifications(now: number): void {
+    while (this.pendingNotifications.length > 0) {
+      const next = this.pendingNotifications.shift()!;
       this.perform(next, this.core.step(next, now), now);
     }
   }
@@ -356,7 +356,8 @@ export class Executor<V extends ProtocolTypes> {
   private install(index: number, name: string): void {
     const dropped = this.applies.install(index, name);
     for (const ref of dropped.refs) this.host.answer(ref, { outcome: 'unknown' });
-    for (const snapshot of dropped.snapshots) this.owed.push({ type: 'snapshotted', ...snapshot, info: null });
+    for (const snapshot of dropped.snapshots)
+      this.pendingNotifications.push({ type: 'snapshotted', ...snapshot, info: null });
     for (const waiting of dropped.installs) this.unpin(waiting);
     this.pins.pin(name);
   }

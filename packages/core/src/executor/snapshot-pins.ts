@@ -1,7 +1,7 @@
 /** The reference count of one snapshot. A deferred removal happens when it reaches zero. */
 interface Pin {
   readonly count: number;
-  readonly isDoomed: boolean;
+  readonly isRemovalPending: boolean;
 }
 
 /** Pins snapshots that are being read or installed, so that they are not removed. */
@@ -9,15 +9,15 @@ export class SnapshotPins {
   private byName: ReadonlyMap<string, Pin> = new Map();
 
   pin(name: string): void {
-    const { count = 0, isDoomed = false } = this.byName.get(name) ?? {};
-    this.set(name, { count: count + 1, isDoomed });
+    const { count = 0, isRemovalPending = false } = this.byName.get(name) ?? {};
+    this.set(name, { count: count + 1, isRemovalPending });
   }
 
   /** Returns whether the snapshot can be removed immediately. If not, the last `unpin` returns true. */
   maybeRemove(name: string): boolean {
     const pin = this.byName.get(name);
     if (pin === undefined) return true;
-    this.set(name, { ...pin, isDoomed: true });
+    this.set(name, { ...pin, isRemovalPending: true });
     return false;
   }
 
@@ -26,7 +26,7 @@ export class SnapshotPins {
     const pin = this.byName.get(name);
     if (pin === undefined) return false;
     this.set(name, pin.count > 1 ? { ...pin, count: pin.count - 1 } : null);
-    return pin.count === 1 && pin.isDoomed;
+    return pin.count === 1 && pin.isRemovalPending;
   }
 
   clone(): SnapshotPins {
@@ -37,7 +37,7 @@ export class SnapshotPins {
 
   fingerprint(): string {
     return [...this.byName]
-      .map(([name, { count, isDoomed }]) => `${name}*${count}${isDoomed ? '-' : ''}`)
+      .map(([name, { count, isRemovalPending }]) => `${name}*${count}${isRemovalPending ? '-' : ''}`)
       .sort()
       .join();
   }

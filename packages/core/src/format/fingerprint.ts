@@ -72,9 +72,9 @@ export const deadline: Print<number> = (at, { now }) => `${Math.max(0, at - now)
 
 /** For a property that affects behavior only under a condition. */
 export const onlyIf =
-  <T, Owner>(matters: (owner: Owner) => boolean, rule: Rule<T, Owner>): Rule<T, Owner> =>
+  <T, Owner>(isRelevant: (owner: Owner) => boolean, rule: Rule<T, Owner>): Rule<T, Owner> =>
   (value, context, owner) =>
-    matters(owner) ? rule(value, context, owner) : '';
+    isRelevant(owner) ? rule(value, context, owner) : '';
 
 /** A list of objects whose `id` is that of a write. It is made relative to the last write, and `print` must omit it. */
 export const byWrite =

@@ -81,23 +81,24 @@ const wait = (reason: string): StartupStep => ({ type: 'wait', reason });
 /** Rule 1. */
 function create({ id, members, status, previousDisks }: StartingNode, round: Round): StartupStep {
   const statusOf = (member: Peer): StartupStatus | undefined => (member.id === id ? status : round.get(member.id));
-  const names = (isIncluded: (its: StartupStatus | undefined) => boolean): string =>
+  const names = (isIncluded: (peerStatus: StartupStatus | undefined) => boolean): string =>
     members.flatMap((member) => (isIncluded(statusOf(member)) ? [member.id] : [])).join(', ');
   if (!status.mayCreate) return wait("a running member, because create is 'never'");
 
-  const silent = names((its) => its === undefined);
+  const silent = names((peerStatus) => peerStatus === undefined);
   if (silent !== '') {
     return wait(`${silent}, because a new cluster is created only when all listed members are running`);
   }
 
-  const differing = names((its) => JSON.stringify(its!.listed) !== JSON.stringify(status.listed));
+  const differing = names((peerStatus) => JSON.stringify(peerStatus!.listed) !== JSON.stringify(status.listed));
   if (differing !== '') return wait(`${differing} to list the same members as this node (${status.listed.join(', ')})`);
 
-  const unwilling = names((its) => !its!.mayCreate);
-  if (unwilling !== '') return wait(`a running member, because create is 'never' on ${unwilling}`);
+  const nonCreators = names((peerStatus) => !peerStatus!.mayCreate);
+  if (nonCreators !== '') return wait(`a running member, because create is 'never' on ${nonCreators}`);
 
   const creator = members[0]!.id;
-  if (id !== creator || names((its) => its!.stage !== 'empty') !== '') return wait(`${creator} to create the cluster`);
+  if (id !== creator || names((peerStatus) => peerStatus!.stage !== 'empty') !== '')
+    return wait(`${creator} to create the cluster`);
 
   const initialMembers = members.map((member) => ({ ...member, diskId: statusOf(member)!.diskId }));
   const disks = initialMembers.map(({ diskId }) => diskId).join();
@@ -109,11 +110,14 @@ function create({ id, members, status, previousDisks }: StartingNode, round: Rou
 
 /** Rule 3. */
 function afterRecording({ id, status }: StartingNode, round: Round): StartupStep {
-  const agrees = (its: StartupStatus): boolean => its.clusterId === status.clusterId;
-  if ([...round.values()].some((its) => its.stage === 'started' && agrees(its))) return { type: 'bootstrap' };
+  const agrees = (peerStatus: StartupStatus): boolean => peerStatus.clusterId === status.clusterId;
+  if ([...round.values()].some((peerStatus) => peerStatus.stage === 'started' && agrees(peerStatus)))
+    return { type: 'bootstrap' };
   const pending = status.initialMembers.filter((member) => {
-    const its = round.get(member.id);
-    return member.id !== id && (its === undefined || (its.diskId === member.diskId && !agrees(its)));
+    const peerStatus = round.get(member.id);
+    return (
+      member.id !== id && (peerStatus === undefined || (peerStatus.diskId === member.diskId && !agrees(peerStatus)))
+    );
   });
   if (pending.length === 0) return { type: 'bootstrap' };
   return wait(`${pending.map((member) => member.id).join(', ')} to record the initial members`);

@@ -32,7 +32,7 @@ export function tableBytes(head: Uint8Array): number {
   return length;
 }
 
-const PIECE_BYTES = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 
 /**
  * Prefixes a state machine's snapshot with a table. The first `next()` of the result also calls the snapshot's first
@@ -51,7 +51,7 @@ async function* joined(table: Uint8Array, machine: AsyncIterable<Uint8Array>): A
     // applied while the table is being read.
     const first = chunks.next();
     first.catch(() => undefined);
-    for (let at = 0; at < table.length; at += PIECE_BYTES) yield table.subarray(at, at + PIECE_BYTES);
+    for (let at = 0; at < table.length; at += CHUNK_BYTES) yield table.subarray(at, at + CHUNK_BYTES);
     for (let next = await first; next.done !== true; next = await chunks.next()) yield next.value;
   } finally {
     await chunks.return?.();
@@ -88,10 +88,10 @@ export async function readSessionTable(
 
   const end = HEAD_BYTES + tableBytes(await fill(HEAD_BYTES));
   const all = await fill(end);
-  return { table: all.subarray(HEAD_BYTES, end), rest: following(all.subarray(end), chunks) };
+  return { table: all.subarray(HEAD_BYTES, end), rest: prepended(all.subarray(end), chunks) };
 }
 
-async function* following(first: Uint8Array, chunks: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
+async function* prepended(first: Uint8Array, chunks: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
   try {
     if (first.length > 0) yield first;
     for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) yield next.value;

@@ -115,8 +115,8 @@ export class SessionTable {
 
   private open(index: number, nowMs: number): Verdict {
     if (this.sessions.size >= this.settings.maxSessions) {
-      for (const longestSilent of this.sessions.keys()) {
-        this.sessions.delete(longestSilent);
+      for (const leastRecent of this.sessions.keys()) {
+        this.sessions.delete(leastRecent);
         break;
       }
     }

@@ -109,8 +109,8 @@ export function sessionSettings(options: SessionOptions): SessionSettings {
   const given = optionsOrIndex(options);
   warnOfUnknownOptions('sessions', given, { expireAfterMs: true, maxSessions: true, maxUnanswered: true });
 
-  const of = (name: keyof SessionSettings, byDefault: number, max: number): number => {
-    const value = given[name] ?? byDefault;
+  const of = (name: keyof SessionSettings, defaultValue: number, max: number): number => {
+    const value = given[name] ?? defaultValue;
     if (Number.isSafeInteger(value) && value >= 1 && value <= max) return value;
     throw outOfRange(name, `1..${max}`, value);
   };

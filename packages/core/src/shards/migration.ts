@@ -46,7 +46,7 @@ export class ShardMigration {
   private readonly shard: number;
   private readonly log: AttemptLog;
   /** The coordinator's latest round, and when it last saw all shards in it. */
-  private attendance: { readonly round: string | null; readonly atMs: number } | null = null;
+  private lastFullRound: { readonly round: string | null; readonly atMs: number } | null = null;
   private retry = { stateVersion: 0, atMs: 0, delayMs: RETRY_MS };
   /** The round of each shard's vote, for the warning. Each read updates it, so a shard that is down delays no other. */
   private readonly votedRounds = new Map<number, string | null>();
@@ -152,18 +152,18 @@ export class ShardMigration {
   /** Followers only observe, for their warning. */
   private async decide({ number, round, target, vote }: Attempt, isLeader: boolean): Promise<void> {
     const { clock, shardCount } = this.links;
-    if (this.attendance?.round !== round) this.attendance = { round, atMs: clock.now() };
+    if (this.lastFullRound?.round !== round) this.lastFullRound = { round, atMs: clock.now() };
     const all = await this.readAll();
     const absent = all.filter((other) => other?.attempts?.round !== round);
     const hasVoted = (shard: number): boolean => all[shard]?.attempts?.round === round && all[shard].attempts.hasVoted;
-    if (absent.length === 0) this.attendance = { round, atMs: clock.now() };
+    if (absent.length === 0) this.lastFullRound = { round, atMs: clock.now() };
     if (!isLeader) return;
     if (vote !== null && shardNumbers(shardCount).every(hasVoted)) {
       return this.log.append({ type: 'commitAttempt', attempt: number, checksum: vote });
     }
 
     const hasVotedNo = absent.some((other) => other !== null && !isReadyFor(target.stateVersion, other));
-    if (!hasVotedNo && clock.now() - this.attendance.atMs < ABSENCE_MS) return;
+    if (!hasVotedNo && clock.now() - this.lastFullRound.atMs < ABSENCE_MS) return;
 
     await this.log.append({ type: 'abortAttempt', attempt: number });
     const { stateVersion } = target;

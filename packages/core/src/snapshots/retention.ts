@@ -54,12 +54,12 @@ export const snapshotName = (what: 'taken' | 'received', index: number, boot: nu
  * ```
  */
 export function takeSnapshot<S extends SnapshotHead>(
-  keeper: SnapshotState<S>,
+  state: SnapshotState<S>,
   point: NonNullable<SnapshotState<S>['taking']>,
   out: SnapshotOutputs,
 ): void {
   const { name, index } = point;
-  keeper.taking = point;
+  state.taking = point;
   out.push({ type: 'snapshot', index, name });
 }
 
@@ -68,7 +68,7 @@ export function takeSnapshot<S extends SnapshotHead>(
  * and may trim the log. `'overtaken'` means that a newer snapshot has superseded it.
  */
 export function snapshotTaken<S extends SnapshotHead>(
-  keeper: SnapshotState<S>,
+  state: SnapshotState<S>,
   {
     name,
     info,
@@ -80,15 +80,15 @@ export function snapshotTaken<S extends SnapshotHead>(
   },
   out: SnapshotOutputs,
 ): 'taken' | 'failed' | 'overtaken' {
-  const { taking } = keeper;
+  const { taking } = state;
   if (taking?.name !== name) return 'overtaken';
-  keeper.taking = null;
+  state.taking = null;
   if (info === null) return 'failed';
-  if (!supersedesSnapshot(keeper, taking.index)) {
+  if (!supersedesSnapshot(state, taking.index)) {
     out.push({ type: 'removeSnapshot', name }); // A snapshot that was received in the meantime is newer.
     return 'overtaken';
   }
-  replaceSnapshot(keeper, { ...taking, bytes: info.bytes, checksum: info.checksum } as S);
+  replaceSnapshot(state, { ...taking, bytes: info.bytes, checksum: info.checksum } as S);
   return 'taken';
 }
 
@@ -109,7 +109,7 @@ export interface CoverableLog<S extends SnapshotHead = SnapshotHead> {
  * @returns Whether the later entries were kept. If not, their pending writes must no longer be counted.
  */
 export function compactLog<S extends SnapshotHead>(
-  keeper: SnapshotState<S>,
+  state: SnapshotState<S>,
   log: CoverableLog<NoInfer<S>>,
   snapshot: S,
 ): boolean {
@@ -120,22 +120,22 @@ export function compactLog<S extends SnapshotHead>(
   } else {
     log.restart(snapshot);
   }
-  replaceSnapshot(keeper, snapshot);
+  replaceSnapshot(state, snapshot);
   return isSuffixKept;
 }
 
-function replaceSnapshot<S extends SnapshotHead>(keeper: SnapshotState<S>, snapshot: S): void {
-  if (keeper.snapshot !== null) keeper.outdated = [...keeper.outdated, keeper.snapshot.name];
-  keeper.snapshot = snapshot;
+function replaceSnapshot<S extends SnapshotHead>(state: SnapshotState<S>, snapshot: S): void {
+  if (state.snapshot !== null) state.outdated = [...state.outdated, state.snapshot.name];
+  state.snapshot = snapshot;
 }
 
 /**
  * Removes the superseded snapshots, except those that a peer is receiving. Call it only once the record that names the
  * newest snapshot is durable.
  */
-export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgress>, out: SnapshotOutputs): void {
+export function removeOutdated(state: SnapshotState, peers: Iterable<PeerProgress>, out: SnapshotOutputs): void {
   const inTransfer = new Set<string>();
   for (const { sending } of peers) if (sending !== null) inTransfer.add(sending.point.name);
-  for (const name of keeper.outdated) if (!inTransfer.has(name)) out.push({ type: 'removeSnapshot', name });
-  keeper.outdated = keeper.outdated.filter((name) => inTransfer.has(name));
+  for (const name of state.outdated) if (!inTransfer.has(name)) out.push({ type: 'removeSnapshot', name });
+  state.outdated = state.outdated.filter((name) => inTransfer.has(name));
 }

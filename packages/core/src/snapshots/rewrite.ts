@@ -27,20 +27,20 @@ export const isFailedRead = ({ snapshot }: SnapshotState, read: ChunkRead): bool
  *
  * @internal
  */
-export function requestRewrite(keeper: SnapshotState, name: string, now: number): boolean {
-  if (name !== keeper.snapshot?.name) return false;
+export function requestRewrite(state: SnapshotState, name: string, now: number): boolean {
+  if (name !== state.snapshot?.name) return false;
 
-  const { rewrite } = keeper;
+  const { rewrite } = state;
   const elapsedMs = now - (rewrite?.attemptedAt ?? Number.NEGATIVE_INFINITY);
   const backoffMs = elapsedMs < 2 * MAX_BACKOFF_MS ? rewrite!.backoffMs : 0;
 
   // A large snapshot can take longer than the pause, which therefore starts after it.
-  if (keeper.taking !== null) {
-    keeper.rewrite = { name, attemptedAt: now, backoffMs };
+  if (state.taking !== null) {
+    state.rewrite = { name, attemptedAt: now, backoffMs };
     return false;
   }
 
   if (elapsedMs < backoffMs) return false;
-  keeper.rewrite = { name, attemptedAt: now, backoffMs: Math.min(2 * backoffMs || MIN_BACKOFF_MS, MAX_BACKOFF_MS) };
+  state.rewrite = { name, attemptedAt: now, backoffMs: Math.min(2 * backoffMs || MIN_BACKOFF_MS, MAX_BACKOFF_MS) };
   return true;
 }

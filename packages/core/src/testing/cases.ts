@@ -1,7 +1,7 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { ProtocolLawBroken } from './law-broken.js';
+import { ProtocolLawBroken } from './conformance-error.js';
 import { PROPERTIES } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 

@@ -6,8 +6,8 @@
  * @module
  */
 export { type ProtocolCase, type ProtocolCaseOptions, protocolCases } from './cases.js';
+export { ProtocolLawBroken } from './conformance-error.js';
 export { type Interception, intercept, unwrapCore } from './intercept.js';
-export { ProtocolLawBroken } from './law-broken.js';
 export type { ProtocolUnderTest } from './protocol-under-test.js';
 
 // Deprecated exports.

@@ -67,8 +67,8 @@ export function intercept<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<
   warnOfUnknownOptions('intercept', requireOptions(by), { step: true, deadline: true, clone: true, fingerprint: true });
   return {
     ...protocol,
-    recover(...past) {
-      const { core, outputs } = protocol.recover(...past);
+    recover(...args) {
+      const { core, outputs } = protocol.recover(...args);
       return { core: new Intercepted(core as C, by), outputs };
     },
   };

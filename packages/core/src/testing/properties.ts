@@ -63,8 +63,9 @@ export const PROPERTIES: readonly Property[] = [
       const after = core.fingerprint(now);
       if (after !== before) broken(`a clone was stepped, and its original changed: ${difference(before, after)}`);
       const outputs = core.step(input, now);
-      const still = kept.fingerprint(now);
-      if (still !== before) broken(`a core was stepped, and its clone changed: ${difference(before, still)}`);
+      const laterFingerprint = kept.fingerprint(now);
+      if (laterFingerprint !== before)
+        broken(`a core was stepped, and its clone changed: ${difference(before, laterFingerprint)}`);
       return outputs;
     },
   })),

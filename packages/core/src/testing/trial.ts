@@ -103,12 +103,12 @@ export class Trial<V extends ProtocolTypes> implements TrialContext<V> {
 
   /** Checks that every node applies the same entry at this index. */
   decided(index: number, bytes: Uint8Array): void {
-    const meant = this.entries.get(index);
-    const means = serialize(bytes);
-    if (meant !== undefined && meant !== means) {
-      throw new PropertyViolation('entries', `index ${index} was ${meant}, and is now ${means}`);
+    const expected = this.entries.get(index);
+    const actual = serialize(bytes);
+    if (expected !== undefined && expected !== actual) {
+      throw new PropertyViolation('entries', `index ${index} was ${expected}, and is now ${actual}`);
     }
-    this.entries.set(index, means);
+    this.entries.set(index, actual);
   }
 
   answered(outcome: string): void {

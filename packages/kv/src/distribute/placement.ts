@@ -21,12 +21,12 @@ export function place(
   const ranking = Rendezvous.of(ids);
   const capacity = Math.ceil(((1 + epsilon) * items.length) / ids.length);
   const loads = new Map(ids.map((id) => [id, 0]));
-  const hasRoom = (id: string): boolean => loads.get(id)! < capacity;
+  const isBelowBound = (id: string): boolean => loads.get(id)! < capacity;
   const owners = new Map<string, string>();
 
   for (const item of items) {
     const first = ranking.owner(item);
-    const id = hasRoom(first) ? first : ranking.owners(item, { n: ids.length }).find(hasRoom)!;
+    const id = isBelowBound(first) ? first : ranking.owners(item, { n: ids.length }).find(isBelowBound)!;
     loads.set(id, loads.get(id)! + 1);
     owners.set(item, id);
   }

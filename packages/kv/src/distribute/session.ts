@@ -70,7 +70,7 @@ export class Session {
   private readonly workers = new Map<string, Worker>();
   /** The ended workers whose claims must be deleted. */
   private readonly releasable = new Set<Worker>();
-  private readonly ending: Scope;
+  private readonly lifetime: Scope;
   private readonly writing = new Scope();
   /** Aborts once the member's key has been deleted, or no more can be written. */
   private readonly deregistered = new Scope();
@@ -102,8 +102,8 @@ export class Session {
     this.running = running;
     this.lease = lease;
     this.joinedRevision = revision;
-    this.ending = new Scope(stopping, lease.signal);
-    this.signal = this.ending.signal;
+    this.lifetime = new Scope(stopping, lease.signal);
+    this.signal = this.lifetime.signal;
     this.ended = new Promise((resolve) => shared.onAbort(this.signal, () => resolve(this.end(stopping.aborted))));
     for (const { ended } of running.values()) void ended.then(() => this.changed.resolve());
     // It rejects once the session has ended or the store has closed.

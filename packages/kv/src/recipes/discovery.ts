@@ -16,7 +16,7 @@ import {
 import { Scope } from '../api/scope.js';
 import { compareBytes } from '../keys.js';
 import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
-import { untilGone } from './key-monitor.js';
+import { untilDeleted } from './key-monitor.js';
 import { checkId, checkName, keyUnder, rangeUnder } from './layout.js';
 import { type LiveView, RangeView } from './live-view.js';
 import { isRecoverable } from './queue.js';
@@ -92,7 +92,7 @@ class Registrar {
     const lease = this.#lease!;
     const scope = new Scope(this.#signal, lease.signal);
     try {
-      await untilGone(this.#context, this.#key, this.#revision, (entry) => entry.lease === lease.id, scope.signal);
+      await untilDeleted(this.#context, this.#key, this.#revision, (entry) => entry.lease === lease.id, scope.signal);
       lease.end('key-deleted');
     } catch (error) {
       this.#signal.throwIfAborted();
@@ -107,7 +107,7 @@ class Registrar {
     const signal = this.#signal;
     const { entries, revision } = await this.#context.backend.execute({ type: 'range', key: this.#key }, { signal });
     if (entries.some(({ lease }) => lease !== this.#lease!.id)) {
-      await untilGone(this.#context, this.#key, revision, () => true, signal);
+      await untilDeleted(this.#context, this.#key, revision, () => true, signal);
     }
   }
 }

@@ -9,7 +9,7 @@ import type { KeyValue } from '../model.js';
  *
  * @param revision - A revision at which the key existed and `isSame` held.
  */
-export function untilGone(
+export function untilDeleted(
   context: Context,
   key: Uint8Array,
   revision: number,

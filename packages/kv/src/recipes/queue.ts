@@ -23,7 +23,7 @@ import {
 } from '../api/lease.js';
 import { LightScope } from '../api/scope.js';
 import type { Comparison, KeyValue, RangeRequest, RangeResponse, TxnResponse } from '../model.js';
-import { untilGone } from './key-monitor.js';
+import { untilDeleted } from './key-monitor.js';
 import { contenderKey, isContender, rangeUnder } from './layout.js';
 
 /** A place in a queue. */
@@ -176,7 +176,7 @@ const isVersionOf =
 
 /** Resolves once a place's key is deleted or overwritten. */
 export const untilLost = (context: Context, { key, token, lease }: Place, signal: AbortSignal): Promise<void> =>
-  untilGone(context, key, token, isVersionOf(token, lease.id), signal);
+  untilDeleted(context, key, token, isVersionOf(token, lease.id), signal);
 
 /** Ends a ticket's lease when its key is deleted or overwritten. */
 export function monitor(context: Context, ticket: Ticket): void {
@@ -209,7 +209,7 @@ export function withinTtl(
 function waitFor(context: Context, waiter: Waiter, place: Place, found: KeyValue, revision: number): Promise<void> {
   waiter.onWait?.();
   return withinTtl(context, place.lease, waiter.signal, (stop) =>
-    untilGone(context, found.key, revision, isVersionOf(found.createRevision, found.lease), stop),
+    untilDeleted(context, found.key, revision, isVersionOf(found.createRevision, found.lease), stop),
   );
 }
 

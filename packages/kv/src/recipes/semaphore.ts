@@ -110,14 +110,14 @@ class Admission {
   async admit(contender: Contender, queued: Joined): Promise<Ticket | null> {
     const context = this.#context;
     const { signal, waits } = contender;
-    if (!waits && !(await this.#hasRoomFor(queued, signal))) return null;
+    if (!waits && !(await this.#hasCapacityFor(queued, signal))) return null;
     await untilTurn(context, contender, queued);
     const ticket = await throughOutages(context, contender, () => this.#takeSlot(contender, queued));
     if (ticket !== null) monitor(context, ticket);
     return ticket;
   }
 
-  async #hasRoomFor({ token }: Ticket, signal: AbortSignal): Promise<boolean> {
+  async #hasCapacityFor({ token }: Ticket, signal: AbortSignal): Promise<boolean> {
     const all = await this.#context.backend.execute({ type: 'range', ...rangeUnder(this.#name) }, { signal });
     const { holders, limit } = this.#occupancyIn(all);
     const earlier = all.entries.filter((entry) => isContender(this.#name, entry) && entry.createRevision < token);

@@ -55,7 +55,7 @@ export function execute(
   if (comparisons.steps < 0) return 'too-many-operations';
 
   // Outside a transaction, etcd reports a missing lease before a missing key.
-  if (request.type === 'put' && lacksLease(store, request)) return 'lease-not-found';
+  if (request.type === 'put' && isLeaseMissing(store, request)) return 'lease-not-found';
 
   const refusal = refusalOf(store, operations, quotaBytes);
   if (refusal !== null) return refusal;
@@ -103,7 +103,7 @@ function holds(store: Store, comparison: Comparison, budget: Budget): boolean {
 const satisfies = (order: number, { operator }: Comparison): boolean =>
   operator === '=' ? order === 0 : operator === '!=' ? order !== 0 : operator === '<' ? order < 0 : order > 0;
 
-const lacksLease = (store: Store, { lease }: PutRequest): boolean => !!lease && !store.leases.has(lease);
+const isLeaseMissing = (store: Store, { lease }: PutRequest): boolean => !!lease && !store.leases.has(lease);
 
 function refusalOf(store: Store, operations: readonly Operation[], quotaBytes: number): KvErrorCode | null {
   let growth = 0;
@@ -111,7 +111,7 @@ function refusalOf(store: Store, operations: readonly Operation[], quotaBytes: n
     if (put.type !== 'put') continue;
     const current = put.keepValue || put.keepLease ? store.get(put.key) : null;
     if (current === NO_SLOT) return 'key-not-found';
-    if (lacksLease(store, put)) return 'lease-not-found';
+    if (isLeaseMissing(store, put)) return 'lease-not-found';
     growth += put.keepValue
       ? store.versions.size(current!)
       : VERSION_OVERHEAD_BYTES + put.key.length + put.value.length;

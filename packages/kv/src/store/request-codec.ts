@@ -81,8 +81,8 @@ const KIND = { range: 1, put: 2, delete: 3, txn: 4 } as const;
 const PUT_FLAG = { hasLease: 1, previous: 2, keepValue: 4, keepLease: 8 } as const;
 
 function writePut(writer: ByteWriter, { key, value, lease, previous, keepValue, keepLease }: PutRequest): void {
-  const keeps = (keepValue ? PUT_FLAG.keepValue : 0) | (keepLease ? PUT_FLAG.keepLease : 0);
-  writeU8(writer, (lease ? PUT_FLAG.hasLease : 0) | (previous ? PUT_FLAG.previous : 0) | keeps);
+  const keepFlags = (keepValue ? PUT_FLAG.keepValue : 0) | (keepLease ? PUT_FLAG.keepLease : 0);
+  writeU8(writer, (lease ? PUT_FLAG.hasLease : 0) | (previous ? PUT_FLAG.previous : 0) | keepFlags);
   BYTES.write(writer, key);
   BYTES.write(writer, value);
   if (lease) LEASE_ID.write(writer, lease);

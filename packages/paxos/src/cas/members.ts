@@ -88,8 +88,8 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
   });
 
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
-  const twice = checked.find(({ id }, i) => checked[i - 1]?.id === id);
-  if (twice !== undefined) throw outOfRange(option, 'a list that has each node once', `${twice.id} twice`);
+  const duplicate = checked.find(({ id }, i) => checked[i - 1]?.id === id);
+  if (duplicate !== undefined) throw outOfRange(option, 'a list that has each node once', `${duplicate.id} twice`);
   return checked;
 }
 
@@ -100,11 +100,11 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
  */
 export function hasQuorum({ voters, next }: CasMembers, ids: readonly NodeId[]): boolean {
   if (next === null) return isMajority(voters, ids);
-  const staying = ids.filter((id) => {
+  const retained = ids.filter((id) => {
     const [before, after] = [voters, next].map((each) => each.find((member) => member.id === id)?.incarnation);
     return before === after || after === undefined;
   });
-  return isMajority(voters, staying) && isMajority(next, ids);
+  return isMajority(voters, retained) && isMajority(next, ids);
 }
 
 /** Whether `ids` includes a majority of `voters`. */

@@ -28,25 +28,26 @@ export function* recovering(
   records: readonly StoredRecord[],
 ): Recovering<CasTypes> {
   const settings = withDefaults(options);
-  const past = yield* replaying(records, codec);
+  const replayed = yield* replaying(records, codec);
   const identity = identityOf(group, id, settings.incarnation);
-  if (past.identity !== null) {
-    if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== group.mark && past.mark !== 0 && group.mark !== 0) throw new QuorumConfigMismatch(identity);
+  if (replayed.identity !== null) {
+    if (!isSameIdentity(replayed.identity, identity)) throw new WrongDisk(replayed.identity, identity);
+    if (replayed.mark !== group.mark && replayed.mark !== 0 && group.mark !== 0)
+      throw new QuorumConfigMismatch(identity);
   }
 
-  const hasForgotten = past.hasForgotten || damage !== null;
+  const hasForgotten = replayed.hasForgotten || damage !== null;
   // A node that is not an initial member waits to be added.
   const isInitialMember = group.founders.voters.some((each) => each.id === id);
-  const members = past.identity === null ? (isInitialMember ? group.founders : NO_MEMBERS) : past.members;
+  const members = replayed.identity === null ? (isInitialMember ? group.founders : NO_MEMBERS) : replayed.members;
   const slots: CasState['slots'] = new Map();
   let liveBytes = 0;
 
   // An acceptor that never votes again does not need its promises.
   if (!hasForgotten) {
-    for (const key of [...past.cells.keys()].sort()) {
-      const cell = past.cells.get(key)!;
-      slots.set(key, { key, saved: cell, asked: cell, durable: cell, written: past.places.get(key)! });
+    for (const key of [...replayed.cells.keys()].sort()) {
+      const cell = replayed.cells.get(key)!;
+      slots.set(key, { key, saved: cell, asked: cell, durable: cell, written: replayed.places.get(key)! });
       liveBytes += voteRecordBytes(key, cell.vote);
       yield;
     }
@@ -61,19 +62,19 @@ export function* recovering(
       random: split(seededRandom(settings.seed), `${id} ${boot}`),
       highestVersion: codec.highest,
       versions: new Map(),
-      configurationHash: past.mark || group.mark,
+      configurationHash: replayed.mark || group.mark,
       members,
       nodes: nodesOf(members),
       isVoter: voterIn(members, id, settings.incarnation) !== null,
       epochSinceMs: now,
-      durableEpoch: past.identity === null ? -1 : members.era,
+      durableEpoch: replayed.identity === null ? -1 : members.era,
       epochReports: new Map(),
       removedMembers: [],
       keysToMigrate: null,
       change: null,
-      membershipPollAtMs: members.era > 1 || past.cells.has(MEMBERS_KEY) ? now + settings.ballotTimeoutMs : null,
+      membershipPollAtMs: members.era > 1 || replayed.cells.has(MEMBERS_KEY) ? now + settings.ballotTimeoutMs : null,
       slots,
-      floor: past.floor,
+      floor: replayed.floor,
       tombstones: new Map(),
       hasLostState: hasForgotten,
       proposals: new Map(),
@@ -85,18 +86,18 @@ export function* recovering(
       phaseMs: 0,
       wakeAtMs: null,
       tombstoneGcAtMs: null,
-      hasIdentity: past.identity !== null && damage === null,
+      hasIdentity: replayed.identity !== null && damage === null,
       inFlight: [],
       lastId: 0,
       position: nextPosition - 1,
-      recordCount: past.wordCount,
+      recordCount: replayed.wordCount,
       freedRecordCount: 0,
-      byteCount: past.byteCount,
+      byteCount: replayed.byteCount,
       liveBytes,
       compactingTo: null,
       rewrittenCount: 0,
       resumePosition: damage?.resumeAt ?? null,
-      written: past.written,
+      written: replayed.written,
       writeRetryAtMs: null,
     });
 

@@ -42,7 +42,7 @@ export function* replaying(
   records: readonly StoredRecord[],
   codec: CasCodec = CAS_CODEC,
 ): Generator<undefined, CasReplayedState> {
-  const past: CasReplayedState = {
+  const replayed: CasReplayedState = {
     identity: null,
     mark: 0,
     members: NO_MEMBERS,
@@ -57,18 +57,18 @@ export function* replaying(
 
   for (const { record: batch, position } of readLog('cas-paxos', records, codec, NewerDisk)) {
     const keys: string[] = [];
-    const written: CasWritten = { position, wordsBefore: past.wordCount, bytesBefore: past.byteCount, keys };
+    const written: CasWritten = { position, wordsBefore: replayed.wordCount, bytesBefore: replayed.byteCount, keys };
     for (const record of batch) {
-      const key = replayRecord(past, record, written);
+      const key = replayRecord(replayed, record, written);
       if (key !== null) keys.push(key);
     }
-    past.written.push(written);
-    past.wordCount += batch.length;
-    past.byteCount += bytesOfVotes(batch);
+    replayed.written.push(written);
+    replayed.wordCount += batch.length;
+    replayed.byteCount += bytesOfVotes(batch);
     yield;
   }
 
-  return past;
+  return replayed;
 }
 
 /** Whether this configuration removed or newly added the node, which invalidates its earlier state. */
@@ -76,17 +76,17 @@ const resetsState = (before: CasMembers, { identity, members }: Extract<CasRecor
   members.era > before.era && !keepsState(before.era, members, identity.id, identity.incarnation);
 
 /** Applies a record. Returns its key if this write alone restores the key's state, otherwise `null`. */
-function replayRecord(past: CasReplayedState, record: CasRecord, written: CasWritten): string | null {
-  const { cells, places } = past;
+function replayRecord(replayed: CasReplayedState, record: CasRecord, written: CasWritten): string | null {
+  const { cells, places } = replayed;
   switch (record.type) {
     case 'identity':
-      if (past.identity !== null && resetsState(past.members, record)) {
+      if (replayed.identity !== null && resetsState(replayed.members, record)) {
         cells.clear();
         places.clear();
       }
-      past.identity = record.identity;
-      past.mark = record.mark;
-      past.members = record.members;
+      replayed.identity = record.identity;
+      replayed.mark = record.mark;
+      replayed.members = record.members;
       return null;
     case 'promise': {
       const { key, ballot } = record;
@@ -104,15 +104,15 @@ function replayRecord(past: CasReplayedState, record: CasRecord, written: CasWri
       return key;
     }
     case 'dropped':
-      past.floor = higher(past.floor, record.ballot);
+      replayed.floor = higher(replayed.floor, record.ballot);
       cells.delete(record.key);
       places.delete(record.key);
       return null;
     case 'floor':
-      past.floor = higher(past.floor, record.ballot);
+      replayed.floor = higher(replayed.floor, record.ballot);
       return null;
     case 'forgot':
-      past.hasForgotten = true;
+      replayed.hasForgotten = true;
       return null;
     default:
       return unreachable(record);

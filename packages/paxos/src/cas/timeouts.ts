@@ -33,10 +33,10 @@ export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs }: CasAt
   if (s.settings.basicProposer) return;
 
   // A phase can outlast its timeout only if this process was paused.
-  const tookMs = Math.min(t.now - sinceMs, phaseTimeoutMs(s));
+  const durationMs = Math.min(t.now - sinceMs, phaseTimeoutMs(s));
   work.expiredMs = 0;
 
-  const isSlow = nextBackoffMs(0, tookMs, s.settings.ballotTimeoutMs) > 0;
+  const isSlow = nextBackoffMs(0, durationMs, s.settings.ballotTimeoutMs) > 0;
   if (isSlow) {
     s.backoffUntilMs = t.now + OUTDATED_MS;
   } else if (t.now >= (s.backoffUntilMs ?? Infinity)) {
@@ -44,8 +44,8 @@ export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs }: CasAt
     s.backoffUntilMs = null;
   }
 
-  s.phaseMs = s.phaseMs === 0 ? tookMs : Math.round((3 * s.phaseMs + tookMs) / 4);
-  setBackoff(s, nextBackoffMs(s.backoffMs, tookMs, s.settings.ballotTimeoutMs));
+  s.phaseMs = s.phaseMs === 0 ? durationMs : Math.round((3 * s.phaseMs + durationMs) / 4);
+  setBackoff(s, nextBackoffMs(s.backoffMs, durationMs, s.settings.ballotTimeoutMs));
 }
 
 /** Backs off after a response to an earlier ballot, if a phase for that key has timed out. */

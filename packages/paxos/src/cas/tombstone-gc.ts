@@ -27,8 +27,8 @@ export function sweep(s: CasState, t: Turn): void {
 
   const before = t.now - SWEEPS_UNTIL_TAKEOVER * s.settings.tombstoneGcIntervalMs;
   count = 0;
-  for (const [key, heardAt] of s.tombstones) {
-    if (heardAt > before || s.proposals.has(key) || s.pendingDeletes.has(key)) continue;
+  for (const [key, lastActiveAt] of s.tombstones) {
+    if (lastActiveAt > before || s.proposals.has(key) || s.pendingDeletes.has(key)) continue;
     const slot = s.slots.get(key)!;
     // A key with only a promise has no tombstone, so this acceptor can drop it without contacting its peers. During a
     // membership change, the promise is migrated instead (see `key-migration.ts`).

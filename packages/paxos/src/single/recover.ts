@@ -26,22 +26,22 @@ export function recover(
     throw outOfRange('id', `an acceptor, proposer or learner of ${JSON.stringify(instance.name)}`, id);
   }
 
-  const past = replay(records, codec);
+  const replayed = replay(records, codec);
   const identity = identityOf(instance, id, settings.incarnation);
-  if (past.identity !== null) {
-    if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== instance.mark) throw new QuorumConfigMismatch(identity);
+  if (replayed.identity !== null) {
+    if (!isSameIdentity(replayed.identity, identity)) throw new WrongDisk(replayed.identity, identity);
+    if (replayed.mark !== instance.mark) throw new QuorumConfigMismatch(identity);
   }
 
-  const hasForgotten = past.saved.hasForgotten || damage !== null;
+  const hasForgotten = replayed.saved.hasForgotten || damage !== null;
   const saved: Saved = {
-    ...past.saved,
+    ...replayed.saved,
     hasIdentity: true,
     hasForgotten,
     ...(hasForgotten && { promised: null, vote: null }),
   };
 
-  const isOnDisk = past.saved.hasIdentity && damage === null;
+  const isOnDisk = replayed.saved.hasIdentity && damage === null;
   const s: PaxosState = {
     id,
     boot,

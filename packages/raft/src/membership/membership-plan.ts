@@ -114,9 +114,9 @@ const withAddresses = (members: readonly Member[], from: Configuration): Member[
 export function nextStep(from: Configuration, target: Configuration): TargetStep | null {
   const replaced = [...from.voters, ...from.learners].filter((member) => isReplaced(member, target));
   if (replaced.length > 0) {
-    const stays = (member: Member): boolean => !replaced.includes(member);
-    const voters = from.voters.filter(stays);
-    const configuration = between(from, { voters, outgoing: null, learners: from.learners.filter(stays) });
+    const isRetained = (member: Member): boolean => !replaced.includes(member);
+    const voters = from.voters.filter(isRetained);
+    const configuration = between(from, { voters, outgoing: null, learners: from.learners.filter(isRetained) });
     return { configuration, promoted: [], isLast: false };
   }
 

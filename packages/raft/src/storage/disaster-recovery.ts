@@ -142,8 +142,8 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
   const sole: Configuration = { voters: [member], outgoing: null, learners: [] };
   withDefaults({ bootstrap: sole });
 
-  const past = replay(stored, isDamaged);
-  const { identity, snapshot, entries, term: lastTerm } = past;
+  const replayed = replay(stored, isDamaged);
+  const { identity, snapshot, entries, term: lastTerm } = replayed;
   if (identity === null) throw new ImpossibleLog(stored.at(-1)?.position ?? 0, 'the log has no identity record');
   if (identity.cluster === cluster) {
     throw new RangeError(
@@ -152,7 +152,7 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
   }
 
   const last = entries.at(-1) ?? snapshot ?? { index: 0, term: 0, timeMs: 0 };
-  const wasDamaged = isDamaged || past.doubtIndex !== null;
+  const wasDamaged = isDamaged || replayed.doubtIndex !== null;
   if (wasDamaged && !acceptDamage) throw new DamagedSurvivor(last.index);
 
   // This state machine would skip new entries at indices that it has already applied, and diverge from the other nodes.
@@ -178,14 +178,14 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
     { type: 'hardState', term, votedFor: null },
   ];
   if (snapshot !== null) records.push({ type: 'snapshot', snapshot });
-  records.push({ type: 'entries', entries: [...withoutUid(past), change] });
+  records.push({ type: 'entries', entries: [...withoutUid(replayed), change] });
 
   const committed = Math.max(snapshot?.index ?? 0, appliedIndex);
   return {
     records,
     snapshot,
     from: identity,
-    formerConfiguration: newestConfiguration(past).configuration,
+    formerConfiguration: newestConfiguration(replayed).configuration,
     kept: { index: last.index, term: last.term },
     newlyCommitted: last.index > committed ? { from: committed + 1, to: last.index } : null,
     wasDamaged,

@@ -68,8 +68,8 @@ export function readDisk(
   // `disks.map(readDisk)` passes the array index as the second argument.
   const { isDamaged = false } =
     typeof options === 'number' ? {} : resolveOptions('readDisk', options, { isDamaged: true });
-  const past = replay(records, isDamaged);
-  const { identity, term, votedFor, snapshot, entries, doubtIndex } = past;
+  const replayed = replay(records, isDamaged);
+  const { identity, term, votedFor, snapshot, entries, doubtIndex } = replayed;
   const before = snapshot?.index ?? 0;
 
   return {
@@ -80,7 +80,7 @@ export function readDisk(
     lastIndex: entries.at(-1)?.index ?? before,
     lastTerm: entries.at(-1)?.term ?? snapshot?.term ?? 0,
     snapshot,
-    ...newestConfiguration(past),
+    ...newestConfiguration(replayed),
     doubtIndex,
   };
 }

@@ -110,20 +110,20 @@ export function* recovering(
   const { id } = recovery;
   const identity: Identity = { cluster: of.cluster, group: of.group, id, incarnation: settings.incarnation };
   const isDamaged = recovery.damage !== null;
-  const past = yield* replaying(records, isDamaged, codec);
+  const replayed = yield* replaying(records, isDamaged, codec);
 
-  if (past.identity === null) {
+  if (replayed.identity === null) {
     if (records.length > 0 && !isDamaged) {
       throw new ImpossibleLog(records[0]!.position, 'the log has no identity record');
     }
-  } else if (!isSameIdentity(past.identity, identity)) {
-    throw new WrongDisk(past.identity, identity);
+  } else if (!isSameIdentity(replayed.identity, identity)) {
+    throw new WrongDisk(replayed.identity, identity);
   }
 
-  if (isDamaged) dropUnwritableEntries(past, recovery.snapshots);
-  const { log, metadataEntries } = yield* logOf(past);
+  if (isDamaged) dropUnwritableEntries(replayed, recovery.snapshots);
+  const { log, metadataEntries } = yield* logOf(replayed);
   return (now) => {
-    const s = stateFrom(past, log, identity, settings, recovery, codec.highest, now);
+    const s = stateFrom(replayed, log, identity, settings, recovery, codec.highest, now);
     const out: Outputs = [];
     if (isUninitialized(s)) {
       bootstrap(s, settings.bootstrap, out);
@@ -131,7 +131,7 @@ export function* recovering(
       readConfigurations(s, metadataEntries, out);
     }
 
-    restoreUid(s, past.settledIndex);
+    restoreUid(s, replayed.settledIndex);
     install(s, recovery, out);
     emitDamage(s, out);
 
@@ -144,7 +144,7 @@ export function* recovering(
 }
 
 function stateFrom(
-  past: ReplayedState,
+  replayed: ReplayedState,
   log: RaftLog,
   identity: Identity,
   settings: Settings,
@@ -152,11 +152,11 @@ function stateFrom(
   highestVersion: number,
   now: number,
 ): RaftState {
-  const { term, votedFor, snapshot } = past;
+  const { term, votedFor, snapshot } = replayed;
   const covered = snapshot?.index ?? 0;
   const { lastIndex } = log;
-  const isKnown = past.identity !== null;
-  const wasRecovering = past.doubtIndex !== null;
+  const isKnown = replayed.identity !== null;
+  const wasRecovering = replayed.doubtIndex !== null;
   const version =
     snapshot === null
       ? INITIAL_VERSION
@@ -199,7 +199,7 @@ function stateFrom(
     highestVersion,
     announcedVersion: Math.min(highestVersion, settings.maxVersion ?? highestVersion),
     unsupportedVersion: 0,
-    recovery: isRecovering ? { keptIndex: damage === null ? past.doubtIndex! : lastIndex, point: null } : null,
+    recovery: isRecovering ? { keptIndex: damage === null ? replayed.doubtIndex! : lastIndex, point: null } : null,
     resumePosition: damage?.resumeAt ?? null,
     durable: {
       term,
@@ -207,7 +207,7 @@ function stateFrom(
       lastIndex,
       writtenIndex: lastIndex,
       snapshotIndex: covered,
-      snapshotName: past.snapshot?.name,
+      snapshotName: replayed.snapshot?.name,
       hasIdentity: isKnown,
       hasNumber: false,
       isInDoubt: wasRecovering,
@@ -216,7 +216,7 @@ function stateFrom(
     inFlight: [],
     lastId: 0,
     diskBackoffMs: 0,
-    compactionPoints: damage === null ? past.marks : [],
+    compactionPoints: damage === null ? replayed.marks : [],
     isDiskFull: false,
     writeRetryAt: null,
     isEssentialRefused: false,
@@ -269,15 +269,15 @@ function bootstrap(s: RaftState, configuration: Configuration | null, out: Outpu
  * Drops the entries that do not fit in one write, because the intact part of a corrupted log is rewritten in a single
  * write. The leader resends them along with the lost entries. If the snapshot is also gone, all entries are dropped.
  */
-function dropUnwritableEntries(past: ReplayedState, snapshots: readonly string[]): void {
-  if (past.snapshot !== null && !snapshots.includes(past.snapshot.name)) {
-    past.snapshot = null;
-    past.entries = [];
+function dropUnwritableEntries(replayed: ReplayedState, snapshots: readonly string[]): void {
+  if (replayed.snapshot !== null && !snapshots.includes(replayed.snapshot.name)) {
+    replayed.snapshot = null;
+    replayed.entries = [];
   }
   let bytes = 0;
   let kept = 0;
-  while (kept < past.entries.length && bytes < PERSIST_BYTES) bytes += sizeOf(past.entries[kept++]!);
-  past.entries.length = kept;
+  while (kept < replayed.entries.length && bytes < PERSIST_BYTES) bytes += sizeOf(replayed.entries[kept++]!);
+  replayed.entries.length = kept;
 }
 
 /** Emits an event if the log is corrupted or has not been repaired yet. */

@@ -127,7 +127,7 @@ export function* replaying(
   format: RecordDecoder = THIS_RELEASE,
 ): Generator<undefined, ReplayedState> {
   const { highest } = format;
-  const past: ReplayedState = {
+  const replayed: ReplayedState = {
     identity: null,
     term: 0,
     votedFor: null,
@@ -142,25 +142,26 @@ export function* replaying(
   for (const { record, position } of readLog('raft', records, format, NewerDisk)) {
     switch (record.type) {
       case 'identity':
-        past.identity = record.identity;
-        if (before === 'identity') past.settledIndex = past.entries.at(-1)?.index ?? 0;
+        replayed.identity = record.identity;
+        if (before === 'identity') replayed.settledIndex = replayed.entries.at(-1)?.index ?? 0;
         break;
       case 'hardState':
-        if (record.term < past.term) throw new ImpossibleLog(position, `term ${record.term} after ${past.term}`);
-        past.term = record.term;
-        past.votedFor = record.votedFor;
+        if (record.term < replayed.term)
+          throw new ImpossibleLog(position, `term ${record.term} after ${replayed.term}`);
+        replayed.term = record.term;
+        replayed.votedFor = record.votedFor;
         break;
       case 'truncate':
-        truncate(past, record.fromIndex, position);
+        truncate(replayed, record.fromIndex, position);
         break;
       case 'entries':
-        append(past, record.entries, position);
+        append(replayed, record.entries, position);
         break;
       case 'snapshot':
-        replaceLogWithSnapshot(past, record.snapshot, position);
+        replaceLogWithSnapshot(replayed, record.snapshot, position);
         break;
       case 'doubt':
-        past.doubtIndex = record.keptIndex;
+        replayed.doubtIndex = record.keptIndex;
         break;
       default:
         unreachable(record);
@@ -170,10 +171,10 @@ export function* replaying(
     yield;
   }
 
-  const first = past.entries[0];
-  const isOpen = first !== undefined && first.index !== (past.snapshot?.index ?? 0) + 1;
+  const first = replayed.entries[0];
+  const isOpen = first !== undefined && first.index !== (replayed.snapshot?.index ?? 0) + 1;
   if (isOpen && isDamaged) {
-    past.entries = [];
+    replayed.entries = [];
   } else if (isOpen) {
     throw new ImpossibleLog(
       records.at(-1)!.position,
@@ -181,9 +182,9 @@ export function* replaying(
     );
   }
 
-  const needed = yield* versionNeeded(past);
+  const needed = yield* versionNeeded(replayed);
   if (needed > highest) throw new NewerDisk(needed, highest);
-  return past;
+  return replayed;
 }
 
 /**
@@ -200,20 +201,20 @@ function* versionNeeded({ snapshot, entries }: ReplayedState): Generator<undefin
   return needed;
 }
 
-function truncate(past: ReplayedState, fromIndex: number, position: number): void {
-  if (past.snapshot !== null && fromIndex <= past.snapshot.index) {
+function truncate(replayed: ReplayedState, fromIndex: number, position: number): void {
+  if (replayed.snapshot !== null && fromIndex <= replayed.snapshot.index) {
     throw new ImpossibleLog(
       position,
-      `truncation from ${fromIndex}, but a snapshot covers up to ${past.snapshot.index}`,
+      `truncation from ${fromIndex}, but a snapshot covers up to ${replayed.snapshot.index}`,
     );
   }
-  while (past.entries.length > 0 && past.entries.at(-1)!.index >= fromIndex) past.entries.pop();
-  past.marks = past.marks.map((mark) => (mark.index < fromIndex ? mark : { ...mark, index: fromIndex - 1 }));
+  while (replayed.entries.length > 0 && replayed.entries.at(-1)!.index >= fromIndex) replayed.entries.pop();
+  replayed.marks = replayed.marks.map((mark) => (mark.index < fromIndex ? mark : { ...mark, index: fromIndex - 1 }));
 }
 
-function append(past: ReplayedState, entries: readonly LogEntry[], position: number): void {
+function append(replayed: ReplayedState, entries: readonly LogEntry[], position: number): void {
   for (const entry of entries) {
-    const last = past.entries.at(-1);
+    const last = replayed.entries.at(-1);
     // If this is the first entry, earlier entries may have been compacted, and a later snapshot record must cover them.
     if (last !== undefined && (entry.index !== last.index + 1 || entry.term < last.term)) {
       throw new ImpossibleLog(
@@ -221,20 +222,20 @@ function append(past: ReplayedState, entries: readonly LogEntry[], position: num
         `entry ${entry.index} of term ${entry.term} after ${last.index} of ${last.term}`,
       );
     }
-    past.entries.push(entry);
+    replayed.entries.push(entry);
   }
-  past.marks = addCompactionPoint(past.marks, { index: entries.at(-1)!.index, position });
+  replayed.marks = addCompactionPoint(replayed.marks, { index: entries.at(-1)!.index, position });
 }
 
 /** Replaces all entries up to the snapshot's index, whether or not the log had them. */
-function replaceLogWithSnapshot(past: ReplayedState, snapshot: SnapshotPoint, position: number): void {
-  if (past.snapshot !== null && snapshot.index < past.snapshot.index) {
-    throw new ImpossibleLog(position, `a snapshot up to ${snapshot.index} after one up to ${past.snapshot.index}`);
+function replaceLogWithSnapshot(replayed: ReplayedState, snapshot: SnapshotPoint, position: number): void {
+  if (replayed.snapshot !== null && snapshot.index < replayed.snapshot.index) {
+    throw new ImpossibleLog(position, `a snapshot up to ${snapshot.index} after one up to ${replayed.snapshot.index}`);
   }
-  past.snapshot = snapshot;
+  replayed.snapshot = snapshot;
   let covered = 0;
-  while (covered < past.entries.length && past.entries[covered]!.index <= snapshot.index) covered++;
-  past.entries.splice(0, covered);
+  while (covered < replayed.entries.length && replayed.entries[covered]!.index <= snapshot.index) covered++;
+  replayed.entries.splice(0, covered);
 }
 
 /** Builds the in-memory log, and collects its configuration and version entries. */

@@ -11,7 +11,7 @@
  *       1      1     every member has the previous entry, so the older release may run again
  *
  * A node does not accept an entry that requires a version that it cannot read. It stays behind and reports the reason.
- * The leader's side is in `upgrading.ts`, and the rationale is in `docs/decisions/0041-raft-versions.md`.
+ * The leader's side is in `version-negotiation.ts`, and the rationale is in `docs/decisions/0041-raft-versions.md`.
  */
 import type { Input } from '@dsys/core';
 import { decodeVersion } from '../codec/version.js';

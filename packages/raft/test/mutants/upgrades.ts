@@ -7,7 +7,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45',
     sentence: 'The version is raised without checking a learner’s version.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: 'for (const { speaks } of s.progress.values()) if (speaks < announced) announced = speaks;',
     replace:
       'for (const [id, { speaks }] of s.progress)\n    if (speaks < announced && s.configuration.voters.some((each) => each.id === id)) announced = speaks;',
@@ -19,7 +19,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45a',
     sentence: 'The version is raised based on an announcement from before a restart.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: '  if (round < progress.ackedRound || round === 0) return;\n  if (round > progress.ackedRound || progress.speaks === 0 || speaks < progress.speaks) progress.speaks = speaks;',
     replace: '  progress.speaks = speaks;',
     killedBy: VERSIONS,
@@ -30,7 +30,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45b',
     sentence: 'The version is raised while a member is down, and that member returns with the older release.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: ' || now - heardAt >= max',
     replace: '',
     killedBy: VERSIONS,
@@ -41,7 +41,7 @@ export const upgrades: readonly Row[] = [
   {
     id: 'R45c',
     sentence: 'A version is written before every member has durably agreed to read it.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: ' || matchIndex < index',
     replace: '',
     killedBy: VERSIONS,
@@ -51,7 +51,7 @@ export const upgrades: readonly Row[] = [
     id: 'R45d',
     sentence:
       'The version is lowered too early, so an older release may run while other nodes still write the newer version.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: 'if (spoken > wanted) return { spoken: wanted, readable };',
     replace: 'if (spoken > wanted) return { spoken: wanted, readable: wanted };',
     killedBy: VERSIONS,
@@ -135,7 +135,7 @@ export const upgrades: readonly Row[] = [
     id: 'R45n',
     sentence:
       'A version is written while a member’s log still ends with another leader’s entry that lowers the readable version.',
-    file: 'src/upgrades/upgrading.ts',
+    file: 'src/upgrades/version-negotiation.ts',
     find: ' || log.termAt(matchIndex) !== term',
     replace: '',
     killedBy: ['test/versions-scenarios.test.ts'],

@@ -61,9 +61,9 @@ export class Shutdown {
   private async abandon(): Promise<void> {
     const { transport, storage, busy } = this.options;
     for (const idle of busy) void idle(); // Lets them release their resources, without waiting.
-    const ends = [attempt(() => transport.close()), attempt(() => storage.close({ abandon: true }))];
-    await Promise.allSettled(ends);
-    await Promise.all(ends);
+    const closeAttempts = [attempt(() => transport.close()), attempt(() => storage.close({ abandon: true }))];
+    await Promise.allSettled(closeAttempts);
+    await Promise.all(closeAttempts);
   }
 }
 

@@ -108,12 +108,14 @@ export class FrameGate<Message> {
 
   private hasCapacity(from: NodeId, size: number): boolean {
     const { maxFrames, maxBytes } = this.options;
-    const mine = this.waiting.get(from);
+    const peerQueue = this.waiting.get(from);
     const freeFrames = maxFrames - framesOf(this.all);
-    if (freeFrames <= 0 || (mine !== undefined && framesOf(mine) > freeFrames)) return false;
+    if (freeFrames <= 0 || (peerQueue !== undefined && framesOf(peerQueue) > freeFrames)) return false;
     const bytes = bytesOf(this.all);
     // If nothing is queued, accept a frame above the byte limit. Otherwise it could never be received.
-    return bytes === 0 || (size <= maxBytes - bytes && (mine === undefined || bytesOf(mine) <= maxBytes - bytes));
+    return (
+      bytes === 0 || (size <= maxBytes - bytes && (peerQueue === undefined || bytesOf(peerQueue) <= maxBytes - bytes))
+    );
   }
 
   private waitingOf(from: NodeId): Waiting {

@@ -56,7 +56,10 @@ export class Peers {
     this.named = peers;
     const before = this.taken;
     this.outdated ??= this.compare(peers);
-    const wanted = new Map([...this.newcomers(peers), ...peers.map((peer) => [peer.id, this.newestOf(peer)] as const)]);
+    const wanted = new Map([
+      ...this.addedPeers(peers),
+      ...peers.map((peer) => [peer.id, this.newestOf(peer)] as const),
+    ]);
     if (this.tryAll(wanted) !== null) this.addUsable(wanted);
     for (const [id, address] of this.taken) {
       const last = before.get(id);
@@ -65,16 +68,16 @@ export class Peers {
   }
 
   /** Switches each of these peers to its other address, if it has two. Returns the IDs of those that were switched. */
-  tryOthers(unreachable: readonly NodeId[]): readonly NodeId[] {
-    const some = this.named.filter(
+  switchAddresses(unreachable: readonly NodeId[]): readonly NodeId[] {
+    const switchable = this.named.filter(
       ({ id, address }) =>
         unreachable.includes(id) &&
         this.outdated?.get(id) === address &&
         (this.configured.get(id) ?? address) !== address,
     );
-    for (const { id } of some) if (!this.asLogged.delete(id)) this.asLogged.add(id);
-    if (some.length > 0) this.set(this.named);
-    return some.map(({ id }) => id);
+    for (const { id } of switchable) if (!this.asLogged.delete(id)) this.asLogged.add(id);
+    if (switchable.length > 0) this.set(this.named);
+    return switchable.map(({ id }) => id);
   }
 
   has(id: NodeId): boolean {
@@ -99,7 +102,7 @@ export class Peers {
    * Returns the configured peers that are not in the log, until the log's membership changes. They may have joined
    * while this node was down, and may be the only nodes left that can inform it.
    */
-  private newcomers(peers: readonly Peer[]): readonly (readonly [NodeId, string])[] {
+  private addedPeers(peers: readonly Peer[]): readonly (readonly [NodeId, string])[] {
     const logged = this.outdated!;
     const isUnchanged = peers.length === logged.size && peers.every(({ id }) => logged.has(id));
     return isUnchanged ? [...this.configured].filter(([id]) => !logged.has(id)) : [];

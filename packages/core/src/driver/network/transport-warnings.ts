@@ -24,7 +24,7 @@ export class WarningWatcher {
   private stopListening: () => void = () => undefined;
   private disarm: (() => void) | null = null;
   /** Peers whose address was switched in the current interval. */
-  private readonly trying = new Set<NodeId>();
+  private readonly switchedPeers = new Set<NodeId>();
   private readonly oversized = new Map<NodeId, { readonly warning: TransportWarning; readonly untilMs: number }>();
 
   constructor(options: WarningWatcherOptions) {
@@ -69,17 +69,17 @@ export class WarningWatcher {
 
   private handle(warning: TransportWarning): void {
     this.options.onWarning(warning);
-    if (warning.kind === 'unreachable' && !this.trying.has(warning.peer)) this.tryOthers([warning.peer]);
+    if (warning.kind === 'unreachable' && !this.switchedPeers.has(warning.peer)) this.switchAddresses([warning.peer]);
   }
 
-  private tryOthers(unreachable: readonly NodeId[]): void {
+  private switchAddresses(unreachable: readonly NodeId[]): void {
     const { clock, peers } = this.options;
-    for (const id of peers.tryOthers(unreachable)) this.trying.add(id);
-    if (this.trying.size === 0) return;
+    for (const id of peers.switchAddresses(unreachable)) this.switchedPeers.add(id);
+    if (this.switchedPeers.size === 0) return;
     this.disarm ??= clock.wakeAfter(OTHER_ADDRESS_MS, () => {
       this.disarm = null;
-      this.trying.clear();
-      this.tryOthers(this.list().flatMap(({ kind, peer }) => (kind === 'unreachable' ? [peer] : [])));
+      this.switchedPeers.clear();
+      this.switchAddresses(this.list().flatMap(({ kind, peer }) => (kind === 'unreachable' ? [peer] : [])));
     });
   }
 }

@@ -32,7 +32,7 @@ interface AbortListener {
 const MAX_REFS_PER_LISTENER = 128;
 
 /** Called with the outcome of each ref, for metrics. */
-export type OnAnswered = (outcome: string, tookMs: number) => void;
+export type OnAnswered = (outcome: string, durationMs: number) => void;
 
 /** Pending requests, by ref. Each one resolves exactly once, even if the node stops. */
 export class Outstanding<V extends ProtocolTypes> {

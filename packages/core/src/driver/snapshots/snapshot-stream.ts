@@ -6,7 +6,7 @@ type Chunk = IteratorResult<Uint8Array>;
 export class SnapshotStream implements AsyncIterator<Uint8Array> {
   private readonly chunks: AsyncIterator<Uint8Array>;
   private latest: Promise<Chunk> | undefined;
-  private ending: Promise<Chunk> | undefined;
+  private returned: Promise<Chunk> | undefined;
   private refusal: SnapshotRefused | null = null;
 
   constructor(snapshot: AsyncIterable<Uint8Array>) {
@@ -21,8 +21,8 @@ export class SnapshotStream implements AsyncIterator<Uint8Array> {
   }
 
   return(): Promise<Chunk> {
-    this.ending ??= this.chunks.return?.() ?? Promise.resolve({ done: true, value: undefined });
-    return this.ending;
+    this.returned ??= this.chunks.return?.() ?? Promise.resolve({ done: true, value: undefined });
+    return this.returned;
   }
 
   /** Ends the state machine's stream after the chunk that it is producing. */

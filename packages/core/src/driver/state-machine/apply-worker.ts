@@ -26,9 +26,9 @@ export interface ApplyWorkerOptions<V extends ProtocolTypes> {
   /** Called if a snapshot could not be written. The node keeps running. */
   readonly onSnapshotFailed: (name: string, error: unknown) => void;
   /** Called after a snapshot was written or restored. */
-  readonly onSnapshot: (operation: 'write' | 'restore', index: number, tookMs: number) => void;
+  readonly onSnapshot: (operation: 'write' | 'restore', index: number, durationMs: number) => void;
   /** Called after a batch of `entries` entries was applied. */
-  readonly onApplied: (entries: number, tookMs: number) => void;
+  readonly onApplied: (entries: number, durationMs: number) => void;
   readonly clock: Clock;
   readonly sizer: BatchSizer;
 }
@@ -102,10 +102,10 @@ export class ApplyWorker<V extends ProtocolTypes> {
     }
   }
 
-  private finish(index: number, entries: readonly Entry[], results: readonly Uint8Array[], tookMs: number): void {
+  private finish(index: number, entries: readonly Entry[], results: readonly Uint8Array[], durationMs: number): void {
     const { post, onApplied } = this.options;
     checkResults(results, entries);
-    onApplied(entries.length, tookMs);
+    onApplied(entries.length, durationMs);
     const applied = { type: 'applied', index, entries, results } as const;
     post(completion(applied, (executor, at) => executor.appliedDone(at, results)));
   }
@@ -216,8 +216,8 @@ async function* inTimeSlices(chunks: AsyncIterable<Uint8Array>, clock: Clock): A
 
 function checkResults(results: readonly Uint8Array[], entries: readonly Entry[]): void {
   if (Array.isArray(results) && results.length === entries.length && results.every(isUint8Array)) return;
-  const got = Array.isArray(results) ? `${results.length} results` : typeof results;
-  throw new TypeError(`apply must return one Uint8Array for each of its ${entries.length} entries, got ${got}`);
+  const actual = Array.isArray(results) ? `${results.length} results` : typeof results;
+  throw new TypeError(`apply must return one Uint8Array for each of its ${entries.length} entries, got ${actual}`);
 }
 
 const isThenable = (value: unknown): value is Promise<readonly Uint8Array[]> =>

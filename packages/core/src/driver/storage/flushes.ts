@@ -10,7 +10,7 @@ export interface FlushesOptions<V extends ProtocolTypes> {
   readonly storage: Storage;
   readonly now: () => number;
   readonly post: (completion: Completion<V>) => void;
-  readonly onFlushed: (records: number, tookMs: number) => void;
+  readonly onFlushed: (records: number, durationMs: number) => void;
   /** Called if the disk is full. */
   readonly onFull: () => void;
   /** Called if the disk has failed. A failed flush is never retried. */
@@ -99,10 +99,10 @@ export class Flushes<V extends ProtocolTypes> {
 
   private flushed(flush: Flush, appended: Appended): void {
     const { post, onFlushed, now } = this.options;
-    const { flushingMs: tookMs, averageFlushMs } = this;
-    this.averageMs = averageFlushMs + (tookMs - averageFlushMs) * LATEST_WEIGHT;
-    if (tookMs >= averageFlushMs * CONFIRMING_SHARE) this.confirmedAt = now();
-    onFlushed(flush.records.length, tookMs);
+    const { flushingMs: durationMs, averageFlushMs } = this;
+    this.averageMs = averageFlushMs + (durationMs - averageFlushMs) * LATEST_WEIGHT;
+    if (durationMs >= averageFlushMs * CONFIRMING_SHARE) this.confirmedAt = now();
+    onFlushed(flush.records.length, durationMs);
     this.since = null;
     const persisted = { type: 'persisted', id: flush.lastId, position: appended.last } as const;
     post(completion(persisted, (executor, at) => executor.flushed(at, appended)));

@@ -178,22 +178,22 @@ export class Metrics {
     gauge('flush.age', 's', 'Age of the flush in flight.', (put) => put(gauges().flushingMs / 1000));
   }
 
-  answered(outcome: string, tookMs: number): void {
+  answered(outcome: string, durationMs: number): void {
     if (!this.byOutcome.has(outcome)) this.byOutcome.set(outcome, { ...this.common, outcome });
-    this.record('answer', tookMs / 1000, this.byOutcome.get(outcome));
+    this.record('answer', durationMs / 1000, this.byOutcome.get(outcome));
   }
 
-  flushed(records: number, tookMs: number): void {
-    this.record('flush', tookMs / 1000);
+  flushed(records: number, durationMs: number): void {
+    this.record('flush', durationMs / 1000);
     this.record('flushRecords', records);
   }
 
-  applied(tookMs: number): void {
-    this.record('apply', tookMs / 1000);
+  applied(durationMs: number): void {
+    this.record('apply', durationMs / 1000);
   }
 
-  snapshotted(operation: string, tookMs: number): void {
-    this.record('snapshot', tookMs / 1000, { ...this.common, operation });
+  snapshotted(operation: string, durationMs: number): void {
+    this.record('snapshot', durationMs / 1000, { ...this.common, operation });
   }
 
   /** Removes the callbacks of all instruments. */

@@ -89,14 +89,14 @@ export class Observer<V extends ProtocolTypes> {
     return isDue ? count + 1 : 0;
   }
 
-  answered(outcome: string, tookMs: number): void {
+  answered(outcome: string, durationMs: number): void {
     countOne(this.counts.answers, outcome);
-    this.metrics?.answered(outcome, tookMs);
+    this.metrics?.answered(outcome, durationMs);
   }
 
-  flushed(records: number, tookMs: number): void {
+  flushed(records: number, durationMs: number): void {
     this.counts.flushes++;
-    this.metrics?.flushed(records, tookMs);
+    this.metrics?.flushed(records, durationMs);
     this.setDiskState('ok');
   }
 
@@ -105,9 +105,9 @@ export class Observer<V extends ProtocolTypes> {
     this.setDiskState('full');
   }
 
-  applied(entries: number, tookMs: number): void {
+  applied(entries: number, durationMs: number): void {
     this.counts.appliedEntries += entries;
-    if (entries > 0) this.metrics?.applied(tookMs);
+    if (entries > 0) this.metrics?.applied(durationMs);
   }
 
   warning(warning: TransportWarning): void {
@@ -119,10 +119,10 @@ export class Observer<V extends ProtocolTypes> {
     });
   }
 
-  snapshotted(operation: 'write' | 'restore', index: number, tookMs: number): void {
-    this.metrics?.snapshotted(operation, tookMs);
+  snapshotted(operation: 'write' | 'restore', index: number, durationMs: number): void {
+    this.metrics?.snapshotted(operation, durationMs);
     const message = operation === 'write' ? 'wrote a snapshot' : 'restored a snapshot';
-    this.log('info', message, { index, durationMs: Math.round(tookMs) });
+    this.log('info', message, { index, durationMs: Math.round(durationMs) });
   }
 
   snapshotFailed(name: string, error: unknown): void {
@@ -130,7 +130,7 @@ export class Observer<V extends ProtocolTypes> {
   }
 
   /** Logs changes of peer addresses. */
-  readonly ofPeers: PeersHooks = {
+  readonly peersHooks: PeersHooks = {
     onRefused: (error) =>
       this.log('error', 'the transport rejected a peer address; the peer is unreachable until its address changes', {
         error: String(error),

@@ -66,9 +66,9 @@ export class Dispatch {
     }
 
     const call = signature === 1 ? subject : `${subject} with signature ${signature}`;
-    const lacking = this.lacking(kind, callee).join(', ');
-    if (lacking !== '') {
-      return `${call} is not implemented by ${lacking}. Deploy it to every member, or remove those members.`;
+    const membersWithout = this.membersWithout(kind, callee).join(', ');
+    if (membersWithout !== '') {
+      return `${call} is not implemented by ${membersWithout}. Deploy it to every member, or remove those members.`;
     }
     return `${call} is not active yet. status().release shows what the activation is waiting for.`;
   }
@@ -82,13 +82,13 @@ export class Dispatch {
   }
 
   /** Returns the members whose newest definition does not have the function. */
-  private lacking(kind: Kind, callee: Callee): NodeId[] {
+  private membersWithout(kind: Kind, callee: Callee): NodeId[] {
     const { releases, members } = this.registry;
     if (releases === null) {
       return members.filter(({ commands }) => commands?.every(({ name }) => name !== callee.name)).map(({ id }) => id);
     }
-    const lacking = releases.deployments.filter(({ manifests: [newest] }) => !newest![kind].some(isFor(callee)));
-    return lacking.map(({ id }) => id).sort();
+    const membersWithout = releases.deployments.filter(({ manifests: [newest] }) => !newest![kind].some(isFor(callee)));
+    return membersWithout.map(({ id }) => id).sort();
   }
 }
 

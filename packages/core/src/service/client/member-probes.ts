@@ -15,7 +15,7 @@ const INTERVAL_MS = 500;
 const PING_TIMEOUT_MS = 16_000;
 
 interface Probe {
-  readonly ending: InstanceType<typeof AbortController>;
+  readonly controller: InstanceType<typeof AbortController>;
   watchers: number;
   answeredAtMs: number;
 }
@@ -50,13 +50,13 @@ export class MemberProbes {
         probe.watchers--;
         if (probe.watchers > 0) return;
         this.probes.delete(member);
-        probe.ending.abort();
+        probe.controller.abort();
       },
     };
   }
 
   private start(member: Peer): Probe {
-    const probe = { ending: new AbortController(), watchers: 0, answeredAtMs: Number.NEGATIVE_INFINITY };
+    const probe = { controller: new AbortController(), watchers: 0, answeredAtMs: Number.NEGATIVE_INFINITY };
     this.probes.set(member, probe);
     void this.pingUntilEnd(member, probe);
     return probe;
@@ -64,7 +64,7 @@ export class MemberProbes {
 
   private async pingUntilEnd(member: Peer, probe: Probe): Promise<void> {
     const { name, clock } = this.sender;
-    const { signal } = probe.ending;
+    const { signal } = probe.controller;
     const network = this.sender.network.fork!();
 
     for (;;) {

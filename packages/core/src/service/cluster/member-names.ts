@@ -16,10 +16,10 @@ export const MEMBER_NAMES_REQUIRED =
 export function credentialRule(
   self: NodeId,
   { memberNames, tls }: CredentialOptions,
-): (proved: Omit<Credential, 'isMember'>) => Credential {
+): (verified: Omit<Credential, 'isMember'>) => Credential {
   // Only members have `secret`, and a plaintext cluster trusts every sender.
   if (memberNames === undefined) {
-    return (proved) => ({ ...proved, isMember: !proved.isClient && proved.names === null });
+    return (verified) => ({ ...verified, isMember: !verified.isClient && verified.names === null });
   }
 
   const patterns: readonly string[] = [memberNames].flat();
@@ -34,8 +34,8 @@ export function credentialRule(
     throw outOfRange('memberNames', `a pattern that matches this member's ID, "${self}"`, memberNames);
   }
 
-  return (proved) => {
-    const names = proved.names?.filter(matches) ?? [];
+  return (verified) => {
+    const names = verified.names?.filter(matches) ?? [];
     return { isClient: names.length === 0, isMember: names.length > 0, names };
   };
 }

@@ -22,7 +22,7 @@ export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Ta
   const reports = registry.checksums.filter(
     ({ id, standing }) => voters.some((voter) => voter.id === id) && standing !== 'suspect' && !unrepaired.includes(id),
   );
-  const isMajority = (some: readonly Checksum[]): boolean => 2 * some.length > voters.length;
+  const isMajority = (subset: readonly Checksum[]): boolean => 2 * subset.length > voters.length;
   const majority = reports.filter(({ checksum }) => isMajority(reports.filter((other) => other.checksum === checksum)));
 
   return {

@@ -25,11 +25,11 @@ import type { Settings } from '../options.js';
 import type { ServiceNode } from '../protocol.js';
 import type { MetricSet } from '../telemetry/metric-set.js';
 import { MARKERS } from './files.js';
-import { keepState } from './kept-state.js';
 import { tally, type Verdict, verdictOn } from './majority.js';
 import { Marker } from './marker.js';
 import { Provenance } from './provenance.js';
 import { EDITED, exclusionRemedy } from './remedies.js';
+import { keepState } from './replaced-state.js';
 
 /** The format level from which a diverged member is excluded. */
 export const EXCLUSION_LEVEL = 5;

@@ -17,7 +17,7 @@ interface ElectionContext {
 }
 
 /** The hints end with the first leader, or once the election timeout has certainly passed. */
-export async function hastenFirstElection(member: ElectionContext): Promise<void> {
+export async function expediteFirstElection(member: ElectionContext): Promise<void> {
   const { node, clock, signal, silenceMs } = member;
   const { term } = node.status();
   if (node.hintStarting === undefined || term === undefined) return;

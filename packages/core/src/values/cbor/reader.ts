@@ -1,7 +1,7 @@
 /** Reads CBOR tokens. It checks every length against the input before it allocates. */
 import { MAJOR, SIMPLE } from './format.js';
 
-export const malformed = (why: string): Error => new Error(`The serialized value is malformed: ${why}.`);
+export const malformed = (reason: string): Error => new Error(`The serialized value is malformed: ${reason}.`);
 
 /** Thrown if the input ends within a token. More input may follow. */
 export class EndOfInput extends Error {}

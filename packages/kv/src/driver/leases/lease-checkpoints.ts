@@ -67,7 +67,7 @@ export class LeaseCheckpoints {
 
   /** Logs the idle times of leases in one entry, and resolves with whether it took effect. */
   save(idle: readonly IdleLease[]): Promise<boolean> {
-    return this.inTurn(() => {
+    return this.serialized(() => {
       for (const { lease } of idle) this.proposed.add(lease);
       return this.propose(idle);
     });
@@ -89,7 +89,7 @@ export class LeaseCheckpoints {
   clear(lease: Lease): Promise<void> {
     if (this.nextClearing === null) {
       const leases = new Set<Lease>();
-      const done = this.inTurn(async () => {
+      const done = this.serialized(async () => {
         this.nextClearing = null;
         await this.propose(Array.from(leases, (each) => ({ lease: each, idleSince: null })));
       });
@@ -102,7 +102,7 @@ export class LeaseCheckpoints {
     return done;
   }
 
-  private inTurn<T>(write: () => Promise<T>): Promise<T> {
+  private serialized<T>(write: () => Promise<T>): Promise<T> {
     const written = this.lastEntry.then(write);
     this.lastEntry = written;
     return written;

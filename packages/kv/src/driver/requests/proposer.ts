@@ -85,8 +85,8 @@ export class Proposer {
 
     return shared
       .withSignal(clock, deadline, (over) => Promise.race([earlier, shared.whenAborted(over).then(() => 'gave up')]))
-      .then((gaveUp) => {
-        if (gaveUp) throw shared.interrupted(shared.interruptionOf(clock, deadline) ?? 'timeout');
+      .then((isInterrupted) => {
+        if (isInterrupted) throw shared.interrupted(shared.interruptionOf(clock, deadline) ?? 'timeout');
         return this.send(type, payload, deadline, true);
       });
   }

@@ -77,8 +77,8 @@ export function failureOfStatus(code: number, received: string): Failure {
   const isRejected = REJECTIONS.has(code) || toKvError(status) !== undefined;
 
   // Any other RESOURCE_EXHAUSTED is a response that exceeds a limit of the server.
-  const otherwise = code === Status.RESOURCE_EXHAUSTED ? 'unreadable' : 'interrupted';
-  const kind = (name && KINDS[name]) ?? (isRejected ? 'rejected' : otherwise);
+  const fallback = code === Status.RESOURCE_EXHAUSTED ? 'unreadable' : 'interrupted';
+  const kind = (name && KINDS[name]) ?? (isRejected ? 'rejected' : fallback);
   const remedy = name && REMEDIES[name];
 
   // A member without a leader drops a proposal before it enters the log (go.etcd.io/raft, ErrProposalDropped).

@@ -143,8 +143,8 @@ export class Pool {
   }
 
   /** Returns whether a cluster answers at another endpoint, or on an earlier connection to this one. */
-  private async isAnswering(id: bigint, asking: Slot): Promise<boolean> {
-    const others = this.settings.endpoints.filter((endpoint) => endpoint !== asking.endpoint);
+  private async isAnswering(id: bigint, requester: Slot): Promise<boolean> {
+    const others = this.settings.endpoints.filter((endpoint) => endpoint !== requester.endpoint);
     const probes = others.map((endpoint) => new Connection(endpoint, this.settings, this.clock, () => undefined));
 
     const ask = async (connection: Connection): Promise<true> => {
@@ -153,7 +153,7 @@ export class Pool {
       return true;
     };
 
-    const answered = Promise.any([...probes, ...asking.connections].map(ask)).catch(() => false);
+    const answered = Promise.any([...probes, ...requester.connections].map(ask)).catch(() => false);
     const deadline = shared.deadlineIn(this.clock, PROBE_TIMEOUT_MS, this.closing.signal);
     const isAnswering = await shared.withSignal(this.clock, deadline, (over) =>
       Promise.race([answered, shared.whenAborted(over).then(() => false)]),

@@ -30,7 +30,7 @@ export class RemoteWatch implements ChangeStream {
   private readonly range: KeyRange;
   private readonly onEnd: (watch: RemoteWatch) => void;
   /** Aborts once nothing more will be received. */
-  private readonly ending = new AbortController();
+  private readonly endController = new AbortController();
   /** All changes up to this revision have been queued or returned. */
   private received = 0;
   private returned = 0;
@@ -114,8 +114,8 @@ export class RemoteWatch implements ChangeStream {
 
   /** The error is thrown once the queue has been read. */
   private end(error: unknown): void {
-    if (!this.ending.signal.aborted) this.error = error;
-    this.ending.abort();
+    if (!this.endController.signal.aborted) this.error = error;
+    this.endController.abort();
     this.detach();
     this.onEnd(this);
     this.wake?.();
@@ -129,7 +129,7 @@ export class RemoteWatch implements ChangeStream {
   }
 
   private async resume(delayMs: number): Promise<void> {
-    const { signal } = this.ending;
+    const { signal } = this.endController;
     this.isPaused = false;
     if (delayMs > 0) await shared.pause(this.#caller.clock, delayMs, signal);
     while (!signal.aborted) {
@@ -222,7 +222,7 @@ export class RemoteWatch implements ChangeStream {
 
   /** A member that lags will catch up. A cluster that went back in time would leave the watch silent instead. */
   private async checkHistory(observed: number): Promise<void> {
-    const { signal } = this.ending;
+    const { signal } = this.endController;
     const latest = await this.latestRevision({ signal, timeoutMs: 60_000 }).catch(() => observed);
     if (latest < observed) this.end(historyReplaced());
   }

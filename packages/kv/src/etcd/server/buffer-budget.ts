@@ -27,7 +27,7 @@ export class BufferBudget {
     return this.total;
   }
 
-  get isTight(): boolean {
+  get isUnderPressure(): boolean {
     return this.total > this.maxBytes / 2;
   }
 
@@ -40,18 +40,18 @@ export class BufferBudget {
     }
     // One call alone may exceed the maximum, so that a response of any size is possible.
     while (this.total > this.maxBytes && this.holders.size > 1) this.evict(this.holders.keys().next().value!);
-    if (this.waiters.length > 0 && !this.isTight) for (const wake of this.waiters.splice(0)) wake();
+    if (this.waiters.length > 0 && !this.isUnderPressure) for (const wake of this.waiters.splice(0)) wake();
   }
 
-  /** Resolves when `isTight` is no longer set. */
-  relaxed(): Promise<void> {
-    return new Promise((resolve) => (this.isTight ? this.waiters.push(resolve) : resolve()));
+  /** Resolves when `isUnderPressure` is no longer set. */
+  untilPressureEnds(): Promise<void> {
+    return new Promise((resolve) => (this.isUnderPressure ? this.waiters.push(resolve) : resolve()));
   }
 
   /** Call it periodically. */
   resetStalled(): void {
     for (const [holder, { sinceMs }] of this.holders) {
-      if (this.isTight && performance.now() - sinceMs >= STALL_MS) this.evict(holder);
+      if (this.isUnderPressure && performance.now() - sinceMs >= STALL_MS) this.evict(holder);
     }
   }
 

@@ -20,7 +20,7 @@ const [ACK, PADDED, PRIORITY] = [0x1, 0x8, 0x20];
 const EMPTY_SETTINGS = /* @__PURE__ */ Buffer.of(0, 0, 0, SETTINGS, 0, 0, 0, 0, 0);
 
 /** The size of a client's preface and the header of its first frame. */
-export const GREETING_BYTES: number = PREFACE_BYTES + FRAME_HEADER_BYTES;
+export const HANDSHAKE_BYTES: number = PREFACE_BYTES + FRAME_HEADER_BYTES;
 /** A client that has sent no request after this time, or this many bytes, gets the filter. */
 const MAX_WAIT_MS = 1000;
 const MAX_HELD_BYTES = 256 * 1024;
@@ -79,10 +79,10 @@ export class FrameFilter {
   }
 }
 
-/** `greeting` is a copy of the socket's first bytes, which are still unread. */
-export function acceptHttp2(socket: Socket, greeting: Buffer, accept: (connection: Duplex) => void): void {
+/** `firstBytes` is a copy of the socket's first bytes, which are still unread. */
+export function acceptHttp2(socket: Socket, firstBytes: Buffer, accept: (connection: Duplex) => void): void {
   // The affected clients start with empty SETTINGS.
-  if (!greeting.subarray(PREFACE_BYTES).equals(EMPTY_SETTINGS)) return accept(socket);
+  if (!firstBytes.subarray(PREFACE_BYTES).equals(EMPTY_SETTINGS)) return accept(socket);
 
   const filter = new FrameFilter();
   const held: Buffer[] = [];

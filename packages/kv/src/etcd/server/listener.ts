@@ -12,7 +12,7 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { StartupFailed } from '@dsys/core/service';
 import { OpenConnections, type PemCredentials } from '@dsys/transport';
-import { acceptHttp2, GREETING_BYTES } from './http2-handshake.js';
+import { acceptHttp2, HANDSHAKE_BYTES } from './http2-handshake.js';
 import type { Settings } from './options.js';
 
 export interface Protocols {
@@ -63,8 +63,8 @@ export class Listener {
     const accept = (socket: Socket): void =>
       peek(socket, PREFACE.length, (start) => {
         if (start.toString('latin1') === PREFACE) {
-          return peek(socket, GREETING_BYTES, (greeting) =>
-            acceptHttp2(socket, greeting, (connection) => http2.emit('connection', connection)),
+          return peek(socket, HANDSHAKE_BYTES, (firstBytes) =>
+            acceptHttp2(socket, firstBytes, (connection) => http2.emit('connection', connection)),
           );
         }
         http1.emit('connection', socket);

@@ -23,7 +23,7 @@ export class ReadQueue {
     }
 
     try {
-      if (this.buffers?.isTight) await this.buffers.relaxed();
+      if (this.buffers?.isUnderPressure) await this.buffers.untilPressureEnds();
       if (call.hasEnded) throw etcdError('canceled');
       return await read();
     } finally {

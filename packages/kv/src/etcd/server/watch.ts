@@ -63,7 +63,7 @@ class WatchStream implements Inbox<Message<'WatchRequest'>> {
   private readonly watches = new Map<bigint, Watch>();
   private nextId = 0n;
   /** Resolves when the last watch that waits for the client has sent its batch. */
-  private lastInLine: Promise<void> = Promise.resolve();
+  private sendQueueTail: Promise<void> = Promise.resolve();
   private progressRetry: NodeJS.Timeout | undefined;
 
   constructor(shared: Shared, outbox: WatchOutbox, { signal }: Call) {
@@ -194,11 +194,11 @@ class WatchStream implements Inbox<Message<'WatchRequest'>> {
 
   /** Runs a step when the client has caught up. The watches of a stream take turns. */
   private whenRead(step: () => Promise<void> | void): Promise<void> {
-    const done = this.lastInLine.then(async () => {
+    const done = this.sendQueueTail.then(async () => {
       while (this.outbox.isFull) await this.outbox.drained();
       await step();
     });
-    this.lastInLine = done.catch(() => undefined);
+    this.sendQueueTail = done.catch(() => undefined);
     return done;
   }
 

@@ -15,7 +15,7 @@ import { LAST_TICK } from '../layout.js';
 import { contend, instanceOf, type Ticket } from '../queue.js';
 import { JobKeys, type JobState, MAX_SKEW_MS } from './job-keys.js';
 import type { JobSettings } from './settings.js';
-import { type Ending, Supervisor } from './supervisor.js';
+import { type RunResult, Supervisor } from './supervisor.js';
 import type { RunRecord } from './types.js';
 
 /** Timers do not follow the wall clock when it is set or the machine is suspended, so it is read again this often. */
@@ -137,19 +137,19 @@ export class Scheduler {
     const ticket = (await contend(this.#context, contender))!;
     const scope = new Scope(this.#aborting, ticket.lease.signal);
     const { signal } = scope;
-    let ending: Ending | undefined;
+    let runResult: RunResult | undefined;
     try {
       const started = await this.#persistently(signal, () => this.#start(ticket, signal, release));
       if (started === null) return;
-      ending = await this.#supervisor.run(ticket, started, release);
-      const { record } = ending;
+      runResult = await this.#supervisor.run(ticket, started, release);
+      const { record } = runResult;
       await this.#persistently(signal, () => this.#keys.finish(ticket, record, { signal })).catch(() =>
         this.#keys.finish(ticket, record, { timeoutMs: LAST_WRITE_MS }),
       );
     } finally {
       scope.abort();
       // A job that still runs keeps the lock until the lease expires, as after a crash.
-      if (ending?.isAbandoned) {
+      if (runResult?.isAbandoned) {
         ticket.lease.end('released');
       } else {
         await ticket.lease.revoke();

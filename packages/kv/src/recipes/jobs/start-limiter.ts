@@ -35,7 +35,7 @@ export class StartLimiter {
     let isHeld = true;
 
     const release = (): void => {
-      if (isHeld) this.#passOn();
+      if (isHeld) this.#admitNext();
       isHeld = false;
     };
 
@@ -72,7 +72,7 @@ export class StartLimiter {
     });
   }
 
-  #passOn(): void {
+  #admitNext(): void {
     const [admit] = this.#waiting;
     if (admit === undefined) {
       this.#freeSlots++;

@@ -15,7 +15,7 @@ const MIN_OVERDUE_MS = 10_000;
 const MAX_ERROR_LENGTH = 500;
 const FINAL_OUTCOMES: readonly RunOutcome[] = ['succeeded', 'failed', 'timed-out', 'aborted', 'crashed'];
 
-export interface Ending {
+export interface RunResult {
   readonly record: RunRecord;
   /** Whether the job ignored its timeout, and is still running. */
   readonly isAbandoned: boolean;
@@ -44,27 +44,30 @@ export class Supervisor {
    *
    * @param onStart - Called just before the job.
    */
-  run(ticket: Ticket, started: RunRecord, onStart: () => void): Promise<Ending> {
+  run(ticket: Ticket, started: RunRecord, onStart: () => void): Promise<RunResult> {
     return this.#context.jobStarts.inSlice(() => {
       onStart();
       return this.#supervise(ticket, started);
     });
   }
 
-  async #supervise(ticket: Ticket, started: RunRecord): Promise<Ending> {
+  async #supervise(ticket: Ticket, started: RunRecord): Promise<RunResult> {
     const { clock, closing, telemetry } = this.#context;
     const { fullName, runTimeoutMs } = this.#settings;
     const startMs = clock.now();
     const scope = new Scope(this.#aborting, ticket.lease.signal);
     const timers = new Scope(closing);
-    const gaveUp = new Deferred();
+    const abandoned = new Deferred();
     wakeUnlessAborted(clock, runTimeoutMs, timers.signal, () => {
       scope.abort(new JobError('timed-out', `The run did not end within runTimeoutMs (${runTimeoutMs} ms).`));
-      wakeUnlessAborted(clock, ticket.lease.ttlSeconds * 1000, timers.signal, gaveUp.resolve);
+      wakeUnlessAborted(clock, ticket.lease.ttlSeconds * 1000, timers.signal, abandoned.resolve);
     });
     this.#reportWhileOverdue(started, timers.signal);
 
-    const returned = await Promise.race([this.#call(ticket, started, scope.signal), gaveUp.promise.then(() => null)]);
+    const returned = await Promise.race([
+      this.#call(ticket, started, scope.signal),
+      abandoned.promise.then(() => null),
+    ]);
     const { outcome, error } = returned ?? interruptionOf(scope.signal, scope.signal.reason);
     timers.abort();
     scope.abort(new LeaseEnded('released'));

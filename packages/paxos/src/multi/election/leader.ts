@@ -171,7 +171,7 @@ function reasonToStepDown(s: LogState, now: number): string | null {
   const isRecent = (peer: Peer): boolean => lastContactAt(peer) > since;
   if (isDiskHung(s, now)) return 'disk hangs';
   if (!canChooseNext(s, isRecent, true)) return 'no quorum';
-  if (s.isDiskFull && haveOthersSpace(s)) return 'disk full';
+  if (s.isDiskFull && hasPersistedWithoutLeader(s)) return 'disk full';
   const isBlocked = !canChooseNext(s, (peer) => isRecent(peer) && canCatchUp(s, peer), true);
   return isBlocked && canChooseNext(s, isRecent, false) ? 'snapshot unreadable' : null;
 }
@@ -198,7 +198,7 @@ function canChooseNext(s: LogState, is: (peer: Peer) => boolean, own: boolean): 
 }
 
 /** Whether a quorum without this node has persisted all slots. */
-const haveOthersSpace = (s: LogState): boolean =>
+const hasPersistedWithoutLeader = (s: LogState): boolean =>
   canChooseNext(s, ({ matchIndex }) => matchIndex === s.acceptedIndex, false);
 
 /** Resolves pending commands with `unknown`. Another leader may still choose them. */

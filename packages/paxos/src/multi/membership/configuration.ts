@@ -120,8 +120,8 @@ function listed(option: string, members: readonly MemberInput[]): LogMember[] {
   });
 
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
-  const twice = checked.find(({ id }, i) => checked[i - 1]?.id === id);
-  if (twice !== undefined) throw outOfRange(option, 'a list that has each node once', `${twice.id} twice`);
+  const duplicate = checked.find(({ id }, i) => checked[i - 1]?.id === id);
+  if (duplicate !== undefined) throw outOfRange(option, 'a list that has each node once', `${duplicate.id} twice`);
   return checked;
 }
 

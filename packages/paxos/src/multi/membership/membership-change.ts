@@ -154,13 +154,13 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
     );
   }
 
-  const unreached = [...all, ...known.values()].find(
+  const withoutAddress = [...all, ...known.values()].find(
     ({ id, address }) => address === '' && !all.some((member) => member.id === id && member.address !== ''),
   );
-  if (unreached !== undefined) {
+  if (withoutAddress !== undefined) {
     return refused(
       'no-address',
-      `${unreached.id} has no address: first call changeMembers with the current members and their addresses, then change the membership.`,
+      `${withoutAddress.id} has no address: first call changeMembers with the current members and their addresses, then change the membership.`,
     );
   }
 

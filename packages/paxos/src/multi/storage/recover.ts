@@ -75,11 +75,12 @@ export function* recovering(
   const { id, appliedIndex, snapshots, damage } = recovery;
   const settings = withDefaults(options);
   const replayed = yield* replaying(records, codec);
-  const past = damage === null ? replayed : salvage(replayed, snapshots, recovery.boot);
+  const stored = damage === null ? replayed : salvage(replayed, snapshots, recovery.boot);
   const identity = identityOf(group, id, settings.incarnation);
-  if (past.identity !== null && !isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
+  if (stored.identity !== null && !isSameIdentity(stored.identity, identity))
+    throw new WrongDisk(stored.identity, identity);
 
-  const { promised, snapshot, since } = past;
+  const { promised, snapshot, since } = stored;
   // Fail without discarding anything, because the operator may be able to restore the file.
   if (snapshot !== null && snapshot.index > appliedIndex && !snapshots.includes(snapshot.name)) {
     throw new AcceptorStateLost(
@@ -89,17 +90,17 @@ export function* recovering(
   }
 
   const log = new SlotLog(snapshot ?? undefined);
-  for (const vote of [...past.votes.values()].sort((a, b) => a.index - b.index)) {
+  for (const vote of [...stored.votes.values()].sort((a, b) => a.index - b.index)) {
     log.put(vote, 0);
     if (vote.index % SLOTS_PER_YIELD === 0) yield;
   }
 
-  const isNew = past.identity === null && damage === null;
-  const { configurationHash, epochs } = isNew ? initialMembersOf(group, identity) : membersOf(past);
+  const isNew = stored.identity === null && damage === null;
+  const { configurationHash, epochs } = isNew ? initialMembersOf(group, identity) : membersOf(stored);
 
   // After corruption, the state machine may be ahead of the log. Those slots are not applied again, but must be
   // received again to learn the configuration.
-  const chosenIndex = since > 0 ? past.chosenIndex : Math.max(past.chosenIndex, appliedIndex);
+  const chosenIndex = since > 0 ? stored.chosenIndex : Math.max(stored.chosenIndex, appliedIndex);
   if (chosenIndex > log.lastIndex) {
     throw new AcceptorStateLost(id, `slot ${chosenIndex} is applied, but the log ends at ${log.lastIndex}`);
   }
@@ -130,7 +131,7 @@ export function* recovering(
       durable:
         damage === null
           ? {
-              mark: past.identity && configurationHash,
+              mark: stored.identity && configurationHash,
               promised,
               snapshotIndex: snapshot?.index ?? 0,
               snapshotName: snapshot?.name,
@@ -141,7 +142,7 @@ export function* recovering(
       lastId: 0,
       persistedId: 0,
       diskBackoffMs: 0,
-      compactionPoints: past.marks,
+      compactionPoints: stored.marks,
       isDiskFull: false,
       isEssentialRefused: false,
       writeRetryAt: null,
@@ -183,9 +184,9 @@ export function* recovering(
     const out: Outputs = [];
     learnEpochs(s, out);
     if (damage === null) {
-      s.durable = { ...s.durable, inForce: activeEpochStart(s.epochs, past.chosenIndex) };
+      s.durable = { ...s.durable, inForce: activeEpochStart(s.epochs, stored.chosenIndex) };
     } else {
-      out.push({ type: 'event', event: { type: 'damage', index: past.chosenIndex } });
+      out.push({ type: 'event', event: { type: 'damage', index: stored.chosenIndex } });
     }
 
     settle(s, now, out);
@@ -197,9 +198,9 @@ export function* recovering(
  * Returns the usable part of a corrupted log. Promises and votes are discarded, because later ones may have been lost.
  * The latest snapshot is kept, because it contains only chosen slots and saves a transfer from the leader.
  */
-function salvage(past: ReplayedState, snapshots: readonly string[], boot: number): ReplayedState {
-  const { identity, mark } = past;
-  const snapshot = past.snapshot !== null && snapshots.includes(past.snapshot.name) ? past.snapshot : null;
+function salvage(stored: ReplayedState, snapshots: readonly string[], boot: number): ReplayedState {
+  const { identity, mark } = stored;
+  const snapshot = stored.snapshot !== null && snapshots.includes(stored.snapshot.name) ? stored.snapshot : null;
   const left = { identity, since: boot, founders: null, promised: null, snapshot, votes: new Map(), marks: [] };
   return snapshot === null ? { ...left, mark: 0, chosenIndex: 0 } : { ...left, mark, chosenIndex: snapshot.index };
 }

@@ -37,7 +37,7 @@ export function* replaying(
   records: readonly StoredRecord[],
   codec: LogCodec = LOG_CODEC,
 ): Generator<undefined, ReplayedState> {
-  const past: ReplayedState = {
+  const replayed: ReplayedState = {
     identity: null,
     since: 0,
     mark: 0,
@@ -52,28 +52,28 @@ export function* replaying(
   for (const { record, position } of readLog('multi-paxos', records, codec, NewerDisk)) {
     switch (record.type) {
       case 'identity':
-        past.identity = record.identity;
-        past.since = record.since;
-        past.mark = record.mark;
-        past.founders = record.founders;
+        replayed.identity = record.identity;
+        replayed.since = record.since;
+        replayed.mark = record.mark;
+        replayed.founders = record.founders;
         break;
       case 'promise':
-        past.promised = higherOf(past.promised, record.ballot);
+        replayed.promised = higherOf(replayed.promised, record.ballot);
         break;
       case 'votes': {
-        for (const vote of record.entries) past.votes.set(vote.index, vote);
-        past.promised = higherOf(past.promised, record.entries[0]!.ballot);
-        past.chosenIndex = Math.max(past.chosenIndex, record.chosenIndex);
-        const highestSlot = Math.max(past.marks.at(-1)?.highestSlot ?? 0, record.entries.at(-1)!.index);
-        past.marks = addCompactionPoint(past.marks, { highestSlot, position });
+        for (const vote of record.entries) replayed.votes.set(vote.index, vote);
+        replayed.promised = higherOf(replayed.promised, record.entries[0]!.ballot);
+        replayed.chosenIndex = Math.max(replayed.chosenIndex, record.chosenIndex);
+        const highestSlot = Math.max(replayed.marks.at(-1)?.highestSlot ?? 0, record.entries.at(-1)!.index);
+        replayed.marks = addCompactionPoint(replayed.marks, { highestSlot, position });
         break;
       }
       case 'snapshot':
-        past.snapshot = record.snapshot;
-        past.chosenIndex = Math.max(past.chosenIndex, record.snapshot.index);
+        replayed.snapshot = record.snapshot;
+        replayed.chosenIndex = Math.max(replayed.chosenIndex, record.snapshot.index);
         break;
       case 'chosen':
-        past.chosenIndex = Math.max(past.chosenIndex, record.index);
+        replayed.chosenIndex = Math.max(replayed.chosenIndex, record.index);
         break;
       default:
         unreachable(record);
@@ -81,9 +81,9 @@ export function* replaying(
     yield;
   }
 
-  const covered = past.snapshot?.index ?? 0;
-  for (const index of past.votes.keys()) if (index <= covered) past.votes.delete(index);
-  return past;
+  const covered = replayed.snapshot?.index ?? 0;
+  for (const index of replayed.votes.keys()) if (index <= covered) replayed.votes.delete(index);
+  return replayed;
 }
 
 /** Keeps the existing object for an equal ballot, because promises are compared by identity. */
