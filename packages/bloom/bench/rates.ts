@@ -4,9 +4,9 @@
  *     tsx bench/rates.ts [--huge]
  */
 import { randomFillSync } from 'node:crypto';
-import { insert, isIn } from '../src/bits.js';
-import { realRate } from '../src/rate-check.js';
-import { type BloomLayout, computePlan } from '../src/sizing.js';
+import { realRate } from '../src/filter/rate-check.js';
+import { type BloomLayout, computePlan } from '../src/filter/sizing.js';
+import { insert, isIn } from '../src/layouts/dispatch.js';
 
 const random = new Int32Array(2 ** 14);
 

@@ -9,20 +9,11 @@
  *
  * @module
  */
-export { BinaryFuseFilter, type FuseOptions, type FuseParts } from './binary-fuse-filter.js';
-export { BloomFilter, type FromBytesOptions } from './bloom-filter.js';
-export { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
-export {
-  type CounterBits,
-  CountingBloomFilter,
-  type CountingOptions,
-  type CountingParameters,
-  type CountingParts,
-} from './counting-bloom-filter.js';
+export { BinaryFuseFilter, type FuseOptions, type FuseParts } from './binary-fuse/binary-fuse-filter.js';
+export type { FuseShape } from './binary-fuse/slots.js';
 export { BloomError, type BloomErrorCode } from './errors.js';
-export type { FuseShape } from './fuse-hash.js';
-export { RotatingBloomFilter, type RotatingOptions, type RotatingParts } from './rotating-bloom-filter.js';
-export { ScalableBloomFilter, type ScalableOptions, type ScalableParts } from './scalable-bloom-filter.js';
+export { BloomFilter, type FromBytesOptions } from './filter/bloom-filter.js';
+export { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './filter/core-bloom-filter.js';
 export {
   type BloomLayout,
   type BloomParameters,
@@ -32,7 +23,16 @@ export {
   type LooseParameters,
   planBloomFilter,
   splitBlockRate,
-} from './sizing.js';
+} from './filter/sizing.js';
+export {
+  type CounterBits,
+  CountingBloomFilter,
+  type CountingOptions,
+  type CountingParameters,
+  type CountingParts,
+} from './variants/counting-bloom-filter.js';
+export { RotatingBloomFilter, type RotatingOptions, type RotatingParts } from './variants/rotating-bloom-filter.js';
+export { ScalableBloomFilter, type ScalableOptions, type ScalableParts } from './variants/scalable-bloom-filter.js';
 
 // Deprecated exports.
 

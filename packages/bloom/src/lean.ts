@@ -4,9 +4,14 @@
  *
  * @module
  */
-export { type BloomFilterParts, CoreBloomFilter as BloomFilter, type FilterConstructor } from './core-bloom-filter.js';
+
 export { BloomError, type BloomErrorCode } from './errors.js';
-export type { BloomLayout, ItemOptions, LooseParameters } from './sizing.js';
+export {
+  type BloomFilterParts,
+  CoreBloomFilter as BloomFilter,
+  type FilterConstructor,
+} from './filter/core-bloom-filter.js';
+export type { BloomLayout, ItemOptions, LooseParameters } from './filter/sizing.js';
 
 // Deprecated exports.
 

@@ -1,4 +1,4 @@
-/** Compares measured false positive rates with the theory in `sizing.ts`, summed over filters with different keys. */
+/** Compares measured false positive rates with the theory in `filter/sizing.ts`, summed over filters with different keys. */
 import { BloomFilter, type ItemOptions, planBloomFilter } from '../src/index.js';
 import { randomHashes } from './support.js';
 

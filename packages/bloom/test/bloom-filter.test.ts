@@ -2,9 +2,9 @@ import { hash, xxh64 } from '@dsys/hash';
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { multiplyHigh } from '../src/arithmetic/multiply-high.js';
 import { BloomFilter, type BloomLayout } from '../src/index.js';
 import { BloomFilter as LeanFilter } from '../src/lean.js';
-import { multiplyHigh } from '../src/multiply-high.js';
 import { anyKey, holds, keysOf } from './support.js';
 
 const LAYOUTS: BloomLayout[] = ['split-block', 'classic'];

@@ -1,6 +1,6 @@
 /** A fuse filter's table is fullest just before it grows, so construction is most likely to fail there. */
 import { expect, test } from 'vitest';
-import { segmentsFor } from '../src/fuse-build.js';
+import { segmentsFor } from '../src/binary-fuse/peeling.js';
 import { BinaryFuseFilter } from '../src/index.js';
 
 const MAX_KEYS = 1_000_000;

@@ -2,7 +2,7 @@ import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { segmentsFor } from '../src/fuse-build.js';
+import { segmentsFor } from '../src/binary-fuse/peeling.js';
 import { BinaryFuseFilter } from '../src/index.js';
 import { anyKey, fileOf, holds, jsonOf, keysOf, randomHashes } from './support.js';
 

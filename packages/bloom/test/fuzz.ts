@@ -4,9 +4,9 @@
  */
 import { isDecodeError, openEnvelope, sealEnvelope } from '@dsys/codec';
 import { Random } from '@dsys/codec/testing';
-import { GuavaBloomFilter } from '../src/guava/index.js';
-import { findParquetBloomFilters, readParquetBloomFilter } from '../src/parquet/index.js';
-import { RedisBloomFilter } from '../src/redisbloom/index.js';
+import { GuavaBloomFilter } from '../src/compat/guava/index.js';
+import { findParquetBloomFilters, readParquetBloomFilter } from '../src/compat/parquet/index.js';
+import { RedisBloomFilter } from '../src/compat/redisbloom/index.js';
 import { kinds, withPeriods } from './samples.js';
 import { fileOf } from './support.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { GuavaBloomFilter, guavaKey } from '../src/guava/index.js';
+import { GuavaBloomFilter, guavaKey } from '../src/compat/guava/index.js';
 import { fileOf, jsonOf, keysOf } from './support.js';
 
 interface Truth {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { GuavaBloomFilter } from '../src/guava/index.js';
+import { GuavaBloomFilter } from '../src/compat/guava/index.js';
+import { RedisBloomFilter } from '../src/compat/redisbloom/index.js';
 import {
   BinaryFuseFilter,
   BloomFilter,
@@ -8,7 +9,6 @@ import {
   ScalableBloomFilter,
 } from '../src/index.js';
 import * as lean from '../src/lean.js';
-import { RedisBloomFilter } from '../src/redisbloom/index.js';
 
 interface Sketch {
   add(key: string): unknown;

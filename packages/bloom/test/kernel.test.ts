@@ -3,8 +3,8 @@ import { type KeyBatch, packKeys, withHashKernel } from '@dsys/hash/batch';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { BloomFilter } from '../src/index.js';
-import { KERNEL } from '../src/kernel.bytes.js';
-import { insertBySimd } from '../src/kernel.js';
+import { KERNEL } from '../src/layouts/kernel.bytes.js';
+import { insertBySimd } from '../src/layouts/kernel.js';
 import { holds, keysOf, randomHashes } from './support.js';
 
 /** The part of WebAssembly that is missing from Node's types. */

@@ -2,10 +2,10 @@ import type { Mutant } from '@dsys/mutation-kit';
 
 const FILTER = ['test/bloom-filter.test.ts'];
 const SIZING = ['test/sizing.test.ts'];
-const GROWING = ['test/growing.test.ts'];
+const GROWING = ['test/variants.test.ts'];
 const FUSE = ['test/fuse.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
-const WAITING = ['test/waiting.test.ts'];
+const WAITING = ['test/deferred-hashing.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
 /** Bugs found in other Bloom filter libraries, and plausible bugs in this one. */
@@ -13,7 +13,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B1',
     sentence: 'Sizing uses Parquet’s formula, which assumes equally full blocks.',
-    file: 'src/sizing.ts',
+    file: 'src/filter/sizing.ts',
     find: 'rate += poisson * (1 - unset) ** 8;',
     replace: 'rate = (1 - (31 / 32) ** itemsPerBlock) ** 8;',
     killedBy: SIZING,
@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B2',
     sentence: 'Two words of a block use the same salt.',
-    file: 'src/split-block.ts',
+    file: 'src/layouts/split-block.ts',
     find: '  words[at + 7]! |= 1 << (Math.imul(low, 0x5c6bfb31) >>> 27);',
     replace: '  words[at + 7]! |= 1 << (Math.imul(low, 0x9efc4947) >>> 27);',
     killedBy: FILTER,
@@ -29,7 +29,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B3',
     sentence: 'The block is taken from the half of the hash that chooses the bits.',
-    file: 'src/split-block.ts',
+    file: 'src/layouts/split-block.ts',
     find: 'export function insertIntoBlock(words: Uint32Array, low: number, high: number): void {\n  const at = multiplyHigh(high,',
     replace:
       'export function insertIntoBlock(words: Uint32Array, low: number, high: number): void {\n  const at = multiplyHigh(low,',
@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B4',
     sentence: 'The place is computed in a float64, which beyond 2^21 blocks is not exact.',
-    file: 'src/multiply-high.ts',
+    file: 'src/arithmetic/multiply-high.ts',
     find: 'const h0 = hash & 0xffff;',
     replace: 'if (count > 0) return Math.floor(((hash >>> 0) * count) / 2 ** 32) | 0;\n  const h0 = hash & 0xffff;',
     killedBy: FILTER,
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B5',
     sentence: 'Plain double hashing in place of enhanced: a step of 0 asks for one bit only.',
-    file: 'src/classic.ts',
+    file: 'src/layouts/classic.ts',
     find: '    words[multiplyHigh(a, wordCount)]! |= 1 << a;\n    a = (a + b) | 0;\n    b = (b + i) | 0;',
     replace: '    words[multiplyHigh(a, wordCount)]! |= 1 << a;\n    a = (a + b) | 0;',
     killedBy: FILTER,
@@ -54,7 +54,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B6',
     sentence: 'A filter whose buffer was transferred returns false negatives.',
-    file: 'src/core-bloom-filter.ts',
+    file: 'src/filter/core-bloom-filter.ts',
     find: 'if (this.#words.length === 0) throw moved();',
     replace: '',
     killedBy: FILTER,
@@ -70,7 +70,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B8',
     sentence: 'Folding puts the halves on top of each other instead of neighbours.',
-    file: 'src/core-bloom-filter.ts',
+    file: 'src/filter/core-bloom-filter.ts',
     find: 'folded[Math.floor(from / unit / factor) * unit + (from % unit)]! |= words[from]!;',
     replace: 'folded[from % folded.length]! |= words[from]!;',
     killedBy: FILTER,
@@ -78,7 +78,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B9',
     sentence: 'The count is estimated as if a key of a split block had eight bits anywhere.',
-    file: 'src/core-bloom-filter.ts',
+    file: 'src/filter/core-bloom-filter.ts',
     find: 'Math.log1p(-set / bitCount)',
     replace: '-set / bitCount',
     killedBy: FILTER,
@@ -86,7 +86,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B10',
     sentence: 'A saturated counter is decremented, and other keys are lost.',
-    file: 'src/counting-bloom-filter.ts',
+    file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (count === this.#maxCounter || count === 0) continue;',
     replace: 'if (count === 0) continue;',
     killedBy: GROWING,
@@ -94,7 +94,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B11',
     sentence: 'A counter overflows into its neighbor.',
-    file: 'src/counting-bloom-filter.ts',
+    file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (this.#at(counters, place) === this.#maxCounter) continue;',
     replace: '',
     killedBy: GROWING,
@@ -102,7 +102,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B12',
     sentence: 'Removing an absent key removes other keys.',
-    file: 'src/counting-bloom-filter.ts',
+    file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (this.#minCounter(low, high) === 0) return false;',
     replace: 'this.#minCounter(low, high);',
     killedBy: GROWING,
@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B13',
     sentence: 'Layers are not tightened, so their rates add up to more than the target.',
-    file: 'src/scalable-bloom-filter.ts',
+    file: 'src/variants/scalable-bloom-filter.ts',
     find: '(1 - this.tightening) * this.tightening ** i',
     replace: '1',
     killedBy: GROWING,
@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B14',
     sentence: 'Only the last layer is searched.',
-    file: 'src/scalable-bloom-filter.ts',
+    file: 'src/variants/scalable-bloom-filter.ts',
     find: 'i >= 0; i--',
     replace: 'i >= this.#layers.length - 1; i--',
     killedBy: GROWING,
@@ -126,7 +126,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B15',
     sentence: 'Rotating empties the newest generation.',
-    file: 'src/rotating-bloom-filter.ts',
+    file: 'src/variants/rotating-bloom-filter.ts',
     find: 'const oldest = this.#generations.pop()!;',
     replace: 'const oldest = this.#generations.shift()!;',
     killedBy: GROWING,
@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B16',
     sentence: 'Duplicate keys make peeling fail.',
-    file: 'src/binary-fuse-filter.ts',
+    file: 'src/binary-fuse/binary-fuse-filter.ts',
     find: 'if (i === 0 || hashes[i] !== hashes[i - 1])',
     replace: 'if (true)',
     killedBy: FUSE,
@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B17',
     sentence: 'An empty binary fuse filter matches keys with fingerprint 0.',
-    file: 'src/binary-fuse-filter.ts',
+    file: 'src/binary-fuse/binary-fuse-filter.ts',
     find: 'if (this.keyCount === 0) return false;',
     replace: '',
     killedBy: FUSE,
@@ -150,7 +150,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B18',
     sentence: 'Bytes with another seed are accepted, causing false negatives.',
-    file: 'src/format.ts',
+    file: 'src/binary-format.ts',
     find: "  expect('seed', SEED, readU64Number(reader, 'seed'));",
     replace: "  readU64Number(reader, 'seed');",
     killedBy: BYTES,
@@ -158,7 +158,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B19',
     sentence: 'Memory is allocated before the size is validated.',
-    file: 'src/bloom-filter.ts',
+    file: 'src/filter/bloom-filter.ts',
     find: 'if (!view) return',
     replace: 'new Uint32Array(wordCount); if (!view) return',
     killedBy: BYTES,
@@ -166,7 +166,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B20',
     sentence: 'Trailing bytes are ignored.',
-    file: 'src/bloom-filter.ts',
+    file: 'src/filter/bloom-filter.ts',
     find: '    reader.end();\n    return new BloomFilter(parts);',
     replace: '    return new BloomFilter(parts);',
     killedBy: BYTES,
@@ -174,7 +174,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B21',
     sentence: 'The rate is that of a filter with half the hashes.',
-    file: 'src/classic.ts',
+    file: 'src/layouts/classic.ts',
     find: '  let a = high | 0;\n  let b = low | 0;\n  for (let i = 1; i <= hashCount; i++) {\n    if (',
     replace: '  let a = high | 0;\n  let b = low | 0;\n  for (let i = 1; i <= hashCount / 2; i++) {\n    if (',
     killedBy: ACCURACY,
@@ -182,7 +182,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B22',
     sentence: 'A sign bit gives Guava’s places below zero.',
-    file: 'src/guava/guava-bloom-filter.ts',
+    file: 'src/compat/guava/guava-bloom-filter.ts',
     find: 'modulo64(high & 0x7fff_ffff, low, bitCount)',
     replace: 'modulo64(high, low, bitCount)',
     killedBy: ['test/guava.test.ts'],
@@ -190,7 +190,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B23',
     sentence: 'A key goes into RedisBloom’s last layer though an older one has it.',
-    file: 'src/redisbloom/redis-bloom-filter.ts',
+    file: 'src/compat/redisbloom/redis-bloom-filter.ts',
     find: 'for (const layer of this.#layers) if (isInLayer(layer)) return false;',
     replace: '',
     killedBy: ['test/redisbloom.test.ts'],
@@ -198,7 +198,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B24',
     sentence: 'Deeply nested structs in a footer overflow the stack.',
-    file: 'src/parquet/thrift.ts',
+    file: 'src/compat/parquet/thrift.ts',
     find: 'readStruct(reader, name, () => false, depth + 1);',
     replace: 'readStruct(reader, name, () => false, 0);',
     killedBy: ['test/parquet.test.ts'],
@@ -206,7 +206,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B25',
     sentence: 'Keys added while a batch is being read are overwritten.',
-    file: 'src/kernel.ts',
+    file: 'src/layouts/kernel.ts',
     find: 'words[i]! |= blocks[i]!;',
     replace: 'words[i] = blocks[i]!;',
     killedBy: ['test/kernel.test.ts'],
@@ -214,7 +214,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B26',
     sentence: 'The previous filter’s blocks leak into the next filter.',
-    file: 'src/kernel.ts',
+    file: 'src/layouts/kernel.ts',
     find: 'else if (!hasStarted) {\n        blocks.fill(0);\n      }',
     replace: '',
     killedBy: ['test/kernel.test.ts'],
@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B27',
     sentence: 'Adding a typed array erases the existing keys.',
-    file: 'src/kernel.ts',
+    file: 'src/layouts/kernel.ts',
     find: 'if (!hasStarted && isQuiet) {\n        blocks.set(words);',
     replace: 'if (!hasStarted && isQuiet) {\n        blocks.fill(0);',
     killedBy: ['test/kernel.test.ts'],
@@ -230,7 +230,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B28',
     sentence: 'A filter is read without flushing deferred keys, causing false negatives.',
-    file: 'src/bloom-filter.ts',
+    file: 'src/filter/bloom-filter.ts',
     find: '    flushKeys(this);',
     replace: '',
     killedBy: WAITING,
@@ -238,7 +238,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B29',
     sentence: 'A key is deferred although the words are shared, so other readers miss it.',
-    file: 'src/core-bloom-filter.ts',
+    file: 'src/filter/core-bloom-filter.ts',
     find: '    this.isAlone = false;\n    return this.#words;',
     replace: '    return this.#words;',
     killedBy: WAITING,

@@ -1,7 +1,7 @@
 /** Compares with npm `bloom-filters` itself, which is a development dependency. */
 import { CountingBloomFilter, PartitionedBloomFilter, BloomFilter as Theirs } from 'bloom-filters';
 import { describe, expect, test } from 'vitest';
-import { NpmBloomFilter, type NpmBloomFilterJson } from '../src/npm-bloom-filters/index.js';
+import { NpmBloomFilter, type NpmBloomFilterJson } from '../src/compat/npm-bloom-filters/index.js';
 import { keysOf } from './support.js';
 
 const longer = Array.from({ length: 100 }, (_, i) => 'größe-'.repeat(i) + i);

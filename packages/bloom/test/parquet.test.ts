@@ -1,6 +1,5 @@
 import { DecodeError } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
-import { BloomFilter } from '../src/index.js';
 import {
   findParquetBloomFilters,
   type ParquetType,
@@ -9,7 +8,8 @@ import {
   parquetKey,
   readParquetBloomFilter,
   writeParquetBloomFilter,
-} from '../src/parquet/index.js';
+} from '../src/compat/parquet/index.js';
+import { BloomFilter } from '../src/index.js';
 import { fileOf, jsonOf, keysOf, OTHERS, othersFile } from './support.js';
 
 const duckdb = fileOf('vectors/parquet/duckdb-bloom.parquet');

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { realRate } from '../src/rate-check.js';
-import { planBloomFilter } from '../src/sizing.js';
+import { realRate } from '../src/filter/rate-check.js';
+import { planBloomFilter } from '../src/filter/sizing.js';
 
 /** Loads the package again, because it warns only once. */
 async function load() {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type RedisBloomChunk, RedisBloomFilter } from '../src/redisbloom/index.js';
+import { type RedisBloomChunk, RedisBloomFilter } from '../src/compat/redisbloom/index.js';
 import { fileOf, jsonOf, keysOf } from './support.js';
 
 const [truth] = (

@@ -4,6 +4,7 @@ import { Kernel } from '@dsys/kernel-kit';
 export const kernel: Kernel = new Kernel({
   url: import.meta.url,
   name: 'columns',
+  file: 'counters/kernel.bytes.ts',
   memoryPages: 1,
   isFixed: true,
   simd: true,

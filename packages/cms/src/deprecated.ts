@@ -1,5 +1,10 @@
 /** Deprecated names of the main entry point. */
-import { fromTransferable, type Transferable, type TransferableMessage, toTransferable } from './transferable.js';
+import {
+  fromTransferable,
+  type Transferable,
+  type TransferableMessage,
+  toTransferable,
+} from './formats/transferable.js';
 
 /** @deprecated Use {@link toTransferable}. */
 export const handOver: typeof toTransferable = toTransferable;

@@ -11,26 +11,27 @@
  *
  * @module
  */
-export type { BaseCountMin, ErrorOptions, ReadOptions, ShapeOptions, UpdateRule } from './base.js';
-export { ConservativeCountMin } from './conservative.js';
-export { CountMinSketch } from './count-min-sketch.js';
-export { type BitsOption, DyadicCountMin, type HeavyHitter } from './dyadic.js';
+
+export type { Count, CounterBits, ShapeRule } from './counters/dimensions.js';
+export type { Cells, Table } from './counters/table.js';
 export { CountMinError, type CountMinErrorCode } from './errors.js';
-export type { PlainCountMin } from './plain.js';
-export type { Count, CounterBits, ShapeRule } from './shape.js';
-export type { Cells, Table } from './table.js';
-export type { BaseTopK, TopEntry } from './top-k/base.js';
-export { CountMinTopK, type KOption } from './top-k/count-min-top-k.js';
-export { SpaceSaving, type SpaceSavingOptions } from './top-k/space-saving.js';
-export { TopK } from './top-k/top-k.js';
 export {
   type CountMinMessage,
   fromTransferable,
   type Transferable,
   type TransferableMessage,
   toTransferable,
-} from './transferable.js';
-export { type PanesOption, WindowedCountMin } from './windowed.js';
+} from './formats/transferable.js';
+export type { BaseCountMin, ErrorOptions, ReadOptions, ShapeOptions, UpdateRule } from './sketch/base-count-min.js';
+export { ConservativeCountMin } from './sketch/conservative-update.js';
+export { CountMinSketch } from './sketch/count-min-sketch.js';
+export type { PlainCountMin } from './sketch/plain-update.js';
+export type { BaseTopK, TopEntry } from './top-k/base-top-k.js';
+export { CountMinTopK, type KOption } from './top-k/count-min-top-k.js';
+export { SpaceSaving, type SpaceSavingOptions } from './top-k/space-saving.js';
+export { TopK } from './top-k/top-k.js';
+export { type BitsOption, DyadicCountMin, type HeavyHitter } from './variants/dyadic.js';
+export { type PanesOption, WindowedCountMin } from './variants/sliding-window.js';
 
 // Internal exports, which are not a stable API.
 

@@ -4,15 +4,16 @@
  *
  * @module
  */
-import { type ErrorOptions, type ShapeOptions, tableFor } from './base.js';
-import { toLeanJson } from './lean-json.js';
-import { PlainCountMin } from './plain.js';
-import { copyTable } from './table.js';
 
-export type { BaseCountMin, ErrorOptions, ShapeOptions } from './base.js';
+import { copyTable } from './counters/table.js';
+import { toLeanJson } from './formats/lean-json.js';
+import { type ErrorOptions, type ShapeOptions, tableFor } from './sketch/base-count-min.js';
+import { PlainCountMin } from './sketch/plain-update.js';
+
+export type { Count, CounterBits, ShapeRule } from './counters/dimensions.js';
 export { CountMinError, type CountMinErrorCode } from './errors.js';
-export type { PlainCountMin } from './plain.js';
-export type { Count, CounterBits, ShapeRule } from './shape.js';
+export type { BaseCountMin, ErrorOptions, ShapeOptions } from './sketch/base-count-min.js';
+export type { PlainCountMin } from './sketch/plain-update.js';
 
 /**
  * A count-min sketch for single keys. It gives the same results as the `CountMinSketch` from `@dsys/cms`.

@@ -1,6 +1,7 @@
 import { DecodeError } from '@dsys/codec';
 import { expect, test } from 'vitest';
-import { DataSketchesCountMin } from '../src/datasketches/index.js';
+import { DataSketchesCountMin } from '../src/compat/datasketches/index.js';
+import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
 import {
   ConservativeCountMin,
   CountMinSketch,
@@ -10,7 +11,6 @@ import {
   toTransferable,
   WindowedCountMin,
 } from '../src/index.js';
-import { RedisBloomCountMin } from '../src/redisbloom/index.js';
 
 const small = { width: 10, depth: 2 };
 

@@ -1,7 +1,7 @@
 import { checkCodec } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
 import { scale } from './properties.js';
-import { codecs } from './stored.js';
+import { codecs } from './serializable.js';
 
 for (let seed = 1; seed <= scale; seed++)
   test.each(Object.entries(codecs))(

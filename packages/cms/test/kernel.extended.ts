@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { kernel, spaceSavingKernel } from '../kernel/kernel.js';
 
 test('the embedded WebAssembly is what its source compiles to', () => {
-  const committed = readFileSync(new URL('../src/kernel.bytes.ts', import.meta.url), 'utf8');
+  const committed = readFileSync(new URL('../src/counters/kernel.bytes.ts', import.meta.url), 'utf8');
   expect(kernel.file(), 'run `pnpm kernel` in packages/cms').toBe(committed);
 });
 

@@ -1,6 +1,6 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
-const ROWS = ['test/rows.test.ts'];
+const ROWS = ['test/row-hash.test.ts'];
 const LAWS = ['test/properties.test.ts'];
 const SKETCH = ['test/sketch.test.ts'];
 const BAD_INPUT = ['test/bad-input.test.ts'];
@@ -14,7 +14,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C1',
     sentence: 'Rows use double hashing (h1 + row · h2), so keys that collide twice collide in every row.',
-    file: 'src/rows.ts',
+    file: 'src/counters/row-hash.ts',
     find: '  let hash = Math.imul(low ^ k, 0x85ebca6b);',
     // 0x144cbc89 is the inverse of ROW_STEP: k times it is the row's number.
     replace:
@@ -24,7 +24,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C2',
     sentence: 'All rows use the same column, so depth has no effect.',
-    file: 'src/rows.ts',
+    file: 'src/counters/row-hash.ts',
     find: 'Math.imul(low ^ k, 0x85ebca6b)',
     replace: 'Math.imul(low, 0x85ebca6b)',
     killedBy: ROWS,
@@ -32,7 +32,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C3',
     sentence: 'A counter overflows, and a frequent key appears rare.',
-    file: 'src/table.ts',
+    file: 'src/counters/table.ts',
     find: 'cell + n, maxCounter(counterBits)',
     replace: '0, maxCounter(counterBits)',
     killedBy: BAD_INPUT,
@@ -40,7 +40,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C4',
     sentence: 'Conservative update sets every cell, also those that were above.',
-    file: 'src/table.ts',
+    file: 'src/counters/table.ts',
     find: 'if (cells[places[row]!]! < raised) cells',
     replace: 'cells',
     killedBy: LAWS,
@@ -48,7 +48,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C5',
     sentence: 'A rejected merge leaves half of the counters changed.',
-    file: 'src/table.ts',
+    file: 'src/counters/table.ts',
     find: '  if (total > most || weight < 0) {\n    for',
     replace:
       '  if (total > most || weight < 0)\n    for (let i = 0; i < cells.length; i++) cells[i]! += weight * other.cells[i]!;\n  if (total > most || weight < 0) {\n    for',
@@ -57,7 +57,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C6',
     sentence: 'Decay does not record its rounding, so the upper bound is below the true count.',
-    file: 'src/table.ts',
+    file: 'src/counters/table.ts',
     find: 'table.rounding = table.rounding * factor + 1;',
     replace: 'table.rounding = 0;',
     killedBy: LAWS,
@@ -65,7 +65,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C7',
     sentence: 'Removing more than was added makes counters negative.',
-    file: 'src/table.ts',
+    file: 'src/counters/table.ts',
     find: 'if (n > least)',
     replace: 'if (n > Infinity)',
     killedBy: BAD_INPUT,
@@ -73,7 +73,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C8',
     sentence: 'A window that skips panes keeps stale counts in their slots.',
-    file: 'src/windowed.ts',
+    file: 'src/variants/sliding-window.ts',
     find: 'for (let i = 1; i <= steps; i++)',
     replace: 'for (let i = steps; i <= steps; i++)',
     killedBy: LAWS,
@@ -81,7 +81,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C9',
     sentence: 'Windows are merged by slot instead of by pane number.',
-    file: 'src/windowed.ts',
+    file: 'src/variants/sliding-window.ts',
     find: 'const theirs = other.#tableAt(pane);',
     replace: 'const theirs = other.#tables[pane % this.panes]!;',
     killedBy: LAWS,
@@ -89,7 +89,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C10',
     sentence: 'A dyadic range takes the half to the right of an odd beginning.',
-    file: 'src/dyadic.ts',
+    file: 'src/variants/dyadic.ts',
     find: 'if (from % 2 === 1)',
     replace: 'if (from % 2 === 0)',
     killedBy: LAWS,
@@ -129,7 +129,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C15',
     sentence: 'Bytes whose counters do not sum to their total are accepted.',
-    file: 'src/cms-bytes.ts',
+    file: 'src/formats/binary.ts',
     find: 'if (exact ? sum !== total : sum > total)',
     replace: 'if (sum < 0)',
     killedBy: BYTES,
@@ -137,7 +137,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C16',
     sentence: 'A stated size is allocated before it is compared with the bytes that are there.',
-    file: 'src/cms-bytes.ts',
+    file: 'src/formats/binary.ts',
     find: '  const counterBytes = bytesOf(counterBits);\n  const bytes = readFixedBytes',
     replace:
       '  const counterBytes = bytesOf(counterBits);\n  new Uint8Array(length * counterBytes);\n  const bytes = readFixedBytes',
@@ -146,7 +146,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C17',
     sentence: 'A batch does not update the total, so the bounds are too narrow.',
-    file: 'src/batches.ts',
+    file: 'src/counters/batches.ts',
     find: '  table.total += count;',
     replace: '',
     killedBy: SKETCH,
@@ -154,7 +154,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C18',
     sentence: 'A transferred sketch keeps using the transferred counters.',
-    file: 'src/transferable.ts',
+    file: 'src/formats/transferable.ts',
     find: '  sketch.table.cells = emptyCells(sketch.table);\n',
     replace: '',
     killedBy: ['test/transferable.test.ts'],
@@ -162,7 +162,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C19',
     sentence: 'RedisBloom’s rows all hash with the same seed.',
-    file: 'src/redisbloom/redisbloom-count-min.ts',
+    file: 'src/compat/redisbloom/redisbloom-count-min.ts',
     find: 'const at = row * this.width + (murmur2(key, row) % this.width);',
     replace: 'const at = row * this.width + (murmur2(key, 0) % this.width);',
     killedBy: REDIS,
@@ -170,7 +170,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C20',
     sentence: 'A saturated RedisBloom counter wraps to 0.',
-    file: 'src/redisbloom/redisbloom-count-min.ts',
+    file: 'src/compat/redisbloom/redisbloom-count-min.ts',
     find: 'Math.min(this.#cells[at]! + n, MAX_COUNTER)',
     replace: '(this.#cells[at]! + n) % 2 ** 32',
     killedBy: REDIS,
@@ -178,7 +178,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C21',
     sentence: 'An overlapping LZF back-reference is copied as if it did not overlap.',
-    file: 'src/redisbloom/lzf.ts',
+    file: 'src/compat/redisbloom/lzf.ts',
     find: 'for (let i = 0; i < length; i++) out[end + i] = out[from + i]!;',
     replace: 'out.set(out.slice(from, from + length), end);',
     killedBy: REDIS,
@@ -186,7 +186,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C22',
     sentence: 'A dump’s checksum is not verified.',
-    file: 'src/redisbloom/dump.ts',
+    file: 'src/compat/redisbloom/dump.ts',
     find: 'if (stored.getUint32(0, true) !== found[0] ||',
     replace: 'if (false &&',
     killedBy: REDIS,
@@ -194,7 +194,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C23',
     sentence: 'Rows of DataSketches are seeded without the seed itself.',
-    file: 'src/datasketches/row-seeds.ts',
+    file: 'src/compat/datasketches/row-seeds.ts',
     find: "rule === 'cpp' ? (next() + seed) & U64 : next()",
     replace: 'next()',
     killedBy: DATASKETCHES,
@@ -202,7 +202,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C24',
     sentence: 'Java’s hash is treated as unsigned.',
-    file: 'src/datasketches/datasketches-count-min.ts',
+    file: 'src/compat/datasketches/datasketches-count-min.ts',
     find: "(this.rows === 'java' ? hash[1]! | 0 : hash[1]!)",
     replace: 'hash[1]!',
     killedBy: DATASKETCHES,
@@ -210,7 +210,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C25',
     sentence: 'Bytes written with another seed are accepted.',
-    file: 'src/datasketches/datasketches-count-min.ts',
+    file: 'src/compat/datasketches/datasketches-count-min.ts',
     find: 'if (seedHash !== seedHashOf(seed))',
     replace: 'if (seedHash < 0)',
     killedBy: DATASKETCHES,

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { crc64 } from '../src/redisbloom/crc64.js';
-import { typeId } from '../src/redisbloom/dump.js';
-import { RedisBloomCountMin } from '../src/redisbloom/index.js';
-import { inflateLzf } from '../src/redisbloom/lzf.js';
+import { crc64 } from '../src/compat/redisbloom/crc64.js';
+import { typeId } from '../src/compat/redisbloom/dump.js';
+import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
+import { inflateLzf } from '../src/compat/redisbloom/lzf.js';
 import { scale } from './properties.js';
 
 const read = (name: string): Uint8Array =>

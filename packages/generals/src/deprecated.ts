@@ -1,20 +1,20 @@
 /** Deprecated names of exports, kept for compatibility. */
 
-import type { CoinShares } from './common-coin.js';
-import { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
-import type { ExchangeTypes } from './exchange/exchange.js';
-import { type Counterexample, hexagonAttack } from './hexagon.js';
-import type { InRoundsState } from './in-rounds.js';
-import type { OralState } from './oral-messages.js';
-import { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
-import type { Rejected, RoundsTypes, StartInput } from './over-a-network/types.js';
-import type { FindSuspectsResult, OrderReport } from './question.js';
-import { type FindSuspectsOptions, findSuspects } from './question.js';
+import type { InRoundsState } from './adapters/in-rounds.js';
+import { type ToProtocolOptions, toProtocol } from './adapters/rounds-protocol.js';
+import type { Rejected, RoundsTypes, StartInput } from './adapters/rounds-types.js';
+import { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './adversary/exhaustive-search.js';
+import type { FindSuspectsResult, OrderReport } from './adversary/fault-attribution.js';
+import { type FindSuspectsOptions, findSuspects } from './adversary/fault-attribution.js';
+import { type Counterexample, hexagonAttack } from './adversary/hexagon-attack.js';
+import type { AdversaryView } from './adversary/strategies.js';
+import type { CoinShares } from './asynchronous/common-coin.js';
+import type { ExchangeTypes } from './asynchronous/exchange.js';
 import type { Attack } from './quorum-register.js';
-import type { SendContext, Value } from './rounds.js';
-import type { SentMessage } from './run.js';
-import type { SignedState } from './signed-messages.js';
-import type { AdversaryView } from './strategies.js';
+import type { OralState } from './synchronous/oral-messages.js';
+import type { SendContext, Value } from './synchronous/rounds.js';
+import type { SentMessage } from './synchronous/run.js';
+import type { SignedState } from './synchronous/signed-messages.js';
 
 /** @deprecated Use {@link exploreAll}. */
 export const every: typeof exploreAll = exploreAll;

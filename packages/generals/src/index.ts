@@ -4,17 +4,9 @@
  *
  * @module
  */
-export { type BenOrMessage, type BenOrOptions, type Bit, benOr, type CoinSeed } from './ben-or.js';
-export { type AgreementMessage, type BinaryAgreementOptions, binaryAgreement, type Coins } from './binary-agreement.js';
-export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.js';
-export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './common-coin.js';
-export { GeneralsError, type GeneralsErrorCode } from './errors.js';
-export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
-export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './exchange/exchange.js';
-export { type Counterexample, type HexagonOptions, hexagonAttack } from './hexagon.js';
-export { type InRoundsOptions, type InRoundsState, inRounds, type RoundBytes } from './in-rounds.js';
-export { type OralOptions, type OralState, oralMessages, type Report } from './oral-messages.js';
-export { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
+
+export { type InRoundsOptions, type InRoundsState, inRounds, type RoundBytes } from './adapters/in-rounds.js';
+export { type ToProtocolOptions, toProtocol } from './adapters/rounds-protocol.js';
 export type {
   Decided,
   Keys,
@@ -23,9 +15,28 @@ export type {
   RoundsOptions,
   RoundsTypes,
   StartInput,
-} from './over-a-network/types.js';
-export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './phase-king.js';
-export { type FindSuspectsOptions, type FindSuspectsResult, findSuspects, type OrderReport } from './question.js';
+} from './adapters/rounds-types.js';
+export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './adversary/exhaustive-search.js';
+export {
+  type FindSuspectsOptions,
+  type FindSuspectsResult,
+  findSuspects,
+  type OrderReport,
+} from './adversary/fault-attribution.js';
+export { type Counterexample, type HexagonOptions, hexagonAttack } from './adversary/hexagon-attack.js';
+export type { AdversaryView, Strategy, StrategyName } from './adversary/strategies.js';
+export { type BenOrMessage, type BenOrOptions, type Bit, benOr, type CoinSeed } from './asynchronous/ben-or.js';
+export {
+  type AgreementMessage,
+  type BinaryAgreementOptions,
+  binaryAgreement,
+  type Coins,
+} from './asynchronous/binary-agreement.js';
+export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './asynchronous/common-coin.js';
+export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './asynchronous/exchange.js';
+export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from './asynchronous/reliable-broadcast.js';
+export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.js';
+export { GeneralsError, type GeneralsErrorCode } from './errors.js';
 export {
   type Attack,
   type QuorumKind,
@@ -34,12 +45,17 @@ export {
   quorumRegister,
   type Version,
 } from './quorum-register.js';
-export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from './reliable-broadcast.js';
-export type { Rounds, SendContext, Signature, Value } from './rounds.js';
-export { type Execution, type RunOptions, run, type SentMessage } from './run.js';
-export { type SignedOptions, type SignedOrder, type SignedState, signedMessages } from './signed-messages.js';
-export type { AdversaryView, Strategy, StrategyName } from './strategies.js';
-export type { Verdict } from './verdict.js';
+export { type OralOptions, type OralState, oralMessages, type Report } from './synchronous/oral-messages.js';
+export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './synchronous/phase-king.js';
+export type { Rounds, SendContext, Signature, Value } from './synchronous/rounds.js';
+export { type Execution, type RunOptions, run, type SentMessage } from './synchronous/run.js';
+export {
+  type SignedOptions,
+  type SignedOrder,
+  type SignedState,
+  signedMessages,
+} from './synchronous/signed-messages.js';
+export type { Verdict } from './synchronous/verdict.js';
 
 // Deprecated exports.
 

@@ -10,9 +10,9 @@
  * n.
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { isValue } from './checked.js';
-import { subsets } from './every.js';
-import type { Value } from './rounds.js';
+import { subsets } from './adversary/exhaustive-search.js';
+import type { Value } from './synchronous/rounds.js';
+import { isValue } from './validation.js';
 
 const OPTION_NAMES: OptionNames<QuorumRegisterOptions> = { kind: true, nodes: true, traitors: true, quorum: true };
 

@@ -1,9 +1,9 @@
 import { below } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { benOrExchange } from '../src/ben-or.js';
+import { benOrExchange } from '../src/asynchronous/ben-or.js';
 import { benOr, reliableBroadcast } from '../src/index.js';
-import { inAnyOrder, named } from './any-order.js';
 import { longest } from './ben-or-rounds.js';
+import { inAnyOrder, named } from './random-network.js';
 
 test.each([
   [3, 5],

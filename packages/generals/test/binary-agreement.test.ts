@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { isDealt, openCoin } from '../src/common-coin.js';
+import { isDealt, openCoin } from '../src/asynchronous/common-coin.js';
 import { binaryAgreement } from '../src/index.js';
-import { agreedValue, dealt } from './agreeing.js';
-import { inAnyOrder, named } from './any-order.js';
+import { agreedValue, dealt } from './agreement-runner.js';
+import { inAnyOrder, named } from './random-network.js';
 
 test('any f + 1 shares reveal the same coin, and both outcomes occur', () => {
   const hands = dealt(7, 2, 5, 100);

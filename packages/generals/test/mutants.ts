@@ -4,7 +4,7 @@ const GENERALS = ['test/generals.test.ts'];
 const HARNESS = ['test/harness.test.ts'];
 const KINGS = ['test/phase-king.test.ts'];
 const HEXAGON = ['test/hexagon.test.ts'];
-const NETWORK = ['test/over-a-network.test.ts'];
+const NETWORK = ['test/rounds-protocol.test.ts'];
 const BEN_OR = ['test/ben-or.test.ts'];
 const EXCHANGE = ['test/exchange.test.ts'];
 const AGREEMENT = ['test/binary-agreement.test.ts'];
@@ -14,7 +14,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A1',
     sentence: "A lieutenant omits the commander's own message from the majority.",
-    file: 'src/oral-messages.ts',
+    file: 'src/synchronous/oral-messages.ts',
     find: '[own, ...others.map(',
     replace: '[...others.map(',
     killedBy: GENERALS,
@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A2',
     sentence: 'An order is accepted with fewer signatures than rounds.',
-    file: 'src/signed-messages.ts',
+    file: 'src/synchronous/signed-messages.ts',
     find: 'signers.length === round &&',
     replace: 'signers.length <= round &&',
     killedBy: HARNESS,
@@ -30,7 +30,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A3',
     sentence: 'Traitors can forge every signature.',
-    file: 'src/rounds.ts',
+    file: 'src/synchronous/rounds.ts',
     find: 'this.traitors.includes(signature.by) || this.heard.has(named(signature))',
     replace: 'signature.by >= 0',
     killedBy: GENERALS,
@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A4',
     sentence: 'Merging equal states loses their execution counts.',
-    file: 'src/every.ts',
+    file: 'src/adversary/exhaustive-search.ts',
     find: 'known.count += count;',
     replace: 'known.count = count;',
     killedBy: KINGS,
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A5',
     sentence: 'A simple majority is enough to ignore the king.',
-    file: 'src/phase-king.ts',
+    file: 'src/synchronous/phase-king.ts',
     find: 'isSure: count > nodes / 2 + f',
     replace: 'isSure: count > nodes / 2',
     killedBy: KINGS,
@@ -54,7 +54,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A6',
     sentence: 'A few proposals are enough to ignore the king.',
-    file: 'src/phase-king.ts',
+    file: 'src/synchronous/phase-king.ts',
     find: 'isSure: count >= state.nodes - f',
     replace: 'isSure: count > f',
     killedBy: KINGS,
@@ -62,7 +62,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A7',
     sentence: 'The ring falls apart into two triangles, which refute nothing.',
-    file: 'src/hexagon.ts',
+    file: 'src/adversary/hexagon-attack.ts',
     find: '=== 2 ? 1 - copy : copy',
     replace: '=== 2 ? copy : copy',
     killedBy: HEXAGON,
@@ -78,7 +78,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A9',
     sentence: 'A signature from one agreement is valid in another.',
-    file: 'src/over-a-network/rounds-core.ts',
+    file: 'src/adapters/rounds-core.ts',
     find: 'JSON.stringify([this.part.options.agreement, text])',
     replace: 'JSON.stringify([text])',
     killedBy: NETWORK,
@@ -86,7 +86,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A10',
     sentence: 'A message for a later round is dropped.',
-    file: 'src/over-a-network/rounds-core.ts',
+    file: 'src/adapters/rounds-core.ts',
     find: 'if (round < this.state.round)',
     replace: 'if (round !== this.state.round)',
     killedBy: NETWORK,
@@ -94,7 +94,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B11',
     sentence: 'The crash-fault quorum is used for Byzantine faults.',
-    file: 'src/ben-or.ts',
+    file: 'src/asynchronous/ben-or.ts',
     find: 'return { majority: (nodes + f) / 2, some: f + 1, many: (nodes + f) / 2 };',
     replace: 'return { majority: nodes / 2, some: 1, many: f };',
     killedBy: BEN_OR,
@@ -102,7 +102,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A11',
     sentence: 'A broadcast is accepted when one loyal node may be ready for it.',
-    file: 'src/reliable-broadcast.ts',
+    file: 'src/asynchronous/reliable-broadcast.ts',
     find: '2 * count(echo, value) > nodes + f',
     replace: 'count(echo, value) > f',
     killedBy: BEN_OR,
@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A12',
     sentence: 'A node that has decided stops sending and responding.',
-    file: 'src/exchange/exchange-core.ts',
+    file: 'src/adapters/exchange-core.ts',
     find: 'return repeats ? [this.frameTo(sender, [])] : [];',
     replace: 'return [];',
     killedBy: EXCHANGE,
@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B15',
     sentence: 'The coin is opened before the bits are confirmed.',
-    file: 'src/binary-agreement.ts',
+    file: 'src/asynchronous/binary-agreement.ts',
     find: 'if (heard.length < enough) return nothing;\n      const share',
     replace: 'if (heard.length < 1) return nothing;\n      const share',
     killedBy: AGREEMENT,
@@ -126,7 +126,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A13',
     sentence: 'Coin shares are accepted without verification.',
-    file: 'src/common-coin.ts',
+    file: 'src/asynchronous/common-coin.ts',
     find: 'tagOf(shown.share, key) === shown.tags[me]',
     replace: 'shown.tags.length > me',
     killedBy: AGREEMENT,
@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A14',
     sentence: 'A signer counts twice if it writes its number as a string.',
-    file: 'src/over-a-network/rounds-core.ts',
+    file: 'src/adapters/rounds-core.ts',
     find: "typeof signature.by === 'number' ? options.nodes[signature.by] : undefined",
     replace: 'options.nodes[signature.by]',
     killedBy: NETWORK,
@@ -150,9 +150,9 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'A16',
     sentence: 'A protocol can mutate a state that other executions share.',
-    file: 'src/guarded.ts',
+    file: 'src/synchronous/validated-protocol.ts',
     find: 'frozen(protocol.hear(state, round, frozen(heard)))',
     replace: 'protocol.hear(state, round, heard)',
-    killedBy: ['test/own-protocols.test.ts'],
+    killedBy: ['test/custom-protocols.test.ts'],
   },
 ];

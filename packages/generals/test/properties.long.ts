@@ -2,7 +2,7 @@
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index.js';
-import { dealt } from './agreeing.js';
+import { dealt } from './agreement-runner.js';
 import { keys } from './keys.js';
 
 describe('signed messages over a network pass the conformance test', () => {

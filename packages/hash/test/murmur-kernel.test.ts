@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withHashKernel } from '../src/batch/index.js';
 import { type Key, murmur3_x64_128, murmur64a } from '../src/index.js';
-import { murmurKernel } from '../src/murmur-kernel.js';
+import { murmurKernel } from '../src/murmur/murmur-kernel.js';
 import { anyText } from './inputs.js';
 
 test('WebAssembly and TypeScript agree on any key and any seed, also around the longest key that the module takes', () => {

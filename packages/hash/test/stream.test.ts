@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { xxh32, xxh64 } from '../src/index.js';
-import { type ByteChunks, createXxh32, createXxh64, xxh32Stream, xxh64Stream } from '../src/stream.js';
+import { type ByteChunks, createXxh32, createXxh64, xxh32Stream, xxh64Stream } from '../src/stream/index.js';
 
 const input = Uint8Array.from({ length: 200_000 }, (_, i) => (i * 7919) >>> 3);
 

@@ -76,7 +76,7 @@ describe('if WebAssembly is forbidden', () => {
       throw new EvalError('refused by the Content Security Policy');
     }
     vi.resetModules();
-    const fresh = await import('../src/xxh32.js');
+    const fresh = await import('../src/xxhash/xxh32.js');
     vi.stubGlobal('WebAssembly', { Module });
     expect(fresh.xxh32('user:42')).toBe(reference.h32('user:42'));
     expect(attempts).toBe(0);

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type HashKernel, withHashKernel } from '../src/batch/index.js';
 import { hashedLanes, type Key, xxh64, xxh64Bytes } from '../src/index.js';
-import { bytesToWords } from '../src/kernel.js';
-import { plainKernel } from '../src/xxh64-plain.js';
+import { plainKernel } from '../src/xxhash/xxh64-fallback.js';
+import { bytesToWords } from '../src/xxhash/xxh64-kernel.js';
 import { anyText, hex, truthOf, vectorInput } from './inputs.js';
 
 const everyLength = truthOf('hash-vectors/xxhash-every-length');

@@ -1,6 +1,12 @@
 /** Deprecated names of the main entry point. */
-import type { SketchConstructor } from './core-hyperloglog.js';
-import { fromTransferable, type HyperLogLogMessage, type TransferableMessage, toTransferable } from './transferable.js';
+
+import {
+  fromTransferable,
+  type HyperLogLogMessage,
+  type TransferableMessage,
+  toTransferable,
+} from './formats/transferable.js';
+import type { SketchConstructor } from './hyperloglog/core-hyperloglog.js';
 
 /** @deprecated Use {@link toTransferable}. */
 export const handOver: typeof toTransferable = toTransferable;

@@ -8,10 +8,8 @@
  * @module
  */
 
-export { CoreHyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './core-hyperloglog.js';
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
-export { HyperLogLog } from './hyperloglog.js';
-export type { Bounds } from './improved.js';
+export type { Bounds } from './estimators/improved-estimator.js';
 export {
   type Estimated,
   intersection,
@@ -20,16 +18,18 @@ export {
   type Joint,
   jaccard,
   joint,
-} from './joint.js';
-export type { HashSource } from './parts.js';
+} from './estimators/intersection.js';
 export {
   fromTransferable,
   type HyperLogLogMessage,
   type TransferableMessage,
   toTransferable,
   type UltraLogLogMessage,
-} from './transferable.js';
-export { type UltraEstimator, UltraLogLog, type UltraLogLogOptions } from './ultraloglog.js';
+} from './formats/transferable.js';
+export { CoreHyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './hyperloglog/core-hyperloglog.js';
+export { HyperLogLog } from './hyperloglog/hyperloglog.js';
+export type { HashSource } from './hyperloglog/state.js';
+export { type UltraEstimator, UltraLogLog, type UltraLogLogOptions } from './ultraloglog/ultraloglog.js';
 
 // Deprecated exports.
 

@@ -4,10 +4,15 @@
  *
  * @module
  */
-export { CoreHyperLogLog as HyperLogLog, type HyperLogLogOptions, type SketchConstructor } from './core-hyperloglog.js';
+
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
-export type { Bounds } from './improved.js';
-export type { HashSource } from './parts.js';
+export type { Bounds } from './estimators/improved-estimator.js';
+export {
+  CoreHyperLogLog as HyperLogLog,
+  type HyperLogLogOptions,
+  type SketchConstructor,
+} from './hyperloglog/core-hyperloglog.js';
+export type { HashSource } from './hyperloglog/state.js';
 
 // Deprecated exports.
 

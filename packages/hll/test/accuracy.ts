@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { hash4jState, hyperLogLogOfHash4j } from '../src/hash4j/index.js';
+import { hash4jState, hyperLogLogOfHash4j } from '../src/compat/hash4j/index.js';
+import { tokenCapacity } from '../src/hyperloglog/sparse.js';
 import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { tokenCapacity } from '../src/small.js';
-import { checkpointsUpTo, Errors, play } from './jumps.js';
+import { checkpointsUpTo, Errors, play } from './register-simulation.js';
 
 export interface Campaign {
   readonly precision: number;

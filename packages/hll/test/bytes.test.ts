@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { sealEnvelope } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
 import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { hllOf, ullOf } from './good-codecs.js';
+import { hllOf, ullOf } from './codecs.js';
 import { toHex } from './support.js';
 
 /** Fixtures written by version 0.1.0. Every later version must read and reproduce them. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { DataSketchesHyperLogLog, type DataSketchesType } from '../src/datasketches/index.js';
+import { DataSketchesHyperLogLog, type DataSketchesType } from '../src/compat/datasketches/index.js';
 import { keys, OTHERS, othersFile, toHex, vector, vectorJson } from './support.js';
 
 interface Made {

@@ -1,9 +1,9 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import { expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/postgres/index.js';
-import { RedisHyperLogLog } from '../src/redis/index.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
+import { RedisHyperLogLog } from '../src/compat/redis/index.js';
 import { keys } from './support.js';
 
 test.each([

@@ -1,7 +1,7 @@
 import { checkCodec } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
+import { hllCodec, readers, ullCodec } from './codecs.js';
 import { attack } from './fuzz.js';
-import { hllCodec, readers, ullCodec } from './good-codecs.js';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

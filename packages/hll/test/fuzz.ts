@@ -1,6 +1,6 @@
 import { isDecodeError } from '@dsys/codec';
 import { expect } from 'vitest';
-import type { Reader } from './good-codecs.js';
+import type { Reader } from './codecs.js';
 import { generator } from './support.js';
 
 /**

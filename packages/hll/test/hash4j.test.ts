@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/hash4j/index.js';
+import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.js';
 import { HyperLogLog, UltraLogLog } from '../src/index.js';
 import { feed, hex, toHex, vectorJson } from './support.js';
 

@@ -1,7 +1,7 @@
 /** What no estimate shows at once: sums that are stored, ranks that are clipped. */
 import { expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/postgres/index.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
 import { keys } from './support.js';
 
 test('DataSketches: the sums that a sketch out of order stores are those of its registers, also after more items', () => {

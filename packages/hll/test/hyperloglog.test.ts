@@ -1,9 +1,9 @@
 import { hash } from '@dsys/hash';
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Registers } from '../src/hyperloglog/registers.js';
+import { Tokens } from '../src/hyperloglog/sparse.js';
 import { HyperLogLog } from '../src/index.js';
-import { Registers } from '../src/registers.js';
-import { Tokens } from '../src/small.js';
 import { feed, keys } from './support.js';
 
 const of = (elements: Iterable<string | number>, precision = 14): HyperLogLog => {

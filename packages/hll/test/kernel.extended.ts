@@ -3,6 +3,6 @@ import { expect, test } from 'vitest';
 import { kernel } from '../kernel/kernel.js';
 
 test('the embedded WebAssembly is what its source compiles to', () => {
-  const committed = readFileSync(new URL('../src/kernel.bytes.ts', import.meta.url), 'utf8');
+  const committed = readFileSync(new URL('../src/hyperloglog/kernel.bytes.ts', import.meta.url), 'utf8');
   expect(kernel.file(), 'run `pnpm kernel` in packages/hll').toBe(committed);
 });

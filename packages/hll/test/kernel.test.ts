@@ -1,8 +1,8 @@
 import { withHashKernel } from '@dsys/hash/batch';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { KERNEL } from '../src/hyperloglog/kernel.bytes.js';
 import { HyperLogLog } from '../src/index.js';
-import { KERNEL } from '../src/kernel.bytes.js';
 import { generator } from './support.js';
 
 test('the embedded WebAssembly is small', () => {

@@ -1,13 +1,13 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
-const PLACE = ['test/place.test.ts'];
+const PLACE = ['test/rank.test.ts'];
 const HLL = ['test/hyperloglog.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
 const HASH4J = ['test/hash4j.test.ts'];
 const REDIS = ['test/redis.test.ts'];
 const POSTGRES = ['test/postgres.test.ts'];
 const DATASKETCHES = ['test/datasketches.test.ts'];
-const JOINT = ['test/joint.test.ts'];
+const JOINT = ['test/intersection.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
 /** Bugs found in other sketch libraries, and plausible bugs in this one. */
@@ -15,7 +15,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H1',
     sentence: 'The rank of a hash whose first word is all zero behind the index is counted from the wrong bit.',
-    file: 'src/place.ts',
+    file: 'src/hyperloglog/rank.ts',
     find: 'Math.clz32(rest) + 1 : 33 - precision + Math.clz32(low)',
     replace: 'Math.clz32(rest) + 1 : 32 - precision + Math.clz32(low)',
     killedBy: PLACE,
@@ -23,7 +23,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H2',
     sentence: 'The batch path places a hash differently from the single-key path.',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: 'drop + 1 + Math.clz32(lanes[i]!)',
     replace: 'drop + Math.clz32(lanes[i]!)',
     killedBy: PLACE,
@@ -31,7 +31,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H3',
     sentence: 'A token ignores the zeros of the lower word.',
-    file: 'src/place.ts',
+    file: 'src/hyperloglog/rank.ts',
     find: 'Math.clz32(rest) : 6 + Math.clz32(low);',
     replace: 'Math.clz32(rest) : 6;',
     killedBy: PLACE,
@@ -39,7 +39,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H4',
     sentence: 'A register is overwritten by a lower rank.',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: 'if (rank <= old) return false;',
     replace: 'if (rank === old) return false;',
     killedBy: HASH4J,
@@ -47,7 +47,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H5',
     sentence: 'A register that lies across two bytes loses its upper half.',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: 'this.bytes[at + 1]! ^= turned >>> 8;',
     replace: '',
     killedBy: HASH4J,
@@ -55,7 +55,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H6',
     sentence: 'The martingale adds after the change, not before it: biased by one step (Ting 2014).',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: 'this.martingale += this.#m / (this.coarse + this.fine);\n      if (old < 32) {\n        this.coarse -= POWERS[old]!;\n      } else {\n        this.fine -= POWERS[old]!;\n      }',
     replace:
       'if (old < 32) {\n        this.coarse -= POWERS[old]!;\n      } else {\n        this.fine -= POWERS[old]!;\n      }\n      this.martingale += this.#m / (this.coarse + this.fine);',
@@ -64,7 +64,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H7',
     sentence: 'The martingale survives a merge, and miscounts common items.',
-    file: 'src/parts.ts',
+    file: 'src/hyperloglog/state.ts',
     find: 'if (parts.registers !== null) parts.registers.martingale = NONE;\n}\n\n/** Adds all items of `from`, which has',
     replace: '}\n\n/** Adds all items of `from`, which has',
     killedBy: HLL,
@@ -72,7 +72,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H8',
     sentence: 'The martingale starts from zero when registers take over.',
-    file: 'src/parts.ts',
+    file: 'src/hyperloglog/state.ts',
     find: 'toRegisters(parts, estimateFromTokens(tokens!.count));',
     replace: 'toRegisters(parts, 0);',
     killedBy: HLL,
@@ -80,7 +80,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H9',
     sentence: 'Sums of the martingale go stale once it has ended, and are stored.',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: '} else {\n      this.coarse = NONE;\n    }',
     replace: '}',
     killedBy: ['test/hidden-state.test.ts'],
@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H10',
     sentence: 'Folding to a lower precision takes the highest rank, and forgets the bits of the longer index.',
-    file: 'src/parts.ts',
+    file: 'src/hyperloglog/state.ts',
     find: 'rest === 0 ? more + rank : Math.clz32(rest) - 32 + more + 1',
     replace: 'rank',
     killedBy: HLL,
@@ -97,7 +97,7 @@ export const mutants: readonly Mutant[] = [
     id: 'H11',
     sentence:
       'The estimator has no correction for registers that are still zero: linear counting is gone, small counts are far too high.',
-    file: 'src/improved.ts',
+    file: 'src/estimators/improved-estimator.ts',
     find: 'sum += m * sigma(counts[0]! / m);',
     replace: 'sum += counts[0]!;',
     killedBy: HASH4J,
@@ -105,7 +105,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H12',
     sentence: 'Linear counting below 2.5 m, the raw estimate above: a bump where they meet.',
-    file: 'src/improved.ts',
+    file: 'src/estimators/improved-estimator.ts',
     find: 'return (m * m) / (2 * Math.LN2 * sum) / (1 + (3 * Math.LN2 - 1) / m);',
     replace:
       'let plain = counts[0]!; for (let k = 1; k <= q + 1; k++) plain += counts[k]! * 2 ** -k; const raw = (0.7213 / (1 + 1.079 / m)) * m * m / plain; return counts[0]! > 0 && raw < 2.5 * m ? m * Math.log(m / counts[0]!) : raw;',
@@ -114,7 +114,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H13',
     sentence: 'Tokens are counted as items, and those that share one are lost.',
-    file: 'src/small.ts',
+    file: 'src/hyperloglog/sparse.ts',
     find: 'count + (count * count) / (6 * 2 ** 26)',
     replace: 'count - 1',
     killedBy: HLL,
@@ -122,7 +122,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H15',
     sentence: 'A view is modified, which changes the caller’s bytes.',
-    file: 'src/registers.ts',
+    file: 'src/hyperloglog/registers.ts',
     find: 'if (this.#isView) this.own();',
     replace: '',
     killedBy: BYTES,
@@ -130,7 +130,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H16',
     sentence: 'Decoded registers are not validated, so a rank of 63 gives a meaningless estimate.',
-    file: 'src/hll-bytes.ts',
+    file: 'src/formats/binary.ts',
     find: 'for (let rank = 63; rank > max; rank--)',
     replace: 'for (let rank = 63; rank > 63; rank--)',
     killedBy: BYTES,
@@ -138,7 +138,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H17',
     sentence: 'Stored hashes depend on the order of arrival: equal sketches have different bytes.',
-    file: 'src/hll-bytes.ts',
+    file: 'src/formats/binary.ts',
     find: 'for (const lanes of inOrder(hashes!)) writeU64Lanes(writer, lanes);',
     replace: 'for (let i = 0; i < hashes!.count; i++) writeU64Lanes(writer, hashes!.lanes.subarray(2 * i, 2 * i + 2));',
     killedBy: BYTES,
@@ -146,7 +146,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H18',
     sentence: 'Sketches of hashes by different functions are merged.',
-    file: 'src/parts.ts',
+    file: 'src/hyperloglog/state.ts',
     find: 'if (from.hash !== parts.hash)',
     replace: 'if (false as boolean)',
     killedBy: HLL,
@@ -154,7 +154,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H19',
     sentence: 'The lower bound is above the estimate.',
-    file: 'src/improved.ts',
+    file: 'src/estimators/improved-estimator.ts',
     find: 'estimate / (1 + width)',
     replace: 'estimate / (1 - width)',
     killedBy: HLL,
@@ -162,7 +162,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H20',
     sentence: 'The intersection uses inclusion-exclusion, which has larger errors.',
-    file: 'src/joint-fit.ts',
+    file: 'src/estimators/fisher-scoring.ts',
     find: 'for (let round = 0; round < MAX_ROUNDS; round++)',
     replace: 'for (let round = 0; round < 0; round++)',
     killedBy: JOINT,
@@ -170,7 +170,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H21',
     sentence: 'Equal registers are treated as unrelated, so common items are missed.',
-    file: 'src/joint-fit.ts',
+    file: 'src/estimators/fisher-scoring.ts',
     find: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z) - none * Math.expm1(-x * z);',
     replace: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z);',
     killedBy: JOINT,
@@ -178,7 +178,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'U1',
     sentence: 'An UltraLogLog forgets the rank below when a new top comes.',
-    file: 'src/ultra-registers.ts',
+    file: 'src/ultraloglog/registers.ts',
     find: 'return 4 * top + (ahead > 2 ? 0 : (4 | (register & 3)) >>> ahead);',
     replace: 'return 4 * top;',
     killedBy: HASH4J,
@@ -186,7 +186,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'U2',
     sentence: 'The union of two registers keeps the upper one alone.',
-    file: 'src/ultra-registers.ts',
+    file: 'src/ultraloglog/registers.ts',
     find: 'return upper | (ahead > 2 ? 0 : ((4 | (lower & 3)) >>> ahead) & 3);',
     replace: 'return upper;',
     killedBy: HASH4J,
@@ -194,7 +194,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'U3',
     sentence: 'The batch fast path skips ranks that would change a register.',
-    file: 'src/ultra-registers.ts',
+    file: 'src/ultraloglog/registers.ts',
     find: 'if (top < (old >>> 2) - 2) continue;',
     replace: 'if (top < (old >>> 2)) continue;',
     killedBy: PLACE,
@@ -202,7 +202,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R1',
     sentence: 'Redis, PostgreSQL: zeros in the upper word are ignored when computing the rank.',
-    file: 'src/place.ts',
+    file: 'src/hyperloglog/rank.ts',
     find: '63 - precision - Math.clz32(high & -high) : 64 - precision',
     replace: '32 - precision : 64 - precision',
     killedBy: PLACE,
@@ -210,7 +210,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R2',
     sentence: 'Redis: runs that do not add up to 16,384 registers are accepted.',
-    file: 'src/redis/hyll.ts',
+    file: 'src/compat/redis/hyll.ts',
     find: 'if (index !== COUNT) throw',
     replace: 'if (index > COUNT) throw',
     killedBy: REDIS,
@@ -218,7 +218,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R3',
     sentence: 'Redis: a value above 32 is written into a run, and comes back as another one.',
-    file: 'src/redis/hyll.ts',
+    file: 'src/compat/redis/hyll.ts',
     find: 'if (value > MAX_RUN_VALUE) return false;',
     replace: '',
     killedBy: REDIS,
@@ -226,7 +226,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'R4',
     sentence: 'Redis: a stale cached count is treated as valid.',
-    file: 'src/redis/hyll.ts',
+    file: 'src/compat/redis/hyll.ts',
     find: 'const isStale = cached[7]! > 0x7f;',
     replace: 'const isStale = false as boolean;',
     killedBy: REDIS,
@@ -234,7 +234,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'P1',
     sentence: 'PostgreSQL: hashes are sorted as unsigned.',
-    file: 'src/postgres/storage.ts',
+    file: 'src/compat/postgres/storage.ts',
     find: 'BigInt64Array.from(explicit!).sort()',
     replace: 'BigUint64Array.from([...explicit!].map((hash) => BigInt.asUintN(64, hash))).sort().map((hash) => hash)',
     killedBy: POSTGRES,
@@ -242,7 +242,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'P2',
     sentence: 'PostgreSQL: a rank overflows its register.',
-    file: 'src/postgres/postgres-hyperloglog.ts',
+    file: 'src/compat/postgres/postgres-hyperloglog.ts',
     find: 'Math.min(zeros + 1, this.#maxRank)',
     replace: 'zeros + 1',
     killedBy: ['test/hidden-state.test.ts'],
@@ -250,7 +250,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'P3',
     sentence: 'PostgreSQL: sketches with different parameters are merged.',
-    file: 'src/postgres/postgres-hyperloglog.ts',
+    file: 'src/compat/postgres/postgres-hyperloglog.ts',
     find: 'if (mine !== theirs)',
     replace: 'if (mine === undefined)',
     killedBy: POSTGRES,
@@ -258,7 +258,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'D1',
     sentence: 'DataSketches: HLL_4 forgets its exceptions.',
-    file: 'src/datasketches/serialized.ts',
+    file: 'src/compat/datasketches/serialized.ts',
     find: 'for (const pair of table.pairs) writeU32(writer, pair);',
     replace: '',
     killedBy: DATASKETCHES,
@@ -266,7 +266,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'D2',
     sentence: 'DataSketches: a set switches to registers one coupon late, which delays the martingale.',
-    file: 'src/datasketches/coupons.ts',
+    file: 'src/compat/datasketches/coupons.ts',
     find: 'if (4 * this.count <= 3 * this.slots.length) return true;',
     replace: 'if (4 * this.count <= 3 * this.slots.length + 4) return true;',
     killedBy: DATASKETCHES,
@@ -274,7 +274,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'D3',
     sentence: 'DataSketches: a merge into registers is not marked as out of order.',
-    file: 'src/datasketches/datasketches-hyperloglog.ts',
+    file: 'src/compat/datasketches/datasketches-hyperloglog.ts',
     find: 'if (this.#registers !== null) this.#registers.martingale = Number.NaN;\n    return this;\n  }\n\n  /**\n   * Merges in registers of an equal',
     replace: 'return this;\n  }\n\n  /**\n   * Merges in registers of an equal',
     killedBy: DATASKETCHES,
@@ -282,15 +282,15 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'H22',
     sentence: 'A sketch is read without flushing deferred keys.',
-    file: 'src/hyperloglog.ts',
+    file: 'src/hyperloglog/hyperloglog.ts',
     find: '    flushKeys(this);',
     replace: '',
-    killedBy: ['test/waiting.test.ts'],
+    killedBy: ['test/deferred-hashing.test.ts'],
   },
   {
     id: 'H23',
     sentence: 'Tokens are inserted into a small table in the order of a larger one, which takes quadratic time.',
-    file: 'src/parts.ts',
+    file: 'src/hyperloglog/state.ts',
     find: '    parts.tokens?.widen(tokens.table.length);\n',
     replace: '',
     killedBy: HLL,

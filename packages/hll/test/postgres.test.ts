@@ -1,6 +1,12 @@
 import { murmur3_x64_128 } from '@dsys/hash';
 import { expect, test } from 'vitest';
-import { boolean, integer, PostgresHyperLogLog, type PostgresParameters, smallint } from '../src/postgres/index.js';
+import {
+  boolean,
+  integer,
+  PostgresHyperLogLog,
+  type PostgresParameters,
+  smallint,
+} from '../src/compat/postgres/index.js';
 import { hex, keys, toHex, vectorJson } from './support.js';
 
 interface Vectors {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/datasketches/index.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
+import { RedisHyperLogLog } from '../src/compat/redis/index.js';
 import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { PostgresHyperLogLog } from '../src/postgres/index.js';
-import { RedisHyperLogLog } from '../src/redis/index.js';
 import { anyRange, holds } from './properties.js';
 import { keys } from './support.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { RedisHyperLogLog } from '../src/compat/redis/index.js';
 import { HyperLogLog } from '../src/index.js';
-import { RedisHyperLogLog } from '../src/redis/index.js';
 import { keys, vector, vectorJson } from './support.js';
 
 interface Vectors {

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { describe, expect, test } from 'vitest';
 import { fromTransferable, HyperLogLog, type HyperLogLogMessage, toTransferable } from '../src/index.js';
-import { hllOf, ullOf } from './good-codecs.js';
+import { hllOf, ullOf } from './codecs.js';
 
 /** To another thread and back by the road that a worker uses: structured clone, with buffers moved. */
 function sent(sketch: HyperLogLog): HyperLogLog {

@@ -3,18 +3,18 @@
  * properties.
  */
 import { expect, test, vi } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/datasketches/index.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
+import { RedisHyperLogLog } from '../src/compat/redis/index.js';
 import { HyperLogLog, joint, UltraLogLog } from '../src/index.js';
-import { PostgresHyperLogLog } from '../src/postgres/index.js';
-import { RedisHyperLogLog } from '../src/redis/index.js';
 import { keys } from './support.js';
 
 vi.resetModules();
 const other = {
   ...(await import('../src/index.js')),
-  ...(await import('../src/redis/index.js')),
-  ...(await import('../src/postgres/index.js')),
-  ...(await import('../src/datasketches/index.js')),
+  ...(await import('../src/compat/redis/index.js')),
+  ...(await import('../src/compat/postgres/index.js')),
+  ...(await import('../src/compat/datasketches/index.js')),
 };
 
 interface Mergeable {

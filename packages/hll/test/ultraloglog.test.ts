@@ -2,7 +2,7 @@ import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import { expect, test } from 'vitest';
 import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { seen, union } from '../src/ultra-registers.js';
+import { seen, union } from '../src/ultraloglog/registers.js';
 import { keys } from './support.js';
 
 const of = (from: number, to: number, precision = 10): UltraLogLog => {

@@ -1,11 +1,11 @@
 /** Deprecated names of exports, kept for compatibility. */
 
-import type { Assumption } from './assumptions.js';
-import type { Trace } from './configurations.js';
-import { checkConsensus } from './consensus.js';
-import { runStoreScenario, type StoreScenarioOptions } from './try-store.js';
-import type { ThreeProcessState } from './without-one.js';
-import { protocolWithout } from './without-one.js';
+import { runStoreScenario, type StoreScenarioOptions } from './cap/store-scenario.js';
+import type { Assumption } from './flp/assumptions.js';
+import { checkConsensus } from './flp/consensus.js';
+import type { ThreeProcessState } from './flp/example-protocols.js';
+import { protocolWithout } from './flp/example-protocols.js';
+import type { Trace } from './state-space/configuration-graph.js';
 
 /** @deprecated Use {@link Trace}. */
 export type Way = Trace;

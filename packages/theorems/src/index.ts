@@ -4,17 +4,8 @@
  * @module
  */
 
-export type { Assumption, Leader, Pause } from './assumptions.js';
-export { type CheckLassoOptions, checkLasso } from './check-lasso.js';
-export { type Classification, type ClassifyOptions, classify } from './classify.js';
-export type { Limits, Trace } from './configurations.js';
-export { type Consensus, type ConsensusVerdict, checkConsensus } from './consensus.js';
-export { type CoreSystemOptions, coreSystem, coresOf } from './core-system.js';
-export type { Decided, Decision } from './decisions.js';
-export { TheoremsError, type TheoremsErrorCode } from './errors.js';
-export { type GilbertLynchOptions, gilbertLynch, type Partition, type Request } from './gilbert-lynch.js';
-export { type Lasso, type LassoOptions, type LassoResult, lasso } from './lasso.js';
-export type { Rules } from './rules.js';
+export { type GilbertLynchOptions, gilbertLynch, type Partition, type Request } from './cap/gilbert-lynch.js';
+export { type Classification, type ClassifyOptions, classify } from './cap/pacelc.js';
 export {
   runStoreScenario,
   type Store,
@@ -22,9 +13,18 @@ export {
   type StoreScenarioOptions,
   type StoreStep,
   type StoreTrial,
-} from './try-store.js';
-export { type Configuration, type Valencies, type ValencyOptions, valency } from './valency.js';
-export { type Property, protocolWithout, type ThreeProcessState } from './without-one.js';
+} from './cap/store-scenario.js';
+export { TheoremsError, type TheoremsErrorCode } from './errors.js';
+export type { Assumption, Leader, Pause } from './flp/assumptions.js';
+export { type CheckLassoOptions, checkLasso } from './flp/check-lasso.js';
+export { type Consensus, type ConsensusVerdict, checkConsensus } from './flp/consensus.js';
+export type { Decided, Decision } from './flp/decisions.js';
+export { type Property, protocolWithout, type ThreeProcessState } from './flp/example-protocols.js';
+export { type Lasso, type LassoOptions, type LassoResult, lasso } from './flp/lasso.js';
+export type { Rules } from './flp/rules.js';
+export { type Configuration, type Valencies, type ValencyOptions, valency } from './flp/valency.js';
+export type { Limits, Trace } from './state-space/configuration-graph.js';
+export { type CoreSystemOptions, coreSystem, coresOf } from './state-space/core-system.js';
 
 // Deprecated exports.
 

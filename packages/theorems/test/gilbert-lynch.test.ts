@@ -5,8 +5,8 @@ import { raftSystem } from '../../raft/sim/cluster.js';
 import { primaryBackup, primaryBackupHasty } from '../../sim/test/systems/primary-backup.js';
 import { register } from '../../sim/test/systems/register.js';
 import { gilbertLynch } from '../src/index.js';
-import { cached, circle, hesitant } from './odd-registers.js';
-import { refusingRegister } from './refusing-register.js';
+import { cached, circle, hesitant } from './edge-case-registers.js';
+import { refusingRegister } from './majority-register.js';
 
 const plain = { write: 'write', read: 'read' };
 const numbered = { write: 'write 1.1', read: 'read 2.1' };

@@ -1,7 +1,7 @@
 import { explore } from '@dsys/check';
 import { expect, test } from 'vitest';
 import { checkLasso, lasso } from '../src/index.js';
-import { canonicalize, duel } from './duel.js';
+import { canonicalize, duel } from './dueling-proposers.js';
 
 const rules = { decided: ({ chosen }) => chosen, canonicalize };
 

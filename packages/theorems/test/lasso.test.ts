@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkLasso, coresOf, lasso } from '../src/index.js';
-import { corridor, decided } from './corridor.js';
-import { canonicalize, duel } from './duel.js';
+import { canonicalize, duel } from './dueling-proposers.js';
+import { corridor, decided } from './livelock.js';
 
 const paxos = duel();
 const rules = { decided: ({ chosen }) => chosen, canonicalize };

@@ -1,5 +1,5 @@
 /**
- * The insertion of split blocks in AssemblyScript with SIMD: half a block at a time. Hashes come from `@dsys/hash/batch`, and `src/kernel.ts` merges the result into the filter.
+ * The insertion of split blocks in AssemblyScript with SIMD: half a block at a time. Hashes come from `@dsys/hash/batch`, and `src/layouts/kernel.ts` merges the result into the filter.
  *
  *     0          lanes     u64 each, up to 2,048 of them
  *     16,384     blocks    32 bytes each, as many as memory was grown for

@@ -1,6 +1,6 @@
 /**
- * `columnOf` of `src/rows.ts` for a batch of hashes, four at a time. It sees hashes and gives places; counters stay in
- * ordinary arrays, which TypeScript counts in (`src/places.ts`).
+ * `columnOf` of `src/counters/row-hash.ts` for a batch of hashes, four at a time. It sees hashes and gives places; counters stay in
+ * ordinary arrays, which TypeScript counts in (`src/counters/column-kernel.ts`).
  *
  *     0          lanes     two u32 each, low first: the hashes
  *     16,384     places    u32 each: where in the table a key is counted in this row

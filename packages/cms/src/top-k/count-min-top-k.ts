@@ -1,14 +1,14 @@
 import { type BytesJson, fromBytesJson, type PrintedForm, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
-import { type ErrorOptions, type ShapeOptions, tableFor } from '../base.js';
+import { type Count, countOf } from '../counters/dimensions.js';
+import { addPlain, clearTable, copyTable, leastOf, mergeTable, type Table } from '../counters/table.js';
 import { checkSame, resolveOptions } from '../errors.js';
-import { ERROR_OPTIONS, SHAPE_OPTIONS } from '../option-names.js';
-import { type Count, countOf } from '../shape.js';
-import { addPlain, clearTable, copyTable, leastOf, mergeTable, type Table } from '../table.js';
-import { BaseTopK } from './base.js';
+import { decodeTopK, encodeTopK } from '../formats/top-k-binary.js';
+import { type ErrorOptions, type ShapeOptions, tableFor } from '../sketch/base-count-min.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from '../sketch/option-names.js';
+import { BaseTopK } from './base-top-k.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
 import { checkedKey, copyKey } from './stored-key.js';
-import { decodeTopK, encodeTopK } from './top-k-bytes.js';
 
 /** The number of keys to keep. */
 export interface KOption {

@@ -1,13 +1,13 @@
 import { type BytesJson, fromBytesJson, type PrintedForm, toBytesJson } from '@dsys/codec';
 import type { Key } from '@dsys/hash';
 import type { PackedKeys } from '@dsys/hash/batch';
+import type { Count } from '../counters/dimensions.js';
 import { checkSame, resolveOptions } from '../errors.js';
-import type { Count } from '../shape.js';
-import { BaseTopK, checkTotal } from './base.js';
+import { decodeTopK, encodeTopK } from '../formats/top-k-binary.js';
+import { BaseTopK, checkTotal } from './base-top-k.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
 import { addPackedPrefix } from './packed-batch.js';
 import { checkedKey, copyKey } from './stored-key.js';
-import { decodeTopK, encodeTopK } from './top-k-bytes.js';
 
 /** Options for `create`. */
 export interface SpaceSavingOptions {

@@ -1,6 +1,6 @@
 /** Deprecated names of `@dsys/hash/batch`. */
-import type { HashReceiver } from './waiting.js';
-import { deferKey, flushKeys } from './waiting.js';
+import type { HashReceiver } from './deferred-hashing.js';
+import { deferKey, flushKeys } from './deferred-hashing.js';
 
 /** @deprecated Use {@link deferKey}. */
 export const waits: typeof deferKey = deferKey;

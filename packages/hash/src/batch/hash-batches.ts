@@ -1,10 +1,11 @@
 /** Hashes many keys and delivers the hashes in chunks, so that a sketch can loop over them without a call per key. */
-import { type HashedKey, hash } from '../hashed-key.js';
-import { isUint8Array } from '../is-uint8-array.js';
-import { BATCH, BYTES, CAPACITY } from '../kernel.js';
-import type { Key } from '../key.js';
-import { withCode } from '../with-code.js';
-import { ofRange } from '../xxh64.js';
+
+import { withCode } from '../errors.js';
+import { type HashedKey, hash } from '../keys/hashed-key.js';
+import { isUint8Array } from '../keys/is-uint8-array.js';
+import type { Key } from '../keys/key.js';
+import { ofRange } from '../xxhash/xxh64.js';
+import { BATCH, BYTES, CAPACITY } from '../xxhash/xxh64-kernel.js';
 import { hashKeys } from './hash-keys.js';
 import { checkPacked, isPacked, notKeys, type PackedKeys } from './packed-keys.js';
 import { type Scratch, withScratch } from './scratch.js';

@@ -10,10 +10,10 @@
  * concatenated and encoded together. The alternatives are slower: 16 ns with `join`, 29 ns with `charCodeAt`, and 52 ns
  * with one `encodeInto` call per key.
  */
-import { type HashedKey, hashedLanes } from '../hashed-key.js';
-import { isUint8Array } from '../is-uint8-array.js';
-import { BYTES, CAPACITY } from '../kernel.js';
-import { highOfInteger, type Key, textEncoder } from '../key.js';
+import { type HashedKey, hashedLanes } from '../keys/hashed-key.js';
+import { isUint8Array } from '../keys/is-uint8-array.js';
+import { highOfInteger, type Key, textEncoder } from '../keys/key.js';
+import { BYTES, CAPACITY } from '../xxhash/xxh64-kernel.js';
 import type { Kernel, Scratch } from './scratch.js';
 
 type Keys = ArrayLike<Key | HashedKey>;

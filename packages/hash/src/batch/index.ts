@@ -3,11 +3,11 @@
  * each key. Start with {@link hashBatches}.
  */
 
-export { type HashKernel, hashKernel, withHashKernel } from '../kernel.js';
 export { wasmExports } from '../wasm.js';
+export { type HashKernel, hashKernel, withHashKernel } from '../xxhash/xxh64-kernel.js';
+export { deferKey, flushKeys, type HashReceiver } from './deferred-hashing.js';
 export { hashBatches, type KeyBatch } from './hash-batches.js';
 export { type PackedKeys, packKeys } from './packed-keys.js';
-export { deferKey, flushKeys, type HashReceiver } from './waiting.js';
 
 // Deprecated exports.
 

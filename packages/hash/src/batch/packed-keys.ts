@@ -5,9 +5,10 @@
  *     bytes      o n e t w o t h r e e
  *     offsets    0     3     6         11       key i is bytes[offsets[i], offsets[i + 1])
  */
-import { isUint8Array } from '../is-uint8-array.js';
-import { SHORT_STRING } from '../key.js';
-import { withCode } from '../with-code.js';
+
+import { withCode } from '../errors.js';
+import { isUint8Array } from '../keys/is-uint8-array.js';
+import { SHORT_STRING } from '../keys/key.js';
 
 /** Keys stored contiguously: key i is `bytes[offsets[i], offsets[i + 1])`, so n keys have n + 1 offsets. */
 export interface PackedKeys {

@@ -1,8 +1,8 @@
 /**
  * Scratch buffers for batch hashing. Each buffer serves one batch at a time. If WebAssembly is available, the buffer is
- * a region of the kernel's memory (see `../kernel.ts`).
+ * a region of the kernel's memory (see `../xxhash/xxh64-kernel.ts`).
  */
-import { BATCH, BYTES, batchKernel, ENDS } from '../kernel.js';
+import { BATCH, BYTES, batchKernel, ENDS } from '../xxhash/xxh64-kernel.js';
 
 /** The working memory for one batch. */
 export interface Scratch {

@@ -9,7 +9,7 @@ import {
   withHashKernel,
 } from '../../src/batch/index.js';
 import { type HashedKey, hash, type Key, xxh64 } from '../../src/index.js';
-import { BATCH, CAPACITY } from '../../src/kernel.js';
+import { BATCH, CAPACITY } from '../../src/xxhash/xxh64-kernel.js';
 import { anyText, utf8, vectorInput } from '../inputs.js';
 
 const KERNELS: readonly HashKernel[] = ['wasm', 'typescript'];

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { hashKernel, withHashKernel } from '../../src/batch/index.js';
 import { xxh64 } from '../../src/index.js';
-import { KERNEL } from '../../src/kernel.bytes.js';
+import { KERNEL } from '../../src/xxhash/xxh64.bytes.js';
 
 /** The part of WebAssembly that is missing from Node's types. */
 interface ModuleClass {

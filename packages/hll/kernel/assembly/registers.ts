@@ -1,6 +1,6 @@
 /**
- * `Registers.raiseAll` (`src/registers.ts`) in AssemblyScript. It uses the same formulas in the same order, so the registers and martingale are bit-identical. Registers are copied in and out by
- * `src/kernel.ts`.
+ * `Registers.raiseAll` (`src/hyperloglog/registers.ts`) in AssemblyScript. It uses the same formulas in the same order, so the registers and martingale are bit-identical. Registers are copied in and out by
+ * `src/hyperloglog/kernel.ts`.
  *
  *     0          lanes        u64 each, up to 2,048 of them
  *     16,384     sums         f64: martingale, coarse, fine

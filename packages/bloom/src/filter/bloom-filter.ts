@@ -1,0 +1,239 @@
+import {
+  type ByteReader,
+  type BytesJson,
+  type ByteWriter,
+  fromBytesJson,
+  isJsonOf,
+  jsonIntegers,
+  outOfRange,
+  readFixedBytes,
+  readU8,
+  readU32,
+  resolveOptions,
+  toBytesJson,
+  writeU8,
+  writeU32,
+} from '@dsys/codec';
+import type { HashedKey, Key } from '@dsys/hash';
+import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
+import { openSketch, readWords, sealSketch, writeWords } from '../binary-format.js';
+import { insertAll, searchAll } from '../layouts/dispatch.js';
+import { insertBySimd } from '../layouts/kernel.js';
+import { answersInBatches } from './batch-lookup.js';
+import { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
+import { checkRate } from './rate-check.js';
+import {
+  type BloomLayout,
+  checkParameters,
+  ITEM_OPTIONS,
+  type ItemOptions,
+  MAX_BITS,
+  SIZING_POLICY,
+} from './sizing.js';
+
+const KIND = 'bloom';
+const LAYOUTS: readonly BloomLayout[] = ['split-block', 'classic'];
+/**
+ * Size of the serialized layout, hash count and word count. Together with the header, they align the bit array to 32
+ * bytes within the envelope.
+ */
+export const PARAMETER_BYTES = 6;
+
+/**
+ * Maximum size of a filter that buffers keys (16 MiB). The limit exists because the shared key buffer prevents the
+ * filter from being garbage-collected until it is flushed.
+ */
+const MAX_DEFERRED_BITS = 2 ** 27;
+
+/** Options for {@link BloomFilter.fromBytes}. */
+export interface FromBytesOptions {
+  /**
+   * Whether to use the given bytes directly instead of copying them. They must be 4-byte aligned. `add` then modifies
+   * them, which invalidates their checksum.
+   *
+   * @defaultValue false
+   */
+  readonly view?: boolean;
+}
+
+/**
+ * A Bloom filter: a compact set with no false negatives and a configurable false positive rate.
+ *
+ * Create one with `forItems`, or with `create` for an explicit size. Restore one with `fromBytes` or `new
+ * BloomFilter(parts)`.
+ *
+ * @example
+ * ```ts
+ * import { BloomFilter } from '@dsys/bloom';
+ *
+ * const seen = BloomFilter.forItems({ expected: 1_000_000, falsePositiveRate: 0.01 });
+ * seen.add('user:42');
+ * console.log(seen.has('user:42')); // always true
+ * console.log(seen.has('user:43')); // false, except for false positives
+ * ```
+ */
+export class BloomFilter extends CoreBloomFilter {
+  /**
+   * Creates the smallest filter that meets `falsePositiveRate` with `expected` items. Warns about unknown options, and
+   * once about a filter so tiny or huge that it will exceed the rate by more than 25 %.
+   *
+   * @example
+   * ```ts
+   * import { BloomFilter } from '@dsys/bloom';
+   *
+   * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * ```
+   */
+  static override forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
+    // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
+    const filter = super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
+    checkRate(
+      filter,
+      options,
+      (bits, hashes) => `use BloomFilter.create({ layout: 'classic', bitCount: ${bits}, hashCount: ${hashes} })`,
+    );
+    return filter;
+  }
+
+  /**
+   * Inserts a key (item). Short strings may be buffered and hashed in a batch before the next read. Buffering stops
+   * once the bits are shared through `words`, `toParts`, the constructor or a view, because other code must then see
+   * every key immediately.
+   *
+   * @example
+   * ```ts
+   * import { BloomFilter } from '@dsys/bloom';
+   *
+   * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * filter.add('alice');
+   * ```
+   */
+  override add(key: Key | HashedKey): void {
+    if (typeof key === 'string' && this.isAlone && this.bitCount <= MAX_DEFERRED_BITS && deferKey(this, key)) return;
+    super.add(key);
+  }
+
+  /**
+   * Adds a batch of keys, up to three times as fast as `add`, and returns the batch size. If an invalid key causes an
+   * error, earlier keys may already have been added.
+   *
+   * @example
+   * ```ts
+   * import { BloomFilter } from '@dsys/bloom';
+   *
+   * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * filter.addMany(['alice', 'bob']);
+   * ```
+   */
+  addMany(keys: KeyBatch): number {
+    const bySimd = this.layout === 'split-block' ? insertBySimd(this.own(), keys) : null;
+    return bySimd ?? hashBatches(keys, (lanes, count) => insertAll(this.own(), this, lanes, count));
+  }
+
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
+  hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
+    return answersInBatches(keys, (lanes, count, answers, at) =>
+      searchAll(this.own(), this, lanes, count, answers, at),
+    );
+  }
+
+  /**
+   * Serializes the filter, so that you can save it to a file on disk, persist it in a database, or send it over the
+   * network. `fromBytes` loads it. The format is portable and canonical: equal filters have equal bytes.
+   *
+   * @example
+   * ```ts
+   * import { writeFile } from 'node:fs/promises';
+   * import { BloomFilter } from '@dsys/bloom';
+   *
+   * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * await writeFile('filter.bin', filter.toBytes());
+   * ```
+   */
+  toBytes(): Uint8Array<ArrayBuffer> {
+    const parts = { layout: this.layout, hashCount: this.hashCount, words: this.own() };
+    return sealSketch(KIND, filterBytes(parts), (writer) => writeFilter(writer, parts));
+  }
+
+  /** @internal */
+  takeHashes(lanes: Uint32Array, count: number): void {
+    insertAll(this.own(), this, lanes, count);
+  }
+
+  /** @internal */
+  protected override settle(): void {
+    flushKeys(this);
+  }
+
+  /**
+   * Loads (deserializes) a saved filter, restoring it from the output of `toBytes` that you read from a file or
+   * database.
+   *
+   * @throws DecodeError if the bytes are invalid.
+   * @throws RangeError if `view` is set and the bytes are not 4-byte aligned.
+   * @example
+   * ```ts
+   * import { readFile } from 'node:fs/promises';
+   * import { BloomFilter } from '@dsys/bloom';
+   *
+   * const filter = BloomFilter.fromBytes(await readFile('filter.bin'));
+   * ```
+   */
+  static fromBytes(bytes: Uint8Array, options: FromBytesOptions = {}): BloomFilter {
+    const { view = false } = resolveOptions('BloomFilter.fromBytes', options, { view: true });
+    const reader = openSketch(bytes, KIND, PARAMETER_BYTES + MAX_BITS / 8);
+    const parts = readFilter(reader, view);
+    reader.end();
+    return new BloomFilter(parts);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  override toJSON(): BytesJson {
+    return toBytesJson('dsys-bloom', this.toBytes());
+  }
+
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): BloomFilter {
+    if (isJsonOf('dsys-lean-bloom', json)) {
+      const words = Uint32Array.from(jsonIntegers('json.words', json['words'], 0xffff_ffff));
+      return new BloomFilter({ ...(json as object as BloomFilterParts), words });
+    }
+    return BloomFilter.fromBytes(fromBytesJson('dsys-bloom', json));
+  }
+}
+
+/** The number of bytes that `writeFilter` writes. */
+export const filterBytes = ({ words }: BloomFilterParts): number => PARAMETER_BYTES + words.byteLength;
+
+/** Writes a filter's layout, hash count, word count and bit array. */
+export function writeFilter(writer: ByteWriter, { layout, hashCount, words }: BloomFilterParts): void {
+  writeU8(writer, LAYOUTS.indexOf(layout));
+  writeU8(writer, hashCount);
+  writeU32(writer, words.length);
+  writeWords(writer, words);
+}
+
+/** Reads a filter, and validates its parameters before allocating memory. */
+export function readFilter(reader: ByteReader, view = false): BloomFilterParts {
+  const layout = LAYOUTS[readU8(reader, 'layout')];
+  if (layout === undefined) throw reader.invalid('layout', '0 (split-block) or 1 (classic)', 'an unknown layout');
+
+  const hashCount = readU8(reader, 'hashCount');
+  const wordCount = readU32(reader, 'wordCount');
+  try {
+    checkParameters({ layout, hashCount, bitCount: 32 * wordCount } as BloomFilter);
+  } catch (error) {
+    throw reader.invalid('parameters', 'valid for a Bloom filter', (error as Error).message);
+  }
+
+  if (!view) return { layout, hashCount, words: readWords(reader, 'words', wordCount) };
+
+  const { buffer, byteOffset } = readFixedBytes(reader, 'words', 4 * wordCount);
+  if (byteOffset % 4 !== 0) {
+    throw outOfRange('bytes', '4-byte aligned when view is true (byteOffset % 4 must be 0)', byteOffset % 4);
+  }
+  return { layout, hashCount, words: new Uint32Array(buffer, byteOffset, wordCount) };
+}

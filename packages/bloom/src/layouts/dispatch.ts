@@ -1,0 +1,62 @@
+/**
+ * Sets and tests the bits for one hash or a batch of hashes, in either layout. Each XXH64 hash is passed as two 32-bit
+ * halves, low half first.
+ *
+ * Each function throws if the bit array was transferred to a worker, because a detached array would silently cause
+ * false negatives.
+ */
+
+import { moved } from '../errors.js';
+import type { BloomLayout } from '../filter/sizing.js';
+import { insertAnywhere, isAnywhere } from './classic.js';
+import { insertIntoBlock, isInBlock } from './split-block.js';
+
+/** The parameters that, together with the filter's size, determine a hash's bit positions. */
+export interface Shape {
+  readonly layout: BloomLayout;
+  readonly hashCount: number;
+}
+
+export function insert(words: Uint32Array, { layout, hashCount }: Shape, low: number, high: number): void {
+  if (words.length === 0) throw moved();
+  if (layout === 'split-block') {
+    insertIntoBlock(words, low, high);
+  } else {
+    insertAnywhere(words, hashCount, low, high);
+  }
+}
+
+export function isIn(words: Uint32Array, { layout, hashCount }: Shape, low: number, high: number): boolean {
+  if (words.length === 0) throw moved();
+  return layout === 'split-block' ? isInBlock(words, low, high) : isAnywhere(words, hashCount, low, high);
+}
+
+export function insertAll(words: Uint32Array, { layout, hashCount }: Shape, lanes: Uint32Array, count: number): void {
+  if (words.length === 0) throw moved();
+  if (layout === 'split-block') {
+    for (let i = 0; i < 2 * count; i += 2) insertIntoBlock(words, lanes[i]! | 0, lanes[i + 1]! | 0);
+  } else {
+    for (let i = 0; i < 2 * count; i += 2) insertAnywhere(words, hashCount, lanes[i]! | 0, lanes[i + 1]! | 0);
+  }
+}
+
+/** Tests a batch of hashes, and writes 1 (present) or 0 (absent) for each into `answers`, starting at index `at`. */
+export function searchAll(
+  words: Uint32Array,
+  { layout, hashCount }: Shape,
+  lanes: Uint32Array,
+  count: number,
+  answers: Uint8Array,
+  at: number,
+): void {
+  if (words.length === 0) throw moved();
+  if (layout === 'split-block') {
+    for (let i = 0; i < count; i++) {
+      answers[at + i] = isInBlock(words, lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0) ? 1 : 0;
+    }
+  } else {
+    for (let i = 0; i < count; i++) {
+      answers[at + i] = isAnywhere(words, hashCount, lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0) ? 1 : 0;
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * `@dsys/cms/datasketches`: CountMin sketches of Apache DataSketches (Java, C++, Python, Go), which you can read, update and write.
+ *
+ * @module
+ */
+export type { Count } from '../../counters/dimensions.js';
+export { DataSketchesCountMin, type DataSketchesShape, type HashOptions } from './datasketches-count-min.js';
+export type { SeedRule } from './row-seeds.js';

@@ -1,8 +1,0 @@
-/**
- * `@dsys/cms/redisbloom`: count-min sketches that are compatible with RedisBloom (`CMS.*`). They read DUMP output,
- * write RESTORE input, and compute the same counters as the server.
- *
- * @module
- */
-export type { Count } from '../shape.js';
-export { type DumpOptions, RedisBloomCountMin, type RedisBloomShape } from './redisbloom-count-min.js';

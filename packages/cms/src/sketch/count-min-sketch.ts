@@ -1,0 +1,237 @@
+import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson } from '@dsys/codec';
+import type { KeyBatch } from '@dsys/hash/batch';
+import { addKeys, leastOfKeys } from '../counters/batches.js';
+import type { Count, Shape } from '../counters/dimensions.js';
+import { copyTable, type Table } from '../counters/table.js';
+import { checkSame, resolveOptions } from '../errors.js';
+import { decodeSketch, encodeSketch } from '../formats/binary.js';
+import { fromLeanJson } from '../formats/lean-json.js';
+import {
+  checkUpdate,
+  type ErrorOptions,
+  type ReadOptions,
+  type ShapeOptions,
+  tableFor,
+  type UpdateRule,
+} from './base-count-min.js';
+import { ConservativeCountMin } from './conservative-update.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
+import { PlainCountMin, plainTable } from './plain-update.js';
+
+/**
+ * A count-min sketch: estimates the frequency of each key in a stream, in fixed memory (Cormode and Muthukrishnan,
+ * 2005).
+ *
+ * With `epsilon` and `delta` of 0.001, it has 2,719 × 7 counters (76 kB). After 1,000,000 additions, an estimate
+ * exceeds the true count by at most 1,000, with probability 0.999. The order of keys does not matter, and merging two
+ * sketches of the same size gives the sketch of both streams.
+ *
+ * @example
+ * ```ts
+ * import { CountMinSketch } from '@dsys/cms';
+ *
+ * const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001 });
+ * hits.addMany(['/index.html', '/about', '/index.html']);
+ * const { estimate, lower, upper } = hits.count('/index.html');
+ * console.log({ estimate, lower, upper });
+ * ```
+ */
+export class CountMinSketch extends PlainCountMin {
+  /**
+   * Creates an empty sketch sized for an error bound. `update: 'conservative'` gives a `ConservativeCountMin`, which
+   * has smaller errors but fewer methods. Throws `RangeError` or `TypeError` for an invalid option.
+   *
+   * @example
+   * ```ts
+   * import { CountMinSketch } from '@dsys/cms';
+   *
+   * // With probability 99 %, an estimate is too high by at most 0.1 % of the total.
+   * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
+   * ```
+   */
+  static forError(
+    options: ErrorOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update?: 'plain';
+    },
+  ): CountMinSketch;
+  static forError(
+    options: ErrorOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update: 'conservative';
+    },
+  ): ConservativeCountMin;
+  static forError(
+    options: ErrorOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update?: UpdateRule;
+    },
+  ): CountMinSketch | ConservativeCountMin {
+    return sketchOf(resolveOptions('CountMinSketch.forError', options, { ...ERROR_OPTIONS, update: true }));
+  }
+
+  /** Creates an empty sketch of an explicit size. Throws `RangeError` or `TypeError` for an invalid option. */
+  static create(
+    options: ShapeOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update?: 'plain';
+    },
+  ): CountMinSketch;
+  static create(
+    options: ShapeOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update: 'conservative';
+    },
+  ): ConservativeCountMin;
+  static create(
+    options: ShapeOptions & {
+      /**
+       * The update rule.
+       *
+       * @defaultValue `'plain'`
+       */
+      readonly update?: UpdateRule;
+    },
+  ): CountMinSketch | ConservativeCountMin {
+    return sketchOf(resolveOptions('CountMinSketch.create', options, { ...SHAPE_OPTIONS, update: true }));
+  }
+
+  /**
+   * Loads (deserializes) a saved sketch, restoring it from the output of `toBytes` that you read from a file or
+   * database. Throws `DecodeError` if the bytes are invalid or contain a conservative sketch.
+   *
+   * @example
+   * ```ts
+   * import { readFile } from 'node:fs/promises';
+   * import { CountMinSketch } from '@dsys/cms';
+   *
+   * const sketch = CountMinSketch.fromBytes(await readFile('counts.bin'));
+   * ```
+   */
+  static fromBytes(bytes: Uint8Array, options?: ReadOptions): CountMinSketch {
+    return new CountMinSketch(decodeSketch(bytes, 'plain', options));
+  }
+
+  /**
+   * Estimates the inner product of two frequency vectors, which is the size of a join. `estimate` is at least the true
+   * value, and exceeds it by at most epsilon · N · N' with probability 1 − delta, where N and N' are the two totals.
+   * The arithmetic is exact up to 2^53. O(width · depth).
+   */
+  innerProduct(other: CountMinSketch): Count {
+    const { rounding } = this.table;
+    const theirs = plainTable(other);
+    const estimate = innerProductOf(this.table, theirs);
+    // After `decay`, either factor of each product may be too low by up to its sketch's rounding error.
+    const slack = rounding * theirs.total + theirs.rounding * this.total + rounding * theirs.rounding * this.width;
+    return {
+      estimate,
+      lower: Math.max(0, Math.ceil(estimate - this.epsilon * this.total * theirs.total)),
+      upper: estimate + Math.ceil(slack),
+    };
+  }
+
+  /**
+   * Adds a batch of keys and returns the batch size. Each key counts once, or by its entry in `counts`. If the call
+   * throws, earlier keys may already have been added.
+   */
+  addMany(keys: KeyBatch, counts?: ArrayLike<number>): number {
+    return addKeys(this.table, this.rule, keys, counts);
+  }
+
+  /** Returns the estimated count of each key, in key order. */
+  countMany(keys: KeyBatch): Float64Array<ArrayBuffer> {
+    return leastOfKeys(this.table, keys);
+  }
+
+  /** Returns an independent copy. */
+  clone(): CountMinSketch {
+    return new CountMinSketch(copyTable(this.table));
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): CountMinSketch {
+    return this.clone();
+  }
+
+  /**
+   * Serializes the sketch, so that you can save it to a file on disk, persist it in a database, or send it over the
+   * network. `fromBytes` loads it. The format is stable and canonical.
+   *
+   * @example
+   * ```ts
+   * import { writeFile } from 'node:fs/promises';
+   * import { CountMinSketch } from '@dsys/cms';
+   *
+   * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
+   * await writeFile('counts.bin', sketch.toBytes());
+   * ```
+   */
+  toBytes(): Uint8Array<ArrayBuffer> {
+    return encodeSketch(this.update, this.table);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-cms', this.toBytes());
+  }
+
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): CountMinSketch {
+    // The binary decoder checks the remaining invariants, such as the sum of each row.
+    if (isJsonOf('dsys-lean-cms', json)) return CountMinSketch.fromBytes(encodeSketch('plain', fromLeanJson(json)));
+    return CountMinSketch.fromBytes(fromBytesJson('dsys-cms', json));
+  }
+}
+
+function sketchOf(
+  options: (ErrorOptions | ShapeOptions) & {
+    /**
+     * The update rule.
+     *
+     * @defaultValue `'plain'`
+     */
+    readonly update?: UpdateRule;
+  },
+): CountMinSketch | ConservativeCountMin {
+  const { update = 'plain' } = options;
+  checkUpdate(update);
+  return update === 'plain' ? new CountMinSketch(tableFor(options)) : new ConservativeCountMin(tableFor(options));
+}
+
+/**
+ * Computes the dot product of each pair of rows and returns the minimum. The result is never below the true inner
+ * product (Cormode and Muthukrishnan, §4.1).
+ */
+function innerProductOf(a: Table, b: Table): number {
+  checkSame<Shape>(a, b, ['width', 'depth']);
+  let least = Infinity;
+  for (let row = 0; row < a.cells.length; row += a.width) {
+    let sum = 0;
+    for (let i = row; i < row + a.width; i++) sum += a.cells[i]! * b.cells[i]!;
+    least = Math.min(least, sum);
+  }
+  return least;
+}

@@ -1,0 +1,74 @@
+import { integerWithin, type OptionNames, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import type { Protocol, Recovered, Recovery } from '@dsys/core';
+import { keyOf } from '../json.js';
+import type { Rounds, Value } from '../synchronous/rounds.js';
+import { guarded } from '../synchronous/validated-protocol.js';
+import { checkNodes, valuesOf } from '../validation.js';
+import { checkMembers } from './members.js';
+import { decodeFrame, encodeFrame } from './rounds-codec.js';
+import { RoundsCore } from './rounds-core.js';
+import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.js';
+
+const OPTION_NAMES: OptionNames<ToProtocolOptions> = { keys: true };
+
+/** Options of {@link toProtocol}. */
+export interface ToProtocolOptions {
+  /** Signs and verifies messages. Required if the protocol defines `signatures`. */
+  readonly keys?: Keys;
+}
+
+/**
+ * Wraps a synchronous protocol as a `Protocol` for the driver and the simulator. Each core takes part in one agreement.
+ * The result is correct only if `roundMs` exceeds twice the maximum message delay.
+ *
+ * @throws TypeError if the protocol is malformed, or needs `keys` and has none.
+ * @example
+ * ```ts
+ * import { phaseKing, toProtocol } from '@dsys/generals';
+ *
+ * const protocol = toProtocol(phaseKing({ traitors: 1 }));
+ * ```
+ */
+export function toProtocol<State, Message, V extends Value = Value>(
+  protocol: Rounds<State, Message, V>,
+  options: ToProtocolOptions = {},
+): Protocol<RoundsTypes<Message, V>> {
+  valuesOf(protocol, 64);
+  const { keys } = resolveOptions('toProtocol', options, OPTION_NAMES);
+  const isAble = typeof keys?.sign === 'function' && typeof keys.verify === 'function';
+  if (!isAble && (keys !== undefined || protocol.signatures !== undefined)) {
+    throw wrongType('keys', 'an object with sign and verify', keys);
+  }
+
+  const watched = guarded(protocol);
+  return {
+    name: 'rounds',
+    recover: (given, { id, boot }: Recovery): Recovered<RoundsTypes<Message, V>> => {
+      const me = checkOptions(protocol, given, id);
+      return {
+        core: new RoundsCore({ protocol: watched, keys: keys ?? null, options: given, me, isRestarted: boot > 1 }),
+        outputs: [],
+      };
+    },
+    encodeMessage: encodeFrame,
+    decodeMessage: (bytes) => decodeFrame(bytes) as RoundFrame<Message>,
+    encodeRecords: () => [],
+    fingerprintMessage: ({ agreement, round, said }) => keyOf([agreement, round, said]),
+    fingerprintRecords: () => '',
+  };
+}
+
+/** Validates the options and returns the node's number. */
+function checkOptions<State, Message, V extends Value>(
+  protocol: Rounds<State, Message, V>,
+  options: RoundsOptions<V>,
+  id: string,
+): number {
+  const { agreement, nodes, input, roundMs } = requireOptions(options);
+  checkMembers(agreement, nodes, id);
+  checkNodes(nodes.length);
+  const values = valuesOf(protocol, nodes.length);
+  if (!values.includes(input)) throw wrongType('input', `one of ${values.join(', ')}`, input);
+  integerWithin('roundMs', roundMs, 1, 3_600_000);
+  return nodes.indexOf(id);
+}

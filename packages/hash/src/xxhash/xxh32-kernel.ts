@@ -1,0 +1,29 @@
+/**
+ * Computes XXH32 in a WebAssembly module (`kernel/assembly/xxh32.ts`, 0.4 kB). The module is instantiated synchronously
+ * for the first key that is long or not ASCII, so a program with only short ASCII keys never compiles it.
+ */
+import { isForbidden, wasmExports } from '../wasm.js';
+import { KERNEL } from './xxh32.bytes.js';
+
+interface Xxh32Kernel {
+  /** The input buffer, which is all of the module's memory. */
+  readonly bytes: Uint8Array;
+  /** Returns the hash of the first `length` bytes, as an int32. */
+  hash(length: number, seed: number): number;
+}
+
+type Exports = Pick<Xxh32Kernel, 'hash'> & { readonly memory: { readonly buffer: ArrayBuffer } };
+
+/** `null` when this runtime has no WebAssembly. */
+let kernel: Xxh32Kernel | null | undefined;
+
+/** Returns the module, or `null` if the TypeScript fallback must be used. */
+export function xxh32Kernel(): Xxh32Kernel | null {
+  if (kernel === undefined) kernel = instance();
+  return isForbidden ? null : kernel;
+}
+
+function instance(): Xxh32Kernel | null {
+  const module = wasmExports<Exports>(KERNEL);
+  return module && { bytes: new Uint8Array(module.memory.buffer), hash: module.hash };
+}

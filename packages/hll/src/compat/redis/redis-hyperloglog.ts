@@ -1,0 +1,204 @@
+import { type BytesJson, fromBytesJson, Printable, type PrintedForm, toBytesJson } from '@dsys/codec';
+import type { PackedKeys } from '@dsys/hash/batch';
+import { checkDialect, type Dialect, HllError, resolveOptions, wrongType } from '../../errors.js';
+import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate } from '../../estimators/improved-estimator.js';
+import { Registers, registerValues } from '../../hyperloglog/registers.js';
+import { eachKey } from '../each-key.js';
+import { type Hyll, type RedisEncoding, readHyll, SPARSE_MAX_BYTES, writeHyll } from './hyll.js';
+import { MAX_RANK, PRECISION, placeOf } from './murmur.js';
+
+/** Options for `toBytes`. */
+export interface RedisBytesOptions {
+  /**
+   * The register encoding.
+   *
+   * @defaultValue As in Redis: sparse if all values are at most 32 and the result fits in 3,000 bytes, otherwise dense.
+   */
+  readonly encoding?: RedisEncoding;
+  /**
+   * Whether to store the count, so that PFCOUNT does not have to recompute it.
+   *
+   * @defaultValue true
+   */
+  readonly cacheCount?: boolean;
+}
+
+const REDIS: Dialect = {
+  name: 'redis',
+  rule: 'MurmurHash64A, seed 0xadc83b19; index from the low 14 bits, rank from the zeros above them',
+};
+
+/**
+ * A HyperLogLog that is bit-compatible with Redis: 16,384 registers, 12 kB, and a standard error of 0.81 %. Elements
+ * are strings or bytes. Redis clients send numbers as decimal text, so pass `String(n)`.
+ *
+ * @example
+ * ```ts
+ * import { RedisHyperLogLog } from '@dsys/hll/redis';
+ *
+ * declare const stored: Uint8Array; // the reply to GET visitors
+ * const visitors = RedisHyperLogLog.fromBytes(stored);
+ * visitors.add('203.0.113.9');
+ * const updated = visitors.toBytes(); // for SET visitors
+ * ```
+ */
+export class RedisHyperLogLog extends Printable {
+  /** Base-2 logarithm of the number of registers, always 14. */
+  readonly precision: number = PRECISION;
+  /** Highest value of a register. */
+  readonly maxRank: number = MAX_RANK;
+  #registers: Registers;
+  readonly #read: Omit<Hyll, 'registers'> | null;
+  readonly #place = { index: 0, rank: 0 };
+
+  private constructor(registers: Registers, read: Omit<Hyll, 'registers'> | null) {
+    super();
+    this.#registers = registers;
+    this.#read = read;
+  }
+
+  /** Creates an empty sketch. */
+  static create(): RedisHyperLogLog {
+    return new RedisHyperLogLog(new Registers(PRECISION), null);
+  }
+
+  /** Reads the string that GET returns. Throws `DecodeError` for invalid bytes. */
+  static fromBytes(bytes: Uint8Array): RedisHyperLogLog {
+    const { registers, ...read } = readHyll(bytes);
+    return new RedisHyperLogLog(registers, read);
+  }
+
+  /** The dialect of Redis and Valkey. */
+  get dialect(): Dialect {
+    return REDIS;
+  }
+
+  /** The encoding of the string passed to `fromBytes`, or null for a new sketch. */
+  get storedEncoding(): RedisEncoding | null {
+    return this.#read?.encoding ?? null;
+  }
+
+  /** The cached PFCOUNT result in the string that was read, or null if it was stale. */
+  get storedCount(): bigint | null {
+    return this.#read?.cachedCount ?? null;
+  }
+
+  /** Adds an element, like PFADD. Returns true if a register changed. */
+  add(element: string | Uint8Array): boolean {
+    if (typeof element === 'number' || typeof element === 'bigint') {
+      throw wrongType(
+        'element',
+        'a string or a Uint8Array (pass a number as String(n), like Redis clients do)',
+        element,
+      );
+    }
+    placeOf(element, this.#place);
+    return this.#registers.raise(this.#place.index, this.#place.rank);
+  }
+
+  /** Adds a batch of elements, like PFADD. Returns the batch size. */
+  addMany(elements: Iterable<string | Uint8Array> | PackedKeys): number {
+    return eachKey(elements, (element) => this.add(element as string | Uint8Array));
+  }
+
+  /** Returns Ertl's improved estimate, not rounded. O(m). */
+  estimate(): number {
+    return improvedEstimate(this.#registers.histogram(), PRECISION, MAX_RANK - 1);
+  }
+
+  /**
+   * Returns the same result as PFCOUNT. Unlike `estimate()`, it is rounded and does not correct the bias of 1.08 / m.
+   */
+  pfcount(): bigint {
+    return BigInt(Math.round(this.estimate() * (1 + (3 * Math.LN2 - 1) / 2 ** PRECISION)));
+  }
+
+  /** The relative standard error of `estimate()`: 0.0081. */
+  get error(): number {
+    return IMPROVED_ERROR / 2 ** (PRECISION / 2);
+  }
+
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
+  bounds(sigmas = 2): Bounds {
+    const least = 2 ** PRECISION - this.#registers.histogram()[0]!;
+    return boundsAround(this.estimate(), this.error, sigmas, least);
+  }
+
+  /** Merges another sketch into this one, like PFMERGE. Throws `HllError` if the dialects differ. */
+  merge(other: RedisHyperLogLog): this {
+    checkDialect(REDIS, other);
+    // This class can't read the private registers of a sketch from another installed copy of this package.
+    this.#registers.unite(
+      #registers in other ? other.#registers : readHyll((other as RedisHyperLogLog).toBytes()).registers,
+    );
+    return this;
+  }
+
+  /** Returns an independent copy. */
+  clone(): RedisHyperLogLog {
+    return new RedisHyperLogLog(this.#registers.clone(), this.#read);
+  }
+
+  /** @deprecated Use {@link clone}. */
+  copy(): RedisHyperLogLog {
+    return this.clone();
+  }
+
+  /** Returns a copy. Only precision 14 is allowed, since Redis has no other. */
+  fold(precision: number): RedisHyperLogLog {
+    if (precision !== PRECISION) {
+      throw new HllError('different-parameters', `a Redis sketch must have precision 14, got ${String(precision)}`);
+    }
+    return this.clone();
+  }
+
+  /** Returns a copy of the registers, one byte each. */
+  registers(): Uint8Array<ArrayBuffer> {
+    return registerValues(this.#registers);
+  }
+
+  /** Resets the sketch to empty. */
+  clear(): void {
+    this.#registers = new Registers(PRECISION);
+  }
+
+  /**
+   * Serializes the sketch as a value for SET. Throws `HllError` if you request the sparse encoding and a register
+   * exceeds 32.
+   */
+  toBytes(options: RedisBytesOptions = {}): Uint8Array<ArrayBuffer> {
+    const { encoding, cacheCount = true } = resolveOptions('RedisHyperLogLog.toBytes', options, {
+      encoding: true,
+      cacheCount: true,
+    });
+    const count = cacheCount ? this.pfcount() : null;
+
+    if (encoding !== 'dense') {
+      const sparse = writeHyll(this.#registers, 'sparse', count);
+      if (sparse !== null && (encoding === 'sparse' || sparse.length <= SPARSE_MAX_BYTES)) return sparse;
+      if (encoding === 'sparse') {
+        throw new HllError(
+          'different-parameters',
+          'the sparse form holds values up to 32, but a register is higher; use the dense encoding',
+        );
+      }
+    }
+
+    return writeHyll(this.#registers, 'dense', count)!;
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  toJSON(): BytesJson {
+    return toBytesJson('dsys-redis-hll', this.toBytes());
+  }
+
+  /** Restores the parsed output of `toJSON`. Throws `TypeError` for other JSON, and `DecodeError` for invalid contents. */
+  static fromJSON(json: BytesJson): RedisHyperLogLog {
+    return RedisHyperLogLog.fromBytes(fromBytesJson('dsys-redis-hll', json));
+  }
+
+  /** @internal */
+  printedForm(): PrintedForm {
+    return ['RedisHyperLogLog', { precision: this.precision, estimate: Math.round(this.estimate()) }];
+  }
+}

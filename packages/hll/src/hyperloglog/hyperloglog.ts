@@ -1,0 +1,221 @@
+import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson } from '@dsys/codec';
+import type { HashedKey, Key } from '@dsys/hash';
+import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
+import { outOfRange, resolveOptions } from '../errors.js';
+import { IMPROVED_ERROR } from '../estimators/improved-estimator.js';
+import { decodeParts, encodeParts } from '../formats/binary.js';
+import { fromLeanJson } from '../formats/lean-json.js';
+import {
+  CoreHyperLogLog,
+  checkPrecision,
+  foreign,
+  type HyperLogLogOptions,
+  type SketchConstructor,
+} from './core-hyperloglog.js';
+import { insertBatch } from './kernel.js';
+import { registerValues } from './registers.js';
+import { MAX_PRECISION, MIN_PRECISION } from './sparse.js';
+import { copyParts, insert, lower, type Parts, registersOf } from './state.js';
+
+/**
+ * A HyperLogLog: estimates the number of distinct items (the cardinality) in at most 0.75 · 2^precision bytes.
+ *
+ * At the default precision, the count is exact up to 32 items. The sketch then keeps 32 bits per item, with an error of
+ * at most 1 in 100,000, until it switches to 6-bit registers. From then on, the standard error is 0.83 / √(2^precision)
+ * for a single stream and 1.04 / √(2^precision) after a merge. The registers do not depend on the order of the items.
+ *
+ * @example
+ * ```ts
+ * import { HyperLogLog } from '@dsys/hll';
+ *
+ * const monday = HyperLogLog.create({ precision: 14 });
+ * const tuesday = HyperLogLog.create({ precision: 14 });
+ * monday.addMany(['ada', 'bob', 'ada']);
+ * tuesday.addMany(['bob', 'eve']);
+ * console.log(monday.merge(tuesday).estimate()); // 3
+ * ```
+ */
+export class HyperLogLog extends CoreHyperLogLog {
+  /**
+   * Creates an empty sketch. Throws `RangeError` for an invalid option value, and warns about unknown options.
+   *
+   * @example
+   * ```ts
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.create({ precision: 12 });
+   * ```
+   */
+  static override create<S extends CoreHyperLogLog>(this: SketchConstructor<S>, options: HyperLogLogOptions = {}): S {
+    resolveOptions(
+      'HyperLogLog.create',
+      options,
+      { precision: true, hash: true },
+      { suggestions: { p: 'precision', lgK: 'precision', log2m: 'precision' } },
+    );
+    // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
+    return super.create<S>(options);
+  }
+
+  /**
+   * Creates the smallest sketch whose relative standard error is at most `error`, even after a merge. `error` ranges
+   * from 0.0021 to below 1; 0.01 means 1 %.
+   *
+   * @example
+   * ```ts
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.forError({ error: 0.01 });
+   * ```
+   */
+  static forError(options: {
+    /** Maximum relative standard error. */
+    error: number;
+  }): HyperLogLog {
+    const { error } = resolveOptions('HyperLogLog.forError', options, { error: true });
+    const precision = Math.max(MIN_PRECISION, Math.ceil(2 * Math.log2(IMPROVED_ERROR / error)));
+    if (!(error < 1) || precision > MAX_PRECISION) throw outOfRange('error', '0.00203..1', error);
+    return HyperLogLog.create({ precision });
+  }
+
+  /**
+   * Loads (deserializes) a saved sketch, restoring it from the output of `toBytes` that you read from a file or
+   * database. Throws `DecodeError` for invalid bytes. With `view`, dense registers are used in place. The first change
+   * copies them, so your bytes are never changed.
+   *
+   * @example
+   * ```ts
+   * import { readFile } from 'node:fs/promises';
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.fromBytes(await readFile('visitors.bin'));
+   * ```
+   */
+  static fromBytes(
+    bytes: Uint8Array,
+    options: {
+      /**
+       * Whether to use dense registers in place until the first change, instead of copying them.
+       *
+       * @defaultValue false
+       */
+      view?: boolean;
+    } = {},
+  ): HyperLogLog {
+    const { view = false } = resolveOptions('HyperLogLog.fromBytes', options, { view: true });
+    return new HyperLogLog(decodeParts(bytes, view));
+  }
+
+  /** Whether this sketch hashes keys itself. */
+  readonly #hashes: boolean = super.parts.hash === 'xxh64';
+
+  /** @internal The state, after flushing any buffered keys. */
+  override get parts(): Parts {
+    flushKeys(this);
+    return super.parts;
+  }
+
+  /**
+   * Inserts a key (item). Short strings may be buffered and hashed in a batch before the next read. O(1).
+   *
+   * @example
+   * ```ts
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.create();
+   * visitors.add('alice');
+   * ```
+   */
+  override add(key: Key | HashedKey): void {
+    if (typeof key === 'string' && this.#hashes && deferKey(this, key)) return;
+    this.addIfNew(key);
+  }
+
+  /** @internal */
+  takeHashes(lanes: Uint32Array, count: number): void {
+    insertBatch(super.parts, lanes, count);
+  }
+
+  /** Adds a batch of keys, up to four times as fast as `add`. Returns the batch size, including duplicates. */
+  addMany(keys: KeyBatch): number {
+    const { parts } = this;
+    if (parts.hash !== 'xxh64') throw foreign('keys', 'addHash');
+    return hashBatches(keys, (lanes, count) => insertBatch(parts, lanes, count));
+  }
+
+  /**
+   * Adds a 64-bit hash from a custom hash function, as two 32-bit halves. Requires `hash: 'other'`.
+   *
+   * @example
+   * ```ts
+   * import { createHash } from 'node:crypto';
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.create({ hash: 'other' });
+   * const digest = createHash('sha256').update('alice').digest();
+   * visitors.addHash(digest.readUInt32LE(0), digest.readUInt32LE(4));
+   * ```
+   */
+  addHash(low: number, high: number): boolean {
+    if (this.parts.hash !== 'other') throw foreign('hashes', 'add');
+    return insert(this.parts, low, high);
+  }
+
+  /** The memory usage: the current size of the state in bytes. */
+  get memoryBytes(): number {
+    const { hashes, tokens, registers } = this.parts;
+    return (hashes?.lanes ?? tokens?.table ?? registers!.bytes).byteLength;
+  }
+
+  /**
+   * Returns a copy reduced to a precision from 4 to the current one. Reducing the precision invalidates the martingale
+   * of a dense sketch.
+   */
+  fold(precision: number): HyperLogLog {
+    checkPrecision(precision);
+    if (precision > this.precision) throw outOfRange('precision', `4..${this.precision} here`, precision);
+    const copied = copyParts(this.parts);
+    lower(copied, precision);
+    return new HyperLogLog(copied);
+  }
+
+  /** Returns the 2^precision registers, one byte each. For an exact or sparse sketch, they are computed on demand. */
+  registers(): Uint8Array<ArrayBuffer> {
+    return registerValues(registersOf(this.parts));
+  }
+
+  /**
+   * Serializes the sketch, so that you can save it to a file on disk, persist it in a database, or send it over the
+   * network. `fromBytes` loads it. The format is stable and canonical.
+   *
+   * @example
+   * ```ts
+   * import { writeFile } from 'node:fs/promises';
+   * import { HyperLogLog } from '@dsys/hll';
+   *
+   * const visitors = HyperLogLog.create();
+   * await writeFile('visitors.bin', visitors.toBytes());
+   * ```
+   */
+  toBytes(): Uint8Array<ArrayBuffer> {
+    return encodeParts(this.parts);
+  }
+
+  /** Returns plain data for `JSON.stringify`, which `fromJSON` restores without loss. */
+  override toJSON(): BytesJson {
+    return toBytesJson('dsys-hll', this.toBytes());
+  }
+
+  /**
+   * Restores the parsed output of `toJSON`, from this class or the lean one. Throws `TypeError` for other JSON, and
+   * `DecodeError` or `RangeError` for invalid contents.
+   */
+  static fromJSON(json: object): HyperLogLog {
+    if (isJsonOf('dsys-lean-hll', json)) {
+      const { precision, hash } = CoreHyperLogLog.create(json as HyperLogLogOptions);
+      // The binary decoder checks the remaining invariants, such as the number of tokens.
+      return HyperLogLog.fromBytes(encodeParts(fromLeanJson(json, precision, hash)));
+    }
+    return HyperLogLog.fromBytes(fromBytesJson('dsys-hll', json));
+  }
+}
