@@ -49,7 +49,7 @@ export class BloomError extends BrandedError {
 }
 
 /** Throws an error that names the first of these parameters in which the two filters differ. */
-export function checkAlike<F extends object>(ours: F, theirs: F, parameters: readonly (keyof F & string)[]): void {
+export function checkCompatible<F extends object>(ours: F, theirs: F, parameters: readonly (keyof F & string)[]): void {
   for (const parameter of parameters) {
     const [a, b] = [ours[parameter], theirs?.[parameter]];
     if (a !== b) {

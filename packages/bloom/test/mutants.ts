@@ -2,10 +2,10 @@ import type { Mutant } from '@dsys/mutation-kit';
 
 const FILTER = ['test/bloom-filter.test.ts'];
 const SIZING = ['test/sizing.test.ts'];
-const GROWING = ['test/variants.test.ts'];
+const VARIANTS = ['test/variants.test.ts'];
 const FUSE = ['test/fuse.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
-const WAITING = ['test/deferred-hashing.test.ts'];
+const DEFERRED = ['test/deferred-hashing.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
 /** Bugs found in other Bloom filter libraries, and plausible bugs in this one. */
@@ -89,7 +89,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (count === this.#maxCounter || count === 0) continue;',
     replace: 'if (count === 0) continue;',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B11',
@@ -97,7 +97,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (this.#at(counters, place) === this.#maxCounter) continue;',
     replace: '',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B12',
@@ -105,7 +105,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/counting-bloom-filter.ts',
     find: 'if (this.#minCounter(low, high) === 0) return false;',
     replace: 'this.#minCounter(low, high);',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B13',
@@ -113,7 +113,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/scalable-bloom-filter.ts',
     find: '(1 - this.tightening) * this.tightening ** i',
     replace: '1',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B14',
@@ -121,7 +121,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/scalable-bloom-filter.ts',
     find: 'i >= 0; i--',
     replace: 'i >= this.#layers.length - 1; i--',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B15',
@@ -129,7 +129,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/rotating-bloom-filter.ts',
     find: 'const oldest = this.#generations.pop()!;',
     replace: 'const oldest = this.#generations.shift()!;',
-    killedBy: GROWING,
+    killedBy: VARIANTS,
   },
   {
     id: 'B16',
@@ -233,7 +233,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/filter/bloom-filter.ts',
     find: '    flushKeys(this);',
     replace: '',
-    killedBy: WAITING,
+    killedBy: DEFERRED,
   },
   {
     id: 'B29',
@@ -241,6 +241,6 @@ export const mutants: readonly Mutant[] = [
     file: 'src/filter/core-bloom-filter.ts',
     find: '    this.isAlone = false;\n    return this.#words;',
     replace: '    return this.#words;',
-    killedBy: WAITING,
+    killedBy: DEFERRED,
   },
 ];

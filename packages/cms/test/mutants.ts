@@ -1,7 +1,7 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
 const ROWS = ['test/row-hash.test.ts'];
-const LAWS = ['test/properties.test.ts'];
+const PROPERTIES = ['test/properties.test.ts'];
 const SKETCH = ['test/sketch.test.ts'];
 const BAD_INPUT = ['test/bad-input.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
@@ -43,7 +43,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/counters/table.ts',
     find: 'if (cells[places[row]!]! < raised) cells',
     replace: 'cells',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C5',
@@ -60,7 +60,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/counters/table.ts',
     find: 'table.rounding = table.rounding * factor + 1;',
     replace: 'table.rounding = 0;',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C7',
@@ -76,7 +76,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/sliding-window.ts',
     find: 'for (let i = 1; i <= steps; i++)',
     replace: 'for (let i = steps; i <= steps; i++)',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C9',
@@ -84,7 +84,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/sliding-window.ts',
     find: 'const theirs = other.#tableAt(pane);',
     replace: 'const theirs = other.#tables[pane % this.panes]!;',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C10',
@@ -92,7 +92,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/variants/dyadic.ts',
     find: 'if (from % 2 === 1)',
     replace: 'if (from % 2 === 0)',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C11',
@@ -100,7 +100,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/top-k/space-saving.ts',
     find: 'candidates.replaceRoot(low, high, stored, floor + n, floor);',
     replace: 'candidates.replaceRoot(low, high, stored, floor + n, 0);',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C12',
@@ -108,7 +108,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/top-k/space-saving.ts',
     find: 'count: count + other.upper,',
     replace: 'count: count + other.lower,',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C13',
@@ -116,7 +116,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/top-k/candidates.ts',
     find: '    this.counts[slot] = count;\n    this.#down(this.#place[slot]!);',
     replace: '    this.counts[slot] = count;',
-    killedBy: LAWS,
+    killedBy: PROPERTIES,
   },
   {
     id: 'C14',

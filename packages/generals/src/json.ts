@@ -7,7 +7,7 @@ import { GeneralsError } from './errors.js';
  */
 export function keyOf(value: unknown): string {
   try {
-    return JSON.stringify(value, refuseOthers);
+    return JSON.stringify(value, rejectNonJson);
   } catch (error) {
     if (error instanceof GeneralsError) throw error;
     throw new GeneralsError(
@@ -17,7 +17,7 @@ export function keyOf(value: unknown): string {
   }
 }
 
-function refuseOthers(this: unknown, name: string, value: unknown): unknown {
+function rejectNonJson(this: unknown, name: string, value: unknown): unknown {
   // An object with `toJSON`, such as a date, has already been converted here.
   const given = (this as Readonly<Record<string, unknown>>)[name];
   if (given !== value) throw notPlain(name, given);

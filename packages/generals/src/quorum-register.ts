@@ -118,7 +118,7 @@ export function quorumRegister(options: QuorumRegisterOptions): QuorumRegister {
     return { value, timestamp: Math.max(believed, ...known) + 1 };
   };
 
-  return { quorum, read, write, attack: () => deceive({ kind, nodes, f, quorum }, read) };
+  return { quorum, read, write, attack: () => findAttack({ kind, nodes, f, quorum }, read) };
 }
 
 /** More than any realistic number of consecutive interrupted writes. */
@@ -148,18 +148,18 @@ interface System {
 }
 
 /** Searches for an attack. By symmetry, it is sufficient to consider a write to the first quorum. */
-function deceive(
+function findAttack(
   { kind, nodes, f, quorum }: System,
   read: (answers: readonly (Version | null)[]) => Version | null,
 ): Attack | null {
   const wrote = Array.from({ length: quorum }, (_, server) => server);
   // All traitors return the same version, because splitting their votes only weakens the attack.
-  const stories = kind === 'masking' ? [OLD, INVENTED, null] : [OLD, null];
+  const falseVersions = kind === 'masking' ? [OLD, INVENTED, null] : [OLD, null];
   for (const traitors of subsets(nodes, f)) {
     for (const servers of subsets(nodes, quorum)) {
-      for (const story of stories) {
+      for (const falseVersion of falseVersions) {
         const answers = servers.map((server) =>
-          traitors.includes(server) ? story : wrote.includes(server) ? NEW : OLD,
+          traitors.includes(server) ? falseVersion : wrote.includes(server) ? NEW : OLD,
         );
         const believed = read(answers);
         if (believed?.timestamp !== NEW.timestamp) return { wrote, read: servers, traitors, answers, believed };

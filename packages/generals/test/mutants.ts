@@ -119,8 +119,8 @@ export const mutants: readonly Mutant[] = [
     id: 'B15',
     sentence: 'The coin is opened before the bits are confirmed.',
     file: 'src/asynchronous/binary-agreement.ts',
-    find: 'if (heard.length < enough) return nothing;\n      const share',
-    replace: 'if (heard.length < 1) return nothing;\n      const share',
+    find: 'if (received.length < enough) return nothing;\n      const share',
+    replace: 'if (received.length < 1) return nothing;\n      const share',
     killedBy: AGREEMENT,
   },
   {

@@ -35,8 +35,8 @@ export const isBigEndian = (): boolean => (bigEndian ??= new Uint8Array(Uint32Ar
 export let isForbidden = false;
 
 /** Sets `isForbidden` and returns its previous value. */
-export function forbidWasm(isIt: boolean): boolean {
+export function forbidWasm(shouldForbid: boolean): boolean {
   const before = isForbidden;
-  isForbidden = isIt;
+  isForbidden = shouldForbid;
   return before;
 }

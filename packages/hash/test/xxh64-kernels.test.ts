@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type HashKernel, withHashKernel } from '../src/batch/index.js';
 import { hashedLanes, type Key, xxh64, xxh64Bytes } from '../src/index.js';
-import { plainKernel } from '../src/xxhash/xxh64-fallback.js';
+import { fallbackKernel } from '../src/xxhash/xxh64-fallback.js';
 import { bytesToWords } from '../src/xxhash/xxh64-kernel.js';
 import { anyText, hex, truthOf, vectorInput } from './inputs.js';
 
@@ -68,7 +68,7 @@ test('hashedLanes matches xxh64 for strings of every length and any last charact
 });
 
 test('where numbers are little-endian the bytes of a part are its words', () => {
-  const kernel = plainKernel(64);
+  const kernel = fallbackKernel(64);
   kernel.bytes.set([1, 2, 3, 4, 5]);
   bytesToWords(kernel, 5);
   expect([...kernel.words.subarray(0, 2)]).toEqual([0x04030201, 5]);

@@ -1,13 +1,13 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
-const PLACE = ['test/rank.test.ts'];
+const RANK = ['test/rank.test.ts'];
 const HLL = ['test/hyperloglog.test.ts'];
 const BYTES = ['test/bytes.test.ts'];
 const HASH4J = ['test/hash4j.test.ts'];
 const REDIS = ['test/redis.test.ts'];
 const POSTGRES = ['test/postgres.test.ts'];
 const DATASKETCHES = ['test/datasketches.test.ts'];
-const JOINT = ['test/intersection.test.ts'];
+const INTERSECTION = ['test/intersection.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
 /** Bugs found in other sketch libraries, and plausible bugs in this one. */
@@ -18,7 +18,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/hyperloglog/rank.ts',
     find: 'Math.clz32(rest) + 1 : 33 - precision + Math.clz32(low)',
     replace: 'Math.clz32(rest) + 1 : 32 - precision + Math.clz32(low)',
-    killedBy: PLACE,
+    killedBy: RANK,
   },
   {
     id: 'H2',
@@ -26,7 +26,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/hyperloglog/registers.ts',
     find: 'drop + 1 + Math.clz32(lanes[i]!)',
     replace: 'drop + Math.clz32(lanes[i]!)',
-    killedBy: PLACE,
+    killedBy: RANK,
   },
   {
     id: 'H3',
@@ -34,7 +34,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/hyperloglog/rank.ts',
     find: 'Math.clz32(rest) : 6 + Math.clz32(low);',
     replace: 'Math.clz32(rest) : 6;',
-    killedBy: PLACE,
+    killedBy: RANK,
   },
   {
     id: 'H4',
@@ -165,7 +165,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/estimators/fisher-scoring.ts',
     find: 'for (let round = 0; round < MAX_ROUNDS; round++)',
     replace: 'for (let round = 0; round < 0; round++)',
-    killedBy: JOINT,
+    killedBy: INTERSECTION,
   },
   {
     id: 'H21',
@@ -173,7 +173,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/estimators/fisher-scoring.ts',
     find: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z) - none * Math.expm1(-x * z);',
     replace: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z);',
-    killedBy: JOINT,
+    killedBy: INTERSECTION,
   },
   {
     id: 'U1',
@@ -197,7 +197,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/ultraloglog/registers.ts',
     find: 'if (top < (old >>> 2) - 2) continue;',
     replace: 'if (top < (old >>> 2)) continue;',
-    killedBy: PLACE,
+    killedBy: RANK,
   },
   {
     id: 'R1',
@@ -205,7 +205,7 @@ export const mutants: readonly Mutant[] = [
     file: 'src/hyperloglog/rank.ts',
     find: '63 - precision - Math.clz32(high & -high) : 64 - precision',
     replace: '32 - precision : 64 - precision',
-    killedBy: PLACE,
+    killedBy: RANK,
   },
   {
     id: 'R2',

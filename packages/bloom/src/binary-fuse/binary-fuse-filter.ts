@@ -26,7 +26,7 @@ import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { openSketch, sealSketch } from '../binary-format.js';
 import { moved } from '../errors.js';
-import { answersOf } from '../filter/batch-lookup.js';
+import { lookUpEach } from '../filter/batch-lookup.js';
 import { buildFuse } from './peeling.js';
 import { type FuseShape, locate, mixed, places } from './slots.js';
 
@@ -178,7 +178,7 @@ export class BinaryFuseFilter extends Printable {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersOf(keys, (low, high) => this.#isIn(low, high));
+    return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 
   /** The filter as plain data that shares its fingerprints, for transfer to a worker. */

@@ -1,14 +1,14 @@
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 
 /** Returns one byte per key, in order: 1 when `isIn` is true for its hash, else 0. */
-export function answersOf(keys: KeyBatch, isIn: (low: number, high: number) => boolean): Uint8Array<ArrayBuffer> {
-  return answersInBatches(keys, (lanes, count, answers, at) => {
+export function lookUpEach(keys: KeyBatch, isIn: (low: number, high: number) => boolean): Uint8Array<ArrayBuffer> {
+  return lookUpInBatches(keys, (lanes, count, answers, at) => {
     for (let i = 0; i < count; i++) answers[at + i] = isIn(lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0) ? 1 : 0;
   });
 }
 
-/** Like `answersOf`, but `answer` writes `count` results at once, starting at `answers[at]`. */
-export function answersInBatches(
+/** Like `lookUpEach`, but `answer` writes `count` results at once, starting at `answers[at]`. */
+export function lookUpInBatches(
   keys: KeyBatch,
   answer: (lanes: Uint32Array, count: number, answers: Uint8Array, at: number) => void,
 ): Uint8Array<ArrayBuffer> {

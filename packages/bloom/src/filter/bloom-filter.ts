@@ -19,7 +19,7 @@ import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batc
 import { openSketch, readWords, sealSketch, writeWords } from '../binary-format.js';
 import { insertAll, searchAll } from '../layouts/dispatch.js';
 import { insertBySimd } from '../layouts/kernel.js';
-import { answersInBatches } from './batch-lookup.js';
+import { lookUpInBatches } from './batch-lookup.js';
 import { type BloomFilterParts, CoreBloomFilter, type FilterConstructor } from './core-bloom-filter.js';
 import { checkRate } from './rate-check.js';
 import {
@@ -132,7 +132,7 @@ export class BloomFilter extends CoreBloomFilter {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersInBatches(keys, (lanes, count, answers, at) =>
+    return lookUpInBatches(keys, (lanes, count, answers, at) =>
       searchAll(this.own(), this, lanes, count, answers, at),
     );
   }

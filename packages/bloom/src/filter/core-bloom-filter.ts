@@ -1,7 +1,7 @@
 import { outOfRange, Printable, type PrintedForm, wrongType } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { countBits } from '../arithmetic/popcount.js';
-import { checkAlike, moved } from '../errors.js';
+import { checkCompatible, moved } from '../errors.js';
 import { insertAnywhere, isAnywhere } from '../layouts/classic.js';
 import { insertIntoBlock, isInBlock, rateOfBlocks } from '../layouts/split-block.js';
 import {
@@ -291,7 +291,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
 
   #both(other: CoreBloomFilter): [ours: Uint32Array, theirs: Uint32Array] {
     const ours = this.own();
-    checkAlike<CoreBloomFilter>(this, other, ['layout', 'bitCount', 'hashCount']);
+    checkCompatible<CoreBloomFilter>(this, other, ['layout', 'bitCount', 'hashCount']);
     return [ours, other.own()];
   }
 

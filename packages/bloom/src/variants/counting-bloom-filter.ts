@@ -27,8 +27,8 @@ import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { multiplyHigh } from '../arithmetic/multiply-high.js';
 import { openSketch, sealSketch } from '../binary-format.js';
-import { checkAlike, moved } from '../errors.js';
-import { answersOf } from '../filter/batch-lookup.js';
+import { checkCompatible, moved } from '../errors.js';
+import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter } from '../filter/bloom-filter.js';
 import { checkRate } from '../filter/rate-check.js';
 import { MAX_BITS, MAX_HASHES, planBloomFilter, SIZING_POLICY } from '../filter/sizing.js';
@@ -195,7 +195,7 @@ export class CountingBloomFilter extends Printable {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersOf(keys, (low, high) => this.#minCounter(low, high) > 0);
+    return lookUpEach(keys, (low, high) => this.#minCounter(low, high) > 0);
   }
 
   /**
@@ -222,7 +222,7 @@ export class CountingBloomFilter extends Printable {
    */
   merge(other: CountingBloomFilter): this {
     const ours = this.#own();
-    checkAlike<CountingBloomFilter>(this, other, ['counterBits', 'counterCount', 'hashCount']);
+    checkCompatible<CountingBloomFilter>(this, other, ['counterBits', 'counterCount', 'hashCount']);
     const theirs = other.counters;
     for (let i = 0; i < ours.length; i++) {
       const a = ours[i]!;

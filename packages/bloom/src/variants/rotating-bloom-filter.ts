@@ -32,8 +32,8 @@ import { checkInteger } from '@dsys/codec/schema';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from '../binary-format.js';
-import { BloomError, checkAlike } from '../errors.js';
-import { answersOf } from '../filter/batch-lookup.js';
+import { BloomError, checkCompatible } from '../errors.js';
+import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, PARAMETER_BYTES, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
@@ -133,7 +133,7 @@ export class RotatingBloomFilter extends Printable {
     checkGenerations(generations.length);
     if (newest !== undefined) this.#period = checkInteger('newest', newest, 0);
     this.#generations = generations.map((parts) => new BloomFilter(parts));
-    for (const other of this.#generations) checkAlike(this.#current, other, ['layout', 'bitCount', 'hashCount']);
+    for (const other of this.#generations) checkCompatible(this.#current, other, ['layout', 'bitCount', 'hashCount']);
   }
 
   /** The number of generations. */
@@ -232,7 +232,7 @@ export class RotatingBloomFilter extends Printable {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersOf(keys, (low, high) => this.#isIn(low, high));
+    return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 
   /**
@@ -245,8 +245,8 @@ export class RotatingBloomFilter extends Printable {
    * if the other filter is more than one period ahead. This filter is then unchanged.
    */
   merge(other: RotatingBloomFilter): this {
-    checkAlike<RotatingBloomFilter>(this, other, ['generations']);
-    checkAlike(this.#current, other.#current, ['layout', 'bitCount', 'hashCount']);
+    checkCompatible<RotatingBloomFilter>(this, other, ['generations']);
+    checkCompatible(this.#current, other.#current, ['layout', 'bitCount', 'hashCount']);
     const lead = leadOf(other.#period, this.#period);
     if (lead === 1) this.rotate();
     const lag = Math.max(0, -lead);

@@ -28,7 +28,7 @@ import {
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from '../binary-format.js';
-import { answersOf } from '../filter/batch-lookup.js';
+import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
@@ -185,7 +185,7 @@ export class ScalableBloomFilter extends Printable {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return answersOf(keys, (low, high) => this.#isIn(low, high));
+    return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 
   /** Estimates the current false positive rate. O(bits). */

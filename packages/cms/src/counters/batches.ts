@@ -1,7 +1,7 @@
 /** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { outOfRange, wrongType } from '../errors.js';
-import { MAX_KEYS_PER_CALL, placesOf } from './column-kernel.js';
+import { MAX_KEYS_PER_CALL, indexesOf } from './column-kernel.js';
 import { checkCount } from './dimensions.js';
 import { ROW_STEP } from './row-hash.js';
 import { addPlain, type Cells, maxCounter, type Table } from './table.js';
@@ -109,7 +109,7 @@ function eachRow(
     const most = Math.min(MAX_KEYS_PER_CALL, count - from);
     const part = from === 0 ? lanes : lanes.subarray(2 * from);
     for (let row = 0, k = ROW_STEP; row < cells.length; row += width, k = (k + ROW_STEP) | 0) {
-      visit(placesOf(part, most, k, width, row, row > 0), from, most);
+      visit(indexesOf(part, most, k, width, row, row > 0), from, most);
     }
   }
 }

@@ -11,7 +11,7 @@ import { columnOf } from './row-hash.js';
 export const MAX_KEYS_PER_CALL = 2048;
 /** Up to this width, hash · width is exact in a float64, so TypeScript and WebAssembly compute the same column. */
 const MAX_KERNEL_WIDTH = 2 ** 21;
-const PLACES = 16_384;
+const INDEXES = 16_384;
 
 interface Module {
   readonly lanes: Uint32Array;
@@ -33,7 +33,7 @@ let scratch: Int32Array | undefined;
  * counter, and `k` is the row's seed. Set `again` if `lanes` is unchanged since the previous call, to skip copying it.
  * The next call overwrites the returned array.
  */
-export function placesOf(
+export function indexesOf(
   lanes: Uint32Array,
   count: number,
   k: number,
@@ -61,7 +61,7 @@ function instance(): Module | null {
   const { buffer } = module.memory;
   return {
     lanes: new Uint32Array(buffer, 0, 2 * MAX_KEYS_PER_CALL),
-    places: new Int32Array(buffer, PLACES, MAX_KEYS_PER_CALL),
+    places: new Int32Array(buffer, INDEXES, MAX_KEYS_PER_CALL),
     run: module.places,
   };
 }

@@ -8,7 +8,7 @@
  * A running node retransmits periodically. A stopped node responds to retransmissions with its decision.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
-import type { Exchange, ExchangeFrame, ExchangeTypes, Seat, Turn } from '../asynchronous/exchange.js';
+import type { Exchange, ExchangeFrame, ExchangeTypes, NodeContext, Turn } from '../asynchronous/exchange.js';
 import { keyOf } from '../json.js';
 import type { Value } from '../synchronous/rounds.js';
 
@@ -25,7 +25,7 @@ interface NodeState<State, Message, V> {
   readonly resendAt: number;
 }
 
-export interface Part<State, Message, V extends Value, Own extends object> extends Seat<V, Own> {
+export interface Part<State, Message, V extends Value, Own extends object> extends NodeContext<V, Own> {
   readonly exchange: Exchange<State, Message, V, Own>;
   readonly isRestarted: boolean;
 }
@@ -70,8 +70,8 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
   fingerprint(now: number, rename: Rename = (id) => id): string {
     const { options, me, isRestarted } = this.part;
     const { resendAt, ...state } = this.state;
-    const wakesIn = this.deadline() === null ? 0 : resendAt - now;
-    return keyOf([options.agreement, options.nodes.map(rename), me, isRestarted, wakesIn, state]);
+    const resendInMs = this.deadline() === null ? 0 : resendAt - now;
+    return keyOf([options.agreement, options.nodes.map(rename), me, isRestarted, resendInMs, state]);
   }
 
   private get decision(): V | null {
@@ -79,7 +79,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
   }
 
   private get hasStopped(): boolean {
-    return this.decision !== null && this.countOf(this.decision) > 2 * this.part.exchange.liars;
+    return this.decision !== null && this.countOf(this.decision) > 2 * this.part.exchange.maxByzantine;
   }
 
   private countOf(value: V): number {
@@ -90,7 +90,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     if (this.part.isRestarted) return [{ type: 'answer', ref, answer: { outcome: 'restarted' } }];
     if (this.decision !== null) return [{ type: 'answer', ref, answer: { outcome: 'decided', value: this.decision } }];
     this.state = { ...this.state, waiting: [...this.state.waiting, ref] };
-    return this.state.own === null ? this.news(() => this.begin(now)) : [];
+    return this.state.own === null ? this.withOutputs(() => this.begin(now)) : [];
   }
 
   private receive(
@@ -102,7 +102,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     const from = options.nodes.indexOf(sender);
     if (from < 0 || isRestarted || agreement !== options.agreement) return [];
     if (this.hasStopped) return repeats ? [this.frameTo(sender, [])] : [];
-    return this.news(() => {
+    return this.withOutputs(() => {
       if (this.state.own === null) this.begin(now);
       // Only the first announcement counts, because a loyal node decides once.
       if (decided !== null && this.state.decided[from] === null) this.decide(from, decided);
@@ -134,23 +134,23 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
   private decide(node: number, value: V): void {
     this.state = { ...this.state, decided: this.state.decided.with(node, value) };
     const { exchange, me } = this.part;
-    if (this.decision === null && this.countOf(value) > exchange.liars) this.decide(me, value);
+    if (this.decision === null && this.countOf(value) > exchange.maxByzantine) this.decide(me, value);
   }
 
   /** Runs `act` and returns the outputs for any new messages or decision. */
-  private news(act: () => void): Outputs<Message, V, Own> {
+  private withOutputs(act: () => void): Outputs<Message, V, Own> {
     const { said: before, waiting } = this.state;
     const wasDecided = this.decision !== null;
     act();
 
     const outputs: Outputs<Message, V, Own> = [];
     const value = this.decision;
-    const isNews = value !== null && !wasDecided;
-    if (isNews || this.state.said.length > before.length) {
+    const isNewDecision = value !== null && !wasDecided;
+    if (isNewDecision || this.state.said.length > before.length) {
       outputs.push(...this.others().map((to) => this.frameTo(to, this.state.said.slice(before.length))));
     }
 
-    if (!isNews) return outputs;
+    if (!isNewDecision) return outputs;
 
     this.state = { ...this.state, waiting: [] };
     outputs.push({ type: 'event', event: { type: 'decided', value } });

@@ -87,8 +87,8 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
   }
 
   private inputOf({ protocol, options, me }: Part<State, Message, V>): V {
-    const isTold = protocol.commander === undefined || protocol.commander === me;
-    return isTold ? options.input : (protocol.values?.[0] ?? (0 as V));
+    const hasInput = protocol.commander === undefined || protocol.commander === me;
+    return hasInput ? options.input : (protocol.values?.[0] ?? (0 as V));
   }
 
   private ask(ref: Ref, now: number): Output<RoundsTypes<Message, V>>[] {
@@ -101,7 +101,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
 
   private begin(now: number): Output<RoundsTypes<Message, V>>[] {
     this.state = { ...this.state, beganAt: now, round: 1 };
-    return this.speak();
+    return this.sendRound();
   }
 
   private receive(sender: string, frame: RoundFrame<Message>, now: number): Output<RoundsTypes<Message, V>>[] {
@@ -131,7 +131,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     const later = Object.entries(frames).filter(([place]) => !place.startsWith(`${round} `));
     const general = protocol.hear(this.state.general, round, heard);
     this.state = { ...this.state, general, round: round + 1, frames: Object.fromEntries(later) };
-    if (round < protocol.rounds) return this.speak();
+    if (round < protocol.rounds) return this.sendRound();
 
     const value = protocol.decide(general);
     this.state = { ...this.state, decision: value, waiting: [] };
@@ -141,7 +141,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     ];
   }
 
-  private speak(): Output<RoundsTypes<Message, V>>[] {
+  private sendRound(): Output<RoundsTypes<Message, V>>[] {
     const { protocol, options, me } = this.part;
     const { general, round } = this.state;
     return options.nodes.flatMap((to, i) => {

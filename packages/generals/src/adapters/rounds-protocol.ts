@@ -2,7 +2,7 @@ import { integerWithin, type OptionNames, requireOptions, resolveOptions, wrongT
 import type { Protocol, Recovered, Recovery } from '@dsys/core';
 import { keyOf } from '../json.js';
 import type { Rounds, Value } from '../synchronous/rounds.js';
-import { guarded } from '../synchronous/validated-protocol.js';
+import { validated } from '../synchronous/validated-protocol.js';
 import { checkNodes, valuesOf } from '../validation.js';
 import { checkMembers } from './members.js';
 import { decodeFrame, encodeFrame } from './rounds-codec.js';
@@ -35,18 +35,18 @@ export function toProtocol<State, Message, V extends Value = Value>(
 ): Protocol<RoundsTypes<Message, V>> {
   valuesOf(protocol, 64);
   const { keys } = resolveOptions('toProtocol', options, OPTION_NAMES);
-  const isAble = typeof keys?.sign === 'function' && typeof keys.verify === 'function';
-  if (!isAble && (keys !== undefined || protocol.signatures !== undefined)) {
+  const hasKeyFunctions = typeof keys?.sign === 'function' && typeof keys.verify === 'function';
+  if (!hasKeyFunctions && (keys !== undefined || protocol.signatures !== undefined)) {
     throw wrongType('keys', 'an object with sign and verify', keys);
   }
 
-  const watched = guarded(protocol);
+  const checked = validated(protocol);
   return {
     name: 'rounds',
     recover: (given, { id, boot }: Recovery): Recovered<RoundsTypes<Message, V>> => {
       const me = checkOptions(protocol, given, id);
       return {
-        core: new RoundsCore({ protocol: watched, keys: keys ?? null, options: given, me, isRestarted: boot > 1 }),
+        core: new RoundsCore({ protocol: checked, keys: keys ?? null, options: given, me, isRestarted: boot > 1 }),
         outputs: [],
       };
     },

@@ -14,7 +14,7 @@ import { GeneralsError } from '../errors.js';
 import { keyOf } from '../json.js';
 import { Keyring, type Rounds, type SendContext, type Value } from '../synchronous/rounds.js';
 import { type Execution, run } from '../synchronous/run.js';
-import { guarded } from '../synchronous/validated-protocol.js';
+import { validated } from '../synchronous/validated-protocol.js';
 import { dueValue, verdictOn } from '../synchronous/verdict.js';
 import { checkNodes, valuesOf } from '../validation.js';
 
@@ -104,11 +104,11 @@ export function exploreAll<State, Message, V extends Value = Value>(
 
   checkNodes(nodes);
   const values = valuesOf(protocol, nodes);
-  const watched = guarded(protocol);
+  const checked = validated(protocol);
   integerWithin('traitors', f, 0, nodes - 1);
   integerWithin('limit', limit, 1, Number.MAX_SAFE_INTEGER);
   if (typeof silence !== 'boolean') throw wrongType('silence', 'a boolean', silence);
-  if (watched.lies === undefined && f > 0) {
+  if (checked.lies === undefined && f > 0) {
     throw new GeneralsError(
       'no-lies',
       'exploreAll needs a protocol with a `lies` function that lists the messages of a traitor',
@@ -120,23 +120,23 @@ export function exploreAll<State, Message, V extends Value = Value>(
   const total = { executions: 0, agreementViolations: 0, validityViolations: 0 };
   let example: Execution<Message, V> | null = null;
   for (const traitors of subsets(nodes, f)) {
-    const cast = new Cast(watched, { nodes, values, traitors, silence, budget });
-    let branches = cast.beginnings();
-    for (let round = 1; round <= watched.rounds; round++) branches = cast.after(branches, round);
+    const search = new Search(checked, { nodes, values, traitors, silence, budget });
+    let branches = search.initialBranches();
+    for (let round = 1; round <= checked.rounds; round++) branches = search.after(branches, round);
 
     for (const branch of branches) {
       const { heard, due, count, inputs } = branch;
-      const deciding = heard.filter((_, i) => cast.loyal[i] !== watched.commander);
-      const decisions = deciding.map((outcome) => cast.decisionOf(outcome));
+      const deciding = heard.filter((_, i) => search.loyal[i] !== checked.commander);
+      const decisions = deciding.map((outcome) => search.decisionOf(outcome));
       const { agreement, validity } = verdictOn(decisions, due);
       total.executions += count;
       if (!agreement) total.agreementViolations += count;
       if (!validity) total.validityViolations += count;
       if (agreement && validity) continue;
 
-      example ??= run(watched, {
+      example ??= run(checked, {
         ...{ nodes, traitors, input: inputs },
-        strategy: ({ round, from, to }) => cast.wayTo(branch)[round]![cast.loyal.indexOf(to)]!.heard[from]!,
+        strategy: ({ round, from, to }) => search.traceTo(branch)[round]![search.loyal.indexOf(to)]!.heard[from]!,
       });
     }
   }
@@ -165,7 +165,7 @@ class Budget {
   }
 }
 
-interface Circumstances<V> {
+interface SearchParameters<V> {
   readonly nodes: number;
   readonly values: readonly V[];
   readonly traitors: readonly number[];
@@ -174,20 +174,20 @@ interface Circumstances<V> {
 }
 
 /** All executions with one set of traitors. */
-class Cast<State, Message, V extends Value> {
+class Search<State, Message, V extends Value> {
   readonly loyal: readonly number[];
   private readonly protocol: Rounds<State, Message, V>;
-  private readonly given: Circumstances<V>;
+  private readonly given: SearchParameters<V>;
   private readonly ids = new Map<string, number>();
   private readonly decisions = new Map<number, V>();
 
-  constructor(protocol: Rounds<State, Message, V>, given: Circumstances<V>) {
+  constructor(protocol: Rounds<State, Message, V>, given: SearchParameters<V>) {
     this.protocol = protocol;
     this.given = given;
     this.loyal = Array.from({ length: given.nodes }, (_, i) => i).filter((i) => !given.traitors.includes(i));
   }
 
-  beginnings(): Branch<State, Message, V>[] {
+  initialBranches(): Branch<State, Message, V>[] {
     const { protocol, loyal } = this;
     const { nodes, values, traitors, budget } = this.given;
     const { commander } = protocol;
@@ -206,23 +206,23 @@ class Cast<State, Message, V extends Value> {
   }
 
   /** Returns the loyal generals' outcomes in each round up to this branch. Index 0 has the initial states. */
-  wayTo(branch: Branch<State, Message, V>): (readonly Outcome<State, Message>[])[] {
-    return branch.before === null ? [branch.heard] : [...this.wayTo(branch.before), branch.heard];
+  traceTo(branch: Branch<State, Message, V>): (readonly Outcome<State, Message>[])[] {
+    return branch.before === null ? [branch.heard] : [...this.traceTo(branch.before), branch.heard];
   }
 
   /** Returns the branches after one more round. Equal branches are merged. */
   after(branches: readonly Branch<State, Message, V>[], round: number): Branch<State, Message, V>[] {
     const merged = new Map<string, Branch<State, Message, V>>();
     // Charge the budget for all branches first, because combining is the expensive part.
-    const hearings = branches.map((before) => {
-      const outcomes = this.loyal.map((_, i) => this.hearing(before, round, i));
-      this.given.budget.spend(waysOf(outcomes));
+    const expansions = branches.map((before) => {
+      const outcomes = this.loyal.map((_, i) => this.receiveOutcomes(before, round, i));
+      this.given.budget.spend(countCombinations(outcomes));
       return { before, outcomes };
     });
 
-    for (const { before, outcomes } of hearings) {
+    for (const { before, outcomes } of expansions) {
       const { due, inputs } = before;
-      const keys = before.keys.with(this.saidToTraitors(before, round));
+      const keys = before.keys.with(this.sentToTraitors(before, round));
       const rest = this.idOf([due ?? null, [...keys.heard].sort()]);
       for (const heard of combinations(outcomes)) {
         const key = `${heard.map(({ id }) => id).join()} ${rest}`;
@@ -258,7 +258,7 @@ class Cast<State, Message, V extends Value> {
   }
 
   /** The states that the i-th loyal general can be in after this round. */
-  private hearing(branch: Branch<State, Message, V>, round: number, i: number): Outcome<State, Message>[] {
+  private receiveOutcomes(branch: Branch<State, Message, V>, round: number, i: number): Outcome<State, Message>[] {
     const { protocol, loyal } = this;
     const { nodes, values, traitors, silence, budget } = this.given;
     const to = loyal[i]!;
@@ -277,7 +277,7 @@ class Cast<State, Message, V extends Value> {
       });
     });
 
-    budget.spend(waysOf(choices));
+    budget.spend(countCombinations(choices));
     const outcomes = new Map<number, Outcome<State, Message>>();
     for (const told of combinations(choices)) {
       const heard = honest.map((messages, from) =>
@@ -298,7 +298,7 @@ class Cast<State, Message, V extends Value> {
     return [...outcomes.values()];
   }
 
-  private saidToTraitors({ heard }: Branch<State, Message, V>, round: number): Message[] {
+  private sentToTraitors({ heard }: Branch<State, Message, V>, round: number): Message[] {
     const { protocol, loyal } = this;
     if (protocol.signatures === undefined) return [];
     return loyal.flatMap((_, i) => this.given.traitors.flatMap((to) => [...protocol.say(heard[i]!.state, round, to)]));
@@ -306,7 +306,7 @@ class Cast<State, Message, V extends Value> {
 }
 
 /** Returns the number of combinations. */
-const waysOf = (lists: readonly (readonly unknown[])[]): number =>
+const countCombinations = (lists: readonly (readonly unknown[])[]): number =>
   lists.reduce((product, { length }) => product * length, 1);
 
 /** Returns the Cartesian product. */

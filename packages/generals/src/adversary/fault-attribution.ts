@@ -70,7 +70,7 @@ export function findSuspects<V extends Value = Value>(options: FindSuspectsOptio
   integerWithin('traitors', traitors, 0, nodes);
   if (!Array.isArray(testimony)) throw wrongType('testimony', 'a list', testimony);
 
-  for (const each of testimony) checkTestimony(each, nodes);
+  for (const each of testimony) checkReport(each, nodes);
   const explanations: number[][] = [];
   for (let size = 0; size <= traitors; size++) {
     for (const set of subsets(nodes, size)) {
@@ -83,7 +83,7 @@ export function findSuspects<V extends Value = Value>(options: FindSuspectsOptio
   return { explanations, convicted: first.filter((general) => others.every((set) => set.includes(general))) };
 }
 
-function checkTestimony({ by, of, order, signed = false }: OrderReport, nodes: number): void {
+function checkReport({ by, of, order, signed = false }: OrderReport, nodes: number): void {
   integerWithin('testimony.by', by, 0, nodes - 1);
   integerWithin('testimony.of', of, 0, nodes - 1);
   if (order !== null && !isValue(order)) throw wrongType('testimony.order', 'a value or null', order);

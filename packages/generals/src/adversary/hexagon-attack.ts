@@ -16,7 +16,7 @@ import { assert, integerWithin, type OptionNames, resolveOptions } from '@dsys/c
 import { GeneralsError } from '../errors.js';
 import type { Rounds, Value } from '../synchronous/rounds.js';
 import { type Execution, run, type SentMessage } from '../synchronous/run.js';
-import { guarded } from '../synchronous/validated-protocol.js';
+import { validated } from '../synchronous/validated-protocol.js';
 import { checkNodes, valuesOf } from '../validation.js';
 
 const OPTION_NAMES: OptionNames<HexagonOptions> = { nodes: true, traitors: true };
@@ -75,9 +75,9 @@ export function hexagonAttack<State, Message, V extends Value = Value>(
   integerWithin('traitors', f, 1, nodes - 2);
 
   const values = valuesOf(protocol, nodes);
-  const watched = guarded(protocol);
+  const checked = validated(protocol);
   const groups = Array.from({ length: nodes }, (_, general) => Math.floor((general * 3) / nodes));
-  const ring = new Ring(watched, groups, values);
+  const ring = new Ring(checked, groups, values);
   const counterexamples: Counterexample<Message, V>[] = [];
 
   for (let place = 0; place < PLACES; place++) {
@@ -88,13 +88,13 @@ export function hexagonAttack<State, Message, V extends Value = Value>(
     if (traitors.length > f) continue;
 
     const copyOf = (general: number): number => Math.floor(members[general]! / 3);
-    const execution = run(watched, {
+    const execution = run(checked, {
       ...{ nodes, traitors },
       input: members.map((at) => values[at === undefined ? 0 : Math.floor(at / 3)]!),
       strategy: ({ round, from, to }) => ring.heard(round, from, { copy: copyOf(to), general: to }),
     });
     const isSame = loyal.every((general) => execution.decisions[general] === ring.decision(copyOf(general), general));
-    if (!isSame && watched.signatures === undefined) {
+    if (!isSame && checked.signatures === undefined) {
       throw new GeneralsError(
         'not-repeatable',
         'the protocol must be deterministic, but it decided differently after receiving the same messages',
@@ -134,8 +134,8 @@ class Ring<State, Message, V extends Value> {
     const { commander } = protocol;
     let states = copies.map((copy) =>
       generals.map((me) => {
-        const isTold = commander === undefined || me === commander;
-        return protocol.begin(me, values[isTold ? copy : 0]!, generals.length);
+        const hasInput = commander === undefined || me === commander;
+        return protocol.begin(me, values[hasInput ? copy : 0]!, generals.length);
       }),
     );
 

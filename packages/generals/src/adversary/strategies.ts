@@ -13,9 +13,9 @@ export interface AdversaryView<Message, V extends Value = Value> extends SendCon
 }
 
 /** Returns the messages that a traitor sends. It must be a pure function. */
-export type Strategy<Message, V extends Value = Value> = (treason: AdversaryView<Message, V>) => readonly Message[];
+export type Strategy<Message, V extends Value = Value> = (view: AdversaryView<Message, V>) => readonly Message[];
 
-const isSaid = <Message>(message: Message | null | undefined): message is Message =>
+const isSent = <Message>(message: Message | null | undefined): message is Message =>
   message !== null && message !== undefined;
 
 /** The built-in strategies. */
@@ -31,9 +31,9 @@ export type StrategyName =
 
 const STRATEGIES: Readonly<Record<StrategyName, Strategy<unknown>>> = {
   silent: () => [],
-  lying: ({ choices, random }) => choices.map((versions) => versions[below(random, versions.length)]).filter(isSaid),
+  lying: ({ choices, random }) => choices.map((versions) => versions[below(random, versions.length)]).filter(isSent),
   colluding: ({ choices, to }) =>
-    choices.map((versions) => versions[Math.min(to % 2, versions.length - 1)]).filter(isSaid),
+    choices.map((versions) => versions[Math.min(to % 2, versions.length - 1)]).filter(isSent),
 };
 
 /** The strategy of this name, or the function itself. Throws `TypeError`. */

@@ -126,15 +126,15 @@ export function benOrExchange(
     if (votes.length < nodes - f) return { state, say: [] };
 
     const thresholds = thresholdsOf(nodes, f, kind);
-    const heard = votes as readonly (Bit | null)[];
+    const received = votes as readonly (Bit | null)[];
     if (step === 'report') {
       return {
         state: { ...state, step: 'propose' },
-        say: [{ round, step: 'propose', bit: proposalAfter(heard, thresholds) }],
+        say: [{ round, step: 'propose', bit: proposalAfter(received, thresholds) }],
       };
     }
 
-    const { bit, isDecided } = settle(heard, thresholds);
+    const { bit, isDecided } = settle(received, thresholds);
     const random = { ...state.random };
     const next = bit ?? (below(random, 2) as Bit);
     const decided = state.decided ?? (isDecided ? next : null);
@@ -144,7 +144,7 @@ export function benOrExchange(
 
   return {
     name: 'ben-or',
-    liars: kind === 'fail-stop' ? 0 : f,
+    maxByzantine: kind === 'fail-stop' ? 0 : f,
     check({ nodes, input, seed }) {
       if (nodes.length < fewest) throw outOfRange('nodes', `${fewest} or more`, nodes.length);
       if (input !== 0 && input !== 1) throw outOfRange('input', '0 or 1', input);

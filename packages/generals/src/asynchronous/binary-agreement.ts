@@ -17,7 +17,7 @@ import type { Protocol } from '@dsys/core';
 import { protocolOf } from '../adapters/exchange-protocol.js';
 import type { Bit } from './ben-or.js';
 import { type CoinShare, type CoinShares, isDealt, openCoin } from './common-coin.js';
-import type { ExchangeTypes, Seat, Turn } from './exchange.js';
+import type { ExchangeTypes, NodeContext, Turn } from './exchange.js';
 
 const OPTION_NAMES: OptionNames<BinaryAgreementOptions> = { traitors: true };
 
@@ -75,7 +75,7 @@ const ROUNDS_AHEAD = 8;
 const countOf = (words: ByNode<unknown>): number => Object.keys(words).length;
 
 type Step = Turn<AgreementState, AgreementMessage>;
-type AgreementSeat = Seat<Bit, Coins>;
+type AgreementContext = NodeContext<Bit, Coins>;
 
 /**
  * Returns an asynchronous binary Byzantine consensus protocol that uses a common coin. Each node's options must include
@@ -95,7 +95,7 @@ export function binaryAgreement(
   const f = integerWithin('traitors', resolveOptions('binaryAgreement', options, OPTION_NAMES).traitors, 0, 20);
   return protocolOf<AgreementState, AgreementMessage, Bit, Coins>({
     name: 'binary-agreement',
-    liars: f,
+    maxByzantine: f,
     check({ nodes, input, coins }, me) {
       if (nodes.length <= 3 * f) throw outOfRange('nodes', `more than ${3 * f}`, nodes.length);
       if (input !== 0 && input !== 1) throw outOfRange('input', '0 or 1', input);
@@ -115,12 +115,12 @@ export function binaryAgreement(
       }
     },
     begin: ({ options: { input } }) => enter({ round: 0, rounds: {}, decided: null }, input),
-    hear(state, from, message, seat) {
+    hear(state, from, message, context) {
       const { round } = message;
       if (round > state.round + ROUNDS_AHEAD) return { state, say: [] };
-      const heard = listen(state.rounds[round] ?? FRESH, from, message, seat);
-      const next = { ...state, rounds: { ...state.rounds, [round]: heard } };
-      return round > state.round ? { state: next, say: [] } : echo(next, round, f, seat);
+      const received = recordMessage(state.rounds[round] ?? FRESH, from, message, context);
+      const next = { ...state, rounds: { ...state.rounds, [round]: received } };
+      return round > state.round ? { state: next, say: [] } : echo(next, round, f, context);
     },
     decision: ({ decided }) => decided,
     isMessage,
@@ -138,7 +138,7 @@ function enter(state: AgreementState, bit: Bit): Step {
 }
 
 /** Records each node's first message of each type. */
-function listen(round: Round, from: number, message: AgreementMessage, { me, options }: AgreementSeat): Round {
+function recordMessage(round: Round, from: number, message: AgreementMessage, { me, options }: AgreementContext): Round {
   switch (message.type) {
     case 'value':
       return { ...round, values: withAt(round.values, message.bit, { ...round.values[message.bit], [from]: true }) };
@@ -158,15 +158,15 @@ const withAt = <T>([zero, one]: readonly [T, T], bit: Bit, value: T): readonly [
   bit === 0 ? [value, one] : [zero, value];
 
 /** Echoes bits with f + 1 votes, also in past rounds, and marks bits with 2f + 1 votes as possible. */
-function echo(state: AgreementState, number: number, f: number, seat: AgreementSeat): Step {
+function echo(state: AgreementState, number: number, f: number, context: AgreementContext): Step {
   const round = state.rounds[number]!;
-  const saidBy = (bit: Bit): number => countOf(round.values[bit]);
-  const more = ([0, 1] as const).filter((bit) => saidBy(bit) > f && !round.said.includes(bit));
-  const found = ([0, 1] as const).filter((bit) => saidBy(bit) > 2 * f && !round.possible.includes(bit));
+  const sendersOf = (bit: Bit): number => countOf(round.values[bit]);
+  const more = ([0, 1] as const).filter((bit) => sendersOf(bit) > f && !round.said.includes(bit));
+  const found = ([0, 1] as const).filter((bit) => sendersOf(bit) > 2 * f && !round.possible.includes(bit));
   const next = { ...round, said: [...round.said, ...more], possible: [...round.possible, ...found] };
   const turn =
     number === state.round
-      ? proceed({ ...state, rounds: { ...state.rounds, [number]: next } }, f, seat)
+      ? proceed({ ...state, rounds: { ...state.rounds, [number]: next } }, f, context)
       : { state: { ...state, rounds: { ...state.rounds, [number]: next } }, say: [] };
   return { ...turn, say: [...more.map((bit) => ({ type: 'value', round: number, bit }) as const), ...turn.say] };
 }
@@ -175,8 +175,8 @@ function echo(state: AgreementState, number: number, f: number, seat: AgreementS
  * Advances the current round by one step if enough messages have arrived. The node receives its own broadcast, which
  * triggers the following step.
  */
-function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
-  const { options } = seat;
+function proceed(state: AgreementState, f: number, context: AgreementContext): Step {
+  const { options } = context;
   const { round: number } = state;
   const round = state.rounds[number]!;
   const enough = options.nodes.length - f;
@@ -194,18 +194,18 @@ function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
       return bit === undefined ? nothing : to({ step: 'aux' }, [{ type: 'aux', round: number, bit }]);
     }
     case 'aux': {
-      const heard = Object.values(round.aux).filter(isPossible);
-      if (heard.length < enough) return nothing;
-      return to({ step: 'conf' }, [{ type: 'conf', round: number, bits: distinct(heard) }]);
+      const received = Object.values(round.aux).filter(isPossible);
+      if (received.length < enough) return nothing;
+      return to({ step: 'conf' }, [{ type: 'conf', round: number, bits: distinct(received) }]);
     }
     case 'conf': {
-      const heard = Object.values(round.conf).filter((bits) => bits.every(isPossible));
-      if (heard.length < enough) return nothing;
+      const received = Object.values(round.conf).filter((bits) => bits.every(isPossible));
+      if (received.length < enough) return nothing;
       const share = options.coins.shares[number - 1];
-      const confirmed = distinct(heard.flat());
+      const confirmed = distinct(received.flat());
       if (share !== undefined) return to({ step: 'coin', confirmed }, [{ type: 'coin', round: number, ...share }]);
       // A node without a coin share broadcasts nothing here, so no message would trigger its next step.
-      return proceed(to({ step: 'coin', confirmed }, []).state, f, seat);
+      return proceed(to({ step: 'coin', confirmed }, []).state, f, context);
     }
     case 'coin': {
       const coin = coinOf(round, number, f, options.coins);

@@ -72,7 +72,7 @@ export function dealCoins(options: DealOptions): CoinShares[] {
 
   const draw = (limit: number): number => integerWithin('the result of random', random(limit), 0, limit - 1);
   const players = Array.from({ length: nodes }, (_, i) => i);
-  const hands = players.map(() => ({
+  const dealt = players.map(() => ({
     traitors,
     shares: [] as CoinShare[],
     keys: [] as (readonly [number, number])[][],
@@ -81,14 +81,14 @@ export function dealCoins(options: DealOptions): CoinShares[] {
   for (let round = 0; round < rounds; round++) {
     const polynomial = [draw(2), ...Array.from({ length: traitors }, () => draw(PRIME))];
     const keys = players.map(() => players.map(() => [draw(PRIME), draw(PRIME)] as const));
-    for (const [i, hand] of hands.entries()) {
+    for (const [i, playerShares] of dealt.entries()) {
       const share = polynomial.reduceRight((sum, factor) => modulo(sum * (i + 1) + factor), 0);
-      hand.shares.push({ share, tags: players.map((to) => tagOf(share, keys[to]![i]!)) });
-      hand.keys.push(keys[i]!);
+      playerShares.shares.push({ share, tags: players.map((to) => tagOf(share, keys[to]![i]!)) });
+      playerShares.keys.push(keys[i]!);
     }
   }
 
-  return hands;
+  return dealt;
 }
 
 const tagOf = (share: number, [a, b]: readonly [number, number]): number => modulo(modulo(a * share) + b);

@@ -10,11 +10,11 @@ import type { Value } from '../synchronous/rounds.js';
 export interface Exchange<State, Message, V extends Value, Own extends object = object> {
   readonly name: string;
   /** Number of Byzantine nodes (f), or 0 for crash faults. */
-  readonly liars: number;
+  readonly maxByzantine: number;
   /** Validates the options of node `me`. Throws `TypeError` or `RangeError`. */
   check(options: ExchangeOptions<V> & Own, me: number): void;
-  begin(seat: Seat<V, Own>): Turn<State, Message>;
-  hear(state: State, from: number, message: Message, seat: Seat<V, Own>): Turn<State, Message>;
+  begin(context: NodeContext<V, Own>): Turn<State, Message>;
+  hear(state: State, from: number, message: Message, context: NodeContext<V, Own>): Turn<State, Message>;
   /** Returns the node's decision, or null. A decision never changes. */
   decision(state: State): V | null;
   /** Whether this is a message that a node of this protocol could send. */
@@ -22,7 +22,7 @@ export interface Exchange<State, Message, V extends Value, Own extends object = 
 }
 
 /** A node's number and options. */
-export interface Seat<V extends Value, Own extends object = object> {
+export interface NodeContext<V extends Value, Own extends object = object> {
   readonly me: number;
   readonly options: ExchangeOptions<V> & Own;
 }

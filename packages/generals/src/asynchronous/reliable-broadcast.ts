@@ -38,7 +38,7 @@ export interface BroadcastMessage<V extends Value = Value> {
 }
 
 /** A node's state: the first `echo` and `ready` from each node, or null. */
-interface Heard<V> {
+interface BroadcastState<V> {
   readonly nodes: number;
   readonly echo: readonly (V | null)[];
   readonly ready: readonly (V | null)[];
@@ -69,15 +69,15 @@ export function reliableBroadcast<V extends Value = Value>(
 export function broadcastExchange<V extends Value>(
   f: number,
   sender: number,
-): Exchange<Heard<V>, BroadcastMessage<V>, V> {
-  const act = (state: Heard<V>, isTold: V | null): Turn<Heard<V>, BroadcastMessage<V>> => {
+): Exchange<BroadcastState<V>, BroadcastMessage<V>, V> {
+  const act = (state: BroadcastState<V>, hasInput: V | null): Turn<BroadcastState<V>, BroadcastMessage<V>> => {
     const { nodes, echo, ready, said } = state;
-    const count = (heard: readonly (V | null)[], value: V): number => heard.filter((each) => each === value).length;
+    const count = (received: readonly (V | null)[], value: V): number => received.filter((each) => each === value).length;
     const isCertain = (value: V): boolean => 2 * count(echo, value) > nodes + f || count(ready, value) > f;
     const candidates = [...new Set([...echo, ...ready])].filter((value): value is V & {} => value !== null);
     const certain = candidates.find(isCertain) ?? null;
     const say: BroadcastMessage<V>[] = [];
-    const echoed = isTold ?? certain;
+    const echoed = hasInput ?? certain;
     if (echoed !== null && !said.echo) say.push({ type: 'echo', value: echoed });
     if (certain !== null && !said.ready) say.push({ type: 'ready', value: certain });
 
@@ -88,7 +88,7 @@ export function broadcastExchange<V extends Value>(
 
   return {
     name: 'reliable-broadcast',
-    liars: f,
+    maxByzantine: f,
     check({ nodes, input }) {
       if (nodes.length <= 3 * f) throw outOfRange('nodes', `more than ${3 * f}`, nodes.length);
       if (sender >= nodes.length) {

@@ -70,8 +70,8 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   const rounds = integerWithin('traitors', traitors, 0, 4) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
   const otherwise = values[0]!;
-  let mostNodes = MAX_NODES;
-  while (messagesOf(mostNodes, rounds) > MAX_MESSAGES) mostNodes--;
+  let maxNodes = MAX_NODES;
+  while (messagesOf(maxNodes, rounds) > MAX_MESSAGES) maxNodes--;
 
   /** Resolves the order for a path by recursive majority. */
   const settled = ({ me, nodes, told }: OralState<V>, path: readonly number[]): V => {
@@ -88,7 +88,7 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
     rounds,
     values,
     commander: COMMANDER,
-    begin: (me, order, nodes) => ({ me, nodes: integerWithin('nodes', nodes, 1, mostNodes), order, told: {} }),
+    begin: (me, order, nodes) => ({ me, nodes: integerWithin('nodes', nodes, 1, maxNodes), order, told: {} }),
     say({ me, nodes, order, told }, round, to) {
       if (round === 1) return me === COMMANDER ? [{ path: [COMMANDER], order }] : [];
       return pathsTo(round, me, to, nodes).map((path) => {

@@ -76,14 +76,14 @@ export function phaseKing<V extends Value = 0 | 1>(options: PhaseKingOptions<V>)
   };
 
   const afterValues = (state: PhaseKingState<V>, heard: readonly (readonly V[])[]): PhaseKingState<V> => {
-    const [value, count] = mostOf(votesOf(state.value, heard), values);
+    const [value, count] = mostFrequent(votesOf(state.value, heard), values);
     const { nodes } = state;
     if (roundsPerPhase === 2) return { ...state, value, isSure: count > nodes / 2 + f };
     return { ...state, proposal: count >= nodes - f ? value : null };
   };
 
   const afterProposals = (state: PhaseKingState<V>, heard: readonly (readonly V[])[]): PhaseKingState<V> => {
-    const [value, count] = mostOf(votesOf(state.proposal, heard), values);
+    const [value, count] = mostFrequent(votesOf(state.proposal, heard), values);
     // A value with more than f proposals was proposed by a loyal general. There is at most one such value, because
     // loyal generals never propose different values in one phase.
     if (count <= f) return { ...state, isSure: false };
@@ -122,7 +122,7 @@ export function phaseKing<V extends Value = 0 | 1>(options: PhaseKingOptions<V>)
 }
 
 /** Returns the value with the most votes, and its vote count. A tie goes to the earlier value in `values`. */
-function mostOf<V>(votes: ReadonlyMap<V, number>, values: readonly V[]): [value: V, count: number] {
+function mostFrequent<V>(votes: ReadonlyMap<V, number>, values: readonly V[]): [value: V, count: number] {
   let best: [V, number] = [values[0]!, votes.get(values[0]!) ?? 0];
   for (const value of values) {
     const count = votes.get(value) ?? 0;

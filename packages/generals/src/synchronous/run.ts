@@ -3,7 +3,7 @@ import { seededRandom, split } from '@dsys/core';
 import { type Strategy, type StrategyName, strategyOf } from '../adversary/strategies.js';
 import { checkNodes, checkTraitors, valuesOf } from '../validation.js';
 import { Keyring, type Rounds, type Value } from './rounds.js';
-import { guarded } from './validated-protocol.js';
+import { validated } from './validated-protocol.js';
 import { dueValue, type Verdict, verdictOn } from './verdict.js';
 
 const OPTION_NAMES: OptionNames<RunOptions<unknown>> = {
@@ -91,45 +91,45 @@ export function run<State, Message, V extends Value = Value>(
 
   checkNodes(nodes);
   const values = valuesOf(protocol, nodes);
-  const watched = guarded(protocol);
+  const checked = validated(protocol);
   const traitors = checkTraitors(listed, nodes);
   const inputs = inputsOf(input, values, nodes);
   integerWithin('seed', seed, 0, Number.MAX_SAFE_INTEGER);
 
-  const liars = new Traitors(watched, { nodes, values, traitors, seed, strategy: strategyOf(strategy) });
+  const adversary = new Traitors(checked, { nodes, values, traitors, seed, strategy: strategyOf(strategy) });
 
   const generals = [...inputs.keys()];
   const loyal = generals.filter((general) => !traitors.includes(general));
   const { commander } = protocol;
   const said: SentMessage<Message>[] = [];
   let states = generals.map((general) => {
-    const isTold = commander === undefined || general === commander;
-    return watched.begin(general, isTold ? inputs[general]! : values[0]!, nodes);
+    const hasInput = commander === undefined || general === commander;
+    return checked.begin(general, hasInput ? inputs[general]! : values[0]!, nodes);
   });
 
-  for (let round = 1; round <= watched.rounds; round++) {
+  for (let round = 1; round <= checked.rounds; round++) {
     const heard: (readonly Message[])[][] = generals.map(() => generals.map(() => []));
     for (const from of generals) {
       for (const to of generals) {
         if (from === to) continue;
-        const honest = watched.say(states[from]!, round, to);
-        const isLie = traitors.includes(from) && !traitors.includes(to);
-        const messages = isLie ? liars.lie({ round, from, to }, honest) : honest;
+        const honest = checked.say(states[from]!, round, to);
+        const isFromAdversary = traitors.includes(from) && !traitors.includes(to);
+        const messages = isFromAdversary ? adversary.lie({ round, from, to }, honest) : honest;
         heard[to]![from] = messages;
-        if (isLie || !traitors.includes(from)) for (const message of messages) said.push({ round, from, to, message });
+        if (isFromAdversary || !traitors.includes(from)) for (const message of messages) said.push({ round, from, to, message });
       }
     }
 
-    liars.hear(round, heard);
+    adversary.hear(round, heard);
 
     // A traitor keeps the state that a loyal general in its place would have.
-    states = states.map((state, general) => watched.hear(state, round, heard[general]!));
+    states = states.map((state, general) => checked.hear(state, round, heard[general]!));
   }
 
-  const decisions = states.map((state, general) => (loyal.includes(general) ? watched.decide(state) : null));
-  const obeying = loyal.filter((general) => general !== commander).map((general) => decisions[general]!);
-  const verdict = verdictOn(obeying, dueValue(inputs, loyal, commander));
-  return { nodes, traitors, inputs, said, decisions, forged: liars.forged, ...verdict };
+  const decisions = states.map((state, general) => (loyal.includes(general) ? checked.decide(state) : null));
+  const loyalDecisions = loyal.filter((general) => general !== commander).map((general) => decisions[general]!);
+  const verdict = verdictOn(loyalDecisions, dueValue(inputs, loyal, commander));
+  return { nodes, traitors, inputs, said, decisions, forged: adversary.forged, ...verdict };
 }
 
 function inputsOf<V extends Value>(input: V | readonly V[], values: readonly V[], nodes: number): readonly V[] {
@@ -154,14 +154,14 @@ class Traitors<State, Message, V extends Value> {
   private readonly plan: Plan<Message, V>;
   private keys: Keyring<Message>;
   /** For each input value, the states that the traitors would have if they were loyal. */
-  private selves: State[][];
+  private honestCopies: State[][];
 
   constructor(protocol: Rounds<State, Message, V>, plan: Plan<Message, V>) {
     const { values, traitors, nodes } = plan;
     this.protocol = protocol;
     this.plan = plan;
     this.keys = new Keyring(protocol, traitors);
-    this.selves = values.map((value) => traitors.map((traitor) => protocol.begin(traitor, value, nodes)));
+    this.honestCopies = values.map((value) => traitors.map((traitor) => protocol.begin(traitor, value, nodes)));
   }
 
   /** The messages of traitor `from` to a loyal general. */
@@ -181,7 +181,7 @@ class Traitors<State, Message, V extends Value> {
   hear(round: number, heard: readonly (readonly (readonly Message[])[])[]): void {
     const { traitors } = this.plan;
     for (const traitor of traitors) this.keys = this.keys.with(heard[traitor]!.flat());
-    this.selves = this.selves.map((those) =>
+    this.honestCopies = this.honestCopies.map((those) =>
       those.map((state, i) => this.protocol.hear(state, round, heard[traitors[i]!]!)),
     );
   }
@@ -189,7 +189,7 @@ class Traitors<State, Message, V extends Value> {
   /** For protocols without `lies`: the messages that the traitor would send for each possible input. */
   private versions({ round, from, to }: { round: number; from: number; to: number }): (Message | null)[][] {
     const self = this.plan.traitors.indexOf(from);
-    const said = this.selves.map((those) => this.protocol.say(those[self]!, round, to));
+    const said = this.honestCopies.map((those) => this.protocol.say(those[self]!, round, to));
     const length = Math.max(...said.map((messages) => messages.length));
     return Array.from({ length }, (_, i) => said.map((messages) => messages[i] ?? null));
   }

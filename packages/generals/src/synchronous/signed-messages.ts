@@ -88,7 +88,7 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
       const relay: SignedOrder<V>[] = [];
       for (const [from, messages] of heard.entries()) {
         for (const message of messages) {
-          if (!isSound(message, { round, from, to: state.me })) continue;
+          if (!isValidOrder(message, { round, from, to: state.me })) continue;
           const { order, signers } = message;
           if (!values.includes(order) || orders.includes(order) || orders.length === MAX_ORDERS) continue;
           orders.push(order);
@@ -148,7 +148,7 @@ interface Link {
 }
 
 /** Validates a chain: one distinct signer per round, from the commander to the sender, excluding the receiver. */
-function isSound<V extends Value>(message: SignedOrder<V>, { round, from, to }: Link): boolean {
+function isValidOrder<V extends Value>(message: SignedOrder<V>, { round, from, to }: Link): boolean {
   const signers = signersOf(message);
   return (
     signers.length === round &&

@@ -7,7 +7,7 @@ import type { Rounds, Value } from './rounds.js';
  * Wraps a protocol so that its results are validated and frozen. States are shared between executions, so modifying one
  * would corrupt the counts.
  */
-export function guarded<State, Message, V extends Value>(
+export function validated<State, Message, V extends Value>(
   protocol: Rounds<State, Message, V>,
 ): Rounds<State, Message, V> {
   const { rounds, values, commander, lies, signatures } = protocol;

@@ -35,10 +35,10 @@ export interface HashReceiver {
 /**
  * Maximum number of buffered keys. Buffering 64 keys achieves half of the possible speedup, and 1,024 nearly all of it.
  */
-const MOST_KEYS = 1024;
-/** After this many consecutive flushes with few keys, deferral is suspended for `TURNED_AWAY` keys. */
-const POOR_TURNS = 8;
-const TURNED_AWAY = 256;
+const MAX_DEFERRED_KEYS = 1024;
+/** After this many consecutive flushes with few keys, deferral is suspended for `SUSPENDED_KEYS` keys. */
+const MAX_SMALL_FLUSHES = 8;
+const SUSPENDED_KEYS = 256;
 /** Maximum number of groups that are copied during one synchronous run: 8,192 keys. */
 const MAX_COPIES_PER_RUN = 256;
 
@@ -47,7 +47,7 @@ const MAX_COPIES_PER_RUN = 256;
  * old object triggers the garbage collector's write barrier, which costs 6 ns per key.
  */
 interface Turn {
-  readonly taker: HashReceiver;
+  readonly receiver: HashReceiver;
   /** A copy of the earlier keys, concatenated. */
   copied: string;
   /** `copied.length`, which is faster to read from here. */
@@ -62,16 +62,16 @@ interface Turn {
 let turn: Turn | undefined;
 /** The end of each key in the text; the first entry is 0. */
 let ends: Uint32Array | undefined;
-let poorTurns = 0;
-let toTurnAway = 0;
+let smallFlushes = 0;
+let suspendedKeysLeft = 0;
 /** The number of groups in the current synchronous run. While it is above 0, `endRun` is scheduled. */
 let groupsInRun = 0;
 
 /**
- * Buffers a string so that it can be hashed in a batch later. The taker must call {@link flushKeys} before it reads or
+ * Buffers a string so that it can be hashed in a batch later. The receiver must call {@link flushKeys} before it reads or
  * changes its state.
  *
- * The buffer holds up to 1,024 keys of up to 128 UTF-16 code units, for one taker at a time. It keeps the taker
+ * The buffer holds up to 1,024 keys of up to 128 UTF-16 code units, for one receiver at a time. It keeps the receiver
  * alive until it is flushed. Once the calling code yields, all but at most 31 of the keys are copies.
  *
  * @returns Whether the key was buffered. If it was not, call {@link flushKeys} and hash the key yourself.
@@ -79,14 +79,14 @@ let groupsInRun = 0;
  * ```ts
  * import { deferKey, flushKeys, type HashReceiver } from '@dsys/hash/batch';
  *
- * const taker: HashReceiver = { takeHashes: (lanes, count) => console.log(lanes.slice(0, 2 * count)) };
- * if (deferKey(taker, 'user:42')) flushKeys(taker);
+ * const receiver: HashReceiver = { takeHashes: (lanes, count) => console.log(lanes.slice(0, 2 * count)) };
+ * if (deferKey(receiver, 'user:42')) flushKeys(receiver);
  * ```
  */
-export function deferKey(taker: HashReceiver, key: string): boolean {
+export function deferKey(receiver: HashReceiver, key: string): boolean {
   let now = turn;
-  if (now === undefined || now.taker !== taker) {
-    now = moveIn(taker);
+  if (now === undefined || now.receiver !== receiver) {
+    now = acquireBuffer(receiver);
     if (now === undefined) return false;
   }
 
@@ -110,8 +110,8 @@ function endGroup(now: Turn): void {
   if (groupsInRun === 0) void Promise.resolve().then(endRun);
   groupsInRun++;
 
-  if (now.count < MOST_KEYS && ends![now.count]! <= 32_768 - 128) return copyKeys();
-  turn = emptyTurn(now.taker);
+  if (now.count < MAX_DEFERRED_KEYS && ends![now.count]! <= 32_768 - 128) return copyKeys();
+  turn = emptyTurn(now.receiver);
   hashAll(now);
 }
 
@@ -129,10 +129,10 @@ function copyKeys(): void {
 }
 
 /** Returns the next multiple of 32, or the size of the buffer in a long run. */
-const groupEndAfter = (count: number): number => (groupsInRun < MAX_COPIES_PER_RUN ? (count | 31) + 1 : MOST_KEYS);
+const groupEndAfter = (count: number): number => (groupsInRun < MAX_COPIES_PER_RUN ? (count | 31) + 1 : MAX_DEFERRED_KEYS);
 
-const emptyTurn = (taker: HashReceiver): Turn => ({
-  taker,
+const emptyTurn = (receiver: HashReceiver): Turn => ({
+  receiver,
   copied: '',
   copiedLength: 0,
   text: '',
@@ -141,7 +141,7 @@ const emptyTurn = (taker: HashReceiver): Turn => ({
 });
 
 /**
- * Hashes the keys that {@link deferKey} buffered for this taker, and passes them to its `takeHashes`.
+ * Hashes the keys that {@link deferKey} buffered for this receiver, and passes them to its `takeHashes`.
  *
  * @example
  * ```ts
@@ -151,42 +151,42 @@ const emptyTurn = (taker: HashReceiver): Turn => ({
  * flushKeys(sketch); // call before every read
  * ```
  */
-export function flushKeys(taker: HashReceiver): void {
-  if (turn !== undefined && turn.taker === taker && turn.count > 0) endTurn(turn);
+export function flushKeys(receiver: HashReceiver): void {
+  if (turn !== undefined && turn.receiver === receiver && turn.count > 0) endTurn(turn);
 }
 
-function moveIn(taker: HashReceiver): Turn | undefined {
+function acquireBuffer(receiver: HashReceiver): Turn | undefined {
   if (turn !== undefined && turn.count > 0) endTurn(turn);
-  if (toTurnAway > 0) {
-    toTurnAway--;
+  if (suspendedKeysLeft > 0) {
+    suspendedKeysLeft--;
     return undefined;
   }
-  ends ??= new Uint32Array(MOST_KEYS + 1);
-  turn = emptyTurn(taker);
+  ends ??= new Uint32Array(MAX_DEFERRED_KEYS + 1);
+  turn = emptyTurn(receiver);
   return turn;
 }
 
 /** Flushes the buffer, and suspends deferral if too many consecutive flushes had few keys. */
 function endTurn(ended: Turn): void {
   turn = undefined;
-  poorTurns = ended.count < FEW ? poorTurns + 1 : 0;
-  if (poorTurns === POOR_TURNS) {
-    poorTurns = 0;
-    toTurnAway = TURNED_AWAY;
+  smallFlushes = ended.count < FEW ? smallFlushes + 1 : 0;
+  if (smallFlushes === MAX_SMALL_FLUSHES) {
+    smallFlushes = 0;
+    suspendedKeysLeft = SUSPENDED_KEYS;
   }
   hashAll(ended);
 }
 
-function hashAll({ taker, copied, text, count }: Turn): void {
+function hashAll({ receiver, copied, text, count }: Turn): void {
   withScratch((scratch) => {
     hashText(scratch, copied + text, count);
-    taker.takeHashes(scratch.lanes, count);
+    receiver.takeHashes(scratch.lanes, count);
   });
 }
 
 function hashText({ kernel, lanes, pair }: Scratch, text: string, count: number): void {
   if (kernel !== null && count >= FEW) {
-    kernel.ends.set(count === MOST_KEYS ? ends! : ends!.subarray(0, count + 1));
+    kernel.ends.set(count === MAX_DEFERRED_KEYS ? ends! : ends!.subarray(0, count + 1));
     if (encode(kernel, text, count)) {
       kernel.hashRanges(0, count, BYTES);
       return;

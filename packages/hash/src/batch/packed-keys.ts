@@ -49,10 +49,10 @@ export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
   for (const key of keys) {
     if (typeof key === 'string') {
       // A UTF-16 unit takes three bytes at most.
-      bytes = roomFor(bytes, end, 3 * key.length);
+      bytes = ensureCapacity(bytes, end, 3 * key.length);
       end = putText(encoder, key, bytes, end);
     } else if (isUint8Array(key)) {
-      bytes = roomFor(bytes, end, key.length);
+      bytes = ensureCapacity(bytes, end, key.length);
       bytes.set(key, end);
       end += key.length;
     } else {
@@ -90,7 +90,7 @@ function putText(encoder: InstanceType<typeof TextEncoder>, text: string, bytes:
 }
 
 /** Returns the buffer, grown to at least twice its length if `more` bytes do not fit after `end`. */
-function roomFor(bytes: Uint8Array<ArrayBuffer>, end: number, more: number): Uint8Array<ArrayBuffer> {
+function ensureCapacity(bytes: Uint8Array<ArrayBuffer>, end: number, more: number): Uint8Array<ArrayBuffer> {
   if (end + more <= bytes.length) return bytes;
   const longer = new Uint8Array(Math.max(2 * bytes.length, end + more));
   longer.set(bytes.subarray(0, end));

@@ -12,7 +12,7 @@ import { isForbidden, wasmExports } from '../wasm.js';
 import { KERNEL } from './murmur.bytes.js';
 
 /** Maximum key length in bytes. */
-const MOST_BYTES = 1024;
+const MAX_KEY_BYTES = 1024;
 /** The offset of the key in the module's memory. */
 const KEY = 16;
 
@@ -45,7 +45,7 @@ function instance(): MurmurKernel | null {
   const module = wasmExports<Exports>(KERNEL);
   if (module === null) return null;
   const { memory, murmur64a, murmur3, murmur3OfWords } = module;
-  const words = new Int32Array(memory.buffer, KEY, MOST_BYTES / 4 + 1);
+  const words = new Int32Array(memory.buffer, KEY, MAX_KEY_BYTES / 4 + 1);
   const result = new Uint32Array(memory.buffer, 0, 4);
   return { memory, murmur64a, murmur3, murmur3OfWords, words, result };
 }
@@ -65,7 +65,7 @@ export function putKey({ words }: MurmurKernel, key: Key): number {
 
   const bytes = encodedBytes(key);
   const count = byteCount;
-  if (count > MOST_BYTES) return -1;
+  if (count > MAX_KEY_BYTES) return -1;
 
   for (let i = 0, at = 0; i < count; i += 4, at++) {
     // Bytes beyond the array count as zeros, and the module ignores bytes after the key.

@@ -27,7 +27,7 @@ export interface StreamingHash<T> {
  */
 export async function createXxh32(seed = 0): Promise<StreamingHash<number>> {
   checkSeed(seed);
-  return byPieces((await start()).create32(seed));
+  return withChunkedUpdates((await start()).create32(seed));
 }
 
 /**
@@ -45,7 +45,7 @@ export async function createXxh64(seed = 0n): Promise<StreamingHash<bigint>> {
   if (typeof seed !== 'bigint') {
     throw withCode(new TypeError(`a seed must be a bigint, got ${typeof seed}`), 'seed-type');
   }
-  return byPieces((await start()).create64(BigInt.asUintN(64, seed)));
+  return withChunkedUpdates((await start()).create64(BigInt.asUintN(64, seed)));
 }
 
 let started: Promise<XXHashAPI> | undefined;
@@ -56,7 +56,7 @@ const start = (): Promise<XXHashAPI> => (started ??= xxhash());
  */
 const PIECE_BYTES = 65_536;
 
-function byPieces<T>(state: XXHash<T>): StreamingHash<T> {
+function withChunkedUpdates<T>(state: XXHash<T>): StreamingHash<T> {
   const hasher: StreamingHash<T> = {
     update(bytes) {
       if (!isUint8Array(bytes)) {

@@ -18,7 +18,7 @@ import type { Xxh64Kernel } from './xxh64-kernel.js';
 // 16 characters from 69 to 86 ns.
 
 /** Creates a kernel with an input buffer of `partBytes` bytes. */
-export function plainKernel(partBytes: number): Xxh64Kernel {
+export function fallbackKernel(partBytes: number): Xxh64Kernel {
   const P5 = 0x165667c5,
     P5_HIGH = 0x27d4eb2f;
   const words = new Int32Array(partBytes / 4);

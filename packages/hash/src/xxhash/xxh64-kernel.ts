@@ -18,7 +18,7 @@
 import { withCode } from '../errors.js';
 import { forbidWasm, isBigEndian, wasmExports } from '../wasm.js';
 import { KERNEL } from './xxh64.bytes.js';
-import { plainKernel } from './xxh64-fallback.js';
+import { fallbackKernel } from './xxh64-fallback.js';
 
 /** The hash implementation: a WebAssembly module, or the TypeScript fallback. Both produce the same hashes. */
 export type HashKernel = 'wasm' | 'typescript';
@@ -137,7 +137,7 @@ export function withHashKernel<T>(kernel: HashKernel, body: () => T): T {
   }
 }
 
-const typescriptKernel = (): Xxh64Kernel => (plain ??= plainKernel(PART_BYTES));
+const typescriptKernel = (): Xxh64Kernel => (plain ??= fallbackKernel(PART_BYTES));
 
 function wasmKernel(): WasmKernel | null {
   if (wasm === undefined) wasm = instance();

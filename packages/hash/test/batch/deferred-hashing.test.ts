@@ -1,4 +1,4 @@
-/** Deferred keys produce the same hashes in the same order, and each taker receives only its own. */
+/** Deferred keys produce the same hashes in the same order, and each receiver receives only its own. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.js';
@@ -40,7 +40,7 @@ describe.each(kernels)('with %s', (kernel) => {
       fc.constantFrom('', '\ud83d', '\ude00', 'x'.repeat(128), 'x'.repeat(129), 'ä'.repeat(128), 'y'.repeat(70_000)),
     );
     const step = fc.record({
-      taker: fc.nat(2),
+      receiver: fc.nat(2),
       keys: fc.oneof(fc.array(key, { maxLength: 8 }), fc.integer({ min: 900, max: 1100 }).map(manyKeys)),
       asks: fc.boolean(),
     });
@@ -49,14 +49,14 @@ describe.each(kernels)('with %s', (kernel) => {
         withHashKernel(kernel, () => {
           const takers = [new Taker(), new Taker(), new Taker()];
           const expected: bigint[][] = [[], [], []];
-          for (const { taker, keys, asks } of steps) {
+          for (const { receiver, keys, asks } of steps) {
             for (const one of keys) {
-              takers[taker]!.add(one);
-              expected[taker]!.push(xxh64(one));
+              takers[receiver]!.add(one);
+              expected[receiver]!.push(xxh64(one));
             }
-            if (asks) expect(takers[taker]!.settled()).toEqual(expected[taker]);
+            if (asks) expect(takers[receiver]!.settled()).toEqual(expected[receiver]);
           }
-          expect(takers.map((taker) => taker.settled())).toEqual(expected);
+          expect(takers.map((receiver) => receiver.settled())).toEqual(expected);
         }),
       ),
       { numRuns: 12, seed: 20261124 },
@@ -76,13 +76,13 @@ test('at most 1,024 keys and 32,768 code units are buffered', () => {
 });
 
 test('a key of more than 128 code units is not deferred, and earlier keys are flushed first', () => {
-  const taker = new Taker();
-  taker.add('a');
-  taker.add('b'.repeat(129));
-  expect(taker.hashes).toEqual([xxh64('a'), xxh64('b'.repeat(129))]);
+  const receiver = new Taker();
+  receiver.add('a');
+  receiver.add('b'.repeat(129));
+  expect(receiver.hashes).toEqual([xxh64('a'), xxh64('b'.repeat(129))]);
 });
 
-test('a new taker flushes the previous taker’s keys', () => {
+test('a new receiver flushes the previous receiver’s keys', () => {
   const [one, other] = [new Taker(), new Taker()];
   for (let i = 0; i < 10; i++) one.add(`${i}`);
   expect(one.hashes).toEqual([]);
@@ -93,7 +93,7 @@ test('a new taker flushes the previous taker’s keys', () => {
 
 test('deferral is temporarily suspended if takers alternate on every key', () => {
   const [one, other] = [new Taker(), new Taker()];
-  for (let i = 0; i < 100; i++) for (const taker of [one, other]) taker.add(`${i}`);
+  for (let i = 0; i < 100; i++) for (const receiver of [one, other]) receiver.add(`${i}`);
   // Eight turns of one key; all others were hashed at once.
   expect(one.batches.length + other.batches.length).toBeLessThan(12);
   for (let i = 0; i < 2000; i++) one.add(`${i}`);
@@ -103,13 +103,13 @@ test('deferral is temporarily suspended if takers alternate on every key', () =>
 });
 
 test('keys keep their hashes and order if the caller yields after short and long runs', async () => {
-  const taker = new Taker();
+  const receiver = new Taker();
   const added: string[] = [];
   for (const count of [300, 1, 31, 33, 9000, 5, 1100]) {
-    for (const key of manyKeys(count)) taker.add(key);
+    for (const key of manyKeys(count)) receiver.add(key);
     added.push(...manyKeys(count));
     await Promise.resolve();
   }
-  expect(taker.settled().join()).toBe(added.map((key) => xxh64(key)).join());
-  expect(Math.max(...taker.batches)).toBe(1024);
+  expect(receiver.settled().join()).toBe(added.map((key) => xxh64(key)).join());
+  expect(Math.max(...receiver.batches)).toBe(1024);
 });

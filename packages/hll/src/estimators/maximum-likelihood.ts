@@ -11,7 +11,7 @@
  * secant method from Algorithm 8. Unlike the paper, this code computes h with expm1, which is fast enough, instead of
  * the doubling recursion.
  */
-export function mostLikely(a: number, b: ArrayLike<number>, relativeError: number): number {
+export function maximumLikelihood(a: number, b: ArrayLike<number>, relativeError: number): number {
   if (a <= 0) return Infinity;
 
   let seen = 0;

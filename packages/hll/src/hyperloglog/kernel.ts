@@ -40,9 +40,9 @@ let kernel: Kernel | null | undefined;
 /** Adds a batch of hashes. Each hash is a pair of 32-bit values, low half first. */
 export function insertBatch(parts: Parts, lanes: Uint32Array, count: number): void {
   const { registers } = parts;
-  const isWorthIt =
+  const isCopyAmortized =
     registers !== null && count <= MAX_HASHES_PER_BATCH && registers.bytes.length <= MAX_BYTES_PER_HASH * count;
-  if (isWorthIt && hashKernel() === 'wasm') {
+  if (isCopyAmortized && hashKernel() === 'wasm') {
     if (kernel === undefined) kernel = instance();
     if (kernel !== null) return raiseBy(kernel, registers, lanes, count);
   }

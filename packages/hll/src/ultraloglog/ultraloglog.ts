@@ -28,7 +28,7 @@ import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batc
 import { checkDialect, type Dialect, HllError, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { FGRA_ERROR, fgraEstimate } from '../estimators/fgra.js';
 import { type Bounds, boundsAround } from '../estimators/improved-estimator.js';
-import { mostLikely } from '../estimators/maximum-likelihood.js';
+import { maximumLikelihood } from '../estimators/maximum-likelihood.js';
 import { readHead, readMartingale, writeHead } from '../formats/binary.js';
 import { foreign } from '../hyperloglog/core-hyperloglog.js';
 import { HyperLogLog } from '../hyperloglog/hyperloglog.js';
@@ -391,7 +391,7 @@ function likelihood(counts: Int32Array, precision: number): number {
   ranks[65 - precision] = 0;
 
   // Rank u has probability 2^−u. The solver starts at rank 1, so x is half the number of items per register.
-  const x = mostLikely(2 * unseen, ranks.subarray(1), 0.0001 / Math.sqrt(m));
+  const x = maximumLikelihood(2 * unseen, ranks.subarray(1), 0.0001 / Math.sqrt(m));
   return (2 * x * m) / (1 + 0.48147376527720065 / m);
 }
 

@@ -9,7 +9,7 @@ import { TheoremsError } from '../errors.js';
 const STEP_US = 100;
 
 /** A response: its outcome and value according to the workload, and the protocol's raw `answer`. */
-export interface Heard {
+export interface ClientResponse {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: unknown;
   readonly answer: unknown;
@@ -51,7 +51,7 @@ export class FaultFreeWorld<V extends Vocabulary, Op> {
   }
 
   /** Sends a request and waits for the response. Returns null on timeout. */
-  ask(node: string, op: Op, clientTimeoutMs: number): Heard | null {
+  ask(node: string, op: Op, clientTimeoutMs: number): ClientResponse | null {
     const client = ++this.clients;
     this.perform(named({ type: 'ask', node, client, op }));
     const until = this.world.now + clientTimeoutMs * 1000;
@@ -60,14 +60,14 @@ export class FaultFreeWorld<V extends Vocabulary, Op> {
       if (last !== undefined && last.type !== 'invoke') {
         return { type: last.type, value: last.value ?? null, answer: this.answer };
       }
-      if (!this.goOn(until)) return null;
+      if (!this.runNextAction(until)) return null;
     }
   }
 
   /** Runs the simulation for this many milliseconds. */
   wait(ms: number): void {
     const until = this.world.now + Math.round(ms * 1000);
-    while (this.goOn(until));
+    while (this.runNextAction(until));
   }
 
   run(): Run {
@@ -79,7 +79,7 @@ export class FaultFreeWorld<V extends Vocabulary, Op> {
   }
 
   /** Performs the next action. Returns false if there is none before `untilUs`. */
-  private goOn(untilUs: number): boolean {
+  private runNextAction(untilUs: number): boolean {
     const { world } = this;
     const [timer, dueUs] = this.nextTimer();
     const next = dueUs <= world.now ? timer : (this.nextWork() ?? timer);

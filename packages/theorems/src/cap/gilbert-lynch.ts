@@ -16,7 +16,7 @@ import { TheoremsError } from '../errors.js';
 import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
 import { acceptsClients } from './accepts-clients.js';
-import { FaultFreeWorld, type Heard } from './fault-free-world.js';
+import { FaultFreeWorld, type ClientResponse } from './fault-free-world.js';
 
 const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
   write: true,
@@ -200,11 +200,11 @@ function request<V extends ProtocolTypes, Op>(
   let left = open;
   let node = open[0]!;
   for (;;) {
-    const heard: Heard | null = simulation.ask(node, op, clientTimeoutMs);
-    if (heard?.type === 'ok') return { op, node, outcome: 'answered', value: heard.value };
-    if (heard === null || (heard.type === 'info' && !mayRepeat)) return { op, node, outcome: 'silent', value: null };
+    const response: ClientResponse | null = simulation.ask(node, op, clientTimeoutMs);
+    if (response?.type === 'ok') return { op, node, outcome: 'answered', value: response.value };
+    if (response === null || (response.type === 'info' && !mayRepeat)) return { op, node, outcome: 'silent', value: null };
     if (simulation.world.now >= until) {
-      return { op, node, outcome: heard.type === 'info' ? 'silent' : 'refused', value: null };
+      return { op, node, outcome: response.type === 'info' ? 'silent' : 'refused', value: null };
     }
 
     left = left.filter((id) => id !== node);
@@ -213,7 +213,7 @@ function request<V extends ProtocolTypes, Op>(
       left = open;
     }
 
-    const hinted = hint(heard.answer);
+    const hinted = hint(response.answer);
     const place = open.indexOf(node);
     const inTurn = [...open.slice(place + 1), ...open.slice(0, place + 1)].find((id) => left.includes(id))!;
     node = hinted !== null && hinted !== node && left.includes(hinted) ? hinted : inTurn;

@@ -122,27 +122,27 @@ function measure<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: Clas
   }
 
   const clients = new Clients(store, settings, null);
-  clients.askAndWait('write', near[0]!); // This request lets the system elect a leader, if it needs one.
+  clients.requestAndWait('write', near[0]!); // This request lets the system elect a leader, if it needs one.
   const times = { write: 0, read: 0 };
   for (const f of ['write', 'read'] as const) {
-    for (const node of places) times[f] += answered(clients.askAndWait(f, node)).tookMs / places.length;
+    for (const node of places) times[f] += answered(clients.requestAndWait(f, node)).tookMs / places.length;
   }
 
   settle(clients, places, settings);
 
   clients.part(cut);
-  for (const node of near) clients.askAndWait('write', node);
-  for (const node of far) clients.askAndWait('read', node);
-  for (const node of far) clients.askAndWait('write', node);
+  for (const node of near) clients.requestAndWait('write', node);
+  for (const node of far) clients.requestAndWait('read', node);
+  for (const node of far) clients.requestAndWait('write', node);
 
   // An unanswered write may be visible on one side, and later not on the other.
-  for (const part of [near, far, near]) for (const node of part) clients.askAndWait('read', node);
+  for (const part of [near, far, near]) for (const node of part) clients.requestAndWait('read', node);
   const { requests: under } = clients.trial();
 
   // A store that accepts writes on both sides but rejects reads reveals lost writes only after the partition heals.
   clients.part([]);
   clients.wait(settings.clientTimeoutMs);
-  clients.askAndWait('read', near[0]!);
+  clients.requestAndWait('read', near[0]!);
 
   const partitioned = { ...clients.trial(), requests: under };
 
@@ -180,10 +180,10 @@ function settle<V extends ProtocolTypes, Op>(
 ): void {
   const pauseMs = clientTimeoutMs / 10;
   clients.wait(pauseMs);
-  const { value } = answered(clients.askAndWait('write', places[0]!));
+  const { value } = answered(clients.requestAndWait('write', places[0]!));
   for (const node of places) {
     let pauses = 10;
-    while (answered(clients.askAndWait('read', node)).value !== value) {
+    while (answered(clients.requestAndWait('read', node)).value !== value) {
       if (pauses-- === 0) {
         throw new TheoremsError(
           'write-not-seen',
@@ -217,21 +217,21 @@ function overlapping<V extends ProtocolTypes, Op>(
 ): StoreTrial {
   const random = seededRandom(seed);
   const clients = new Clients(store, settings, random);
-  clients.askAndWait('write', places[0]!);
+  clients.requestAndWait('write', places[0]!);
 
   let left = requests;
   let open = 0;
 
-  const goOn = (node: string): void => {
+  const runNextAction = (node: string): void => {
     if (left-- <= 0) return;
     open++;
     clients.ask(below(random, 4) === 0 ? 'write' : 'read', node, () => {
       open--;
-      goOn(node);
+      runNextAction(node);
     });
   };
 
-  for (const node of places) goOn(node);
+  for (const node of places) runNextAction(node);
   clients.until(() => open === 0);
   const trial = clients.trial();
 

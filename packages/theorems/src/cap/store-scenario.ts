@@ -6,7 +6,7 @@ import type { System } from '@dsys/sim';
 import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
 import { hintIn } from './gilbert-lynch.js';
-import { type Heard, TimedWorld } from './timed-world.js';
+import { type ClientResponse, TimedWorld } from './timed-world.js';
 
 const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
   delayMs: true,
@@ -135,7 +135,7 @@ function runSteps<V extends ProtocolTypes, Op>(
     } else if ('waitMs' in step) {
       clients.wait(step.waitMs);
     } else {
-      clients.askAndWait('write' in step ? 'write' : 'read', 'write' in step ? step.write : step.read);
+      clients.requestAndWait('write' in step ? 'write' : 'read', 'write' in step ? step.write : step.read);
     }
   }
 
@@ -197,7 +197,7 @@ export class Clients<V extends ProtocolTypes, Op> {
     this.timed.until(() => isOver);
   }
 
-  askAndWait(f: StoreRequest['f'], node: string): StoreRequest {
+  requestAndWait(f: StoreRequest['f'], node: string): StoreRequest {
     let request: StoreRequest | null = null;
     this.ask(f, node, (done) => {
       request = done;
@@ -241,7 +241,7 @@ export class Clients<V extends ProtocolTypes, Op> {
     const reach = [...timed.world.nodes.keys()].filter((id) => this.side.has(id) === this.side.has(node));
     const open = [node, ...reach.filter((id) => id !== node)].filter((id) => timed.world.canAsk(id));
     let isOver = false;
-    let wasRefused = open.length === 0;
+    let wasRejected = open.length === 0;
     let isPending = false;
 
     const end = (outcome: StoreRequest['outcome'], read: unknown): void => {
@@ -259,16 +259,16 @@ export class Clients<V extends ProtocolTypes, Op> {
       if (isOver) return;
 
       isPending = true;
-      const awayUs = at === node ? 0 : timed.delayUs;
+      const networkDelayUs = at === node ? 0 : timed.delayUs;
 
-      const onHeard = ({ type, value, answer }: Heard): void => {
+      const onResponse = ({ type, value, answer }: ClientResponse): void => {
         if (isOver) return;
 
         isPending = false;
         if (type === 'ok') return end('answered', value);
         if (type === 'info' && f === 'write') return end('silent', null);
 
-        wasRefused = true;
+        wasRejected = true;
         const others = left.filter((id) => id !== at);
         const hinted = settings.hint(answer);
         const next = others.find((id) => id === hinted) ?? others[0];
@@ -279,14 +279,14 @@ export class Clients<V extends ProtocolTypes, Op> {
         }
       };
 
-      timed.after(awayUs, () => timed.ask(at, op, (heard) => timed.after(awayUs, () => onHeard(heard))));
+      timed.after(networkDelayUs, () => timed.ask(at, op, (response) => timed.after(networkDelayUs, () => onResponse(response))));
     };
 
     requests.length++;
     history.push({ process, type: 'invoke', f, value: given });
     timed.after(settings.clientTimeoutMs * 1_000, () =>
       // A pending write may still take effect.
-      end(wasRefused && !(isPending && f === 'write') ? 'refused' : 'silent', null),
+      end(wasRejected && !(isPending && f === 'write') ? 'refused' : 'silent', null),
     );
     if (open.length > 0) attempt(open[0]!, open);
   }

@@ -9,7 +9,7 @@ import { describeInvariant, named, type SimNode, type System, type Watcher, Worl
 import { TheoremsError } from '../errors.js';
 
 /** A response: its outcome and value according to the workload, and the protocol's raw `answer`. */
-export interface Heard {
+export interface ClientResponse {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: unknown;
   readonly answer: unknown;
@@ -27,8 +27,8 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
   readonly world: World<V, Op>;
   readonly delayUs: number;
   /** Pending events, sorted by time. */
-  private readonly agenda: Due[] = [];
-  private readonly waiting = new Map<number, (heard: Heard) => void>();
+  private readonly eventQueue: Due[] = [];
+  private readonly waiting = new Map<number, (response: ClientResponse) => void>();
   /** Source of random extra delays, or null for a constant delay. */
   private readonly random: Random | null;
   private stepsLeft: number;
@@ -73,7 +73,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
   }
 
   /** Sends a request to a node. If the node never responds, `then` is never called. */
-  ask(node: string, op: Op, then: (heard: Heard) => void): void {
+  ask(node: string, op: Op, then: (response: ClientResponse) => void): void {
     const client = ++this.clients;
     this.waiting.set(client, then);
     this.world.ask(this.world.nodes.get(node)!, client, op);
@@ -81,9 +81,9 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
 
   after(us: number, run: () => void): void {
     const at = this.world.now + us;
-    let place = this.agenda.length;
-    while (place > 0 && this.agenda[place - 1]!.at > at) place--;
-    this.agenda.splice(place, 0, { at, run });
+    let place = this.eventQueue.length;
+    while (place > 0 && this.eventQueue[place - 1]!.at > at) place--;
+    this.eventQueue.splice(place, 0, { at, run });
   }
 
   /** Runs the simulation until the predicate is true. */
@@ -92,7 +92,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
   }
 
   private next(): void {
-    const { world, agenda } = this;
+    const { world, eventQueue } = this;
     if (this.stepsLeft-- === 0) {
       throw new TheoremsError(
         'too-many-steps',
@@ -100,7 +100,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
       );
     }
 
-    let [first, firstUs]: [SimNode<V> | null, number] = [null, agenda[0]?.at ?? Number.POSITIVE_INFINITY];
+    let [first, firstUs]: [SimNode<V> | null, number] = [null, eventQueue[0]?.at ?? Number.POSITIVE_INFINITY];
     for (const node of world.nodes.values()) {
       const deadline = node.isUp ? node.deadline() : null;
       if (deadline === null || node.whenUs(deadline) >= firstUs) continue;
@@ -110,7 +110,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
 
     world.advance(firstUs);
     if (first === null) {
-      agenda.shift()!.run();
+      eventQueue.shift()!.run();
     } else {
       world.maybeTimeout(first);
     }
@@ -152,7 +152,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
     return undefined;
   }
 
-  answered({ client }: { readonly client: number }, type: Heard['type'], value: unknown): void {
+  answered({ client }: { readonly client: number }, type: ClientResponse['type'], value: unknown): void {
     const then = this.waiting.get(client);
     this.waiting.delete(client);
     then?.({ type, value: value ?? null, answer: this.answer });

@@ -36,7 +36,7 @@ export function stillOwed(left: readonly string[], action: string, owedNow: Iter
 }
 
 /** Returns the cycle's actions, or null if there is none of at most `longest` steps or the budget is exhausted. */
-export function fairLoop<S>(
+export function fairCycle<S>(
   system: Undecided<S>,
   from: S,
   budget: SearchBudget,

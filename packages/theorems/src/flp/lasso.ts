@@ -31,7 +31,7 @@ import { initialOf } from '../state-space/initial-configuration.js';
 import { checkedSystem, listOf } from '../state-space/validation.js';
 import { type Assumption, allowed, checkAssumption } from './assumptions.js';
 import { replayLasso } from './check-lasso.js';
-import { fairLoop, type Undecided } from './fair-cycle.js';
+import { fairCycle, type Undecided } from './fair-cycle.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
 
 const OPTION_NAMES: OptionNames<LassoOptions<unknown>> = {
@@ -100,7 +100,7 @@ function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): La
 
   const { maxStates, signal } = limitsOf(options);
   const checked = checkedSystem(system);
-  const run = new Undeciding(checked, options);
+  const run = new UndecidedRun(checked, options);
   const open: TransitionSystem<S> = { initial: () => checked.initial(), next: (state) => run.free(state) };
   const found = configurationsOf(open, {
     ...options,
@@ -126,12 +126,12 @@ function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): La
 
   const places = found.actions.map((actions) => allowed(actions, assumption));
 
-  const isAtRest = (id: number): boolean => {
+  const isQuiescent = (id: number): boolean => {
     const { isDecided, owed } = found.notes[id]!;
     return !isDecided && !places[id]!.some((place) => owed?.includes(found.actions[id]![place]!) ?? true);
   };
 
-  for (let id = 0; id < found.visited; id++) if (isAtRest(id)) return lassoAt(id, []);
+  for (let id = 0; id < found.visited; id++) if (isQuiescent(id)) return lassoAt(id, []);
   const steps: Steps = found.next.map((next, id) => places[id]!.map((place) => next[place]!));
   const sets = stronglyConnectedComponents(steps);
 
@@ -142,7 +142,7 @@ function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): La
   loops.sort(([a], [b]) => a! - b!);
 
   for (const component of loops) {
-    if (assumption?.type === 'coin' && hasWayOut(component, steps)) continue;
+    if (assumption?.type === 'coin' && hasExit(component, steps)) continue;
     const round = roundOf(run, found, component, { maxStates, signal });
     if (round !== null) return lassoAt(round.start, round.loop);
   }
@@ -153,36 +153,36 @@ function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): La
 }
 
 /** State budget for shortening a loop that has already been found. */
-const POLISH = 5_000;
+const MAX_SHORTENING_STATES = 5_000;
 
 /**
  * Finds a fair loop in a strongly connected component. If any loop in it is fair, so is one that covers the whole
  * component, so testing the first state is sufficient. The other states are then tried for a shorter loop.
  */
 function roundOf<S>(
-  run: Undeciding<S>,
+  run: UndecidedRun<S>,
   found: Configurations<unknown>,
   component: readonly number[],
   { maxStates, signal }: { readonly maxStates: number; readonly signal: AbortSignal | undefined },
 ): { readonly start: number; readonly loop: readonly string[] } | null {
   const [first, ...others] = component;
   const budget = { states: maxStates, signal };
-  const loop = fairLoop(run, run.stateAt(found, first!), budget);
+  const loop = fairCycle(run, run.stateAt(found, first!), budget);
   if (budget.states < 0) throw tooManyStates(maxStates);
   if (loop === null) return null;
 
   let best = { start: first!, loop };
-  budget.states = POLISH;
+  budget.states = MAX_SHORTENING_STATES;
   for (const start of others) {
     if (budget.states <= 0) break;
-    const shorter = fairLoop(run, run.stateAt(found, start), budget, best.loop.length - 1);
+    const shorter = fairCycle(run, run.stateAt(found, start), budget, best.loop.length - 1);
     if (shorter !== null) best = { start, loop: shorter };
   }
 
   return best;
 }
 
-function hasWayOut(component: readonly number[], steps: Steps): boolean {
+function hasExit(component: readonly number[], steps: Steps): boolean {
   const members = new Set(component);
   return component.some((id) => steps[id]!.some((to) => !members.has(to)));
 }
@@ -191,7 +191,7 @@ const notRepeatable = (wrong: string): TheoremsError =>
   new TheoremsError('not-repeatable', `The run that was found can't be replayed: ${wrong}.`);
 
 /** The system restricted to undecided states and to the steps that the assumption allows. */
-class Undeciding<S> implements Undecided<S> {
+class UndecidedRun<S> implements Undecided<S> {
   readonly text: (state: S) => string;
   private readonly system: TransitionSystem<S>;
   private readonly options: LassoOptions<S>;

@@ -30,7 +30,7 @@ export interface Configurations<N> {
   readonly isComplete: boolean;
 }
 
-export interface Questions<S, N> extends Limits {
+export interface GraphOptions<S, N> extends Limits {
   readonly note: (state: S) => N;
   /** Returns the same string for equivalent states. */
   readonly symmetry?: ((state: S) => string) | undefined;
@@ -42,9 +42,9 @@ const SLICE = 1000;
 /**
  * Visits all configurations up to the limit. Throws a `TheoremsError` with the code `aborted` or `broken-invariant`.
  */
-export function configurationsOf<S, N>(system: TransitionSystem<S>, questions: Questions<S, N>): Configurations<N> {
-  const { maxStates, signal } = limitsOf(questions);
-  const { note, symmetry } = questions;
+export function configurationsOf<S, N>(system: TransitionSystem<S>, graphOptions: GraphOptions<S, N>): Configurations<N> {
+  const { maxStates, signal } = limitsOf(graphOptions);
+  const { note, symmetry } = graphOptions;
   const space = new StateSpace(system, {
     ...{ keepGraph: true, maxStates, note },
     ...(symmetry !== undefined && { symmetry }),

@@ -75,13 +75,13 @@ const MAX_VISITS = 1_000_000_000;
  */
 export function expectedRun(steps: Steps, inOrder: readonly number[]): number | null {
   const lengths = new Float64Array(steps.length);
-  for (let looks = 0; looks < MAX_VISITS; looks += steps.length) {
+  for (let visits = 0; visits < MAX_VISITS; visits += steps.length) {
     let change = 0;
     let longest = 0;
     for (const id of inOrder) {
       const next = steps[id]!;
       if (next.length === 0) continue;
-      looks += next.length;
+      visits += next.length;
       let sum = 0;
       for (const to of next) sum += lengths[to]!;
       const length = 1 + sum / next.length;

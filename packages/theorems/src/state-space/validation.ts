@@ -7,7 +7,7 @@ import { builtInClassOf, mustBe, outOfRange, wrongType } from '@dsys/codec';
 import { TheoremsError } from '../errors.js';
 
 /** Maximum number of items read from an iterator of states or steps. */
-const MOST = 100_000;
+const MAX_LIST_LENGTH = 100_000;
 
 /** Wraps a system so that malformed states and steps throw `TypeError`, `RangeError` or `TheoremsError`. */
 export function checkedSystem<S>(system: TransitionSystem<S>): TransitionSystem<S> {
@@ -29,8 +29,8 @@ export function checkedSystem<S>(system: TransitionSystem<S>): TransitionSystem<
         if (typeof step?.action !== 'string' || step.state === undefined) {
           throw wrongType('each step of system.next', '{ action, state }', step);
         }
-        const twin = named.get(step.action);
-        if (twin !== undefined && text(twin) !== text(step.state)) throw sameName(step);
+        const earlier = named.get(step.action);
+        if (earlier !== undefined && text(earlier) !== text(step.state)) throw sameName(step);
         named.set(step.action, frozen(step.state));
       }
       return steps;
@@ -50,8 +50,8 @@ export function listOf<T>(name: string, items: Iterable<T>): readonly T[] {
 
   const list: T[] = [];
   for (const item of items) {
-    if (list.length === MOST) {
-      throw new TheoremsError('too-many-states', mustBe(name, `a list of at most ${MOST} items`, 'more'));
+    if (list.length === MAX_LIST_LENGTH) {
+      throw new TheoremsError('too-many-states', mustBe(name, `a list of at most ${MAX_LIST_LENGTH} items`, 'more'));
     }
     list.push(item);
   }

@@ -26,7 +26,7 @@ import {
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import { modulo64 } from '../../arithmetic/modulo.js';
 import { countBits } from '../../arithmetic/popcount.js';
-import { checkAlike } from '../../errors.js';
+import { checkCompatible } from '../../errors.js';
 import { MAX_BITS } from '../../filter/sizing.js';
 
 /** Guava's strategies for mapping a key to bits. Guava 17 and later create filters with `MURMUR128_MITZ_64`. */
@@ -168,7 +168,7 @@ export class GuavaBloomFilter extends Printable {
    * differ.
    */
   merge(other: GuavaBloomFilter): this {
-    checkAlike<GuavaBloomFilter>(this, other, ['strategy', 'bitCount', 'hashCount']);
+    checkCompatible<GuavaBloomFilter>(this, other, ['strategy', 'bitCount', 'hashCount']);
     for (let i = 0; i < this.words.length; i++) this.words[i]! |= other.words[i]!;
     return this;
   }

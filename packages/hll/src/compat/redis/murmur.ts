@@ -16,7 +16,7 @@ let lanes: Uint32Array | undefined;
 /**
  * Writes an element's index and rank to `out`. Strings are hashed as UTF-8, which is how clients send them to Redis.
  */
-export function placeOf(key: Key, out: { index: number; rank: number }): void {
+export function indexAndRankOf(key: Key, out: { index: number; rank: number }): void {
   lanes ??= new Uint32Array(2);
   murmur64aLanes(key, lanes, SEED);
   // Convert to int32, because JavaScript engines box large uint32 values in calls that are not inlined.

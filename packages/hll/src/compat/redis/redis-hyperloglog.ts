@@ -5,7 +5,7 @@ import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate } from '../
 import { Registers, registerValues } from '../../hyperloglog/registers.js';
 import { eachKey } from '../each-key.js';
 import { type Hyll, type RedisEncoding, readHyll, SPARSE_MAX_BYTES, writeHyll } from './hyll.js';
-import { MAX_RANK, PRECISION, placeOf } from './murmur.js';
+import { MAX_RANK, PRECISION, indexAndRankOf } from './murmur.js';
 
 /** Options for `toBytes`. */
 export interface RedisBytesOptions {
@@ -92,7 +92,7 @@ export class RedisHyperLogLog extends Printable {
         element,
       );
     }
-    placeOf(element, this.#place);
+    indexAndRankOf(element, this.#place);
     return this.#registers.raise(this.#place.index, this.#place.rank);
   }
 
