@@ -10,8 +10,8 @@ export type CountMinErrorCode =
    */
   | 'different-parameters'
   /**
-   * A counter, or the sum of all counts, would overflow. Use wider counters, count in larger units, or start a new
-   * sketch.
+   * A counter, or the sum of all counts, would overflow. Create the sketch with `counterBits: 53`, count in larger
+   * units, or start a new sketch.
    */
   | 'counter-overflow'
   /** The call would remove more counts than were added. Remove only what you have added to this sketch. */

@@ -5,6 +5,7 @@ import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
 import {
   ConservativeCountMin,
   CountMinSketch,
+  CountMinTopK,
   DyadicCountMin,
   fromTransferable,
   TopK,
@@ -132,6 +133,33 @@ test('an add that would overflow a counter throws and changes nothing', () => {
     sketch.add('b', 5);
     expect(sketch.total).toBe(0xffff_ffff + 5);
   }
+});
+
+const wideEnough = { width: 1000, depth: 2 };
+
+test.each([
+  ['CountMinSketch', (counterBits) => CountMinSketch.create({ ...wideEnough, counterBits })],
+  ['ConservativeCountMin', (counterBits) => ConservativeCountMin.create({ ...wideEnough, counterBits })],
+  ['WindowedCountMin', (counterBits) => WindowedCountMin.create({ ...wideEnough, panes: 2, counterBits })],
+  ['DyadicCountMin', (counterBits) => DyadicCountMin.create({ ...wideEnough, bits: 4, counterBits })],
+  ['CountMinTopK', (counterBits) => CountMinTopK.create({ ...wideEnough, k: 2, counterBits })],
+] as [string, (counterBits: 32 | 53) => { add(key: number, n: number): unknown }][])(
+  '%s: an overflow names counterBits only if wider counters avoid it',
+  (_name, create) => {
+    expect(refusal(() => create(32).add(1, 2 ** 32))).toMatch(/counter-overflow .* counterBits: 53/);
+
+    const wide = create(53);
+    wide.add(1, 2 ** 32);
+    expect(refusal(() => wide.add(1, Number.MAX_SAFE_INTEGER))).toMatch(/counter-overflow (?!.*counterBits)/);
+  },
+);
+
+test('a merge names counterBits for an overflow, but not for a negative count', () => {
+  const [a, b] = [CountMinSketch.create(wideEnough), CountMinSketch.create(wideEnough)];
+  a.add('a', 2 ** 31);
+  b.add('b', 2 ** 31);
+  expect(refusal(() => a.merge(b, { weight: 2 }))).toMatch(/counter-overflow .* counterBits: 53/);
+  expect(refusal(() => a.merge(b, { weight: -1 }))).toMatch(/negative-count a counter (?!.*counterBits)/);
 });
 
 test('a merge that would overflow a counter throws', () => {

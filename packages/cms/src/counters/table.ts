@@ -118,17 +118,27 @@ function greatest(table: Table, low: number, high: number): number {
  * Throws if adding n would overflow the total or `cell`, the largest counter that will be incremented. Callers can skip
  * this check while the total fits in one counter.
  */
-function checkOverflow({ total, counterBits }: Table, n: number, cell: number): void {
+export function checkOverflow({ total, counterBits }: Table, n: number, cell: number): void {
   checkSum('the sum of all counts', total + n, Number.MAX_SAFE_INTEGER);
-  checkSum(`a counter of ${counterBits} bits`, cell + n, maxCounter(counterBits));
+  checkCounter(counterBits, cell + n);
+}
+
+/** Throws `CountMinError` (`negative-count` or `counter-overflow`) if a counter cannot hold `value`. */
+function checkCounter(counterBits: CounterBits, value: number): void {
+  const most = maxCounter(counterBits);
+  if (value >= 0 && value <= most) return;
+
+  const needsWiderCounters = counterBits === 32 && value > most;
+  const remedy = needsWiderCounters ? ': create the sketch with counterBits: 53, or count in larger units' : '';
+  checkSum(`a counter of ${counterBits} bits`, value, most, remedy);
 }
 
 /** Throws `CountMinError` (`negative-count` or `counter-overflow`) if `sum` is outside 0..most. */
-function checkSum(what: string, sum: number, most: number): void {
+function checkSum(what: string, sum: number, most: number, remedy = ''): void {
   if (sum >= 0 && sum <= most) return;
   throw new CountMinError(
     sum < 0 ? 'negative-count' : 'counter-overflow',
-    `${what} must be 0..${most}, but would be ${sum}`,
+    `${what} must be 0..${most}, but would be ${sum}${remedy}`,
   );
 }
 
@@ -144,9 +154,8 @@ export function mergeTable(table: Table, other: Table, weight: number): void {
   checkSum('the sum of all counts', total, Number.MAX_SAFE_INTEGER);
 
   const most = maxCounter(table.counterBits);
-  const what = `a counter of ${table.counterBits} bits`;
   if (total > most || weight < 0) {
-    for (let i = 0; i < cells.length; i++) checkSum(what, cells[i]! + weight * other.cells[i]!, most);
+    for (let i = 0; i < cells.length; i++) checkCounter(table.counterBits, cells[i]! + weight * other.cells[i]!);
   }
 
   for (let i = 0; i < cells.length; i++) cells[i]! += weight * other.cells[i]!;

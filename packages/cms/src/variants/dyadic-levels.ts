@@ -4,7 +4,7 @@
  */
 import { xxh64Lanes } from '@dsys/hash';
 import { type CounterBits, MAX_CELLS, type Shape } from '../counters/dimensions.js';
-import { addPlain, emptyCells, leastOf, maxCounter, removePlain, type Table } from '../counters/table.js';
+import { addPlain, checkOverflow, emptyCells, leastOf, maxCounter, removePlain, type Table } from '../counters/table.js';
 import { CountMinError, outOfRange } from '../errors.js';
 
 /** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */
@@ -51,14 +51,7 @@ export function addAt(level: Level, exact: boolean, prefix: number, n: number): 
     return;
   }
 
-  const max = maxCounter(level.counterBits);
-  if (level.cells[prefix]! + n > max || level.total + n > Number.MAX_SAFE_INTEGER) {
-    throw new CountMinError(
-      'counter-overflow',
-      `a counter of ${level.counterBits} bits holds at most ${max}, so ${n} cannot be added to its value of ${level.cells[prefix]}`,
-    );
-  }
-
+  if (level.total + n > maxCounter(level.counterBits)) checkOverflow(level, n, level.cells[prefix]!);
   level.cells[prefix]! += n;
   level.total += n;
 }
