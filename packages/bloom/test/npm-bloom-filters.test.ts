@@ -65,6 +65,13 @@ test('invalid JSON throws an error that names the field', () => {
   }
 });
 
+test('a BloomFilter of version 1, which hashes differently, is rejected instead of missing its keys', () => {
+  const version1 = { type: 'BloomFilter', _size: 4, _nbHashes: 1, _filter: [0, 1, 0, 0], _length: 1, _seed: 1 };
+  expect(() => NpmBloomFilter.fromJSON(version1 as never)).toThrow(
+    expect.objectContaining({ code: 'npm-format', field: '_filter', message: expect.stringContaining('version 1') }),
+  );
+});
+
 /** `PartitionedBloomFilter.create(20, 0.05)` of bloom-filters 2.0.0, after `add` of each key, as `saveAsJSON` gave it. */
 const version2 = (length: number, ...places: number[][]): NpmBloomFilterJson =>
   ({

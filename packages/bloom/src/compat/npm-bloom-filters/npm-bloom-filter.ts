@@ -70,7 +70,12 @@ const MAX_HASHES = 1024;
 const lanes = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * A Bloom filter that is compatible with npm `bloom-filters` 2 and 3.
+ * A filter that npm `bloom-filters` stored with `saveAsJSON`. This class is only for stored filters: it queries, updates
+ * and saves them, but cannot create one. For a new filter, use `BloomFilter` from `@dsys/bloom`.
+ *
+ * It reads the `BloomFilter` and `PartitionedBloomFilter` of versions 2.0.0 to 3.0.4. Version 1 maps keys to different
+ * bits, so rebuild its filters from their keys. Its `BloomFilter` is rejected, but its `PartitionedBloomFilter` has the
+ * same fields as version 2's, and would load and then miss its keys.
  *
  * @example
  * ```ts
@@ -114,6 +119,9 @@ export class NpmBloomFilter extends Printable {
     expect(hashesFit, '_nbHashes', `1..${MAX_HASHES}`, _nbHashes);
     expect(Number.isSafeInteger(_seed), '_seed', 'an integer', _seed);
     this.#size = type === 'BloomFilter' ? _size : Math.ceil(_size / _nbHashes);
+
+    const isVersion1 = type === 'BloomFilter' && Array.isArray(json._filter);
+    expect(!isVersion1, '_filter', 'from version 2 or 3 (rebuild a filter of version 1 from its keys)', json._filter);
 
     const sets = type === 'BloomFilter' ? [json._filter] : json._filter;
     const rowCount = type === 'BloomFilter' ? 1 : _nbHashes;
