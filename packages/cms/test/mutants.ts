@@ -33,8 +33,8 @@ export const mutants: readonly Mutant[] = [
     id: 'C3',
     sentence: 'A counter overflows, and a frequent key appears rare.',
     file: 'src/counters/table.ts',
-    find: 'cell + n, maxCounter(counterBits)',
-    replace: '0, maxCounter(counterBits)',
+    find: 'checkCounter(counterBits, cell + n);',
+    replace: 'checkCounter(53, cell + n);',
     killedBy: BAD_INPUT,
   },
   {
