@@ -132,9 +132,7 @@ export class BloomFilter extends CoreBloomFilter {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
-    return lookUpInBatches(keys, (lanes, count, answers, at) =>
-      searchAll(this.own(), this, lanes, count, answers, at),
-    );
+    return lookUpInBatches(keys, (lanes, count, answers, at) => searchAll(this.own(), this, lanes, count, answers, at));
   }
 
   /**

@@ -1,7 +1,7 @@
 /** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { outOfRange, wrongType } from '../errors.js';
-import { MAX_KEYS_PER_CALL, indexesOf } from './column-kernel.js';
+import { indexesOf, MAX_KEYS_PER_CALL } from './column-kernel.js';
 import { checkCount } from './dimensions.js';
 import { ROW_STEP } from './row-hash.js';
 import { addPlain, type Cells, maxCounter, type Table } from './table.js';

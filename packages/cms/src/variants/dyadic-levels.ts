@@ -4,7 +4,15 @@
  */
 import { xxh64Lanes } from '@dsys/hash';
 import { type CounterBits, MAX_CELLS, type Shape } from '../counters/dimensions.js';
-import { addPlain, checkOverflow, emptyCells, leastOf, maxCounter, removePlain, type Table } from '../counters/table.js';
+import {
+  addPlain,
+  checkOverflow,
+  emptyCells,
+  leastOf,
+  maxCounter,
+  removePlain,
+  type Table,
+} from '../counters/table.js';
 import { CountMinError, outOfRange } from '../errors.js';
 
 /** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */

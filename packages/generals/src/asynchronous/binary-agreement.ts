@@ -138,7 +138,12 @@ function enter(state: AgreementState, bit: Bit): Step {
 }
 
 /** Records each node's first message of each type. */
-function recordMessage(round: Round, from: number, message: AgreementMessage, { me, options }: AgreementContext): Round {
+function recordMessage(
+  round: Round,
+  from: number,
+  message: AgreementMessage,
+  { me, options }: AgreementContext,
+): Round {
   switch (message.type) {
     case 'value':
       return { ...round, values: withAt(round.values, message.bit, { ...round.values[message.bit], [from]: true }) };

@@ -72,7 +72,8 @@ export function broadcastExchange<V extends Value>(
 ): Exchange<BroadcastState<V>, BroadcastMessage<V>, V> {
   const act = (state: BroadcastState<V>, hasInput: V | null): Turn<BroadcastState<V>, BroadcastMessage<V>> => {
     const { nodes, echo, ready, said } = state;
-    const count = (received: readonly (V | null)[], value: V): number => received.filter((each) => each === value).length;
+    const count = (received: readonly (V | null)[], value: V): number =>
+      received.filter((each) => each === value).length;
     const isCertain = (value: V): boolean => 2 * count(echo, value) > nodes + f || count(ready, value) > f;
     const candidates = [...new Set([...echo, ...ready])].filter((value): value is V & {} => value !== null);
     const certain = candidates.find(isCertain) ?? null;

@@ -129,7 +129,8 @@ function copyKeys(): void {
 }
 
 /** Returns the next multiple of 32, or the size of the buffer in a long run. */
-const groupEndAfter = (count: number): number => (groupsInRun < MAX_COPIES_PER_RUN ? (count | 31) + 1 : MAX_DEFERRED_KEYS);
+const groupEndAfter = (count: number): number =>
+  groupsInRun < MAX_COPIES_PER_RUN ? (count | 31) + 1 : MAX_DEFERRED_KEYS;
 
 const emptyTurn = (receiver: HashReceiver): Turn => ({
   receiver,

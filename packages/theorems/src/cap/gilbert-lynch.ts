@@ -16,7 +16,7 @@ import { TheoremsError } from '../errors.js';
 import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
 import { acceptsClients } from './accepts-clients.js';
-import { FaultFreeWorld, type ClientResponse } from './fault-free-world.js';
+import { type ClientResponse, FaultFreeWorld } from './fault-free-world.js';
 
 const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
   write: true,
@@ -202,7 +202,8 @@ function request<V extends ProtocolTypes, Op>(
   for (;;) {
     const response: ClientResponse | null = simulation.ask(node, op, clientTimeoutMs);
     if (response?.type === 'ok') return { op, node, outcome: 'answered', value: response.value };
-    if (response === null || (response.type === 'info' && !mayRepeat)) return { op, node, outcome: 'silent', value: null };
+    if (response === null || (response.type === 'info' && !mayRepeat))
+      return { op, node, outcome: 'silent', value: null };
     if (simulation.world.now >= until) {
       return { op, node, outcome: response.type === 'info' ? 'silent' : 'refused', value: null };
     }

@@ -279,7 +279,9 @@ export class Clients<V extends ProtocolTypes, Op> {
         }
       };
 
-      timed.after(networkDelayUs, () => timed.ask(at, op, (response) => timed.after(networkDelayUs, () => onResponse(response))));
+      timed.after(networkDelayUs, () =>
+        timed.ask(at, op, (response) => timed.after(networkDelayUs, () => onResponse(response))),
+      );
     };
 
     requests.length++;

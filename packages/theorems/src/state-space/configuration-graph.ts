@@ -42,7 +42,10 @@ const SLICE = 1000;
 /**
  * Visits all configurations up to the limit. Throws a `TheoremsError` with the code `aborted` or `broken-invariant`.
  */
-export function configurationsOf<S, N>(system: TransitionSystem<S>, graphOptions: GraphOptions<S, N>): Configurations<N> {
+export function configurationsOf<S, N>(
+  system: TransitionSystem<S>,
+  graphOptions: GraphOptions<S, N>,
+): Configurations<N> {
   const { maxStates, signal } = limitsOf(graphOptions);
   const { note, symmetry } = graphOptions;
   const space = new StateSpace(system, {

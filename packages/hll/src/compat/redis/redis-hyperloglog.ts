@@ -5,7 +5,7 @@ import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate } from '../
 import { Registers, registerValues } from '../../hyperloglog/registers.js';
 import { eachKey } from '../each-key.js';
 import { type Hyll, type RedisEncoding, readHyll, SPARSE_MAX_BYTES, writeHyll } from './hyll.js';
-import { MAX_RANK, PRECISION, indexAndRankOf } from './murmur.js';
+import { indexAndRankOf, MAX_RANK, PRECISION } from './murmur.js';
 
 /** Options for `toBytes`. */
 export interface RedisBytesOptions {
