@@ -13,7 +13,7 @@ import {
   removePlain,
   type Table,
 } from '../counters/table.js';
-import { CountMinError, outOfRange } from '../errors.js';
+import { outOfRange } from '../errors.js';
 
 /** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */
 export type Level = Table;
