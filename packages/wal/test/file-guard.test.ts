@@ -31,6 +31,15 @@ async function fill(log: FileLog, count: number): Promise<void> {
 const snapshot = async (log: FileLog) => (await log.snapshots.create('state')).finish();
 const keepsAlive = (machine: TestMachine) => [...machine.timers.values()].includes(true);
 
+test('a failed check does not end a suspension', async () => {
+  const { machine, files, changes } = await opened();
+  files.moveAway();
+  await tick(machine, 2);
+  files.failing.set('stat', systemError('EIO'));
+  await tick(machine, 2);
+  expect(changes).toEqual(['/log']);
+});
+
 test.each([false, true])('a moved log writes nothing until its files return (copy: %s)', async (leavesCopy) => {
   const { machine, files, log, changes } = await opened();
   const moveBack = files.moveAway({ leavesCopy });

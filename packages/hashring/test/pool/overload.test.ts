@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { FailoverThrottle, Load } from '../../src/pool/overload.js';
 import { never } from './clock.js';
 import { codeOf, fail, KEY, KEYS, setUp } from './harness.js';
 
@@ -217,4 +218,14 @@ describe('throttled failover', () => {
     await clock.advance(state === 'closed' ? 10 : 5_000);
     expect(clock.timers.size).toBe(0);
   });
+});
+
+test('successes before the first timeout give no node room', () => {
+  const nodes = [0, 1].map(() => ({ state: 'healthy', load: new Load() }));
+  const throttle = new FailoverThrottle({ clock: { wakeAfter: () => () => {} }, timeoutMs: 100 }, () => nodes);
+  for (let i = 0; i < 100; i++) nodes[1].load.recordSuccess();
+  nodes[1].load.pending = 50;
+
+  throttle.recordTimeout(nodes[0].load);
+  expect(nodes[1].load.hasRoom).toBe(false);
 });
