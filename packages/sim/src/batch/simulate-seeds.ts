@@ -60,6 +60,8 @@ export interface SeedFailure extends ReproducedSeed {
   readonly violation: Violation;
   /** Source code of the call that reproduces the failure. */
   readonly again: string;
+  /** The options of that call. Pass them to {@link toTestSource} as `simulation`. */
+  readonly options?: SimulateOptions;
 }
 
 /**
@@ -181,6 +183,6 @@ class Batch {
       );
     }
     const again = `${call}(system, ${JSON.stringify(options)})`;
-    return { totals: this.summary.totals(), failure: { seed: options.seed, violation, again, ...caught } };
+    return { totals: this.summary.totals(), failure: { seed: options.seed, violation, again, options, ...caught } };
   }
 }

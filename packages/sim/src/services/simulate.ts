@@ -16,6 +16,7 @@ import { type Shrinkable, type ShrinkOptions, shrinking } from '../runs/shrink.j
 import { Schedule } from '../scheduler/schedule.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import type { SimulationResult, TimedAction } from '../simulation-result.js';
+import { warn } from '../warn.js';
 import type { ServiceNode } from './node.js';
 import type { RunRequest } from './run-control.js';
 import { guarded } from './sandbox.js';
@@ -67,6 +68,9 @@ export function simulateService<S, Op>(
 /**
  * Like {@link replay}, for services.
  *
+ * A recording depends on the bytes and timers of one version of the service, including its libraries. If the replay skips
+ * every recorded client call, it prints a warning, because the absence of a violation then proves nothing.
+ *
  * @example
  * ```ts
  * import { replayService, type Run, type ServiceSystem } from '@dsys/sim';
@@ -87,7 +91,19 @@ export async function replayService<S, Op>(
   const parsed = parsedActions(actions);
   const replayed = await guarded(() => replayActions(system, run.options, parsed, { guess: false, seed }));
   if (strict) refuseSkipped(replayed, parsed);
+  warnIfOutdated(system.name, replayed, parsed);
   return replayed;
+}
+
+function warnIfOutdated(name: string, { skipped }: ReplayedIn<unknown>, actions: readonly TimedAction[]): void {
+  const calls = actions.filter(({ action }) => action.type === 'ask').length;
+  const skippedCalls = skipped.filter((id) => id.startsWith('ask ')).length;
+  if (calls === 0 || skippedCalls < calls) return;
+  warn(
+    `replayService: the recording of "${name}" no longer applies: 0 of its ${calls} client calls ran. The service or its ` +
+      'libraries may have changed. Record it again with simulateService, or pass the option `simulation` to ' +
+      'toTestSource for a test that needs no recording.',
+  );
 }
 
 /**

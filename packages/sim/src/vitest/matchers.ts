@@ -1,16 +1,17 @@
 import type { Violation } from '@dsys/core';
 import type {} from 'vitest';
 import { toTestSource } from '../batch/ready-test.js';
-import type { SeedsResult } from '../batch/simulate-seeds.js';
+import type { SeedFailure, SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines, uncheckedWarning } from '../batch/summary.js';
 import { describeInvariant } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
+import { warn } from '../warn.js';
 
 /** The matcher that {@link simMatchers} adds to `expect`. */
 export interface SimMatchers<R> {
   /**
    * For a batch, asserts that no invariant was violated, at least one seed was conclusive, and every coverage assertion
-   * was hit. The failure message contains the seed, the call that reproduces it, and the shrunk run as a test. If
+   * was hit. The failure message contains the seed, the call that reproduces it, and a regression test. If
    * there is neither a judge nor an invariant, it prints a warning that no answer was checked.
    *
    * For a single result, asserts that no invariant was violated and the recovery phase completed.
@@ -49,9 +50,6 @@ function match(matcher: string, received: unknown): MatcherResult {
   throw new TypeError(`${matcher} expects the result of simulate or simulateSeeds`);
 }
 
-const warn = (message: string): void =>
-  (globalThis as { console?: { warn(message: string): void } }).console?.warn(message);
-
 const violated = (seed: number, { invariant, detail }: Violation): string =>
   `Seed ${seed} violates the invariant "${describeInvariant(invariant)}"\n  ${detail}`;
 
@@ -60,20 +58,28 @@ function batchHolds({ totals, failure }: SeedsResult): MatcherResult {
   if (totals.outcome === 'held' && totals.unchecked !== undefined) warn(uncheckedWarning(totals.unchecked));
   if (failure === null) return { pass: totals.outcome === 'held', message: () => summaryLines(totals).join('\n') };
 
-  const { seed, violation, again, run, whole } = failure;
+  const { seed, violation, again } = failure;
 
   const message = () =>
     [
       violated(seed, violation),
       `To reproduce: ${again}`,
       '',
-      whole === null ? `Shrunk to ${run.actions.length} actions, as a test:` : `Not shrunk: ${whole}.`,
-      '',
-      ...(whole === null ? [toTestSource(run, { from: './system.js', isService: again.startsWith('await ') })] : []),
+      ...regressionTestLines(failure),
       ...summaryLines(totals),
     ].join('\n');
 
   return { pass: false, message };
+}
+
+function regressionTestLines({ again, run, whole, options }: SeedFailure): string[] {
+  const isService = again.startsWith('await ');
+  const source = toTestSource(run, { from: './system.js', isService, simulation: options });
+  const shrinking = whole === null ? `Shrunk to ${run.actions.length} actions` : `Not shrunk: ${whole}`;
+
+  // A service's test simulates the seed again, so it does not need a shrunk run.
+  if (isService) return [`${shrinking}. The seed as a test:`, '', source];
+  return whole === null ? [`${shrinking}, as a test:`, '', source] : [`${shrinking}.`, ''];
 }
 
 function simulationHolds({ seed, violation, end }: SimulationResult): MatcherResult {

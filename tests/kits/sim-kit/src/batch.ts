@@ -31,7 +31,7 @@ export interface Failure {
   readonly run: Run | null;
   /** Why it is not short, or null. */
   readonly whole: string | null;
-  /** The run as a test, where it is short enough to be read. */
+  /** A regression test, unless it would be too long to read. */
   readonly test: string | null;
 }
 
@@ -139,11 +139,14 @@ export async function describe(
   const from = `./${relative(`${io.root}/.sim`, `${io.root}/${place.file}`)}`
     .replace('./..', '..')
     .replace(/\.ts$/, '.js');
-  const own = options.variant === null ? 'system' : `variants[${JSON.stringify(options.variant)}]`;
-  const system = place.isInTable ? `systems[${JSON.stringify(name)}].${own}` : own;
+  const prefix = place.isInTable ? `systems[${JSON.stringify(name)}].` : '';
+  const system = prefix + (options.variant === null ? 'system' : `variants[${JSON.stringify(options.variant)}]`);
+  const { isService } = bundle.engine;
+  const simulation = bundle.engine.optionsOf(job)!;
+  // A service's test simulates the seed again, so it lists no actions.
   const test =
-    run.actions.length <= READABLE_ACTIONS
-      ? toTestSource(run, { from, system, isService: bundle.engine.isService })
+    isService || run.actions.length <= READABLE_ACTIONS
+      ? toTestSource(run, { from, system, judge: `${prefix}judge`, isService, simulation })
       : null;
   return { seed: job.seed, command, replay: `npm run sim -- ${name} --replay ${file} --trace`, file, run, whole, test };
 }

@@ -148,8 +148,8 @@ export class Engine {
     return isService(system) ? await simulateService(system, options) : simulate(system, options);
   }
 
-  /** Null when there is no such profile. */
-  private optionsOf({ seed, profile, operations, scales, maxEvents }: Job): SimulateOptions | null {
+  /** Returns the options with which a job is simulated, or null if there is no such profile. */
+  optionsOf({ seed, profile, operations, scales, maxEvents }: Job): SimulateOptions | null {
     const given = this.module.options ?? {};
     const { scaleUs = 200_000 } = given;
 

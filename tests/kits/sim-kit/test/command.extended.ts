@@ -264,7 +264,7 @@ describe('a failing seed', async () => {
 test('promise-based services can be run, shrunk, traced and replayed', async () => {
   const { code, stdout } = await checkout.sim('promises', '--variant', 'hasty', '--seeds', '20', '--twice');
   expect(code).toBe(1);
-  expect(stdout).toContain("import { replayService } from '@dsys/sim';");
+  expect(stdout).toContain("import { simulateService } from '@dsys/sim';");
   const seed = /^Seed (\d+) violates the invariant "no number is answered twice"/m.exec(stdout)![1]!;
   const replayed = await checkout.sim('promises', '--replay', `.sim/promises-hasty-${seed}.json`, '--trace');
   expect(replayed.code).toBe(1);
