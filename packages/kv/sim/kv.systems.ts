@@ -24,6 +24,9 @@ import { bursts } from './recipes/bursts.js';
 import { clients, recipeWorkloads } from './recipes/clients.js';
 import { hashes, watches } from './watches.js';
 
+/** The member whose quota the workloads can fill. */
+const SMALL_MEMBER = 'n1';
+
 const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, Op> => ({
   open: (env, { name, members }) =>
     openKvIn(
@@ -34,7 +37,7 @@ const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, O
         timeoutMs: 1_000,
         maxQueuedBytes: 65_536,
         // The members' quotas differ, which must not make them diverge.
-        quotaBytes: env.id === 'n1' ? 4_000 : 20_000,
+        quotaBytes: env.id === SMALL_MEMBER ? 4_000 : 20_000,
         history: { maxAgeMs: 4_000, maxBytes: 3_000 },
         watch: { maxQueueBytes: 400, stallTimeoutMs: 1_000 },
         nodeOptions: NODE_OPTIONS,
@@ -49,6 +52,7 @@ const applicationOf = (hasBoundedDrift: boolean): Application<KvMember, never, O
   operations,
   // A delete is a write that a full store accepts.
   probeCalls: (kv) => ({ read: () => kv.get('probe'), write: () => kv.delete('probe', { timeoutMs: 10_000 }) }),
+  isExpectedWarning: (id, code) => code === 'quota-exceeded' && id === SMALL_MEMBER,
   workloads: [
     watches,
     hashes,

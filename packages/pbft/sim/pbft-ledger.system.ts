@@ -7,7 +7,13 @@
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
-import { type LinkShape, type NarrowTransport, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
+import {
+  hasBacklog,
+  type LinkShape,
+  type NarrowTransport,
+  narrowed,
+  randomLinks,
+} from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { Transport } from '@dsys/transport';
@@ -16,7 +22,7 @@ import type { PbftMember, PbftServiceClient } from '../src/service/types.js';
 import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.js';
 import { Audit, type CallName, type Ledger, ledgerOf, OUTCOMES } from './service/ledger.js';
 import { withFalseReplies, withFalseSnapshots } from './service/liar.js';
-import { backoffEndsInTime, maxBackoffMs } from './service/overload-backoff.js';
+import { backoffEndsInTime, doublingsOf, maxBackoffMs } from './service/overload-backoff.js';
 import { useSymbolicKeys } from './service/symbolic-keys.js';
 
 const FAULTS_US = 6_000_000;
@@ -28,6 +34,8 @@ const CHECKPOINT_SLOTS = 2;
 const FINAL_CALLS = 3 * CHECKPOINT_SLOTS;
 /** A client resends after 0.5 s, and the backups then wait 2 s for the primary. */
 const VIEW_CHANGE_MS = 3_500;
+/** After a slow request, a client waits longer before it resends, for up to this time. */
+const BROADCAST_DELAY_EXPIRY_MS = 15_000;
 
 const CASES = {
   falseSnapshot: 'the liar serves a false snapshot',
@@ -155,13 +163,19 @@ async function outlastBackoff({ members, processes, audit }: Shared, id: string)
  */
 function probe(env: ServiceEnv): Promise<string | null> {
   const shared = env.shared as Shared;
-  const { run, processes, narrowTransports } = shared;
+  const { run, members, processes, narrowTransports } = shared;
   const backlogMs = Math.max(0, ...Array.from(narrowTransports.values(), (transport) => transport.backlogMs()));
   const drained = env.clock.sleep(Math.ceil(backlogMs));
-  const settleLonger = () => Promise.all([drained, ...MEMBERS.map((id) => outlastBackoff(shared, id))]);
+  const settledAtMs = env.clock.now() + BROADCAST_DELAY_EXPIRY_MS;
 
   const subject = { run, clock: env.clock, members: MEMBERS, clients: [env.id], process: (id) => processes.get(id) };
-  return problemAfterRecovery(subject, { clientMs: VIEW_CHANGE_MS }, settleLonger);
+  return problemAfterRecovery(subject, {
+    afterLoss: { clientMs: VIEW_CHANGE_MS },
+    isSettling: () => env.clock.now() < settledAtMs,
+    slowsFailover: () =>
+      hasBacklog(narrowTransports.values()) || [...members.values()].some((member) => doublingsOf(member) > 0),
+    settleLonger: () => Promise.all([drained, ...MEMBERS.map((id) => outlastBackoff(shared, id))]),
+  });
 }
 
 /** Ends the run once every member has caught up at format version 4, and the cluster has been probed. */

@@ -7,7 +7,13 @@ import { keyValue, linearizable } from '@dsys/check';
 import { below, chance, pick } from '@dsys/core';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
-import { type LinkShape, narrowed, randomLinks } from '@dsys/scenario-kit/narrow-links';
+import {
+  hasBacklog,
+  type LinkShape,
+  type NarrowTransport,
+  narrowed,
+  randomLinks,
+} from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { QuorumStore } from '../src/service/types.js';
@@ -32,6 +38,7 @@ const CASES = {
 interface Shared {
   readonly run: ServiceRun<Store>;
   readonly links: LinkShape;
+  readonly transports: Map<string, NarrowTransport>;
   readonly stores: Map<string, Store>;
   /** The running members, for the final probes. */
   readonly processes: Map<string, { env: ServiceEnv; endpoint: Endpoint }>;
@@ -105,7 +112,10 @@ async function checkRecovery(env: ServiceEnv, store: Store, state: Shared): Prom
   // The store has no leader, so the loss of a member must cost no time.
   state.problem = 'the final probes have not ended';
   const subject = { run, clock: env.clock, members: NODES, clients: [], process: (id) => state.processes.get(id) };
-  state.problem = await problemAfterRecovery(subject, { memberMs: 300 });
+  state.problem = await problemAfterRecovery(subject, {
+    afterLoss: { memberMs: 300 },
+    slowsFailover: () => hasBacklog(state.transports.values()),
+  });
   env.note('covered', CASES[state.links.lanes]);
   run.finish();
 }
@@ -114,6 +124,7 @@ async function start(env: ServiceEnv): Promise<Store> {
   const { id, clock } = env;
   const state = env.shared as Shared;
   const transport = narrowed(env.transport, clock, state.links);
+  state.transports.set(id, transport);
   const settings = { prefixes: { 'atomic/': 'linearizable' }, log: () => undefined } as const;
   const exit = (error: unknown): Promise<never> => {
     if (!isDiskError(error)) return Promise.reject(error);
@@ -139,6 +150,7 @@ export const system: ServiceSystem<Store, Op> = {
     runs.set(run.nodes, {
       run,
       links,
+      transports: new Map(),
       stores: new Map(),
       processes: new Map(),
       uploaded: [],

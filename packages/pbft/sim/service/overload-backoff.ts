@@ -28,5 +28,5 @@ export async function backoffEndsInTime(member: PbftMember, clock: ServiceClock)
 }
 
 /** `status()` does not report the backoff. */
-const doublingsOf = ({ node }: PbftMember): number =>
+export const doublingsOf = ({ node }: PbftMember): number =>
   (node as unknown as { core: PbftCore }).core.state.overloadDoublings;

@@ -139,6 +139,13 @@ export interface NarrowTransport extends Transport {
   backlogMs(): number;
 }
 
+/** Longer than heartbeats and small calls occupy a link. */
+const MIN_BACKLOG_MS = 50;
+
+/** Whether a link still carries large frames. After the loss of a member, a quorum may need that link. */
+export const hasBacklog = (transports: Iterable<NarrowTransport>): boolean =>
+  [...transports].some((transport) => transport.backlogMs() >= MIN_BACKLOG_MS);
+
 /** Returns a transport whose links have this shape. */
 export function narrowed(transport: Transport, clock: Clock, shape: LinkShape): NarrowTransport {
   const { self, maxFrameBytes } = transport;

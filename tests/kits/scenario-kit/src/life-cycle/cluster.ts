@@ -15,6 +15,8 @@ const FIRST_WALL_MS = 1_800_000_000_000;
 /** Wall time between the loss of a cluster and its restore. A restore assumes that it exceeds the clock skew. */
 const RESTORE_WALL_MS = 3_600_000;
 const RESTART_DELAY_MS = 200;
+/** The documented threshold of the warning `clock-ahead`. */
+const MAX_CLOCK_SKEW_MS = 60_000;
 
 const never = (): Promise<never> => new Promise(() => undefined);
 
@@ -80,6 +82,23 @@ export class Cluster<M extends Member, C = never> {
   /** Whether a correct service may reject a call with this error. */
   readonly isExpected = (error: unknown): boolean =>
     error instanceof NotApplied || error instanceof OutcomeUnknown || this.application.isRefusal?.(error) === true;
+
+  /** Whether the cause of a member's warning is still present after the faults have ended. */
+  isExpectedWarning(id: string, code: string): boolean {
+    const { env, deployment } = this.processes.get(id)!;
+    switch (code) {
+      case 'clock-ahead':
+        // The simulator resets no clock, and any machine may have stamped an entry.
+        return [...this.processes.values()].some(
+          (other) => other.env.clock.wallNow() - env.clock.wallNow() > MAX_CLOCK_SKEW_MS,
+        );
+      case 'may-create-second-cluster':
+        // The first member of a restored cluster lists only itself until it restarts.
+        return deployment?.members.length === 1;
+      default:
+        return this.application.isExpectedWarning?.(id, code, this.run) ?? false;
+    }
+  }
 
   readonly covered = (name: string): void => this.note('covered', name);
 

@@ -16,6 +16,10 @@ const POLL_MS = 50;
 /** Time within which a healthy majority must serve a call. It allows for several elections and a client's failover. */
 const LIVENESS_MS = 10_000;
 
+/** Whether a slow flush still lengthens a member's election timeout. `status()` does not report that. */
+const hasDiskBackoff = (member: Member | null): boolean =>
+  member !== null && Reflect.get(member.node, 'core').state.diskBackoffMs > 0;
+
 export class Operator<M extends Member = Member, C = unknown> {
   readonly cluster: Cluster<M, C>;
   readonly random: Random;
@@ -196,12 +200,19 @@ export class Operator<M extends Member = Member, C = unknown> {
         const process = cluster.process(id);
         if (!process?.handle) return undefined;
         const { env, handle } = process;
-        const ofMember = { health: () => (handle as M).health(), isLeader: () => this.isLeader(id) };
+        const ofMember = {
+          health: () => (handle as M).health(),
+          isLeader: () => this.isLeader(id),
+          term: () => (handle as M).node.status().term,
+        };
         return { env, endpoint: { ...application.probeCalls!(handle, id), ...(id !== CLIENT && ofMember) } };
       },
+      isExpectedWarning: (id, code) => cluster.isExpectedWarning(id, code),
     };
 
-    const problem = await problemAfterRecovery(subject, application.limitsAfterLoss?.(run));
+    // A leader's backoff does not delay its successor.
+    const isSettling = () => members.some((id) => !this.isLeader(id) && hasDiskBackoff(cluster.member(id)));
+    const problem = await problemAfterRecovery(subject, { ...application.allowances?.(run), isSettling });
     if (problem !== null) throw new Error(problem);
   }
 

@@ -3,7 +3,7 @@ import type { Random } from '@dsys/core';
 import type { Members, ServiceEvents, ServiceHealth, ServiceNode } from '@dsys/core/service';
 import type { ServiceEnv, ServiceRun, ServiceWorkload } from '@dsys/sim';
 import type { Storage } from '@dsys/wal';
-import type { Endpoint, Figures } from '../recovery/index.js';
+import type { Allowances, Endpoint } from '../recovery/index.js';
 import type { Cluster } from './cluster.js';
 import type { Operator } from './operator.js';
 import type { Process } from './process.js';
@@ -96,8 +96,10 @@ export interface Application<M extends Member, C = never, Op = unknown> {
   };
   /** Enables the recovery probes, and returns their calls. They must not touch the keys of the history. */
   probeCalls?(handle: M | C, id: string): Required<Pick<Endpoint, 'read' | 'write'>>;
-  /** Returns the limits for writes after the loss of a member, if the service needs others. */
-  limitsAfterLoss?(run: ServiceRun): Figures;
+  /** Returns what the recovery probes must allow for in this run, if the service is slower by design. */
+  allowances?(run: ServiceRun): Omit<Allowances, 'isSettling'>;
+  /** Whether a member's warning has a cause that is specific to this service, and that outlasts the faults. */
+  isExpectedWarning?(id: string, code: string, run: ServiceRun): boolean;
   readonly workloads: readonly Workload<M, C>[];
   /** Each seed runs one or two of them. List an episode several times to make it more likely. */
   readonly episodes: readonly Episode<M, C>[];

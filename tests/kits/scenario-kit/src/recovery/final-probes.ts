@@ -1,72 +1,93 @@
 /**
  * The probes that end a seeded simulation. A twin would double a seed's cost, so fixed limits stand for it. Settling
- * is as expensive, so a cluster is probed as soon as it is healthy. Only if that fails does it settle for a second try.
+ * is as expensive, so a cluster is probed as soon as it is healthy.
+ *
+ * A failover can cure the fault that made it slow, for example by replacing the leader. So it is measured only once,
+ * unless the scenario has found a documented cause for a slow failover beforehand.
  */
 import { chance, pick } from '@dsys/core';
 import { type Figures, regressions } from './figures.js';
 import { isolate, Probes, SETTLE_MS, type Subject } from './probes.js';
 
-/**
- * Warnings whose causes outlast the faults. The simulator resets no clock, a full store stays full, the first member
- * of a restored cluster keeps its options, and a repair is
- * reported until a restart.
- */
-const LASTING_WARNINGS = ['clock-ahead', 'quota-exceeded', 'may-create-second-cluster', 'state-replaced'];
 /** After the faults, each frame and each flush takes up to 10 ms. */
 const STEADY: Figures = { health: [], readMs: 300, writeMs: 300 };
-/** Two election timeouts of up to 700 ms allow for a split vote. A client first waits 2 s for the lost member. */
+const MAX_ELECTION_TIMEOUT_MS = 700;
+/** Two election timeouts allow for a split vote. A client first waits 2 s for the lost member. */
 export const AFTER_LOSS: { readonly memberMs: number; readonly clientMs: number } = {
   memberMs: 1_700,
   clientMs: 3_000,
 };
 
-/**
- * Checks health, a read, a write and the loss of a member. Resolves with a description of what is wrong, or with null.
- *
- * @param afterLoss - The limits for writes after the loss, if the service needs others.
- * @param settleLonger - Waits for the end of a state that slows a failover for longer than `SETTLE_MS` by design.
- *   It delays only the failover of the second try.
- */
-export async function problemAfterRecovery(
-  subject: Subject,
-  afterLoss: Figures = AFTER_LOSS,
-  settleLonger?: () => Promise<unknown>,
-): Promise<string | null> {
-  const losesLeader = chance(subject.run.random, 0.7);
-  const probes = new Probes(subject);
-  const healthyMs = await probes.untilMs(() => probes.health(LASTING_WARNINGS).length === 0, SETTLE_MS);
-  let problem = await probe(subject, losesLeader, afterLoss);
-
-  if (problem !== null && healthyMs < SETTLE_MS) {
-    await subject.clock.sleep(SETTLE_MS);
-    problem = await probe(subject, losesLeader, afterLoss, settleLonger);
-  }
-
-  return problem && `The cluster is not back to normal after ${SETTLE_MS} ms without a fault: ${problem}.`;
+/** What a scenario's cluster may do by design. */
+export interface Allowances {
+  /** The limits for writes after the loss of a member. The default is `AFTER_LOSS`. */
+  readonly afterLoss?: Figures | undefined;
+  /** Whether a backoff is present that must end within `SETTLE_MS`. The probes wait for that end. */
+  isSettling?(): boolean;
+  /** Whether a state is present that slows a failover for longer. Only then does a slow failover get a second try. */
+  slowsFailover?(): boolean;
+  /** Waits for the end of that state, if `SETTLE_MS` is not enough. */
+  settleLonger?(): Promise<unknown>;
 }
 
-async function probe(
-  subject: Subject,
-  losesLeader: boolean,
-  afterLoss: Figures,
-  beforeLoss?: () => Promise<unknown>,
-): Promise<string | null> {
-  const { run, members } = subject;
+/** Checks health, a read, a write and the loss of a member. Resolves with a description of what is wrong, or with null. */
+export async function problemAfterRecovery(subject: Subject, allowances: Allowances = {}): Promise<string | null> {
   const probes = new Probes(subject);
-  const describe = (problems: string[]): string => problems.concat(probes.lastError ?? []).join('; ');
+  await probes.untilMs(() => probes.health().length === 0 && !allowances.isSettling?.(), SETTLE_MS);
 
-  const figures = {
-    health: probes.health(LASTING_WARNINGS),
+  let problems = await probeCalls(subject, probes);
+  if (problems.length === 0) problems = await probeFailover(subject, probes, allowances);
+  if (problems.length === 0) return null;
+
+  const description = problems.concat(probes.lastError ?? []).join('; ');
+  return `The cluster is not back to normal after the faults: ${description}.`;
+}
+
+/** Calls that were only slow are repeated, because they may have queued behind the last calls of the workload. */
+async function probeCalls(subject: Subject, probes: Probes): Promise<string[]> {
+  const measure = async () => ({
+    health: probes.health(),
     readMs: await probes.readMs(),
     writeMs: await probes.writeMs(),
-  };
-  const steady = regressions(figures, STEADY);
-  if (steady.length > 0) return describe(steady);
+  });
 
-  if (beforeLoss !== undefined) await beforeLoss();
-  const lost = losesLeader ? probes.leader() : pick(run.random, members);
-  const heal = isolate(run, lost);
-  const failover = regressions(await probes.writeWithout(lost), afterLoss);
+  const first = await measure();
+  const problems = regressions(first, STEADY);
+  if (problems.length === 0 || first.health.length > 0 || probes.lastError !== null) return problems;
+
+  await subject.clock.sleep(SETTLE_MS);
+  return regressions(await measure(), STEADY);
+}
+
+async function probeFailover(subject: Subject, probes: Probes, allowances: Allowances): Promise<string[]> {
+  const { run, members, clock } = subject;
+  const losesLeader = chance(run.random, 0.7);
+  const loseMember = (): Promise<string[]> =>
+    probeLoss(subject, probes, losesLeader ? probes.leader() : pick(run.random, members), allowances.afterLoss);
+
+  const hasSecondTry = allowances.slowsFailover?.() ?? false;
+  const problems = await loseMember();
+  if (problems.length === 0 || !hasSecondTry) return problems;
+
+  await clock.sleep(SETTLE_MS);
+  await allowances.settleLonger?.();
+  const ofCalls = await probeCalls(subject, probes);
+  return ofCalls.length > 0 ? ofCalls : loseMember();
+}
+
+async function probeLoss(
+  subject: Subject,
+  probes: Probes,
+  lost: string,
+  limits: Figures = AFTER_LOSS,
+): Promise<string[]> {
+  const termBefore = probes.term();
+  const heal = isolate(subject.run, lost);
+  const { memberMs, clientMs } = await probes.writeWithout(lost);
   heal();
-  return failover.length > 0 ? `without ${lost}, ${describe(failover)}` : null;
+
+  // The limits allow for one split vote. A second one is rare, but it happens in a thousand seeds.
+  const excusedMs = probes.term() - termBefore > 2 ? MAX_ELECTION_TIMEOUT_MS : 0;
+  const figures = { memberMs: memberMs - excusedMs, clientMs: clientMs - excusedMs };
+  return regressions(figures, limits).map((problem) => `without ${lost}, ${problem}`);
 }

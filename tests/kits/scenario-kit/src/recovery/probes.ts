@@ -11,6 +11,8 @@ const GIVE_UP_MS = 40_000;
 export interface Endpoint {
   health?(): { readonly ready: boolean; readonly warnings: readonly { readonly code: string }[] };
   isLeader?(): boolean;
+  /** Returns the member's term, if it runs Raft. */
+  term?(): number | undefined;
   read?(): Promise<unknown>;
   write?(bytes: number): Promise<unknown>;
 }
@@ -25,6 +27,8 @@ export interface Subject<E extends Endpoint = Endpoint> {
   readonly clients: readonly string[];
   /** Returns a machine's process, if it has started. */
   process(id: string): { readonly env: ServiceEnv; readonly endpoint: E } | undefined;
+  /** Whether the cause of a machine's warning has outlasted the faults. By default, no warning is expected. */
+  isExpectedWarning?(id: string, code: string): boolean;
 }
 
 /** Drops a machine's frames without notice, and returns a function that heals its links. */
@@ -56,13 +60,19 @@ export class Probes<E extends Endpoint = Endpoint> {
     return subject.members.find((id) => subject.process(id)?.endpoint.isLeader?.()) ?? subject.members[0]!;
   }
 
-  /** Lists the machines that are down, are not ready or have warnings. */
-  health(ignoredCodes: readonly string[] = []): string[] {
+  /** Returns the highest term of any member, or 0 if the protocol has no terms. */
+  term(): number {
+    const { subject } = this;
+    return Math.max(...subject.members.map((id) => subject.process(id)?.endpoint.term?.() ?? 0));
+  }
+
+  /** Lists the machines that are down, are not ready or have unexpected warnings. */
+  health(): string[] {
     return this.machines.flatMap((id) => {
       const process = this.subject.process(id);
       if (process === undefined) return [`${id} is down`];
       const { ready = true, warnings = [] } = process.endpoint.health?.() ?? {};
-      const codes = warnings.map(({ code }) => code).filter((code) => !ignoredCodes.includes(code));
+      const codes = warnings.map(({ code }) => code).filter((code) => !this.subject.isExpectedWarning?.(id, code));
       return [...(ready ? [] : [`${id} is not ready`]), ...codes.map((code) => `${id} warns of ${code}`)];
     });
   }

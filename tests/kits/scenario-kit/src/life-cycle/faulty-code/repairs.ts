@@ -34,6 +34,8 @@ interface Routes {
 export class Repairs<State> {
   /** The errors of the members whose latest start was refused. */
   readonly refusals = new Map<string, string>();
+  /** The members whose running process has replaced its state with a copy. */
+  readonly replaced = new Set<string>();
   private readonly checks: Checks;
   private readonly random: Random;
   private readonly faultIn: (state: State) => string;
@@ -173,6 +175,7 @@ export class Repairs<State> {
   private onExit(id: string): void {
     const repair = this.members.get(id)!.replica?.registry().repair;
     this.members.delete(id);
+    this.replaced.delete(id);
     if (repair?.waitingFor.length) this.checks.covered(REPAIR_CASES[repair.from === id ? 'donorCrash' : 'otherCrash']);
   }
 
@@ -182,6 +185,7 @@ export class Repairs<State> {
     machine.restore = async (chunks) => {
       const [before, { repair }] = [this.faultOn(id), machine.registry];
       await restore(chunks);
+      if (replaceable.isReplacing) this.replaced.add(id);
       const fault = this.faultOn(id);
       const isDonor =
         repair?.from === id && repair.waitingFor.length > 0 && machine.registry.repair?.index === repair.index;

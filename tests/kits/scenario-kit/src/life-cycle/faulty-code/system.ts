@@ -43,6 +43,8 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
       });
       return serviceOf(member, await observer.repairs.start(env, member, protocol, onSnapshotChunk)) as unknown as Db;
     },
+    // A repair is reported until the member restarts.
+    isExpectedWarning: (id, code, run) => code === 'state-replaced' && observerOf(run).repairs.replaced.has(id),
     refusals: ['replay-mismatch'],
     workloads: [containment],
     // All episodes start from the original release, so a run has only one.

@@ -1,8 +1,8 @@
 /** Simulates a service with calls of up to its size limit, on links that stay narrow after the random faults have ended. */
 import { chance, pick, type Random } from '@dsys/core';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
-import { type LinkShape, narrowed, randomLinks } from '../../narrow-links.js';
-import { AFTER_LOSS, type Figures } from '../../recovery/index.js';
+import { hasBacklog, type LinkShape, type NarrowTransport, narrowed, randomLinks } from '../../narrow-links.js';
+import { AFTER_LOSS, type Allowances } from '../../recovery/index.js';
 import { lifeCycleSystem, NODE_OPTIONS } from '../system.js';
 import type { Application, Member } from '../types.js';
 import { episodesOf, type StoreEpisode } from './episodes.js';
@@ -12,6 +12,11 @@ import type { Store, StoreService, Tuning } from './store.js';
 export interface Setup {
   readonly links: LinkShape;
   readonly tuning: Tuning;
+}
+
+/** The setup of a run, and the latest transport of each machine. */
+interface Parts extends Setup {
+  readonly transports: Map<string, NarrowTransport>;
 }
 
 interface Op {
@@ -38,11 +43,17 @@ const operations: Application<Member & Store, Store, Op>['operations'] = {
   run: async (store, { f, key, value }) => (f === 'get' ? store.get(key) : void (await store.put(key, value!))),
 };
 
-/** The links stay narrow. Without reports, a member rightly waits twice as long as the largest call takes on its lane. */
-function limitsAfterLoss({ maxUploadBytes, callsThroughClient }: StoreService, links: LinkShape): Figures {
+/**
+ * The links stay narrow. Without reports, a member rightly waits twice as long as the largest call takes on its lane,
+ * or longer if a fault has delayed that call. Small calls cannot end this backoff.
+ */
+function allowancesOf({ maxUploadBytes, callsThroughClient }: StoreService, { links, transports }: Parts): Allowances {
   const { memberMs, clientMs } = AFTER_LOSS;
   const backoffMs = links.reportsActivity ? 0 : (2 * maxUploadBytes * links.lanes) / links.bytesPerMs;
-  return { memberMs: (callsThroughClient ? clientMs : memberMs) + backoffMs, clientMs: clientMs + backoffMs };
+  return {
+    afterLoss: { memberMs: (callsThroughClient ? clientMs : memberMs) + backoffMs, clientMs: clientMs + backoffMs },
+    slowsFailover: () => !links.reportsActivity || hasBacklog(transports.values()),
+  };
 }
 
 /** Returns a scenario for `npm run sim`. With a `script`, every seed has the same setup and episode. */
@@ -52,12 +63,14 @@ export function largeCallsSystem(
   judge: Judge,
   script?: Setup & { readonly episode: StoreEpisode },
 ): SystemModule {
-  const setups = new WeakMap<ServiceRun, Setup>();
+  const setups = new WeakMap<ServiceRun, Parts>();
 
   const partsOf = (env: ServiceEnv, run: ServiceRun): [ServiceEnv, Tuning] => {
-    if (!setups.has(run)) setups.set(run, script ?? randomSetup(run.random));
-    const { links, tuning } = setups.get(run)!;
-    return [{ ...env, transport: narrowed(env.transport, env.clock, links) }, tuning];
+    if (!setups.has(run)) setups.set(run, { ...(script ?? randomSetup(run.random)), transports: new Map() });
+    const { links, tuning, transports } = setups.get(run)!;
+    const transport = narrowed(env.transport, env.clock, links);
+    transports.set(env.id, transport);
+    return [{ ...env, transport }, tuning];
   };
 
   const { open, connect } = service;
@@ -69,7 +82,7 @@ export function largeCallsSystem(
     ...(script === undefined && {
       probeCalls: (store, id) => ({ read: () => store.get(id), write: () => store.put(id, 'probe') }),
     }),
-    limitsAfterLoss: (run) => limitsAfterLoss(service, setups.get(run)!.links),
+    allowances: (run) => allowancesOf(service, setups.get(run)!),
     workloads: [],
     episodes: script === undefined ? episodesOf(service) : [script.episode],
   };
