@@ -40,28 +40,52 @@ const MAX_SLOTS_BEHIND = MAX_SLOTS;
 /** Votes further ahead than this are dropped, to bound the memory used by gaps. The leader resends them. */
 const MAX_SLOTS_AHEAD = MAX_SLOTS;
 
-/** Phase 1b, for all slots from `first` on. The promise reports the votes in those slots, one page per request. */
+/**
+ * Phase 1b, for all slots from `first` on (Paxos Made Simple §2.2, §3). The promise reports the votes in those slots, one
+ * page per request. The caller has checked the sender with `admitCandidate`.
+ */
 export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: number, out: Outputs): void {
   const { ballot, first } = message;
-  if (isRemoved(s, message)) return;
-
-  // This node's next ballot must exceed this one too.
-  if (ballot.round > s.ballotRound) s.ballotRound = ballot.round;
-  if (ballot.id !== from || isDisruptive(s, from, now)) return;
 
   // Reject a ballot below the promise. A candidate persists its own promise last, but already rejects lower ballots.
   if (rejectIfStale(s, from, ballot, s.attempt?.ballot ?? s.promised, out)) return;
 
-  // Promise only if the votes can be reported.
-  if (areVotesUnavailable(s, first)) return send(s, from, { type: 'behind', ballot }, out);
-  if (isLinkCongested(s, ballot, now)) return;
+  // A promise must report the earlier votes.
+  if (declineIfUnableToReport(s, from, message, now, out)) return;
 
   s.candidateVersion = message.reads;
-  if (isSameBallot(ballot, s.promised)) return onPageRequest(s, first, now, out);
 
-  // Promise the higher ballot. `sendDurable` responds once the promise is on disk.
-  s.pageFrom = first;
-  joinBallot(s, ballot, null, now, out);
+  // Promise a higher ballot. `sendDurable` responds once the promise is on disk.
+  if (isSameBallot(ballot, s.promised)) {
+    onPageRequest(s, first, now, out);
+  } else {
+    s.pageFrom = first;
+    joinBallot(s, ballot, null, now, out);
+  }
+}
+
+/**
+ * Whether a `prepare` is handled at all. An acceptor may ignore any request without affecting safety (Paxos Made Simple
+ * §2.2), and ignores those that would disrupt the cluster.
+ */
+export function admitCandidate(s: LogState, from: NodeId, message: Prepare, now: number): boolean {
+  if (isRemoved(s, message)) return false;
+
+  // This node's next ballot must exceed this one too, even if the request is ignored.
+  const { ballot } = message;
+  if (ballot.round > s.ballotRound) s.ballotRound = ballot.round;
+
+  return ballot.id === from && !isDisruptive(s, from, now);
+}
+
+/** Declines to promise if the votes are unavailable, or the link has no capacity for them. Returns whether it did. */
+function declineIfUnableToReport(s: LogState, from: NodeId, message: Prepare, now: number, out: Outputs): boolean {
+  const { ballot, first } = message;
+  if (areVotesUnavailable(s, first)) {
+    send(s, from, { type: 'behind', ballot }, out);
+    return true;
+  }
+  return isLinkCongested(s, ballot, now);
 }
 
 /** Whether a promise would depose a live leader, or break a lease that this node granted before it restarted. */

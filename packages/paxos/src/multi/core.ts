@@ -27,7 +27,7 @@ import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename, type S
 import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { type LogStateInit, withLogAliases } from '../deprecated-state.js';
-import { onAccept, onPrepare, sendDurable } from './acceptor.js';
+import { admitCandidate, onAccept, onPrepare, sendDurable } from './acceptor.js';
 import { resetElectionTimer } from './election/follower.js';
 import { answerUnknown, onLeaderTimeout, propose } from './election/leader.js';
 import { onLeaderDown } from './election/leader-down.js';
@@ -198,7 +198,8 @@ function receive(s: LogState, from: NodeId, message: LogMessage, now: number, ou
 
   switch (message.type) {
     case 'prepare':
-      return onPrepare(s, from, message, now, out);
+      if (admitCandidate(s, from, message, now)) onPrepare(s, from, message, now, out);
+      return;
     case 'promise':
       return onPromise(s, from, message, now, out);
     case 'behind':

@@ -195,7 +195,7 @@ export const logRows: readonly Row[] = [
     id: 'P17d',
     sentence: 'Members promise to a removed node, which disrupts elections.',
     file: 'src/multi/acceptor.ts',
-    find: 'if (isRemoved(s, message)) return;',
+    find: 'if (isRemoved(s, message)) return false;',
     replace: '',
     killedBy: MEMBERS,
     regression: 'P17: a removed node does not disrupt elections',
