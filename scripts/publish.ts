@@ -26,13 +26,17 @@ Publishes the packages whose versions are not in the registry yet. See docs/rele
 
   --dry-run          Run the checks and show the plan, but change nothing.
   --yes              Do not ask for confirmation.
-  --trust [NAME …]   Instead of publishing, let the release job publish these packages, or all, without a token.`;
+  --trust [NAME …]   Instead of publishing, let the release job publish these packages, or all, without a token.
+                     The job must then publish within 48 hours, so run this just before you merge a release.`;
 
 /** The pause between requests that npm recommends (https://docs.npmjs.com/cli/v11/commands/npm-trust#bulk-usage). */
 const TRUST_PAUSE_MS = 2000;
 
 const SCAN_NOTICE =
   'npm lists a new version only after a malware scan, which usually takes 5 minutes, and sometimes 15 or more.';
+
+/** Described in https://github.com/npm/documentation/pull/2041. */
+const EXPIRY_NOTICE = 'npm lets a new trusted publisher expire unless it publishes within 48 hours.';
 
 interface Run {
   readonly registry: Registry;
@@ -101,14 +105,15 @@ async function release(run: Run, members: readonly Member[]): Promise<void> {
   if (run.user === undefined) return;
 
   console.log('• All packages are uploaded. Next steps:\n    git push --follow-tags');
-  if (readSettings(ROOT).installFrom === 'clone') {
-    console.log('    npm pkg set config.installFrom=npm && npm run fix\n    npm run release -- --trust');
-  } else if (created.length > 0) {
-    console.log(`    npm run release -- --trust ${created.join(' ')}`);
-  }
+  const isFirstRelease = readSettings(ROOT).installFrom === 'clone';
+  if (isFirstRelease) console.log('    npm pkg set config.installFrom=npm && npm run fix');
+  if (!isFirstRelease && created.length === 0) return;
+
+  console.log(`• ${EXPIRY_NOTICE}\n  So run this only just before you merge the pull request of the next release:`);
+  console.log(`    ${trustCommand(isFirstRelease ? [] : created)}`);
 }
 
-async function publish({ registry, repository }: Run, members: readonly Member[]): Promise<void> {
+async function publish({ registry, repository, user }: Run, members: readonly Member[]): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'dsys-publish-'));
   process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
   console.log('• Packing …');
@@ -124,11 +129,13 @@ async function publish({ registry, repository }: Run, members: readonly Member[]
     if (upload === 'already-uploaded') console.log(`• ${idOf(member)} was uploaded earlier, but is not listed yet.`);
     if (upload !== 'refused') continue;
 
-    throw new Error(
+    const lines = [
       `Stopped at ${idOf(member)}, after publishing ${i} of ${members.length} packages. ` +
-        'Fix the cause that npm reports above, and run the command again to publish the rest.\n' +
-        `If an earlier run uploaded this version, wait first. ${SCAN_NOTICE}`,
-    );
+        'Fix the cause that npm reports above, and run the command again to publish the rest.',
+      `If an earlier run uploaded this version, wait first. ${SCAN_NOTICE}`,
+    ];
+    if (user === undefined) lines.push(missingTrustAdvice(members.slice(i).map(nameOf)));
+    throw new Error(lines.join('\n'));
   }
 
   console.log(`• ${SCAN_NOTICE}\n  Wait until \`npm run release -- --dry-run\` finds all packages.`);
@@ -137,14 +144,34 @@ async function publish({ registry, repository }: Run, members: readonly Member[]
 async function trust(run: Run, members: readonly Member[]): Promise<void> {
   const names = members.map(nameOf);
   if (!(await confirm(run, "Let the repository's release job publish these packages", names))) return;
+
+  console.log('• When npm asks for your second factor, choose the option that skips it for the next 5 minutes.');
   for (const [i, name] of names.entries()) {
     if (i > 0) await sleep(TRUST_PAUSE_MS);
     if (run.registry.trust(name, run.repository)) continue;
     throw new Error(
-      `Stopped at ${name}. This step needs npm 11.15 or later, two-factor authentication, and a package that is ` +
-        `published and has no trusted publisher yet. To continue, run:\n    npm run release -- --trust ${names.slice(i).join(' ')}`,
+      `Stopped at ${name}. This step needs npm 11.15 or later, two-factor authentication, and a published package. ` +
+        `If npm reports a conflict, \`npm trust list ${name}\` shows the existing trusted publisher. ` +
+        `To continue, run:\n    ${trustCommand(names.slice(i))}`,
     );
   }
+
+  console.log(`• Merge the release's pull request now, or run its failed job again. ${EXPIRY_NOTICE}`);
+}
+
+function trustCommand(names: readonly string[]): string {
+  return ['npm run release -- --trust', ...names].join(' ');
+}
+
+/** npm logs a refused token exchange only at the level `verbose`, and then reports a missing login. */
+function missingTrustAdvice(names: readonly string[]): string {
+  return [
+    `ENEEDAUTH means that npm does not trust this job. ${EXPIRY_NOTICE}`,
+    'On a workstation, revoke any expired one, and create it again. Then run this job again.',
+    '    npm trust list NAME',
+    '    npm trust revoke NAME --id ID',
+    `    ${trustCommand(names)}`,
+  ].join('\n');
 }
 
 /** Shows the plan, and returns false in a dry run. Throws if the user declines. */

@@ -113,7 +113,9 @@ if (hasRecentNode())
       registry.scanning.add('@dsys/hash');
       const resumed = {
         status: 0,
-        stdout: expect.stringMatching(/@dsys\/hash@\S+ was uploaded earlier.*malware scan/s),
+        stdout: expect.stringMatching(
+          /@dsys\/hash@\S+ was uploaded earlier.*malware scan.*48 hours.*just before.*--trust$/ms,
+        ),
       };
       expect(await release('--yes')).toMatchObject(resumed);
       registry.scanning.clear();
@@ -158,13 +160,17 @@ if (hasRecentNode())
       }
     });
 
-    test('lets the trusted workflow publish a later version without a stored token', async () => {
+    test('tells an untrusted workflow the remedy, and then lets it publish without a stored token', async () => {
+      await shell('cd apps/cli && npm pkg set version=0.99.0');
+      await commit();
+      const advice = /code ENEEDAUTH.*48 hours.*npm trust revoke.*--trust @dsys\/cli$/ms;
+      expect(await releaseInWorkflow()).toMatchObject({ status: 1, stderr: expect.stringMatching(advice) });
+
+      logIn('owner');
       expect(await release('--yes', '--trust', 'cli')).toMatchObject({ status: 0 });
       const claims = { repository: REPOSITORY, workflow_ref: { file: 'ci.yml' }, environment: 'npm' };
       expect([...registry.trusted]).toMatchObject([['@dsys/cli', [{ type: 'github', claims }]]]);
 
-      await shell('cd apps/cli && npm pkg set version=0.99.0');
-      await commit();
       const tagged = { status: 0, stdout: expect.stringMatching(/New tag:\s+@dsys\/cli@0\.99\.0/) };
       expect(await releaseInWorkflow()).toMatchObject(tagged);
       expect(registry.uploads.slice(names.length)).toEqual(['@dsys/cli']);
