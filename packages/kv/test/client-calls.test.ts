@@ -123,7 +123,7 @@ describe('connecting', () => {
     expect(await kv.put('k', 'v')).toMatchObject({ revision: 7 });
     expect(await kv.status()).toMatchObject([
       { endpoint: dead.url, error: { message: expect.stringContaining('connection refused') } },
-      { status: { version: '3.5.16', leaderId: null } },
+      { status: { version: '3.5.18', leaderId: null } },
     ]);
   });
 

@@ -17,7 +17,7 @@ interface Subscription {
 }
 
 /** A server that creates every watch, and leaves the events to the test. The cluster is at revision 10. */
-async function setUp({ version = '3.5.16', maxResponseBytes = 2 ** 28 } = {}) {
+async function setUp({ version = '3.5.18', maxResponseBytes = 2 ** 28 } = {}) {
   const state = { memberRevision: 10, clusterRevision: 10, clusterId: 1n };
   const subscriptions: Subscription[] = [];
   const byId = new Map<bigint, Subscription>();
@@ -109,17 +109,20 @@ test('a lagging member neither repeats events nor moves the progress back', asyn
   expect([second.start, await read(watch, 1)]).toEqual([16, [16]]);
 });
 
-test('on an etcd that can lose the deletes of the compaction revision, a watch resumes one revision early', async () => {
-  const { kv, subscription } = await setUp({ version: '3.5.15' });
-  const watch = await kv.backend.watch({ key, fromRevision: 5 });
-  const first = await subscription(0);
-  first.send({ events: eventsAt([7]) });
-  await read(watch, 1);
-  first.call.disconnect();
-  const second = await subscription(1);
-  second.send({ events: eventsAt([7, 8]) });
-  expect([first.start, second.start, await read(watch, 1)]).toEqual([5, 7, [8]]);
-});
+test.each(['3.4.35', '3.5.17'])(
+  'on etcd %s, which can lose deletes, a watch resumes one revision early',
+  async (version) => {
+    const { kv, subscription } = await setUp({ version });
+    const watch = await kv.backend.watch({ key, fromRevision: 5 });
+    const first = await subscription(0);
+    first.send({ events: eventsAt([7]) });
+    await read(watch, 1);
+    first.call.disconnect();
+    const second = await subscription(1);
+    second.send({ events: eventsAt([7, 8]) });
+    expect([first.start, second.start, await read(watch, 1)]).toEqual([5, 7, [8]]);
+  },
+);
 
 test.each([
   ['has gone back in time', { memberRevision: 3, clusterRevision: 3 }],

@@ -52,7 +52,7 @@ export class ScriptedCall<M extends MethodName> {
 export type Script = { [M in MethodName]?: (call: ScriptedCall<M>, request: RequestOf<M>) => void };
 
 /** Starts a server for the current test. `received` lists the methods of all messages except Status. */
-export async function scriptedEtcd(script: Script, { version = '3.5.16', clusterId = 1n, maxStreams = 100 } = {}) {
+export async function scriptedEtcd(script: Script, { version = '3.5.18', clusterId = 1n, maxStreams = 100 } = {}) {
   const handlers: Script = { Status: (call) => call.reply({ version, header: { cluster_id: clusterId } }), ...script };
   const received: MethodName[] = [];
   const sessions = new Set<ServerHttp2Session>();

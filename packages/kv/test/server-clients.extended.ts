@@ -76,7 +76,7 @@ describeWith([ETCDCTL], 'etcdctl', () => {
     const { run } = etcdctlFor(url);
     expect(await run('member list')).toContain(url);
     // Version 3.4 sends an invalid `:authority` with this call.
-    expect(await run('endpoint status')).toContain('3.5.16');
+    expect(await run('endpoint status')).toContain('3.5.18');
     expect(await run('--user someone:secret put a 1')).toBe('OK');
     expect([await run('user list'), await run('role list')]).toEqual(['', '']);
     await expect(run('role add reader')).rejects.toThrow('Unimplemented');
@@ -93,7 +93,7 @@ testWith([ETCDCTL, OPENSSL], 'etcdctl connects with a client certificate', async
   );
   const { run } = etcdctlFor(url, ...flags);
   expect(await run('put a 1')).toBe('OK');
-  expect(await run('endpoint status')).toContain('3.5.16');
+  expect(await run('endpoint status')).toContain('3.5.18');
 });
 
 describe('etcd3', () => {

@@ -119,7 +119,7 @@ describe('the JSON gateway', () => {
 
 test('/version, /health and /metrics describe the member', async () => {
   const { url, put, metric } = await serve({ quotaBytes: 4096 });
-  expect(JSON.parse((await send(`${url}/version`)).body)).toEqual({ etcdserver: '3.5.16', etcdcluster: '3.5.0' });
+  expect(JSON.parse((await send(`${url}/version`)).body)).toEqual({ etcdserver: '3.5.18', etcdcluster: '3.5.0' });
   expect(await send(`${url}/health`)).toEqual({ status: 200, body: '{"health":"true","reason":""}' });
   await put('a', new Uint8Array(3000));
   expect([await metric('etcd_server_is_leader'), await metric('etcd_debugging_mvcc_keys_total')]).toEqual([1, 1]);

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { between, chance, pick, type Random, seededRandom } from '@dsys/core';
 import { expect } from 'vitest';
-import { keepsCompactedDeletes } from '../../src/etcd/client/watch-stream.js';
+import { hasFix } from '../../src/etcd/client/watch-stream.js';
 import type { Message, ResponseOf } from '../../src/etcd/proto/index.js';
 import { casesOf, casesOfEvent } from './coverage.js';
 import { normalize, show } from './normalize.js';
@@ -87,7 +87,7 @@ export class DifferentialRun {
             : 'the past';
     this.#cover([`watch from ${position}`, ...(id === 0n ? [] : ['watch with a chosen ID'])]);
     // Older versions of etcd lose the deletes of the compaction revision (etcd#18474).
-    const lossyRevision = start === compactRevision && !keepsCompactedDeletes(this.#etcdVersion) ? start : 0;
+    const lossyRevision = start === compactRevision && !hasFix(this.#etcdVersion, 34, 16) ? start : 0;
     this.#watches.set(etcd.watch_id, { request: show(sent), lossyRevision });
   }
 

@@ -38,7 +38,7 @@ const NO_WATCH = -1n;
 const PROGRESS_INTERVAL_MS = 5_000;
 
 /** Returns whether an etcd version has a fix that appeared in these patch releases of 3.4 and 3.5. */
-function hasFix(version: string, patchOf34: number, patchOf35: number): boolean {
+export function hasFix(version: string, patchOf34: number, patchOf35: number): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
   if (major !== 3) return major > 3;
   return minor === 4 ? patch >= patchOf34 : minor === 5 ? patch >= patchOf35 : minor > 5;
@@ -46,8 +46,11 @@ function hasFix(version: string, patchOf34: number, patchOf35: number): boolean 
 
 /** In older versions, a requested progress response can overtake events (etcd#15695). */
 const hasOrderedProgress = (version: string): boolean => hasFix(version, 25, 8);
-/** In older versions, a watch that starts at the compaction revision misses that revision's deletes (etcd#18474). */
-export const keepsCompactedDeletes = (version: string): boolean => hasFix(version, 34, 16);
+/**
+ * In older versions, a watch that starts at the compaction revision can miss that revision's deletes: always before
+ * 3.4.34 and 3.5.16 (etcd#18474), and since then if etcd restarted during the compaction (etcd#19179).
+ */
+export const keepsCompactedDeletes = (version: string): boolean => hasFix(version, 36, 18);
 
 export class WatchStream {
   /** The server checks each create against the token that opened the stream. */

@@ -3,7 +3,7 @@ import type { KvMember } from '../../driver/kv-member.js';
 import type { METHODS, MessageInit, MethodName, RequestOf, ResponseInitOf } from '../proto/index.js';
 
 /** The etcd version that the server reports. Clients choose URL paths and features by it. */
-export const ETCD_VERSION = '3.5.16';
+export const ETCD_VERSION = '3.5.18';
 
 /** The state that all handlers of a server share. */
 export interface ServerContext {
