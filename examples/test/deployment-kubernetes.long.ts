@@ -168,9 +168,11 @@ testWith(
     await shell('kubectl delete pod guests-1');
     await expect.poll(tags, POLLING).toEqual(['1', '1', 'edited']);
     await expect(shell('./rolling-update.sh')).rejects.toThrow('guests-2');
+    expect(await shell("kubectl get cronjob guests-backup --output=jsonpath='{..image}'")).toMatch(/:1$/);
 
     edit('guests:edited', 'guests:1');
-    await shell('kubectl apply -f guests.yaml && kubectl rollout status statefulset/guests');
+    await shell('kubectl apply -f guests.yaml && kubectl delete pod guests-2');
+    await shell('kubectl rollout status statefulset/guests');
     edit('guests:1', 'guests:held');
     await expect(shell('./rolling-update.sh')).rejects.toThrow('lacks the Array state');
     edit('guests:held', 'guests:3');
@@ -182,6 +184,13 @@ testWith(
       ['2', '2', '2'],
       ['ada', 'bob'],
     ]);
+
+    const uids = async () =>
+      (await shell("kubectl get pods --selector=app=guests --output=jsonpath='{.items[*].metadata.uid}'")).split(' ');
+    const oldUids = await uids();
+    edit('KEEP_DAYS: "14"', 'KEEP_DAYS: "15"');
+    await shell('./rolling-update.sh');
+    expect(new Set([...oldUids, ...(await uids())]).size).toBe(6);
 
     await shell('kubectl delete statefulset guests && kubectl delete persistentvolumeclaims --selector=app=guests');
     await expect(shell('./create-cluster.sh')).rejects.toThrow('already exists');

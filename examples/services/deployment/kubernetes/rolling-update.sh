@@ -8,10 +8,15 @@ cd "$(dirname "$0")"
 request='fetch(process.argv[1]).then(async (answer) => console.log((await answer.text()) + answer.status), () => {})'
 gate() { kubectl exec "$1" -- node -e "$request" "http://127.0.0.1:9002$2" || true; }
 
-# Pods below the partition keep the previous image, even if they are recreated. So code that fails its trial cannot reach
-# a majority (`kubectl explain statefulset.spec.updateStrategy.rollingUpdate.partition`).
+settings() { kubectl get configmap guests --output=jsonpath='{.data}'; }
+pod_uids() { kubectl get pods --selector=app=guests --output=jsonpath='{.items[*].metadata.uid}'; }
+
+# A pod below the partition is recreated with the last image with which all pods were ready. So code that fails its trial
+# cannot reach a majority (`kubectl explain statefulset.spec.updateStrategy.rollingUpdate.partition`). A partition holds
+# back only the pod template, so the backup job is left out until the end.
 apply_from() {
-  sed "s/type: RollingUpdate/&, rollingUpdate: { partition: ${1#guests-} }/" guests.yaml | kubectl apply -f -
+  sed -e "s/type: RollingUpdate/&, rollingUpdate: { partition: ${1#guests-} }/" -e '/^apiVersion: batch/,/^---/d' guests.yaml |
+    kubectl apply -f -
 }
 
 await_trial() {
@@ -37,6 +42,8 @@ replace() {
 
 replicas=$(kubectl get statefulset guests --output=jsonpath='{.spec.replicas}')
 pods=$(seq $((replicas - 1)) -1 0 | sed 's/^/guests-/')
+old_settings=$(settings)
+old_pod_uids=$(pod_uids)
 if [ "${1:-}" = --correction ]; then
   for pod in $pods; do
     apply_from "$pod"
@@ -50,4 +57,10 @@ else
   done
 fi
 kubectl apply -f guests.yaml
+
+# A pod reads the ConfigMap only when it starts, and a change of the ConfigMap alone restarts no pod.
+if [ "$(settings)" != "$old_settings" ] && [ "$(pod_uids)" = "$old_pod_uids" ]; then
+  kubectl rollout restart statefulset/guests
+  await_trial
+fi
 await_release $pods
