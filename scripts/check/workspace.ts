@@ -137,7 +137,17 @@ export function withDependencies(wanted: readonly Member[], all: readonly Member
   return [...ordered];
 }
 
-const GENERATED = new Set(['node_modules', 'dist', '.git', '.turbo', '.tools', '.results', '.snippets', 'coverage']);
+const GENERATED = new Set([
+  'node_modules',
+  'dist',
+  '.git',
+  '.turbo',
+  '.tools',
+  '.results',
+  '.reference',
+  '.snippets',
+  'coverage',
+]);
 
 /**
  * Lists the repository's files, excluding deleted ones. Uses git if possible, so that `.gitignore` applies. Otherwise,

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import {
   Application,
   normalizePath,
+  type OptionsReader,
   type ProjectReflection,
   RendererEvent,
   TSConfigReader,
@@ -42,24 +43,34 @@ export async function writeReference(packages: readonly string[]): Promise<boole
   return true;
 }
 
+/** Replaces the plugin of `typedoc.json`. Passing the option is not enough, because the file overrides it while plugins load. */
+const sitePlugins: OptionsReader = {
+  name: 'site-plugins',
+  // After TypeDoc's reader of typedoc.json (100).
+  order: 150,
+  supportsPackages: false,
+  read(options) {
+    const require = createRequire(import.meta.url);
+    options.setValue('plugin', [
+      require.resolve('typedoc-plugin-markdown'),
+      require.resolve('typedoc-vitepress-theme'),
+      join(DOCS, 'build/typedoc-plugin.ts'),
+    ]);
+  },
+};
+
 /** The root `typedoc.json` defines what must be documented. These options control page generation. */
 async function typedoc(packages: readonly string[]): Promise<Application> {
-  const require = createRequire(import.meta.url);
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(ROOT, 'typedoc.json'),
       // These are globs, in which TypeDoc rejects the backslashes of a Windows path.
       entryPoints: packages.map((name) => normalizePath(join(ROOT, 'packages', name))),
-      plugin: [
-        require.resolve('typedoc-plugin-markdown'),
-        require.resolve('typedoc-vitepress-theme'),
-        join(DOCS, 'build/typedoc-plugin.ts'),
-      ],
       // Otherwise, a reference of one package would have no page for that package.
       alwaysCreateEntryPointModule: true,
       logLevel: 'Warn',
     },
-    [new TypeDocReader(), new TSConfigReader()],
+    [new TypeDocReader(), sitePlugins, new TSConfigReader()],
   );
   const pages: Record<string, unknown> = {
     name: 'API reference',

@@ -21,7 +21,6 @@ const SHARED = [
   'vitest.base.ts',
   'vitest.config.ts',
   'vitest.tiers.ts',
-  'typedoc.json',
   '.size-limit.js',
   'scripts/check/dependencies.ts',
   'scripts/tsconfig.json',
@@ -35,6 +34,10 @@ function fresh(): { root: string; discard: () => void } {
   // Vite rejects references to missing projects, so only the one to `scripts` is kept.
   const projects = readFileSync(join(ROOT, 'tsconfig.json'), 'utf8');
   writeFileSync(join(root, 'tsconfig.json'), projects.replace(/^.*"\.\/(apps|packages)\/.*\r?\n/gm, ''));
+
+  // The plugin reads the packages of the real repository.
+  const { plugin: _, ...typedoc } = JSON.parse(readFileSync(join(ROOT, 'typedoc.json'), 'utf8'));
+  writeFileSync(join(root, 'typedoc.json'), JSON.stringify(typedoc));
   return { root, discard };
 }
 
