@@ -61,6 +61,7 @@ const COMMANDS = {
     'build the docs site into apps/docs/.vitepress/dist (-- --base /PATH/ for its path on a static host)',
     () => run('pnpm', ['--filter=@dsys/docs', 'run', 'site', ...rest]),
   ],
+  docs: ['generate the API reference alone into .reference/, as `npx typedoc` does', () => run('typedoc', rest)],
   release: ['build and publish the packages that are not in the registry yet (-- --help)', release],
   lock: ['bring pnpm-lock.yaml up to date after editing dependencies', () => 0],
   help: ['this list', help],
@@ -68,6 +69,9 @@ const COMMANDS = {
 
 /** Commands whose script handles `--help` itself. The others print their line from `COMMANDS`. */
 const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new', 'release']);
+
+/** Commands that need only the site's dependencies, which are about half of the workspace's. */
+const SITE_COMMANDS = new Set(['start', 'dev', 'site', 'docs']);
 
 /** Flags of `test:long` and the part that each selects. */
 const LONG_PARTS = new Map([
@@ -281,11 +285,17 @@ function install() {
   if (command === 'new' && hasFullInstall()) return;
 
   // A filtered install could remove what a full one has installed.
-  if (command === 'tarballs' && !hasFullInstall()) {
-    installWorkspace(true, buildFilters(rest.slice(1)));
-  } else {
-    installWorkspace(command !== 'lock');
-  }
+  installWorkspace(command !== 'lock', hasFullInstall() ? [] : installFilters());
+}
+
+/** Returns the pnpm filters for the part of the workspace that the command needs, or none if it needs everything. */
+function installFilters() {
+  if (SITE_COMMANDS.has(command)) return siteFilters([]);
+  if (command !== 'tarballs') return [];
+
+  // Keep the site's dependencies, because `npm start` may still be running.
+  const hasSiteInstall = existsSync(join(root, 'apps', 'docs', 'node_modules', 'vitepress'));
+  return hasSiteInstall ? siteFilters(rest.slice(1)) : buildFilters(rest.slice(1));
 }
 
 /** Whether the whole workspace has been installed. Only that install includes Biome. */
@@ -299,6 +309,13 @@ function hasFullInstall() {
  */
 function buildFilters(names) {
   return filters(['dsys', '@dsys/build-tools', ...names.map((name) => `${fullName(name)}...`), '!./tests/**']);
+}
+
+/** Returns the pnpm filters for building the site and the named packages. */
+function siteFilters(names) {
+  // The examples depend on the CLI, whose tests need DuckDB. The site does not read it.
+  const needsCli = names.map(fullName).includes('@dsys/cli');
+  return [...buildFilters(['docs', ...names]), ...filters(needsCli ? [] : ['!@dsys/cli'])];
 }
 
 function installWorkspace(byLockfile, only = []) {
@@ -315,7 +332,7 @@ function installWorkspace(byLockfile, only = []) {
     'install',
     frozen,
     ...only,
-    // A filtered install fetches about 100 packages. With more connections, its first download can stall for longer.
+    // With more connections, the first download of a small install can stall for longer.
     ...(only.length > 0 ? ['--network-concurrency=16'] : []),
     '--prefer-offline',
     '--reporter=append-only',

@@ -216,30 +216,43 @@ describe('every command', () => {
   });
 });
 
-describe('npm run tarballs', () => {
-  /** Returns the first pnpm command in a checkout that has only these programs in `node_modules/.bin`. */
+describe('a partial install', () => {
+  /** Returns the first pnpm command in a checkout that has only these programs installed. */
   async function installOf(programs: readonly string[], ...args: string[]): Promise<string> {
     const { root, run } = checkout(() => '');
     // The fixture links to the real `node_modules`, which must not be written to.
     unlinkSync(join(root, 'node_modules'));
     mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });
     for (const name of programs) writeFileSync(join(root, 'node_modules/.bin', name), '#!/bin/sh\n', { mode: 0o755 });
+    if (programs.includes('vitepress')) mkdirSync(join(root, 'apps/docs/node_modules/vitepress'), { recursive: true });
     await run(...args);
     return readFileSync(join(root, 'asked'), 'utf8').split('\n')[0]!;
   }
 
-  test('without a full install, installs only the build tools and the named packages', async () => {
+  test('for tarballs has only the build tools and the named packages', async () => {
     expect(await installOf(['tsx'], 'tarballs', 'out', 'hashring', '@dsys/cli')).toContain(
       '--filter=dsys --filter=@dsys/build-tools --filter=@dsys/hashring... --filter=@dsys/cli... --filter=!./tests/** ',
     );
   });
 
-  test('keeps a full install', async () => {
-    expect(await installOf(['tsx', 'biome'], 'tarballs', 'out', 'hashring')).not.toContain('--filter');
+  test('for npm start has the site, without the test kits and the CLI', async () => {
+    expect(await installOf(['tsx'], 'start')).toContain(
+      '--filter=@dsys/build-tools --filter=@dsys/docs... --filter=!./tests/** --filter=!@dsys/cli ',
+    );
   });
 
-  test('does not stop a later command from installing the rest', async () => {
-    expect(await installOf(['tsx'], 'new', 'novel')).toContain('pnpm install --frozen-lockfile --prefer-offline');
+  test("for tarballs keeps the site's dependencies, and adds the CLI if it is named", async () => {
+    expect(await installOf(['tsx', 'vitepress'], 'tarballs', 'out', 'cli')).toContain(
+      '--filter=@dsys/docs... --filter=@dsys/cli... --filter=!./tests/** --network',
+    );
+  });
+
+  test.each(['tarballs', 'start'])('for %s does not replace a full install', async (command) => {
+    expect(await installOf(['tsx', 'biome'], command)).not.toContain('--filter');
+  });
+
+  test.each(['new', 'test'])('does not stop %s from installing the rest', async (command) => {
+    expect(await installOf(['tsx', 'vitepress'], command)).toContain('pnpm install --frozen-lockfile --prefer-offline');
   });
 });
 
@@ -253,6 +266,11 @@ describe('package.json', () => {
     const help = (await program('node', [join(ROOT, 'scripts/run.mjs'), 'help'], { cwd: ROOT })).stdout;
     const commands = [...help.matchAll(/^ {2}npm (?:run )?(\S+)/gm)].map((match) => match[1]!);
     expect(scripts.sort()).toEqual(commands.sort());
+  });
+
+  test('makes a pnpm that is older than the pinned major version name the one that it needs', () => {
+    const { packageManager, engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+    expect(engines.pnpm).toBe(`>=${/@(\d+)\./.exec(packageManager)![1]}`);
   });
 
   test('has what the packages need at run time, for npm makes one package of them, with the versions of the catalog', () => {
