@@ -7,6 +7,7 @@
  *     spare-0.tmp              reserves space for the next lock file, in case the disk fills up
  *     snapshots/               finished snapshots, NAME.snap
  *     lock, lock-…             the owner and the contenders; see lock.ts
+ *     unfinished-restore/      a log that is being restored; see restore.ts
  *     *.tmp                    incomplete files, removed when the log is opened
  */
 import { join, resolve } from 'node:path';
@@ -20,6 +21,9 @@ import { errorCode, type FileSystem, readEntireFile } from './filesystem.js';
 export const MANIFEST = 'dsys-wal';
 export const DRAFT = 'dsys-wal.tmp';
 export const SNAPSHOTS = 'snapshots';
+export const UNFINISHED_RESTORE = 'unfinished-restore';
+/** A new file system has this directory. */
+export const LOST_AND_FOUND = 'lost+found';
 /** Earlier releases treat this file as an incomplete spare and remove it. */
 export const LOCK_RESERVE = 'spare-0.tmp';
 
@@ -66,7 +70,7 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
   const unfinished: string[] = [];
   const foreign: string[] = [];
   for (const name of names.sort()) {
-    if (name === LOCK_RESERVE) continue;
+    if (name === LOCK_RESERVE || name === LOST_AND_FOUND) continue;
 
     if (/^\d{16}\.wal$/.test(name)) {
       segments.push({ name, number: Number(name.slice(0, 16)) });
@@ -74,11 +78,16 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
       spares.push(name);
     } else if (/^(?:spare-\d+|dsys-wal)\.tmp$/.test(name)) {
       unfinished.push(name);
-    } else if (
-      !/^(?:dsys-wal|snapshots|lock|lock-[0-9a-f]{16}\.(?:tmp|socket)|lock-after-[0-9a-f]{16}|lost\+found)$/.test(name)
-    ) {
+    } else if (!/^(?:dsys-wal|snapshots|lock|lock-[0-9a-f]{16}\.(?:tmp|socket)|lock-after-[0-9a-f]{16})$/.test(name)) {
       foreign.push(name);
     }
+  }
+
+  if (names.includes(UNFINISHED_RESTORE) && !names.includes(MANIFEST)) {
+    throw new WalError(
+      'log-other-kind',
+      `the restore into ${folder} has not finished; if it was interrupted, delete the directory's contents and restore again`,
+    );
   }
 
   const isOurs = names.includes(MANIFEST) || names.includes(DRAFT);

@@ -8,3 +8,7 @@ export { type InspectEvent, type InspectOptions, inspectLog } from './inspect.js
 export type { FileLog } from './log.js';
 export { type OpenLogOptions, openLog } from './open.js';
 export { type ClosedLog, readLog } from './read-log.js';
+
+// Internal exports, which are not a stable API.
+
+export { remedyIfNotEmpty, writeRestoredLog } from './restore.js';

@@ -1,12 +1,10 @@
 /** The data folder of the first node of a new cluster. */
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
 import type { Storage } from '@dsys/wal';
-import { openLog } from '@dsys/wal/file';
+import { remedyIfNotEmpty, writeRestoredLog } from '@dsys/wal/file';
 import type { Option } from 'commander';
 import { integerOption } from '../../shared/command.js';
 import { inputError, Stopped, usageError } from '../../shared/exit.js';
-import { cannotRead, syncFolder } from '../../shared/file.js';
+import { cannotRead } from '../../shared/file.js';
 
 /** Log settings for a new node, and a signal that aborts its creation. */
 export interface Disk {
@@ -29,8 +27,8 @@ export const segmentOption = (): Option =>
 const BESIDE_BYTES = 8_192;
 
 /**
- * Creates the data folder of a new cluster's first node. The folder is renamed into place once it is fully on disk. If
- * a step fails earlier, or `signal` aborts, nothing is left behind. Throws an input error if the folder cannot be
+ * Creates the data folder of a new cluster's first node. No node can start on it until it is fully on disk. If
+ * a step fails, or `signal` aborts, nothing is left behind. Throws an input error if the folder cannot be
  * written; errors about invalid names or backups are rethrown unchanged.
  */
 export async function writeNodeDisk(
@@ -38,26 +36,15 @@ export async function writeNodeDisk(
   found: (storage: Storage) => Promise<void>,
   { segmentBytes, signal }: Disk = {},
 ): Promise<void> {
-  const path = resolve(folder);
-  const parent = dirname(path);
-  let draft: string | null = null;
-  try {
-    await mkdir(parent, { recursive: true });
-    draft = await mkdtemp(join(parent, `.${basename(path)}-`));
-    const sizes = segmentBytes === undefined ? {} : { segmentBytes, maxRecordBytes: segmentBytes - BESIDE_BYTES };
-    const storage = await openLog(draft, sizes);
-    try {
-      await found(storage);
-    } finally {
-      await storage.close();
-    }
-
+  const sizes = segmentBytes === undefined ? {} : { segmentBytes, maxRecordBytes: segmentBytes - BESIDE_BYTES };
+  const write = async (storage: Storage): Promise<void> => {
+    await found(storage);
     if (signal?.aborted) throw new Stopped();
+  };
 
-    await rename(draft, path);
-    await syncFolder(parent);
+  try {
+    await writeRestoredLog(folder, write, sizes);
   } catch (error) {
-    if (draft !== null) await rm(draft, { recursive: true, force: true });
     const { code, message } = error as NodeJS.ErrnoException;
     // An invalid name or backup is not a problem with the folder.
     if (code === undefined || code === 'bad-option' || code.endsWith('-wrong-backup')) throw error;
@@ -80,11 +67,8 @@ export const RESTORE_ORDER = 'The backup comes first, then the new data folder: 
 
 /** Rejects a non-empty folder before the command reads or prompts for anything. */
 export async function refuseFull(folder: string, hintIfFile?: string): Promise<void> {
-  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return [];
+  const remedy = await remedyIfNotEmpty(folder).catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'ENOTDIR' ? inputError(`${folder} is a file`, hintIfFile) : cannotRead(folder, error);
   });
-  if (names.length > 0) {
-    throw inputError(`the folder ${folder} is not empty`, 'Choose a folder that is empty or does not exist.');
-  }
+  if (remedy !== null) throw inputError(`the folder ${folder} is not empty`, remedy);
 }

@@ -1,4 +1,4 @@
-import { relative } from 'node:path';
+import nodePath from 'node:path';
 import { DamagedSurvivor, type RecoveryResult, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { Option } from 'commander';
@@ -59,7 +59,7 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
   ],
   async run(context, options, [folder]) {
     const { into, cluster, acceptDamage = false, yes = false, json = false } = options;
-    if (!relative(folder!, into).startsWith('..')) {
+    if (isWithin(folder!, into)) {
       throw usageError(`${into} is in the survivor’s folder, which is only read`, 'Choose a folder outside it.');
     }
 
@@ -89,6 +89,17 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
     return EXIT.ok;
   },
 };
+
+/** Whether a path is a folder or lies below it. Tests pass the path functions of another system. */
+export function isWithin(
+  folder: string,
+  path: string,
+  { isAbsolute, relative, sep }: typeof nodePath = nodePath,
+): boolean {
+  // On Windows, the way to another drive is an absolute path.
+  const way = relative(folder, path);
+  return !isAbsolute(way) && way.split(sep)[0] !== '..';
+}
 
 function survive(folder: string, { log, records, state }: NodeDisk, options: RecoverOptions): RecoveryResult {
   if (state.identity === null) {

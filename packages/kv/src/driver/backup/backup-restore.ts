@@ -1,13 +1,10 @@
 /** Writes the data directory of a new cluster's first member from a backup. */
-import { mkdir, readdir, rm, rmdir } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
 import { type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import { recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
-import type { Storage } from '@dsys/wal';
-import { openLog } from '@dsys/wal/file';
+import { writeRestoredLog } from '@dsys/wal/file';
 import type { Store } from '../../store/store.js';
 import { openBackupFile } from './backup-file.js';
 import { restoreFromEtcd } from './backup-from-etcd.js';
@@ -66,7 +63,8 @@ const OPTION_NAMES: OptionNames<RestoreOptions> = {
 
 /**
  * Creates the first member of a new cluster from a backup. Start it with `openKv`, with the same `name`, `id` and `dir`
- * and only itself in `members`, and then add the other members. If the restore fails, it leaves nothing behind.
+ * and only itself in `members`, and then add the other members. If the restore fails, it leaves nothing behind. If
+ * its process is killed, no member starts on the directory, and the next restore says what to delete.
  *
  * The backup may also be a snapshot of etcd 3.4 or 3.5. Its keys keep their revisions, versions and leases.
  *
@@ -100,7 +98,7 @@ export async function restoreKv(options: RestoreOptions): Promise<RestoreResult>
   try {
     const file = await openBackupFile(chunks);
     if (file.format === 'etcd') {
-      const store = await inEmptyDirectory(dir, (storage) => restoreFromEtcd(storage, file, given));
+      const store = await writeRestoredLog(dir, (storage) => restoreFromEtcd(storage, file, given));
       return { format: 'etcd', from: { name: '', id: '' }, ...contentsOf(store) };
     }
 
@@ -108,7 +106,7 @@ export async function restoreKv(options: RestoreOptions): Promise<RestoreResult>
     if (from.cluster === name) throw outOfRange('name', "different from the name of the backup's cluster", name);
 
     const recovered = recoverFromSurvivor(records, { to: { cluster: name }, member: { id, incarnation: 1, address } });
-    const store = await inEmptyDirectory(dir, async (storage) => {
+    const store = await writeRestoredLog(dir, async (storage) => {
       await restoreCluster(storage, recovered, reported(bytes, reporterOf(given, 'verifying', file.snapshot.bytes)));
       const [snapshot] = await storage.snapshots.list();
       return storeIn(reported(storage.snapshots.read(snapshot!.name), reporterOf(given, 'loading', snapshot!.bytes)));
@@ -121,37 +119,4 @@ export async function restoreKv(options: RestoreOptions): Promise<RestoreResult>
 
 function contentsOf({ revision, keyCount, leases, usedBytes }: Store): Omit<RestoreResult, 'format' | 'from'> {
   return { revision, keys: keyCount, leases: leases.size, usedBytes };
-}
-
-/** A new file system has this directory. */
-const entriesOf = async (dir: string): Promise<string[]> =>
-  (await readdir(dir)).filter((name) => name !== 'lost+found');
-
-/** Opens a log in the directory, and removes it if `write` fails. A mount point could not be renamed into place. */
-async function inEmptyDirectory<T>(dir: string, write: (storage: Storage) => Promise<T>): Promise<T> {
-  const notEmpty = (): Error => outOfRange('dir', 'an empty directory, or one that does not exist', dir);
-  const created = await mkdir(dir, { recursive: true, mode: 0o700 });
-  if ((await entriesOf(dir)).length > 0) throw notEmpty();
-
-  const storage = await openLog(dir);
-  // Another process may have used the directory before this one locked it.
-  if (storage.status().nextPosition > 1 || (await storage.snapshots.list()).length > 0) {
-    await storage.close();
-    throw notEmpty();
-  }
-
-  try {
-    const result = await write(storage);
-    await storage.close();
-    return result;
-  } catch (error) {
-    await storage.close().catch(() => undefined);
-    for (const name of await entriesOf(dir)) await rm(join(dir, name), { recursive: true, force: true });
-    if (created !== undefined) {
-      for (let path = resolve(dir); path.startsWith(resolve(created)); path = dirname(path)) {
-        await rmdir(path).catch(() => undefined); // Another process may have put files into a new parent.
-      }
-    }
-    throw error;
-  }
 }
