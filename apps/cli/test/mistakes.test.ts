@@ -88,3 +88,7 @@ test('identifies an archive passed as a sketch', async () => {
   const path = file('sketches.xz', Buffer.from('fd377a585a000004', 'hex'));
   expect((await dsys(['explain', path])).err).toContain('xz -dc');
 });
+
+test.each(['raft', 'paxos', 'quorum', 'kv'])('dsys %s add accepts --yes, as remove does', async (family) => {
+  expect((await dsys([family, 'add', '--help'])).out).toContain('--yes');
+});

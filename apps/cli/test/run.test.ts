@@ -88,7 +88,7 @@ describe('dsys trace', () => {
     ['another file', '{"a":1}', /neither a saved run nor a trace/],
     ['no JSON', '{"at":0}\nnonsense', /stdin:2: not JSON/],
     ['a file that was never written', '', /stdin is empty/],
-    ['an event without a node', JSON.stringify([{ at: 0 }]), /event 1: "node" is a string/],
+    ['an event without a node', JSON.stringify([{ at: 0 }]), /event 1: "node" must be a string/],
   ])('rejects %s with its location', async (_what, stdin, message) => {
     const { code, err } = await dsys(['run', '-'], { stdin });
     expect(code).toBe(3);

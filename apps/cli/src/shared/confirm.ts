@@ -5,6 +5,10 @@ import { usageError } from './exit.js';
 /** The option `--yes`, for commands that ask before an irreversible change. */
 export const yesOption = (): Option => new Option('--yes', 'skip the confirmation prompt');
 
+/** `--yes` for a command that adds members. It does not prompt, but scripts pass the flag to every membership change. */
+export const unneededYesOption = (): Option =>
+  new Option('--yes', 'has no effect, because this command does not prompt');
+
 /** Prompts for confirmation. Only `y` and `yes` confirm. Throws a usage error if stderr is not a terminal. */
 export async function confirm(context: Context, question: string, yes: boolean): Promise<boolean> {
   if (yes) return true;

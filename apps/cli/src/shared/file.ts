@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { CommandError, inputError, usageError } from './exit.js';
+import { decodeText } from './text.js';
 
 /**
  * Writes a file completely or not at all. Until then, readers see the old file. Permissions and links stay as they are.
@@ -47,10 +48,10 @@ export async function checkOutput(out: string | undefined, inputs: readonly (str
 /** The name of a file in messages: `-` is stdin. */
 export const nameOf = (path: string): string => (path === '-' ? 'stdin' : path);
 
-/** Reads a small file, such as a certificate. Throws an input error if that fails. */
-export function readOrThrow(path: string): Buffer {
+/** Reads a small text file, such as a certificate, in the encodings that `Source` reads. Throws an input error if that fails. */
+export function readText(path: string): string {
   try {
-    return readFileSync(path);
+    return decodeText(readFileSync(path), path);
   } catch (error) {
     throw cannotRead(path, error);
   }

@@ -1,6 +1,6 @@
 /** The certificate and key files of the flags `--cert`, `--key` and `--ca`. */
 import { usageError } from './exit.js';
-import { readOrThrow } from './file.js';
+import { readText } from './file.js';
 
 type PemName = 'cert' | 'key' | 'ca';
 
@@ -15,5 +15,5 @@ export function readPemFiles(
   const pair = given.includes('cert') || given.includes('key') ? (['cert', 'key'] as const) : [];
   const missing = [...pair, ...required].find((name) => !given.includes(name));
   if (missing !== undefined) throw usageError(`${prefix}${given[0]} requires ${prefix}${missing}`);
-  return Object.fromEntries(given.map((name) => [name, readOrThrow(paths[name]!)]));
+  return Object.fromEntries(given.map((name) => [name, Buffer.from(readText(paths[name]!))]));
 }

@@ -1,6 +1,6 @@
 /** Reads files with secrets, passwords and tokens, as editors and configuration tools save them. */
 import { usageError } from './exit.js';
-import { readOrThrow } from './file.js';
+import { readText } from './file.js';
 
 /** A line that is not blank. `number` starts at 1. */
 interface Line {
@@ -8,12 +8,9 @@ interface Line {
   readonly number: number;
 }
 
-/** Returns the lines that are not blank. A byte order mark selects UTF-8 or UTF-16, and is dropped. */
+/** Returns the lines that are not blank. */
 export function linesOf(file: string): Line[] {
-  const bytes = readOrThrow(file);
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-  return new TextDecoder(encoding)
-    .decode(bytes)
+  return readText(file)
     .split(/\r\n|\r|\n/)
     .map((text, i) => ({ text, number: i + 1 }))
     .filter(({ text }) => text.trim() !== '');

@@ -73,6 +73,11 @@ export class Source {
     return Buffer.concat(parts);
   }
 
+  /** Collects all of `text()`, without a byte order mark. Throws an input error for more than `maxBytes`. */
+  async wholeText(maxBytes: number): Promise<string> {
+    return new TextDecoder().decode(await this.whole(this.text(), maxBytes));
+  }
+
   #openStream(): Readable {
     return this.isStdin ? this.#context.takeStdin() : createReadStream(this.#path, { highWaterMark: READ_BYTES });
   }

@@ -30,6 +30,19 @@ export async function* textOf(
   }
 }
 
+/** Like `textOf`, for the whole of a small file. A byte order mark is dropped. */
+export function decodeText(bytes: Uint8Array, name: string): string {
+  const refusal = notText(name, bytes);
+  if (refusal !== undefined) throw refusal;
+
+  const encoding = markedEncoding(bytes) ?? unmarkedEncoding(bytes);
+  try {
+    return new TextDecoder(encoding, { fatal: encoding !== undefined }).decode(bytes);
+  } catch {
+    throw brokenUtf16(name);
+  }
+}
+
 async function* decodedFrom(
   encoding: Utf16,
   source: AsyncIterable<Uint8Array>,
@@ -41,12 +54,15 @@ async function* decodedFrom(
     decoder.decode();
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    throw inputError(
-      `${name} begins as UTF-16, but has half a character in it`,
-      'Was the file cut short, or other text added to it? Save all of it as UTF-8.',
-    );
+    throw brokenUtf16(name);
   }
 }
+
+const brokenUtf16 = (name: string): Error =>
+  inputError(
+    `${name} begins as UTF-16, but has half a character in it`,
+    'Was the file cut short, or other text added to it? Save all of it as UTF-8.',
+  );
 
 type Utf16 = 'utf-16le' | 'utf-16be';
 

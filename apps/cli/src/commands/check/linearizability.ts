@@ -1,6 +1,7 @@
 /** `dsys check` for the models of a linearizable object. */
 import { type HistoryEvent, LinearizabilitySearch, type Model, type Verdict, type Witness } from '@dsys/check';
 import type { Context } from '../../shared/context.js';
+import { isHeapNearlyFull, largerHeapHint } from '../../shared/heap.js';
 import { showText } from '../../shared/key.js';
 import { startProgress } from '../../shared/progress.js';
 import { count, plural } from '../../shared/table.js';
@@ -8,7 +9,8 @@ import { sectionOf } from './drawing.js';
 import type { Report } from './report.js';
 import { unexplainedText, verdictJson, witnessText } from './witness.js';
 
-const SLICE = 200_000;
+/** Number of steps between two checks of Ctrl-C and the heap. */
+const SLICE = 50_000;
 
 /** Checks a history for linearizability. */
 export async function reportLinearizability(
@@ -48,7 +50,12 @@ async function decide(
     for (;;) {
       const verdict = search.run(Math.min(SLICE, steps - search.steps));
       if (verdict !== null) return verdict;
-      if (search.steps >= steps) return { verdict: 'unknown', steps: search.steps, undecided: search.undecided };
+
+      const isHeapFull = isHeapNearlyFull();
+      if (isHeapFull) context.note(`${name}: the search stopped because the heap is nearly full. ${largerHeapHint()}`);
+      if (isHeapFull || search.steps >= steps)
+        return { verdict: 'unknown', steps: search.steps, undecided: search.undecided };
+
       progress.update(0, search.steps);
       await new Promise((resolve) => setImmediate(resolve)); // Lets the Ctrl-C handler run between slices.
       context.throwIfStopped();

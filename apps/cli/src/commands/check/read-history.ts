@@ -1,6 +1,7 @@
 import { parseEvent } from '@dsys/check';
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
+import { HeapBudget } from '../../shared/heap.js';
 import { LineReader } from '../../shared/lines.js';
 import { startProgress } from '../../shared/progress.js';
 import type { Source } from '../../shared/source.js';
@@ -11,6 +12,8 @@ import { type FileEvent, isIndependent, possibleOrders, withIndependentKeys, wit
 const MAX_BYTES = 512 * 2 ** 20;
 /** A client's value may be long, but an endless line must not fill the memory. */
 const MAX_LINE_BYTES = 64 * 2 ** 20;
+/** Heap per value of an event, including the checker's copy. Measured on histories of 100,000 events. */
+const HEAP_BYTES_PER_VALUE = { operations: 56, transactions: 80 };
 
 /** Matches the first line of EDN, of a JSON array and of pretty-printed JSON, but no line of NDJSON. */
 const DOCUMENT_START = /^\s*(?:[[(;#]|\{\s*(?::|$))/;
@@ -28,8 +31,10 @@ export async function readHistory(
   { hasTransactions, independent }: ReadOptions,
 ): Promise<ReturnType<typeof possibleOrders>> {
   const events: FileEvent[] = [];
+  const budget = new HeapBudget(source.name, HEAP_BYTES_PER_VALUE[hasTransactions ? 'transactions' : 'operations']);
 
   const addJson = (json: string, line: number): void => {
+    budget.addLine(json);
     events.push(Object.assign(parseEvent(hasTransactions ? withDefaults(json) : json, line), { line }));
   };
 

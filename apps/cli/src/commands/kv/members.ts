@@ -1,7 +1,7 @@
 import type { EtcdClient, EtcdMember } from '@dsys/kv/etcd-client';
 import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
+import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
@@ -57,6 +57,7 @@ export const addMemberCommand: CommandSpec<ConnectionOptions & { readonly learne
   operands: [['<address>', 'the address at which the other members will reach it: HOST:PORT']],
   options: [
     new Option('--learner', 'do not let it vote until dsys kv promote'),
+    unneededYesOption(),
     ...connectionOptions(CHANGE_TIMEOUT_SECONDS),
   ],
   json: CHANGE_JSON,

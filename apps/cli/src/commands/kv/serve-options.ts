@@ -5,7 +5,7 @@ import { Option } from 'commander';
 import { grouped, integerOption, listOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { usageError } from '../../shared/exit.js';
-import { readOrThrow } from '../../shared/file.js';
+import { readText } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
 import { checkSingleMember } from '../../shared/member-text.js';
 import { TOKEN_VARIABLE } from '../../shared/operators.js';
@@ -241,7 +241,7 @@ export function endpointTlsOf(options: ServeOptions): EtcdServerTls | undefined 
 function withCrl(files: ReturnType<typeof readPemFiles>, path: string | undefined, prefix: string): object | undefined {
   if (path === undefined) return files;
   if (files?.ca === undefined) throw usageError(`${prefix}crl requires ${prefix}ca`);
-  const crl = readOrThrow(path).toString();
+  const crl = readText(path);
   if (!crl.includes('-----BEGIN X509 CRL-----')) {
     throw usageError(
       `${prefix}crl must be a revocation list in PEM format`,

@@ -3,7 +3,7 @@
 import { checkAddresses } from '@dsys/raft';
 import { Option } from 'commander';
 import { type CommandSpec, integerOption } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
+import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
@@ -52,6 +52,7 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
       1,
       2 ** 31,
     ),
+    unneededYesOption(),
     ...optionsToAsk(family.name),
   ],
   deprecatedFlags: { '--disk': '--incarnation' },

@@ -52,12 +52,12 @@ export const approveCommand: CommandSpec<ApproveOptions> = {
   ],
   async run(context, options) {
     const change = changeOf(options);
-    const cluster = await readCluster(options.cluster);
-    const key = await readAs(options.signingKey, (text) => SigningKey.from(text));
+    const cluster = await readCluster(context, options.cluster);
+    const key = await readAs(context, options.signingKey, (text) => SigningKey.from(text));
     const current =
       options.history === undefined
         ? (await fetchHistory(context, cluster, options)).current
-        : await readAs(options.history, (text) => verifyHistory(cluster, JSON.parse(text) as Transition[]));
+        : await readAs(context, options.history, (text) => verifyHistory(cluster, JSON.parse(text) as Transition[]));
 
     try {
       await context.writeJson({ kind: 'dsys-pbft-approval', version: 1, ...approveChange(current, change, key) });

@@ -15,6 +15,7 @@ import {
   saveBackup,
 } from '../../shared/backup-file.js';
 import type { CommandSpec } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
@@ -38,7 +39,7 @@ export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & { read
   ],
   async run(context, { json = false, timeout, ...options }, [file]) {
     const operators = new Operators<OperatorStatus>(context, 'pbft', options);
-    const cluster = await readCluster(options.cluster);
+    const cluster = await readCluster(context, options.cluster);
     await refuseExisting(file!);
 
     const live = (await operators.survey()).filter(({ status }) => status?.health.live);
@@ -83,7 +84,7 @@ export const verifyCommand: CommandSpec<{ readonly cluster: string }> = {
   json: 'one JSON object: kind "dsys-pbft-verified"',
   examples: [['dsys pbft verify monday.backup --cluster cluster.json', 'verify a backup from another member']],
   async run(context, { json = false, ...options }, [file]) {
-    const cluster = await readCluster(options.cluster);
+    const cluster = await readCluster(context, options.cluster);
     const { checkpoint, configuration } = await fromBackup(context, { file: file!, wrong: WRONG }, async (chunks) => {
       const backup = await openBackup(chunks, cluster);
       for await (const _ of backup.bytes) context.throwIfStopped();
@@ -127,13 +128,13 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
   json: 'one JSON object: kind "dsys-pbft-restored"',
   examples: [['dsys pbft restore monday.backup data/acme --cluster cluster-2.json --id acme', 'restore one replica']],
   async run(context, { json = false, id, segmentBytes, ...options }, [file, folder]) {
-    const cluster = await readCluster(options.cluster);
+    const cluster = await readCluster(context, options.cluster);
     if (cluster.restoredFrom === undefined) {
       throw inputError(`${options.cluster} has no restoredFrom field`, 'Add the one that dsys pbft verify prints.');
     }
 
     const isService = existsSync(join(folder!, DIRECTORY_FILES.key));
-    const log = isService ? await logOfUnusedKey(folder!, cluster, id) : folder!;
+    const log = isService ? await logOfUnusedKey(context, folder!, cluster, id) : folder!;
     await refuseFull(log);
 
     await fromBackup(context, { file: file!, wrong: WRONG }, (chunks) =>
@@ -157,11 +158,11 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
 };
 
 /** Returns the path of the log in a service's directory. A key that has voted must never get a new log. */
-async function logOfUnusedKey(folder: string, { replicas }: Cluster, id: string): Promise<string> {
+async function logOfUnusedKey(context: Context, folder: string, { replicas }: Cluster, id: string): Promise<string> {
   if (!existsSync(join(folder, DIRECTORY_FILES.unused))) {
     throw inputError(`the key in ${folder} has been used`, 'Restore into a new directory from dsys pbft init.');
   }
-  const { publicKey } = await readAs(join(folder, DIRECTORY_FILES.key), (text) => SigningKey.from(text));
+  const { publicKey } = await readAs(context, join(folder, DIRECTORY_FILES.key), (text) => SigningKey.from(text));
   if (!replicas.some((each) => each.id === id && each.publicKey === `${publicKey}`)) {
     throw inputError(`the key in ${folder} is not that of ${showText(id)}`, 'Check --id and --cluster.');
   }

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, webcrypto, X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readText } from '../../shared/file.js';
 
 const DAY_MS = 86_400_000;
 /** The certificate is backdated, so that it is also valid on a machine whose clock is behind. */
@@ -29,9 +29,9 @@ export async function selfSignedCertificate(name: string, keyPem: string, days?:
 }
 
 /** Returns the common name in a certificate file, unless the file is missing or corrupted. */
-export async function subjectOf(file: string): Promise<string | undefined> {
+export function subjectOf(file: string): string | undefined {
   try {
-    return /^CN=(.*)$/m.exec(new X509Certificate(await readFile(file)).subject)?.[1];
+    return /^CN=(.*)$/m.exec(new X509Certificate(readText(file)).subject)?.[1];
   } catch {
     return undefined;
   }

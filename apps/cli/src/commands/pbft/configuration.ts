@@ -1,5 +1,4 @@
 /** Reads the initial configuration from a file, and the history from a file or from running replicas. */
-import { readFile } from 'node:fs/promises';
 import { type Cluster, checkCluster, type PbftCluster, type Transition } from '@dsys/pbft';
 import { verifyHistory } from '@dsys/pbft/keys';
 import type { OperatorStatus } from '@dsys/pbft/operator';
@@ -7,27 +6,29 @@ import { type ClusterFile, checkClusterFile } from '@dsys/pbft/service';
 import { Option } from 'commander';
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
-import { cannotRead } from '../../shared/file.js';
 import { type OperatorOptions, Operators, reasonOf } from '../../shared/operators.js';
+import { Source } from '../../shared/source.js';
+
+/** Far more than the longest history of configurations. */
+const MAX_FILE_BYTES = 64 << 20;
 
 export const clusterOption = (description = 'the initial cluster configuration, as JSON'): Option =>
   new Option('--cluster <file>', description).makeOptionMandatory();
 
 /** Reads a text file and parses it. An error of `parse` is reported as a problem with the file. */
-export async function readAs<T>(file: string, parse: (text: string) => T): Promise<T> {
-  const text = await readFile(file, 'utf8').catch((error: unknown) => {
-    throw cannotRead(file, error);
-  });
+export async function readAs<T>(context: Context, file: string, parse: (text: string) => T): Promise<T> {
+  const source = new Source(context, file);
+  const text = await source.wholeText(MAX_FILE_BYTES);
   try {
-    return parse(text.replace(/^\uFEFF/, ''));
+    return parse(text);
   } catch (error) {
     // A JSON error quotes the text, which is secret if a key file was passed by mistake.
-    throw inputError(`${file}: ${error instanceof SyntaxError ? 'not valid JSON' : (error as Error).message}`);
+    throw inputError(`${source.name}: ${error instanceof SyntaxError ? 'not valid JSON' : (error as Error).message}`);
   }
 }
 
-export const readCluster = (file: string): Promise<Cluster> =>
-  readAs(file, (text) => {
+export const readCluster = (context: Context, file: string): Promise<Cluster> =>
+  readAs(context, file, (text) => {
     const parsed = JSON.parse(text) as PbftCluster & Partial<ClusterFile>;
     // The file of a service has other defaults than the configuration of a `PbftNode`.
     const isService = Array.isArray(parsed?.clients) && parsed.replicas?.[0]?.address !== undefined;

@@ -30,7 +30,7 @@ export const historyCommand: CommandSpec<HistoryOptions> = {
   ],
   async run(context, { json = false, cluster, out, ...options }) {
     await checkOutput(out, [cluster]);
-    const { history, current } = await fetchHistory(context, await readCluster(cluster), options);
+    const { history, current } = await fetchHistory(context, await readCluster(context, cluster), options);
     if (out !== undefined) await writeWhole(out, `${JSON.stringify(history, null, 2)}\n`);
 
     const { name, epoch, replicas } = current;

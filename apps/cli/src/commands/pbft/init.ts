@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DIRECTORY_FILES, newCheckpointSlots } from '@dsys/pbft/service';
 import { parseAddress } from '@dsys/transport/port';
@@ -7,7 +6,7 @@ import { Option } from 'commander';
 import { type CommandSpec, grouped, integerOption, listOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { writeWhole } from '../../shared/file.js';
+import { readText, writeWhole } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
 import { selfSignedCertificate, subjectOf } from './certificate.js';
 import { checkKeyName, keyIn, writeSecret } from './keys.js';
@@ -79,7 +78,7 @@ async function initOne(context: Context, name: string, { dir = name, address, da
     throw inputError(`${dir} has a log, but not its key`, 'Choose a new directory for the new key.');
   }
 
-  const owner = await subjectOf(join(dir, DIRECTORY_FILES.certificate));
+  const owner = subjectOf(join(dir, DIRECTORY_FILES.certificate));
   if (owner !== undefined && owner !== name) {
     throw inputError(`${dir} belongs to ${showText(owner)}`, 'Pass that name to renew it, or choose a new directory.');
   }
@@ -90,7 +89,7 @@ async function initOne(context: Context, name: string, { dir = name, address, da
     await writeSecret(join(dir, DIRECTORY_FILES.unused), 'The first start deletes this file. Never put it back.\n');
   }
 
-  const certificate = await selfSignedCertificate(name, await readFile(keyFile, 'utf8'), days);
+  const certificate = await selfSignedCertificate(name, readText(keyFile), days);
   await writeWhole(join(dir, DIRECTORY_FILES.certificate), certificate);
   if (!isNew) context.note(`${keyFile} was kept, and its certificate was renewed`);
   const entry = address === undefined ? { name, publicKey } : { id: name, address, publicKey };

@@ -1,12 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, open, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { SigningKey } from '@dsys/pbft/keys';
 import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { cannotRead, syncFolder } from '../../shared/file.js';
+import { cannotRead, readText, syncFolder } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
 
 interface KeysOptions {
@@ -62,7 +62,7 @@ export async function keyIn(context: Context, file: string, name: string): Promi
   const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
   const isNew = await writeSecret(file, pem);
   try {
-    const { publicKey } = SigningKey.from(isNew ? pem : await readFile(file, 'utf8'));
+    const { publicKey } = SigningKey.from(isNew ? pem : readText(file));
     if (!isNew && process.platform !== 'win32' && ((await stat(file)).mode & 0o077) !== 0) {
       context.note(`other users can read ${file}: chmod 600 it, and replace the key if it may have been exposed`);
     }

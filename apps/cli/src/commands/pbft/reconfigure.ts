@@ -20,7 +20,9 @@ export const reconfigureCommand: CommandSpec<OperatorOptions> = {
   examples: [['dsys pbft reconfigure acme.json bolt.json corn.json --url http://localhost:9101', 'apply a change']],
   async run(context, { json = false, ...options }, files) {
     const operators = new Operators<OperatorStatus, Answer>(context, 'pbft', options);
-    const approvals = await Promise.all(files.map((file) => readAs(file, (text) => JSON.parse(text) as unknown)));
+    const approvals = await Promise.all(
+      files.map((file) => readAs(context, file, (text) => JSON.parse(text) as unknown)),
+    );
     const url = (await operators.survey()).find(({ status }) => status?.health.live)?.url;
     if (url === undefined) throw inputError('no replica can be reached', 'Check them with dsys pbft status.');
 

@@ -2,7 +2,7 @@
 import type { QuorumMember } from '@dsys/quorum';
 import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
-import { yesOption } from '../../shared/confirm.js';
+import { unneededYesOption, yesOption } from '../../shared/confirm.js';
 import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { optionsToAsk } from '../../shared/operators.js';
@@ -46,6 +46,7 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
     new Option('--weight <number>', 'their share of the keys, relative to others (default: 1)'),
     new Option('--client-url <url>', 'where clients reach the new node'),
     replacePendingOption(),
+    unneededYesOption(),
     ...optionsToAsk('quorum'),
   ],
   deprecatedFlags: { '--instead': '--replace-pending' },

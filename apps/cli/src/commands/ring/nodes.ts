@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { Option } from 'commander';
 import type { Context } from '../../shared/context.js';
 import { inputError, usageError } from '../../shared/exit.js';
+import { HeapBudget } from '../../shared/heap.js';
 import { showText } from '../../shared/key.js';
 import { LineReader } from '../../shared/lines.js';
 import { Source } from '../../shared/source.js';
@@ -119,12 +120,18 @@ async function readFile(context: Context, path: string, dialect: string | undefi
 
 /** 64 MiB holds several hundred thousand nodes, which is more than a ring's point limit allows. */
 const MAX_FILE_BYTES = 64 << 20;
+/** Heap per line or field, until the nodes are shown. Measured on a list of 100,000 nodes. */
+const HEAP_BYTES_PER_VALUE = 800;
+const CHUNK_BYTES = 1 << 16;
 
 async function linesOf(context: Context, name: string, bytes: Uint8Array): Promise<string[]> {
   const reader = new LineReader(name, MAX_FILE_BYTES, { keepsBlank: true });
   const decoder = new TextDecoder('utf-8', { fatal: true });
+  const budget = new HeapBudget(name, HEAP_BYTES_PER_VALUE);
   const lines: string[] = [];
-  for await (const batch of reader.read(textOf(Readable.from([bytes]), name, (remark) => context.note(remark)))) {
+  for await (const batch of reader.read(
+    textOf(Readable.from(chunksOf(bytes)), name, (remark) => context.note(remark)),
+  )) {
     for (const line of batch) {
       try {
         lines.push(decoder.decode(line));
@@ -134,9 +141,15 @@ async function linesOf(context: Context, name: string, bytes: Uint8Array): Promi
           'Save the file as UTF-8; Excel calls it CSV UTF-8.',
         );
       }
+      budget.addLine(lines.at(-1)!);
     }
   }
   return lines;
+}
+
+/** The line reader splits a whole chunk at once, which would exceed the heap budget before it is checked. */
+function* chunksOf(bytes: Uint8Array): Iterable<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
 }
 
 function nodesOfLines(source: string, lines: readonly string[], fail: Fail): Omit<NodeList, 'source'> {

@@ -55,7 +55,7 @@ const runCommand: CommandSpec<Options> = {
     await checkOutput(html, [path]);
     const source = new Source(context, path!);
     const { name } = source;
-    const saved = readSavedTrace(new TextDecoder().decode(await source.whole(source.text(), MAX_BYTES)), name);
+    const saved = readSavedTrace(await source.wholeText(MAX_BYTES), name);
     const events = last === undefined ? saved.events : saved.events.slice(-last);
     const broken = saved.events.find(({ type }) => type === 'broken')?.text ?? null;
     const shown = events.map((event) => (event.type === 'broken' ? { ...event, text: described(event.text) } : event));

@@ -60,7 +60,8 @@ function parse(text: string, name: string): object {
 }
 
 function eventOf(value: unknown, i: number, name: string): TracedEvent {
-  const refuse = (field: string, expected: string) => inputError(`${name}: event ${i + 1}: "${field}" is ${expected}`);
+  const refuse = (field: string, expected: string) =>
+    inputError(`${name}: event ${i + 1}: "${field}" must be ${expected}`);
   if (typeof value !== 'object' || value === null) throw inputError(`${name}: event ${i + 1} is not an object`);
 
   const { at, node, type, peers = [], text = '', state = null, clock = null } = value as Record<string, unknown>;

@@ -1,0 +1,57 @@
+/** Refuses work that would exhaust the JavaScript heap. V8 would abort the process, which cannot be caught. */
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { inputError } from './exit.js';
+
+/** The heap that a command needs without input. */
+const RESERVED_BYTES = 10 * 2 ** 20;
+/** Room for the young objects that one garbage collection may promote. */
+const PROMOTION_BYTES = 16 * 2 ** 20;
+
+/**
+ * Returns the size of the old generation, since `heap_size_limit` also counts the young one. `@dsys/core` does the
+ * same, but loading it would slow the start of these commands.
+ */
+function limitBytes(): number {
+  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  const oldSpaceMiB = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  return oldSpaceMiB > 0 ? oldSpaceMiB * 2 ** 20 : getHeapStatistics().heap_size_limit;
+}
+
+const limitMiB = (): number => Math.round(limitBytes() / 2 ** 20);
+
+export const largerHeapHint = (): string =>
+  `Give it a larger heap: set NODE_OPTIONS=--max-old-space-size=${4 * limitMiB()} in the environment.`;
+
+/**
+ * Estimates the heap that an input needs once it is parsed and processed. The cost follows the number of values more
+ * than the number of bytes, so it counts the commas and line ends that separate them.
+ */
+export class HeapBudget {
+  readonly #name: string;
+  readonly #bytesPerValue: number;
+  #remainingBytes = limitBytes() - RESERVED_BYTES;
+
+  /** `bytesPerValue` is the measured cost of a value in the command, with a margin. */
+  constructor(name: string, bytesPerValue: number) {
+    this.#name = name;
+    this.#bytesPerValue = bytesPerValue;
+  }
+
+  /** Accounts for a line before it is parsed. Throws an input error if the input no longer fits. */
+  addLine(text: string): void {
+    let values = 1;
+    for (let at = text.indexOf(','); at >= 0; at = text.indexOf(',', at + 1)) values++;
+
+    this.#remainingBytes -= text.length + values * this.#bytesPerValue;
+    if (this.#remainingBytes < 0) {
+      throw inputError(`${this.#name} is too large for the heap of ${limitMiB()} MiB`, largerHeapHint());
+    }
+  }
+}
+
+/** Whether long-lived objects nearly fill the heap. Work that grows without a known bound must then stop. */
+export function isHeapNearlyFull(): boolean {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith('new_'));
+  const freeBytes = limitBytes() - spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0);
+  return freeBytes < Math.max(limitBytes() / 4, PROMOTION_BYTES);
+}
