@@ -2,14 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeWith, OPENSSL } from '@dsys/machine-kit';
+import { ANY_OPENSSL, describeWith, POSIX } from '@dsys/machine-kit';
 import { type Credentials, openTcp, type TcpTransport } from '@dsys/transport/tcp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const page = readFileSync(new URL('../guide/security.md', import.meta.url), 'utf8');
 const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text]) => text!);
 
-describeWith([OPENSSL], 'the commands of the page on certificates', () => {
+describeWith([ANY_OPENSSL, POSIX], 'the commands of the page on certificates', () => {
   const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
   const open: TcpTransport[] = [];
   let said = '';
@@ -55,6 +55,11 @@ describeWith([OPENSSL], 'the commands of the page on certificates', () => {
     expect(commands).toHaveLength(9);
     expect(said).toContain('n3.crt: OK');
     expect(said).toContain('DNS:n1');
+  });
+
+  test('name the curve of every key, which LibreSSL does not do by default', () => {
+    const generating = commands.join('').match(/-newkey ec .*/g)!;
+    expect(generating.filter((line) => !line.includes('ec_param_enc:named_curve'))).toEqual([]);
   });
 
   test('make certificates with which nodes let each other in', async () => {

@@ -1,7 +1,7 @@
 /** The remote client fails over if a request provably was not delivered, and reports the cause when it gives up. */
 import { encodeReply, listenForClients } from '@dsys/core/clients';
 import { ManualClock } from '@dsys/core/driver';
-import { Authority } from '@dsys/machine-kit';
+import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -38,13 +38,15 @@ function mocked(respond, options = {}) {
 const reply = (fields) => ({ type: 'reply', bytes: encodeReply(fields) });
 const UNAVAILABLE = reply({ type: 'answered', bytes: encodeAnswer({ outcome: 'unavailable' }, { reads: 1 }) });
 
-test('a write fails over from a node whose certificate has expired', { tags: 'extended' }, async () => {
-  const authority = new Authority();
-  const issue = (id, days) => authority.issue({ names: [`DNS:${id}`], days });
-  const nodes = { n1: await serve('n1', { tls: issue('n1', -1) }), n2: await serve('n2', { tls: issue('n2', 2) }) };
-  const tls = issue('client', 2);
-  authority.dispose();
-  expect(await open({ nodes, tls }).put('x', VALUE)).toEqual({ outcome: 'stored' });
+describeWith([OPENSSL], 'over TLS', () => {
+  test('a write fails over from a node whose certificate has expired', { tags: 'extended' }, async () => {
+    const authority = new Authority();
+    const issue = (id, days) => authority.issue({ names: [`DNS:${id}`], days });
+    const nodes = { n1: await serve('n1', { tls: issue('n1', -1) }), n2: await serve('n2', { tls: issue('n2', 2) }) };
+    const tls = issue('client', 2);
+    authority.dispose();
+    expect(await open({ nodes, tls }).put('x', VALUE)).toEqual({ outcome: 'stored' });
+  });
 });
 
 test('a write on an open connection fails over from a listener that is closing', async () => {

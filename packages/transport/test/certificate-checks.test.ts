@@ -7,6 +7,7 @@ import type { Credentials } from '../src/tcp/index.js';
 import { Port, PortRequester } from '../src/tcp/port/index.js';
 
 const HOUR = 3_600_000;
+const EXPLICIT_CURVE = 'ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit';
 const pemOf = (tls: object) => checkCredentials(tls, []);
 
 async function listen(certificates: Credentials) {
@@ -87,6 +88,16 @@ describeWith([OPENSSL], 'new credentials', () => {
       'a revoked intermediate CA',
       () => ({ ...belowSub(), crl: sub.crl + old.authority.revoke(sub.ca) }),
       'revoked by "CN=old"',
+    ],
+    [
+      'a key with explicit curve parameters',
+      () => old.issue({ key: EXPLICIT_CURVE }),
+      'tls.cert has an EC key with explicit',
+    ],
+    [
+      'a CA key with explicit curve parameters',
+      () => newCa({ name: 'mac', key: EXPLICIT_CURVE }).tls,
+      'tls.ca has an EC key with explicit curve parameters in the certificate of "CN=mac"',
     ],
     ['a certificate only for servers', () => old.issue({ usage: 'serverAuth' }), 'usage clientAuth'],
     ['a certificate only for clients', () => old.issue({ usage: 'clientAuth' }), 'usage serverAuth'],

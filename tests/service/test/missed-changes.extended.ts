@@ -1,4 +1,4 @@
-import { Authority } from '@dsys/machine-kit';
+import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -36,19 +36,23 @@ describe('a member that missed a membership change, over TCP', () => {
     expect([await n3.call.add(1), await n4.call.add(1)]).toEqual([2, 3]);
   });
 
-  test('with certificates, it follows an unknown leader that a listed member confirms', async () => {
+  testWith([OPENSSL], 'with certificates, it follows an unknown leader that a listed member confirms', async () => {
     const { n2, n4, startN3 } = await replaceWithoutN3(certificates());
     const makeN4Lead = () => n2.node.transferLeadership('n4').then(() => n4.leader);
     await expect.poll(makeN4Lead, POLLING).toBe('n4');
     expect(await (await startN3()).query.count()).toBe(1);
   });
 
-  test('with certificates and no confirmation, it names the remedy, and accepts the member with memberNames', async () => {
-    const { n2, startN3 } = await replaceWithoutN3(certificates());
-    await n2.close();
-    const refused = new AbortController();
-    const log = (_: string, message: string) => /"n4" claims.*set memberNames/.test(message) && refused.abort();
-    await expect(startN3({ log, signal: refused.signal })).rejects.toMatchObject({ name: 'AbortError' });
-    expect(await (await startN3({ memberNames: 'n*' })).call.add(1)).toBe(2);
-  });
+  testWith(
+    [OPENSSL],
+    'with certificates and no confirmation, it names the remedy, and accepts the member with memberNames',
+    async () => {
+      const { n2, startN3 } = await replaceWithoutN3(certificates());
+      await n2.close();
+      const refused = new AbortController();
+      const log = (_: string, message: string) => /"n4" claims.*set memberNames/.test(message) && refused.abort();
+      await expect(startN3({ log, signal: refused.signal })).rejects.toMatchObject({ name: 'AbortError' });
+      expect(await (await startN3({ memberNames: 'n*' })).call.add(1)).toBe(2);
+    },
+  );
 });

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { connect as connectSocket, createServer } from 'node:net';
 import { join } from 'node:path';
-import { Authority } from '@dsys/machine-kit';
+import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { secretOf, setup } from './tcp-cluster.js';
 
@@ -29,7 +29,7 @@ describe('a service over TCP', () => {
     expect(await (await start('n4', { ...n4, secret: [secretOf('node'), secretOf('next')] })).query.count()).toBe(5);
   });
 
-  test('with certificates, a client certificate allows calls but not joining', async () => {
+  testWith([OPENSSL], 'with certificates, a client certificate allows calls but not joining', async () => {
     const authority = new Authority();
     const other = new Authority();
     onTestFinished(() => {

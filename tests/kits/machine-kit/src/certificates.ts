@@ -1,4 +1,4 @@
-/** Test certificates, generated with openssl in a temporary directory. */
+/** Test certificates, generated with OpenSSL 3 (`OPENSSL`) in a temporary directory. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,6 +23,8 @@ export interface CertificateOptions {
   readonly startsInSeconds?: number;
   /** The extended key usage, such as `serverAuth`. */
   readonly usage?: string;
+  /** The argument of `openssl req -newkey`. */
+  readonly key?: string;
 }
 
 export interface AuthorityOptions {
@@ -35,6 +37,7 @@ export interface AuthorityOptions {
   readonly identifiesKeyInLists?: boolean;
 }
 
+const P256 = 'ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve';
 const DAY_SECONDS = 86_400;
 
 const timeIn = (seconds: number): string =>
@@ -47,7 +50,7 @@ export class Authority {
   private readonly listFlags: string;
 
   constructor(options: AuthorityOptions = {}) {
-    const { name = 'authority', key = 'ec -pkeyopt ec_paramgen_curve:P-256', parent } = options;
+    const { name = 'authority', key = P256, parent } = options;
     this.listFlags = options.identifiesKeyInLists ? ' -crlexts lists' : '';
     this.folder = mkdtempSync(join(tmpdir(), 'certificates-'));
     const issuer = parent && `../${basename(parent.folder)}/ca`;
@@ -60,7 +63,7 @@ export class Authority {
   }
 
   issue(options: CertificateOptions): Credentials {
-    const { names = [], commonName = '', days = 2, seconds, startsInSeconds, usage } = options;
+    const { names = [], commonName = '', days = 2, seconds, startsInSeconds, usage, key = P256 } = options;
     if (days < 0 && seconds === undefined) {
       // OpenSSL 3.6 refuses a negative `-days`, so give both dates.
       const dates = { seconds: days * DAY_SECONDS, startsInSeconds: (days - 1) * DAY_SECONDS };
@@ -69,9 +72,7 @@ export class Authority {
 
     const name = `c${this.count++}`;
     const subject = commonName === '' ? '/' : `/CN=${commonName}`;
-    this.run(
-      `req -new -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout ${name}.key -out ${name}.csr -subj ${subject}`,
-    );
+    this.run(`req -new -nodes -newkey ${key} -keyout ${name}.key -out ${name}.csr -subj ${subject}`);
     writeFileSync(
       join(this.folder, `${name}.ext`),
       (usage === undefined ? '' : `extendedKeyUsage=${usage}\n`) +

@@ -4,6 +4,7 @@
  *
  *     describeWith([JAVA, GUAVA], 'Guava', () => { test('reads our bytes', …) });
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, test } from 'vitest';
@@ -32,7 +33,18 @@ export const GUAVA: Program = file('guava.jar', 'libguava-java', '/usr/share/jav
 export const BINDFS: Program = command('bindfs', 'bindfs');
 export const CURL: Program = command('curl', 'curl');
 export const PS: Program = command('ps', 'procps');
-export const OPENSSL: Program = command('openssl', 'openssl');
+/** OpenSSL or LibreSSL, for tests of the commands that users run. */
+export const ANY_OPENSSL: Program = command('openssl', 'openssl');
+/** The LibreSSL of macOS lacks options that the tests use. The version is read only if a test requires the program. */
+export const OPENSSL: Program = {
+  ...ANY_OPENSSL,
+  name: 'OpenSSL 3',
+  get path() {
+    const { path } = ANY_OPENSSL;
+    const version = path === null ? '' : spawnSync(path, ['version'], { encoding: 'utf8' }).stdout;
+    return Number(/^OpenSSL (\d+)/.exec(version)?.[1]) >= 3 ? path : null;
+  },
+};
 /** Builds the shim of `disk.ts`, which only Linux preloads. */
 export const GCC: Program =
   process.platform === 'linux' ? command('gcc', 'gcc') : { name: 'gcc on Linux', aptPackage: 'gcc', path: null };

@@ -2,13 +2,12 @@
  * Reads a certificate revocation list (RFC 5280 §5.1), for which Node.js has no API. The result only serves to detect
  * configuration mistakes, and to close connections. OpenSSL decides whether a connection is accepted.
  */
-import { type Bytes, builtin, type Certificate } from '../node-modules.js';
+import { builtin, type Certificate } from '../node-modules.js';
+import { childrenOf, type DerElement, elementsIn, fieldsOf, SEQUENCE } from './der.js';
 import type { Validity } from './validity.js';
 
-const INTEGER = 0x02;
 const UTC_TIME = 0x17;
 const GENERALIZED_TIME = 0x18;
-const SEQUENCE = 0x30;
 const EXTENSIONS = 0xa0;
 
 /** Object identifiers are in DER, as hex. This is 2.5.29.35. */
@@ -66,37 +65,6 @@ export function revocationListOf(pem: string): RevocationList | null {
     },
   };
 }
-
-/** Reads the fields by which a list refers to a certificate (RFC 5280 §4.1). */
-function fieldsOf({ raw }: Certificate): { readonly serialNumber: string; readonly subject: Bytes } {
-  const [signed] = childrenOf(elementsIn(raw)[0]);
-  const [serialNumber, _algorithm, _issuer, _validity, subject] = childrenOf(signed, INTEGER, SEQUENCE);
-  return { serialNumber: serialNumber!.content.toString('hex'), subject: subject!.content };
-}
-
-interface DerElement {
-  readonly tag: number;
-  readonly content: Bytes;
-  /** The tag, the length and the content. */
-  readonly whole: Bytes;
-}
-
-function elementsIn(bytes: Bytes): DerElement[] {
-  const elements: DerElement[] = [];
-  for (let at = 0; at + 2 <= bytes.length; ) {
-    // Below 128, this byte is the length. Otherwise it counts the bytes of the length.
-    const first = bytes[at + 1]!;
-    const start = at + 2 + Math.max(0, first - 128);
-    const end = start + (first < 128 ? first : Number(`0x0${bytes.subarray(at + 2, start).toString('hex')}`));
-    elements.push({ tag: bytes[at]!, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) });
-    at = end;
-  }
-  return elements;
-}
-
-/** Returns the children with one of these tags, or all of them. */
-const childrenOf = (parent: DerElement | undefined, ...tags: number[]): DerElement[] =>
-  parent === undefined ? [] : elementsIn(parent.content).filter(({ tag }) => tags.length === 0 || tags.includes(tag));
 
 const firstFieldOf = (parent: DerElement | undefined): string => childrenOf(parent)[0]?.content.toString('hex') ?? '';
 

@@ -9,6 +9,7 @@ import type { PemCredentials } from '../../credentials.js';
 import type { Certificate } from '../node-modules.js';
 import { certificatesIn, chainOf } from './chain.js';
 import { type RevocationList, revocationListOf } from './crl.js';
+import { fieldsOf } from './der.js';
 
 /** A member dials and accepts peers that trust the same CAs as it does. The other roles have one direction. */
 export type Role = 'member' | 'client' | 'server';
@@ -28,7 +29,7 @@ export interface Trust {
 }
 
 export interface Problem {
-  readonly option: 'tls.cert' | 'tls.crl';
+  readonly option: 'tls.cert' | 'tls.ca' | 'tls.crl';
   readonly message: string;
   /** Whether it can also be a working setup, in which clients and servers have separate CAs. */
   readonly mayBeIntended?: boolean;
@@ -50,11 +51,26 @@ export function trustOf({ cert, ca = [], crl = [] }: PemCredentials): Trust {
 }
 
 export const problemsIn = (trust: Trust, role: Role): Problem[] => [
+  ...curveProblems(trust),
   ...usageProblems(trust, role),
   // A server's `ca` and `crl` describe only its clients.
   ...(role === 'server' ? [] : chainProblems(trust, role)),
   ...listProblems(trust),
 ];
+
+/**
+ * LibreSSL 3.3, the `openssl` of macOS, generates such keys by default. OpenSSL 3 rejects a chain that has one
+ * (`check_curve` in its `crypto/x509/x509_vfy.c`), and a handshake fails without naming the key.
+ */
+function* curveProblems({ presented, trusted }: Trust): Iterable<Problem> {
+  for (const certificate of [...presented, ...trusted]) {
+    if (!fieldsOf(certificate).hasExplicitCurve) continue;
+    yield problem(
+      presented.includes(certificate) ? 'tls.cert' : 'tls.ca',
+      `has an EC key with explicit curve parameters in the certificate of ${nameOf(certificate)}, which TLS rejects. Generate that key with -pkeyopt ec_param_enc:named_curve, and issue the certificate again`,
+    );
+  }
+}
 
 const USAGES = [
   { name: 'serverAuth', id: '1.3.6.1.5.5.7.3.1', exceptFor: 'client' },
