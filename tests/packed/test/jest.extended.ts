@@ -2,9 +2,9 @@
  * Runs Jest on the tarballs, with the configuration from the guide. Jest has its own module loader, and runs each test
  * in a realm whose `Object`, `Map` and `Error` differ from those of `structuredClone()` and `response.json()`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
@@ -143,6 +143,14 @@ beforeAll(async () => {
   projects = await install(join(folder, 'projects'), { app, commonjs }, tarballs);
 });
 
+/** Creates a snapshot file in the data directory of a project, where `jest -u` must not delete it. */
+function addSnapshot(project: Project): string {
+  const path = join(project.folder, 'data/n1/snapshots/state.snap');
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, '');
+  return path;
+}
+
 test('with the documented configuration, ts-jest runs the ring and a cluster in a CommonJS project', async () => {
   const { commonjs } = projects;
   const compilerOptions = { module: 'nodenext', target: 'es2023', isolatedModules: true, allowJs: true };
@@ -160,8 +168,10 @@ test('with the documented configuration, ts-jest runs the ring and a cluster in 
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(commonjs.folder, name), text);
   const cache = `--cacheDirectory=${join(folder, 'cache')}`;
-  const { status, stderr } = await commonjs.run(HERE.path, 'node_modules/jest/bin/jest.js', cache);
+  const snapshot = addSnapshot(commonjs);
+  const { status, stderr } = await commonjs.run(HERE.path, 'node_modules/jest/bin/jest.js', cache, '-u');
   expect(status, stderr).toBe(0);
+  expect(existsSync(snapshot)).toBe(true);
 });
 
 test('with the documented configuration, Jest loads every entry point, and values from another realm are accepted', async () => {

@@ -81,7 +81,8 @@ export class MissingSnapshot extends BrandedError {
   override readonly name: string = 'MissingSnapshot';
   /**
    * The snapshot that precedes the log was deleted, or was not copied with it. Restore that snapshot, or start a new
-   * member on empty storage.
+   * member on empty storage. `jest -u` deletes the `*.snap` files of a data directory inside a project, unless Jest's
+   * `modulePathIgnorePatterns` excludes that directory.
    */
   readonly code = 'raft-missing-snapshot';
   /** The missing snapshot. */
@@ -89,7 +90,7 @@ export class MissingSnapshot extends BrandedError {
 
   constructor(snapshot: SnapshotPoint) {
     super(
-      `The log continues after snapshot "${snapshot.name}" (up to index ${snapshot.index}), but that snapshot is missing. Restore it, or start a new member on empty storage.`,
+      `The log continues after snapshot "${snapshot.name}" (up to index ${snapshot.index}), but that snapshot is missing. Restore it, or start a new member on empty storage. If the data directory is inside a project that uses Jest, "jest -u" may have deleted it: exclude the directory with modulePathIgnorePatterns.`,
     );
     this.snapshot = snapshot;
   }
