@@ -15,8 +15,8 @@ import { type Member, readMembers } from './check/workspace.js';
 import { spawnSync } from './spawn.mjs';
 
 function main(args: readonly string[]): number {
-  const able = readMembers(ROOT).flatMap(benchmarksOf);
-  const names = able.map(({ name }) => name);
+  const available = readMembers(ROOT).flatMap(benchmarksOf);
+  const names = available.map(({ name }) => name);
   const first = args.findIndex((arg) => arg.startsWith('-'));
   const wanted = first === -1 ? args : args.slice(0, first);
   const passed = first === -1 ? [] : args.slice(first);
@@ -33,7 +33,7 @@ function main(args: readonly string[]): number {
     return 2;
   }
 
-  const chosen = able.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+  const chosen = available.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
   // Benchmarks measure the published code, so `dist` must be up to date.
   const filters = chosen.map(({ member }) => `--filter=${member.manifest.name}^...`);
   const own = chosen.map(({ member }) => `--filter=${member.manifest.name}`);

@@ -68,7 +68,7 @@ const COMMANDS = {
 };
 
 /** Commands whose script handles `--help` itself. The others print their line from `COMMANDS`. */
-const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new', 'release']);
+const HAS_OWN_HELP = new Set(['check', 'bench', 'sim', 'mutants', 'new', 'release']);
 
 /** Commands that need only the site's dependencies, which are about half of the workspace's. */
 const SITE_COMMANDS = new Set(['start', 'dev', 'site', 'docs']);
@@ -96,7 +96,7 @@ if (!(command in COMMANDS)) {
   help();
   process.exit(2);
 }
-if (rest.includes('--help') && !EXPLAIN_THEMSELVES.has(command)) {
+if (rest.includes('--help') && !HAS_OWN_HELP.has(command)) {
   help(command);
   process.exit(0);
 }
@@ -106,7 +106,7 @@ if (command !== 'help') install();
 process.exitCode = (await COMMANDS[command][1]()) ?? 0;
 
 async function test() {
-  const began = Date.now();
+  const startedAt = Date.now();
   clearResults(workspaces(), 'test');
   forgetOldModules();
   const tasks = ['build', 'typecheck', 'test', 'test:built'];
@@ -114,7 +114,7 @@ async function test() {
 
   const withheld = rest.includes('--verbose') ? undefined : [];
   const status = await turbo([...tasks, ...filters(names), '--continue=dependencies-successful'], withheld);
-  return report('test', status, began, withheld);
+  return report('test', status, startedAt, withheld);
 }
 
 function task(name) {
@@ -127,7 +127,7 @@ async function long(scale) {
   // `vitest.tiers.ts` maps each part to its files.
   const part = rest.map((flag) => LONG_PARTS.get(flag)).find(Boolean);
   if (part) env.DSYS_PART = part;
-  const began = Date.now();
+  const startedAt = Date.now();
   clearResults(workspaces(), 'long');
 
   // Run one package at a time, because tests that measure performance need an idle machine. The extended tests use the
@@ -139,7 +139,7 @@ async function long(scale) {
     '--continue=dependencies-successful',
     ...width,
   ]);
-  return report('long', status, began);
+  return report('long', status, startedAt);
 }
 
 function release() {
@@ -183,7 +183,7 @@ function forgetOldModules() {
  * Prints the results of a test run, and returns its exit code. If turbo's output was withheld, a passing run prints only
  * a summary. With `DSYS_DEMAND=1`, a skipped test fails the run.
  */
-function report(prefix, status, began, withheld) {
+function report(prefix, status, startedAt, withheld) {
   const results = readResults(root, workspaces(), prefix);
   const hasFailedTest = titles(results, 'failed').length > 0;
   const hasForbiddenSkip = env.DSYS_DEMAND === '1' && titles(results, 'skipped').length > 0;
@@ -202,7 +202,7 @@ function report(prefix, status, began, withheld) {
   if (hasForbiddenSkip) say('DSYS_DEMAND=1: every test must run here. `.ci/run` installs what the skipped ones need.');
   if (status !== 0 && !hasFailedTest) say('Something other than a test failed: see above.');
   if (results.every(({ tests }) => tests.length === 0)) say('No test ran.');
-  say(`Took ${((Date.now() - began) / 1000).toFixed(1)} s.`);
+  say(`Took ${((Date.now() - startedAt) / 1000).toFixed(1)} s.`);
   console.log(totals(results));
   return exitCode;
 }
@@ -256,14 +256,14 @@ function found() {
     .map((line) => line.trim().split(/\s+/)[1]);
   const folders = (process.env.PATH ?? '').split(delimiter);
   const present = programs.filter((name) =>
-    name.startsWith('/') ? isThere(name) : folders.some((f) => existsSync(join(f, name))),
+    name.startsWith('/') ? pathExists(name) : folders.some((f) => existsSync(join(f, name))),
   );
   const nodes = existsSync(tools) ? readdirSync(tools).filter((name) => /^node\d+$/.test(name)) : [];
   return [...present, ...nodes];
 }
 
 /** Returns whether a path exists. The path may contain one `*`, which matches any file name. */
-function isThere(path) {
+function pathExists(path) {
   const [before, after] = path.split('*');
   if (after === undefined) return existsSync(path);
   return existsSync(before) && readdirSync(before).some((name) => existsSync(`${before}${name}${after}`));
@@ -360,8 +360,8 @@ function turbo(args, withheld) {
   const how = ['--output-logs=new-only', '--log-order=grouped', '--ui=stream'];
   // Turbo's output is piped, so it emits colors only if this variable is set.
   const colours = process.stdout.isTTY && !process.env.NO_COLOR ? { FORCE_COLOR: '1' } : {};
-  const surroundings = { root, env: { ...env, ...colours }, folders: workspaces(), say, withheld };
-  return runTurbo(['run', ...args, ...width, ...how], surroundings);
+  const turboContext = { root, env: { ...env, ...colours }, folders: workspaces(), say, withheld };
+  return runTurbo(['run', ...args, ...width, ...how], turboContext);
 }
 
 function script(name, ...args) {

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { beingMade } from '../apps/docs/build/placeholder.js';
+import { placeholderPage } from '../apps/docs/build/placeholder.js';
 import { type Served, serve, serveNear } from '../apps/docs/build/serve.js';
 import { spawn, spawnSync } from './spawn.mjs';
 
@@ -69,7 +69,7 @@ async function serveSite(options: Options, fullBuild: FullBuild | null): Promise
 
   const site = {
     folder: fullBuild ? FIRST_PAGES : SITE,
-    standIn: (path: string) => fullBuild?.placeholder(path) ?? null,
+    placeholder: (path: string) => fullBuild?.placeholder(path) ?? null,
   };
   let served: Served;
 
@@ -143,7 +143,7 @@ function startFullBuild(): FullBuild {
   });
 
   return {
-    placeholder: (path) => (state === 'ready' ? null : beingMade(path, progress, state === 'failed')),
+    placeholder: (path) => (state === 'ready' ? null : placeholderPage(path, progress, state === 'failed')),
     async serveWhenReady(served) {
       process.stdout.write('• The API reference and the examples are being built, which takes a minute or two …\n');
       const [status, signal] = await ended;

@@ -13,14 +13,16 @@ const PREFIX = /^(?:\x1b\[[\d;]*m)*(@?[\w./-]+):(test:\w+|\w+): /gm;
 
 /** Resolves with turbo's exit code. If the array `withheld` is given, the tasks' output goes there. */
 export function runTurbo(args, { root, env, folders, say, withheld, everyMs = 15_000 }) {
-  const began = Date.now();
+  const startedAt = Date.now();
   const ended = new Set();
   return new Promise((resolve) => {
     const turbo = spawn('turbo', args, { cwd: root, env, stdio: ['inherit', 'pipe', 'inherit'] });
     const timer = setInterval(() => {
-      const doing = underWay(folders, began, ended).map(({ folder, task }) => `${relative(root, folder)} ${task}`);
-      const seconds = Math.round((Date.now() - began) / 1000);
-      if (doing.length > 0) say(`${seconds} s: ${doing.join(', ')} (${ended.size} done)`);
+      const runningTasks = inProgress(folders, startedAt, ended).map(
+        ({ folder, task }) => `${relative(root, folder)} ${task}`,
+      );
+      const seconds = Math.round((Date.now() - startedAt) / 1000);
+      if (runningTasks.length > 0) say(`${seconds} s: ${runningTasks.join(', ')} (${ended.size} done)`);
     }, everyMs);
 
     turbo.stdout.setEncoding('utf8').on('data', (text) => {
@@ -46,13 +48,13 @@ export function runTurbo(args, { root, env, folders, say, withheld, everyMs = 15
 }
 
 /** Returns the running tasks. They are detected by their log files, which turbo creates when a task starts. */
-function underWay(folders, began, ended) {
+function inProgress(folders, startedAt, ended) {
   return folders.flatMap((folder) => {
     const logs = join(folder, '.turbo');
     if (!existsSync(logs)) return [];
     const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     return readdirSync(logs)
-      .filter((file) => file.endsWith('.log') && statSync(join(logs, file)).mtimeMs >= began)
+      .filter((file) => file.endsWith('.log') && statSync(join(logs, file)).mtimeMs >= startedAt)
       .map((file) => ({ folder, task: file.slice('turbo-'.length, -'.log'.length).replace('$colon$', ':') }))
       .filter(({ task }) => !ended.has(`${name} ${task}`));
   });

@@ -67,11 +67,11 @@ export async function check(argv: readonly string[], io: CheckIo): Promise<numbe
   const wanted = CHECKS.filter((check) => names.length === 0 || names.includes(check.name));
   const say = (line: string): void => io[values.json ? 'error' : 'log'](`• ${line}`);
 
-  const began = performance.now();
+  const startedAt = performance.now();
   // If a package fails to build, the others are still checked. Its own findings would only repeat the build failure.
   const first = wanted.some((check) => check.needsBuild) ? [await judge(build, io.root, say)] : [];
   const verdicts = [...first, ...(await inParallel(WIDTH, wanted, (check) => judge(check, io.root, say)))];
-  const seconds = (performance.now() - began) / 1000;
+  const seconds = (performance.now() - startedAt) / 1000;
 
   if (values.json) {
     io.log(JSON.stringify(asJson(verdicts), null, 2));
@@ -82,10 +82,10 @@ export async function check(argv: readonly string[], io: CheckIo): Promise<numbe
 }
 
 async function judge(check: Check, root: string, say: (line: string) => void): Promise<Verdict> {
-  const began = performance.now();
+  const startedAt = performance.now();
 
   const done = (findings: readonly Finding[]): Verdict => {
-    const seconds = (performance.now() - began) / 1000;
+    const seconds = (performance.now() - startedAt) / 1000;
     say(
       `${check.name.padEnd(9)} ${findings.length === 0 ? 'ok' : `${findings.length} to fix`}, ${seconds.toFixed(1)} s`,
     );

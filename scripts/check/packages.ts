@@ -48,9 +48,9 @@ async function inspect(member: Member, folder: string): Promise<Finding[]> {
   return [
     ...contents(at, files),
     ...sourcesShipOnce(at, files, read),
-    ...nothingOfTheWorkspace(at, JSON.parse(read('package.json')) as Manifest),
-    ...(await publintSays(at, tarball)),
-    ...(await attwSays(at, tarball)),
+    ...workspaceOnlyFields(at, JSON.parse(read('package.json')) as Manifest),
+    ...(await publintFindings(at, tarball)),
+    ...(await attwFindings(at, tarball)),
   ];
 }
 
@@ -112,7 +112,7 @@ export function sourcesShipOnce(at: string, files: readonly string[], read: (fil
 }
 
 /** Finds workspace-only dependency ranges and export conditions in a packed manifest. */
-export function nothingOfTheWorkspace(at: string, manifest: Manifest): Finding[] {
+export function workspaceOnlyFields(at: string, manifest: Manifest): Finding[] {
   const findings: Finding[] = [];
   for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'devDependencies'] as const) {
     for (const [name, range] of Object.entries(manifest[field] ?? {})) {
@@ -132,7 +132,7 @@ export function nothingOfTheWorkspace(at: string, manifest: Manifest): Finding[]
   return findings;
 }
 
-async function publintSays(at: string, tarball: string): Promise<Finding[]> {
+async function publintFindings(at: string, tarball: string): Promise<Finding[]> {
   const { messages, pkg } = await publint({ pack: { tarball: toArrayBuffer(readFileSync(tarball)) }, strict: true });
   return messages.map((message) => ({
     at,
@@ -149,7 +149,7 @@ function toArrayBuffer(bytes: Uint8Array): ArrayBuffer {
  * Runs attw ("Are the types wrong?") with the ESM-only profile, to check that the type declarations resolve and match
  * the code.
  */
-async function attwSays(at: string, tarball: string): Promise<Finding[]> {
+async function attwFindings(at: string, tarball: string): Promise<Finding[]> {
   const args = [
     tarball,
     '--profile',

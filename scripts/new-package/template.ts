@@ -14,12 +14,12 @@ export function packageFiles(name: string, description: string): Record<string, 
     }),
     'tsup.config.ts': "import { library } from '../../tsup.base.js';\n\nexport default library();\n",
     'src/index.ts': `/**\n * ${description}\n *\n * @module\n */\nexport { firstIdea } from './first-idea.js';\n`,
-    'src/first-idea.ts': FIRST_IDEA,
+    'src/first-idea.ts': PLACEHOLDER_SOURCE,
     'test/first-idea.test.ts': FIRST_TEST,
   };
 }
 
-const FIRST_IDEA = `/** Returns the number of zero bytes. This is a placeholder: replace it with the package's first function. */
+const PLACEHOLDER_SOURCE = `/** Returns the number of zero bytes. This is a placeholder: replace it with the package's first function. */
 export function firstIdea(bytes: Uint8Array): number {
   let count = 0;
   for (let i = 0; i < bytes.length; i++) if (bytes[i] === 0) count++;

@@ -38,15 +38,15 @@ export function newPackage(root: string, name: string, description: string): str
     if (after !== before) write(file, after);
   };
 
-  edit('scripts/check/dependencies.ts', (text) => withArrow(text, name));
+  edit('scripts/check/dependencies.ts', (text) => withDependencyRow(text, name));
   edit('.size-limit.js', (text) => withBudget(text, name));
-  edit('tests/packed/package.json', (text) => withOnlooker(text, name));
+  edit('tests/packed/package.json', (text) => withDevDependency(text, name));
   edit('tsconfig.json', (text) => withReference(text, name));
   return written;
 }
 
 /** Adds a row to the dependency table, unless it already has one. */
-function withArrow(text: string, name: string): string {
+function withDependencyRow(text: string, name: string): string {
   const key = /^[a-z]\w*$/.test(name) ? name : `'${name}'`;
   if (new RegExp(`^  '?${name}'?: \\[`, 'm').test(text)) return text;
   return insertBefore(text, /^};$/m, `  ${key}: [],\n`, 'scripts/check/dependencies.ts');
@@ -58,7 +58,7 @@ function withBudget(text: string, name: string): string {
 }
 
 /** Adds the package to the dev dependencies of `tests/packed`, so that it is built before the tarball tests run. */
-function withOnlooker(text: string, name: string): string {
+function withDevDependency(text: string, name: string): string {
   const manifest = JSON.parse(text) as { devDependencies: Record<string, string> };
   const all = { ...manifest.devDependencies, [`@dsys/${name}`]: 'workspace:^' };
   const sorted = Object.fromEntries(Object.entries(all).sort(([a], [b]) => (a < b ? -1 : 1)));

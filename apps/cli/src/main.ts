@@ -95,30 +95,30 @@ function exitCodeOf(error: unknown, context: Context): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
 
   if (error instanceof CommandError) {
-    context.complain(error);
+    context.printError(error);
     return error.exitCode;
   }
 
   if (isRefusal(error)) {
-    context.complain(error);
+    context.printError(error);
     return EXIT.usage;
   }
 
   if (error instanceof Stopped) {
     if (context.outputClosed) return EXIT.ok;
     if (context.outputError !== undefined) {
-      context.complain({
+      context.printError({
         message: `the output can't be written: ${context.outputError.message}`,
         hint: 'Free up disk space, or write to another location.',
       });
       return EXIT.badInput;
     }
-    context.complain({ message: 'the command was interrupted, and its output is not complete' });
+    context.printError({ message: 'the command was interrupted, and its output is not complete' });
     return EXIT.interrupted;
   }
 
   const { stack, message } = error instanceof Error ? error : new Error(String(error));
-  context.complain({
+  context.printError({
     message: `this is a bug in dsys: ${stack ?? message}`,
     hint: `Please report it, with the command line, to ${manifest().bugs?.url ?? "the repository's issue tracker"}`,
   });

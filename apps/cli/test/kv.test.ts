@@ -9,7 +9,7 @@ import { startTestEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort, portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { mayDial } from '../src/commands/kv/survey.js';
+import { mayDial } from '../src/commands/kv/member-statuses.js';
 import { dsys, file, type Given } from './dsys.js';
 import { running } from './running.js';
 

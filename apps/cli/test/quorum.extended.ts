@@ -217,15 +217,15 @@ test('a backup has all keys and restores into a new store', async () => {
   expect(restored.out).toContain('node n1 of the new store carts-2, with 2 keys of carts');
   expect(restored.out).toContain('all prefixes of the old store, including added ones');
   expect((await restore('carts-2')).err).toContain('is not empty');
-  const founder = await QuorumNode.restart({
+  const restoreTarget = await QuorumNode.restart({
     cluster: 'carts-2',
     nodes: [{ id: 'n1' }],
     id: 'n1',
     transport: memoryNetwork().join('n1'),
     storage: await openLog(join(folder, 'new')),
   });
-  expect([...founder.keys()].sort()).toEqual(['cart/1', 'cart/2']);
-  await founder.close();
+  expect([...restoreTarget.keys()].sort()).toEqual(['cart/1', 'cart/2']);
+  await restoreTarget.close();
   const other = ['restore', join(folder, 'new', 'dsys-wal'), join(folder, 'x'), '--id', 'n1', '--cluster', 'c'];
   expect((await dsys(['quorum', ...other])).err).toContain('The backup is incomplete or invalid');
 });

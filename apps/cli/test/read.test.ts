@@ -60,7 +60,7 @@ test.each([
   ['TextEdit', Buffer.from('{\\rtf1\\ansi').toString('hex'), 'a document in RTF', 'plain text'],
   ['tar', Buffer.from(`${'keys.txt'.padEnd(257, '\0')}ustar`).toString('hex'), 'a tar archive', 'tar -xOf'],
   ['UTF-32', 'fffe000061000000', 'text in UTF-32', 'iconv'],
-] as const)('what holds no lines is refused by name, with a way out: %s', async (_, hex, what, wayOut) => {
+] as const)('what holds no lines is refused by name, with a way out: %s', async (_, hex, what, remedy) => {
   const path = file('odd', Buffer.from(hex, 'hex'));
   for (const call of [
     ['distinct', '--keys', path],
@@ -69,7 +69,7 @@ test.each([
     const { code, out, err } = await dsys(call);
     expect([code, out]).toEqual([3, '']);
     expect(err).toContain(`odd is ${what}`);
-    expect(err.split('\n')[1]).toContain(wayOut);
+    expect(err.split('\n')[1]).toContain(remedy);
   }
 });
 

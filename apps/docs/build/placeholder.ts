@@ -1,10 +1,10 @@
 /** The placeholder for generated pages while they are being built. It reloads itself. */
 import { isGenerated } from './generated-folders.js';
 
-const LOOK_AGAIN_S = 3;
+const REFRESH_SECONDS = 3;
 
 /** `progress` is the last line that the work has printed. Null for a path that is not a generated page. */
-export function beingMade(path: string, progress: string, hasFailed: boolean): string | null {
+export function placeholderPage(path: string, progress: string, hasFailed: boolean): string | null {
   if (!isGenerated(path)) return null;
   const home = '../'.repeat(path.split('?')[0]!.split('/').length - 2);
   const now = hasFailed
@@ -15,7 +15,7 @@ export function beingMade(path: string, progress: string, hasFailed: boolean): s
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-${hasFailed ? '' : `<meta http-equiv="refresh" content="${LOOK_AGAIN_S}">`}
+${hasFailed ? '' : `<meta http-equiv="refresh" content="${REFRESH_SECONDS}">`}
 <title>This page is being built · dsys</title>
 <link rel="icon" href="data:,">
 <style>

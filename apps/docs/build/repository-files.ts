@@ -29,8 +29,8 @@ export function pageOf(path: string): string | undefined {
   if (entry !== undefined) {
     const file = path.slice(`examples/${entry}/`.length);
     const page = `examples/${posix.basename(entry, '.ts')}.md`;
-    const standsForExample = !file || file === 'README.md' || file === 'main.ts';
-    return standsForExample ? page : `${page}#${anchorOf(file)}`;
+    const isExampleEntry = !file || file === 'README.md' || file === 'main.ts';
+    return isExampleEntry ? page : `${page}#${anchorOf(file)}`;
   }
   // VitePress takes a name such as `log.ts` for an asset, and skips folders that start with a dot.
   const name = path.replace(/(\/README)?\.md$|\/$/, '').replaceAll('.', '-');

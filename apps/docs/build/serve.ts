@@ -14,7 +14,7 @@ export interface ServeOptions {
   /** Port to listen on, or 0 for any free port. */
   readonly port: number;
   /** Placeholder HTML for a path that is not built yet, or null if the path will never exist. Default: null. */
-  readonly standIn?: (path: string) => string | null;
+  readonly placeholder?: (path: string) => string | null;
 }
 
 export interface Served {
@@ -30,7 +30,7 @@ export interface Served {
 }
 
 /** Resolves when the server listens. Rejects with the system's `EADDRINUSE` when the port is taken. */
-export async function serve({ folder, base = '/', port, standIn = () => null }: ServeOptions): Promise<Served> {
+export async function serve({ folder, base = '/', port, placeholder = () => null }: ServeOptions): Promise<Served> {
   const filesOf = (path: string): ReturnType<typeof sirv> => sirv(path, { etag: true });
   let folders = [{ path: folder, files: filesOf(folder) }];
   const server = createServer((request, response) => {
@@ -46,7 +46,7 @@ export async function serve({ folder, base = '/', port, standIn = () => null }: 
     if (!path.startsWith(base)) return notFound();
     request.url = `/${path.slice(base.length)}`;
     const inFolder = (i: number): void => {
-      const html = i < folders.length ? null : standIn(request.url!);
+      const html = i < folders.length ? null : placeholder(request.url!);
       if (i < folders.length) folders[i]!.files(request, response, () => inFolder(i + 1));
       else if (html === null) notFound();
       else answer(200, html);

@@ -21,7 +21,7 @@ import { importNames, useExportsAsEntryPoints } from './entry-points.js';
 
 export function adaptModel(app: Application): void {
   useExportsAsEntryPoints(app);
-  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, welcomeComments);
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, useModuleComments);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideUnneeded);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideTypeChecks);
   app.on(Application.EVENT_PROJECT_REVIVE, nameModulesByImport, 1000);
@@ -57,7 +57,7 @@ function hideTypeChecks({ project }: Context): void {
 /**
  * An entry point's top comment is its introduction, even without the `@packageDocumentation` tag that TypeDoc requires.
  */
-function welcomeComments({ project, converter }: Context): void {
+function useModuleComments({ project, converter }: Context): void {
   const modules = project.getReflectionsByKind(ReflectionKind.Module);
   // A package with one entry point has no module: its exports belong directly to the project.
   for (const reflection of modules.length > 0 ? (modules as DeclarationReflection[]) : [project]) {

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { beingMade } from '../build/placeholder.js';
+import { placeholderPage } from '../build/placeholder.js';
 import { serve, serveNear } from '../build/serve.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-serve-'));
@@ -37,8 +37,8 @@ test('reference pages show a reloading placeholder until the reference is built'
   const [first, whole] = [mkdtempSync(join(folder, 'first-')), mkdtempSync(join(folder, 'whole-'))];
   writeFileSync(join(first, 'index.html'), 'first');
   writeFileSync(join(first, 'old.js'), 'a script of the first pages');
-  const standIn = (path: string): string | null => beingMade(path, 'reading <b>', false);
-  const { url, change, close } = await serve({ folder: first, port: 0, standIn });
+  const placeholder = (path: string): string | null => placeholderPage(path, 'reading <b>', false);
+  const { url, change, close } = await serve({ folder: first, port: 0, placeholder });
   const textAt = async (path: string): Promise<string> => (await fetch(url + path)).text();
   const meanwhile = await textAt('reference/ring/classes/Ring.html');
   expect(meanwhile).toContain('This page is being built');

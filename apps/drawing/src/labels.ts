@@ -26,12 +26,12 @@ export function callText({ f, key, input, output, end }: Omit<Operation, 'id' | 
     words.push(valueText(input));
   }
   if (!Number.isFinite(end)) return words.join(' ');
-  if (gives(f, input) || output === false) words.push('→', valueText(output));
+  if (hasOutput(f, input) || output === false) words.push('→', valueText(output));
   return words.join(' ');
 }
 
 /** Whether the operation's output carries more than an acknowledgement. */
-const gives = (f: string, input: unknown): boolean =>
+const hasOutput = (f: string, input: unknown): boolean =>
   /^(read|get|dequeue|contains)$/.test(f) ||
   ((input === undefined || input === null) && !/^(acquire|release|delete)$/.test(f));
 

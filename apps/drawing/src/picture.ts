@@ -54,11 +54,11 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
   };
 }
 
-/** One sentence for a verdict. `who` names a process. */
+/** One sentence for a verdict. `nameOf` names a process. */
 export function verdictSentence(
   verdict: Verdict,
   model: Model<unknown>,
-  who: (process: string | number) => string = (process) => `process ${process}`,
+  nameOf: (process: string | number) => string = (process) => `process ${process}`,
 ): string {
   switch (verdict.verdict) {
     case 'ok': {
@@ -70,7 +70,7 @@ export function verdictSentence(
       return 'Undecided: the search was given up before it had tried every order.';
     case 'illegal': {
       const { prefix, refused, key, operations } = verdict.witness;
-      const said = (each: Operation): string => `“${callText({ ...each, key: '' })}” of ${who(each.process)}`;
+      const describe = (each: Operation): string => `“${callText({ ...each, key: '' })}” of ${nameOf(each.process)}`;
       const held = statesOf(model, prefix).at(-1) ?? stateText(model, model.init);
       const object = key === '' ? 'one copy' : `one copy of ${key}`;
       const before =
@@ -84,7 +84,7 @@ export function verdictSentence(
       if (refused.length === 0) {
         return `These ${operations.length} operations have no order that gives all their answers.`;
       }
-      return `${before}; that is not what ${listed(refused.map(said))} got, ${next}.`;
+      return `${before}; that is not what ${listed(refused.map(describe))} got, ${next}.`;
     }
   }
 }
@@ -97,7 +97,7 @@ function ordersOf(verdict: Verdict | null): readonly (readonly [string, readonly
 
 function barOf(
   { operation, id, lane, from, to }: Placed,
-  who: string,
+  nameOf: string,
   verdict: Verdict | null,
   point: Point | null,
 ): Bar {
@@ -114,7 +114,7 @@ function barOf(
     tone,
     point,
     note,
-    title: `${label}, ${who}, ${answered}${effect}${note === null ? '' : `, ${note}`}`,
+    title: `${label}, ${nameOf}, ${answered}${effect}${note === null ? '' : `, ${note}`}`,
   };
 }
 

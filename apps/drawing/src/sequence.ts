@@ -66,7 +66,7 @@ const LEFT = 54;
 /** Number of rows that fit in a window. */
 const LONG = 18;
 /** Approximate character width, in pixels. */
-const LETTER = 6.6;
+const CHARACTER_WIDTH = 6.6;
 const LABEL_HEIGHT = 13;
 /** The height of a dot in its lane. */
 const DOT = 13;
@@ -93,9 +93,9 @@ export function sequenceShape(
   const later = (event: number): string => (event > at ? ' later' : '');
 
   /** Places a mark left of its dot, or right if it does not fit. Network events go in the first gap between lanes. */
-  const beside = (node: string | null, mark: string): { x: number; 'text-anchor': string } => {
+  const markPosition = (node: string | null, mark: string): { x: number; 'text-anchor': string } => {
     if (node === null) return { x: LEFT, 'text-anchor': 'start' };
-    const fits = x(node) - 10 - mark.length * LETTER > LEFT - 14;
+    const fits = x(node) - 10 - mark.length * CHARACTER_WIDTH > LEFT - 14;
     return fits ? { x: x(node) - 10, 'text-anchor': 'end' } : { x: x(node) + 10, 'text-anchor': 'start' };
   };
 
@@ -104,8 +104,8 @@ export function sequenceShape(
     ({ event, node, mark }) => {
       const dot = node === null ? [] : [{ x: x(node), y: y(event) + 4, width: DOT }];
       if (mark === null) return dot;
-      const width = mark.length * LETTER;
-      const { x: edge, 'text-anchor': anchor } = beside(node, mark);
+      const width = mark.length * CHARACTER_WIDTH;
+      const { x: edge, 'text-anchor': anchor } = markPosition(node, mark);
       return [...dot, { x: edge + (anchor === 'end' ? -width : width) / 2, y: y(event) + 4, width }];
     },
   );
@@ -115,7 +115,7 @@ export function sequenceShape(
     places: readonly (readonly [x: number, y: number])[],
     label: string,
   ): readonly [number, number] | null => {
-    const width = label.length * LETTER * 0.9;
+    const width = label.length * CHARACTER_WIDTH * 0.9;
     const place =
       places.find(([px, py]) =>
         taken.every((each) => Math.abs(each.x - px) * 2 > each.width + width || Math.abs(each.y - py) > LABEL_HEIGHT),
@@ -130,7 +130,7 @@ export function sequenceShape(
     const [x1, x2, y1] = [x(arrow.from), x(arrow.to), y(arrow.sentAt)];
     const share = arrow.isLost ? 0.6 : arrow.endedAt === null ? 0.5 : 1;
     const [tipX, tipY] = [x1 + (x2 - x1) * share, y1 + (y(end) - y1) * share];
-    const flying = arrow.endedAt === null ? ' flying' : '';
+    const inFlight = arrow.endedAt === null ? ' flying' : '';
 
     // A node's message to itself goes out of its lane and comes back.
     const isSelf = arrow.from === arrow.to;
@@ -146,14 +146,18 @@ export function sequenceShape(
     const d = isSelf
       ? `M${x1} ${y1}C${x1 + 30} ${y1 + 8} ${x1 + 30} ${tipY - 8} ${x1} ${tipY}`
       : `M${x1} ${y1}L${tipX} ${tipY}`;
-    return shape('g', { class: `seq-arrow${arrow.isLost ? ' lost' : flying}${later(arrow.endedAt ?? arrow.sentAt)}` }, [
-      shape('path', { d, 'marker-end': arrow.endedAt !== null && !arrow.isLost ? 'url(#seq-tip)' : null }),
-      arrow.isLost ? shape('text', { class: 'x', x: tipX, y: tipY + 5 }, ['×']) : null,
-      label === null
-        ? null
-        : shape('text', { x: label[0]!, y: label[1]!, 'text-anchor': isSelf ? 'start' : 'middle' }, [arrow.label]),
-      shape('title', {}, [`${arrow.label}, from ${arrow.from} to ${arrow.to}`]),
-    ]);
+    return shape(
+      'g',
+      { class: `seq-arrow${arrow.isLost ? ' lost' : inFlight}${later(arrow.endedAt ?? arrow.sentAt)}` },
+      [
+        shape('path', { d, 'marker-end': arrow.endedAt !== null && !arrow.isLost ? 'url(#seq-tip)' : null }),
+        arrow.isLost ? shape('text', { class: 'x', x: tipX, y: tipY + 5 }, ['×']) : null,
+        label === null
+          ? null
+          : shape('text', { x: label[0]!, y: label[1]!, 'text-anchor': isSelf ? 'start' : 'middle' }, [arrow.label]),
+        shape('title', {}, [`${arrow.label}, from ${arrow.from} to ${arrow.to}`]),
+      ],
+    );
   };
 
   return shape('svg', { class: 'seq', viewBox: `0 0 ${width} ${height}`, width, height }, [
@@ -185,7 +189,7 @@ export function sequenceShape(
     ...rows.map(({ event, node, mark }) =>
       shape('g', { class: `seq-happened${later(event)}` }, [
         node === null ? null : shape('circle', { class: 'dot', cx: x(node), cy: y(event), r: 4.5 }),
-        mark === null ? null : shape('text', { class: 'mark', ...beside(node, mark), y: y(event) + 4 }, [mark]),
+        mark === null ? null : shape('text', { class: 'mark', ...markPosition(node, mark), y: y(event) + 4 }, [mark]),
       ]),
     ),
     ...[null, ...rows].map((row, event) =>

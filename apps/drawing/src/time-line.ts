@@ -127,7 +127,7 @@ export function timeLineShape(
       barShape(bar, {
         x,
         y: middle(bar.lane),
-        room: roomFor(bar, bars, x, width),
+        room: widthFor(bar, bars, x, width),
         isLive,
         isSelected: bar.id === selected,
       }),
@@ -136,7 +136,7 @@ export function timeLineShape(
 }
 
 /** Pixels between the beginning of a label and what comes next in its lane. */
-function roomFor(bar: Bar, bars: readonly Bar[], x: (time: number) => number, width: number): number {
+function widthFor(bar: Bar, bars: readonly Bar[], x: (time: number) => number, width: number): number {
   const next = Math.min(
     ...bars.filter((each) => each.lane === bar.lane && each.start > bar.start).map(({ start }) => x(start)),
     width,
@@ -153,7 +153,7 @@ interface BarPlace {
 }
 
 /** Approximate character width, in pixels. */
-const LETTER = 7.1;
+const CHARACTER_WIDTH = 7.1;
 
 function barShape(bar: Bar, { x, y, room, isLive, isSelected }: BarPlace): Shape {
   const from = x(bar.start);
@@ -161,7 +161,7 @@ function barShape(bar: Bar, { x, y, room, isLive, isSelected }: BarPlace): Shape
   const to = isOpen ? x(bar.start) + Math.max(40, room) : x(bar.end);
   const top = y - BAR / 2;
   const note = bar.note === null ? '' : `  ${bar.note}`;
-  const fits = (bar.label.length + note.length) * LETTER <= Math.max(room, to - from);
+  const fits = (bar.label.length + note.length) * CHARACTER_WIDTH <= Math.max(room, to - from);
 
   return shape(
     'g',
@@ -185,7 +185,7 @@ function barShape(bar: Bar, { x, y, room, isLive, isSelected }: BarPlace): Shape
         ? shape('rect', { class: 'edge', 'data-edge': 'end', x: to - 7, y: top - 4, width: 14, height: BAR + 8 })
         : null,
       shape('text', { class: 'label', x: from, y: top - 6, 'aria-hidden': 'true' }, [
-        cut(bar.label, Math.max(room, to - from) / LETTER),
+        cut(bar.label, Math.max(room, to - from) / CHARACTER_WIDTH),
         bar.note !== null && fits ? shape('tspan', { class: 'note', dx: 7 }, [bar.note]) : null,
       ]),
       bar.tone === 'refused' ? shape('path', { class: 'cross', d: cross((from + to) / 2, y, 6) }) : null,
@@ -215,7 +215,7 @@ function copyShape(
       const isAgain = i > 0 && all[i - 1]!.text === text;
       if (isAgain || room < 9) return null;
       return shape('text', { class: 'state', x: x(at) + (i === 0 ? 2 : 10), y: y - 7, 'text-anchor': 'start' }, [
-        cut(text, room / LETTER),
+        cut(text, room / CHARACTER_WIDTH),
       ]);
     }),
     ...states.map(({ at, nth }) => pointShape(x(at), y, nth)),
@@ -246,6 +246,6 @@ const cross = (x: number, y: number, r: number): string =>
 const p = (value: number): string => String(Math.round(value * 10) / 10);
 
 function cut(text: string, letters: number): string {
-  const most = Math.max(1, Math.floor(letters));
-  return text.length <= most ? text : `${text.slice(0, Math.max(1, most - 1))}…`;
+  const maxLength = Math.max(1, Math.floor(letters));
+  return text.length <= maxLength ? text : `${text.slice(0, Math.max(1, maxLength - 1))}…`;
 }

@@ -28,7 +28,7 @@ export function diagramOfTrace(
   nodes: readonly string[] = [...new Set(events.map(({ node }) => node))],
 ): TraceDiagram {
   const rows: Row[] = [];
-  const sendings: Sending[] = [];
+  const sends: Send[] = [];
   const arrows: Arrow[] = [];
   const downs: Down[] = [];
   let brokenAt: number | null = null;
@@ -40,12 +40,12 @@ export function diagramOfTrace(
 
     if (each.type === 'send') {
       for (const to of each.peers) {
-        sendings.push({
+        sends.push({
           event,
           from: each.node,
           to,
           text: each.text,
-          mine: each.clock?.[each.node] ?? 0,
+          senderTime: each.clock?.[each.node] ?? 0,
           isDone: false,
         });
       }
@@ -54,7 +54,7 @@ export function diagramOfTrace(
     if (each.type === 'receive' || each.type === 'lost') {
       const isLost = each.type === 'lost';
       const [from, to] = isLost ? [each.node, each.peers[0] ?? ''] : [each.peers[0] ?? '', each.node];
-      const sending = sendingOf(sendings, {
+      const sending = sendingOf(sends, {
         from,
         to,
         text: each.text,
@@ -74,51 +74,51 @@ export function diagramOfTrace(
     }
   });
 
-  const flying = sendings
+  const inFlight = sends
     .filter(({ isDone, to }) => !isDone && nodes.includes(to))
     .map((each) => arrowOf(each, null, false));
-  return { diagram: { rows, arrows: [...arrows, ...flying], downs }, nodes, brokenAt };
+  return { diagram: { rows, arrows: [...arrows, ...inFlight], downs }, nodes, brokenAt };
 }
 
-interface Sending {
+interface Send {
   readonly event: number;
   readonly from: string;
   readonly to: string;
   readonly text: string;
   /** The sender's own vector clock entry at the time of sending. */
-  readonly mine: number;
+  readonly senderTime: number;
   isDone: boolean;
 }
 
 function sendingOf(
-  sendings: readonly Sending[],
+  sends: readonly Send[],
   { from, to, text, seen }: { from: string; to: string; text: string; seen: number | null },
-): Sending | undefined {
-  const fits = sendings.filter(
-    (each) => each.from === from && each.to === to && each.text === text && (seen === null || each.mine <= seen),
+): Send | undefined {
+  const fits = sends.filter(
+    (each) => each.from === from && each.to === to && each.text === text && (seen === null || each.senderTime <= seen),
   );
   // A duplicate may arrive after the original.
   return fits.findLast(({ isDone }) => !isDone) ?? fits.at(-1);
 }
 
-const arrowOf = ({ event, from, to, text }: Sending, endedAt: number | null, isLost: boolean): Arrow => ({
+const arrowOf = ({ event, from, to, text }: Send, endedAt: number | null, isLost: boolean): Arrow => ({
   key: `${event}${to}${endedAt}`,
   from,
   to,
   sentAt: event,
   endedAt,
   isLost,
-  label: cut(spoken(text), 24),
+  label: cut(summarize(text), 24),
 });
 
 /** The label next to a dot, or null if an arrow already describes the event. */
 function markOf({ type, text }: TracedEvent): string | null {
   if (type === 'send' || type === 'receive' || type === 'lost') return null;
-  return cut(text === '' || type === 'broken' ? type : `${type} ${spoken(text)}`, 26);
+  return cut(text === '' || type === 'broken' ? type : `${type} ${summarize(text)}`, 26);
 }
 
 /** A message without a custom description is JSON. Summarize it by its values. */
-function spoken(text: string): string {
+function summarize(text: string): string {
   if (!text.startsWith('{')) return text;
   try {
     const values = Object.values(JSON.parse(text) as object).flat();
@@ -128,7 +128,8 @@ function spoken(text: string): string {
   }
 }
 
-const cut = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
+const cut = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 
 function titleOf({ at, node, type, peers, text, state, clock }: TracedEvent): string {
   const words = [`${millis(at)} ms: ${node} ${type}`, peers.join(', '), text].filter((word) => word !== '').join(' ');

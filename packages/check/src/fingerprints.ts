@@ -78,7 +78,7 @@ export class HashedFingerprints implements Fingerprints {
 }
 
 function grown(words: Uint32Array): Uint32Array {
-  const twice = new Uint32Array(words.length * 2);
-  twice.set(words);
-  return twice;
+  const doubled = new Uint32Array(words.length * 2);
+  doubled.set(words);
+  return doubled;
 }

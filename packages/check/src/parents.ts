@@ -62,7 +62,7 @@ export class ParentTree {
 }
 
 function grown(numbers: Int32Array): Int32Array {
-  const twice = new Int32Array(numbers.length * 2);
-  twice.set(numbers);
-  return twice;
+  const doubled = new Int32Array(numbers.length * 2);
+  doubled.set(numbers);
+  return doubled;
 }

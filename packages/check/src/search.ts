@@ -95,7 +95,7 @@ export class Search<S> {
     while (this.answersLeft > 0) {
       if (list.isAnswer(this.at)) {
         if (this.at > this.furthest) this.furthest = this.at;
-        this.writeDown();
+        this.saveBestOrder();
         const last = choices.pop();
         if (last === undefined) return false;
         this.undo(last);
@@ -148,7 +148,7 @@ export class Search<S> {
   }
 
   /** Copies the best order before the search backtracks from it. */
-  private writeDown(): void {
+  private saveBestOrder(): void {
     const { deepest, choices } = this;
     if (deepest?.order === null && choices.length === deepest.length) deepest.order = this.chosen();
   }
@@ -209,13 +209,13 @@ export class Search<S> {
   /** Returns whether this choice leads to a visited or dominated position. Otherwise records the position. */
   private wasSeen(index: number, next: S): boolean {
     this.mark(index);
-    const owes = this.isOpenOverwrite(index) ? '!' : '';
-    const place = `${owes}${this.done.text()}${this.model.stateText?.(next) ?? textOf(next)}`;
+    const overwriteMarker = this.isOpenOverwrite(index) ? '!' : '';
+    const place = `${overwriteMarker}${this.done.text()}${this.model.stateText?.(next) ?? textOf(next)}`;
     const { spent } = this;
     this.unmark(index);
     const id = this.seen.add(place);
     const before = this.spentAt[id] ?? [];
-    if (before.some((less) => (less & spent) === less)) return true;
+    if (before.some((subset) => (subset & spent) === subset)) return true;
     this.spentAt[id] = spent === 0n ? NOTHING : [...before.filter((more) => (more & spent) !== spent), spent];
     return false;
   }
@@ -229,8 +229,8 @@ class EntryList {
   private readonly operationOf: Int32Array;
   private readonly answerOf: Int32Array;
 
-  /** Numbers all entries, but links only the operations that `isMeant` selects. */
-  constructor(operations: readonly Operation[], isMeant: (index: number) => boolean) {
+  /** Numbers all entries, but links only the operations that `isSelected` selects. */
+  constructor(operations: readonly Operation[], isSelected: (index: number) => boolean) {
     const events: { at: number; index: number; isAnswer: boolean }[] = [];
     for (const [index, { start, end }] of operations.entries()) {
       events.push({ at: start, index, isAnswer: false });
@@ -255,7 +255,7 @@ class EntryList {
       } else {
         this.operationOf[i + 1] = index;
       }
-      if (!isMeant(index)) this.unlink(i + 1);
+      if (!isSelected(index)) this.unlink(i + 1);
     }
   }
 

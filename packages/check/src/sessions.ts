@@ -52,14 +52,14 @@ export function sessionGuarantees(history: readonly HistoryEvent[], options: Ses
       continue;
     }
 
-    const wrote = written.get(session);
-    if (wrote !== undefined && found < wrote.version) {
-      breaches.push({ guarantee: 'read-your-writes', earlier: wrote.operation, later: operation });
+    const lastWritten = written.get(session);
+    if (lastWritten !== undefined && found < lastWritten.version) {
+      breaches.push({ guarantee: 'read-your-writes', earlier: lastWritten.operation, later: operation });
     }
 
-    const saw = read.get(session);
-    if (saw !== undefined && found < saw.version) {
-      breaches.push({ guarantee: 'monotonic-reads', earlier: saw.operation, later: operation });
+    const lastRead = read.get(session);
+    if (lastRead !== undefined && found < lastRead.version) {
+      breaches.push({ guarantee: 'monotonic-reads', earlier: lastRead.operation, later: operation });
     } else {
       read.set(session, { operation, version: found });
     }

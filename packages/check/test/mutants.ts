@@ -19,8 +19,8 @@ export const mutants: readonly Mutant[] = [
     id: 'K2',
     sentence: 'The search cache is keyed by state only, without the linearized operations.',
     file: 'src/search.ts',
-    find: '${owes}${this.done.text()}${this.model',
-    replace: '${owes}${this.model',
+    find: '${overwriteMarker}${this.done.text()}${this.model',
+    replace: '${overwriteMarker}${this.model',
     killedBy: LINEARIZABLE,
   },
   {
@@ -75,8 +75,8 @@ export const mutants: readonly Mutant[] = [
     id: 'K9',
     sentence: 'The search cache keeps the path that has used more open operations.',
     file: 'src/search.ts',
-    find: '(less & spent) === less',
-    replace: '(less & spent) === spent',
+    find: '(subset & spent) === subset',
+    replace: '(subset & spent) === spent',
     killedBy: LINEARIZABLE,
   },
   {

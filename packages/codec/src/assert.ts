@@ -59,7 +59,7 @@ export function assert(condition: boolean, claim: string): asserts condition {
  * ```
  */
 export function unreachable(value: never): never {
-  const met: unknown = value;
-  const type = (met as { type?: unknown } | null | undefined)?.type;
-  throw new InvariantViolation(`unhandled case: ${String(type === undefined ? met : type)}`);
+  const actual: unknown = value;
+  const type = (actual as { type?: unknown } | null | undefined)?.type;
+  throw new InvariantViolation(`unhandled case: ${String(type === undefined ? actual : type)}`);
 }

@@ -98,9 +98,9 @@ export function readCount(reader: ByteReader, field: string, { maxCount, minItem
  * ```
  */
 export function writeNullable<T>(writer: ByteWriter, value: T | null | undefined, write: Write<T>): void {
-  const there = value !== null && value !== undefined;
-  writeBool(writer, there);
-  if (there) write(writer, value);
+  const isPresent = value !== null && value !== undefined;
+  writeBool(writer, isPresent);
+  if (isPresent) write(writer, value);
 }
 
 /**

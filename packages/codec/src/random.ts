@@ -101,9 +101,9 @@ export function below(random: Random, limit: number): number {
   assert(Number.isInteger(limit) && limit >= 1 && limit <= 2 ** 32, 'limit must be an integer 1..2^32');
   // Rejection sampling avoids modulo bias. The expression computes 2^32 % limit in 32-bit arithmetic, because a
   // floating-point remainder takes three times as long.
-  const fair = 2 ** 32 - ((-limit >>> 0) % limit);
+  const unbiasedLimit = 2 ** 32 - ((-limit >>> 0) % limit);
   let draw = nextUint32(random);
-  while (draw >= fair) draw = nextUint32(random);
+  while (draw >= unbiasedLimit) draw = nextUint32(random);
   return draw % limit;
 }
 

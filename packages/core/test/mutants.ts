@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
     id: 'C10',
     sentence: 'Small numbers are drawn more often.',
     file: '../codec/src/random.ts',
-    find: 'while (draw >= fair) draw = nextUint32(random);',
+    find: 'while (draw >= unbiasedLimit) draw = nextUint32(random);',
     replace: '',
     killedBy: RANDOM,
   },

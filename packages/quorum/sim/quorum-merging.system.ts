@@ -5,7 +5,7 @@
 import { below, type Vocabulary } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
-import { amountEntry, countIn, putting, removing } from '../src/records/crdt.js';
+import { amountEntry, countIn, encodePut, encodeRemove } from '../src/records/crdt.js';
 import { entriesOf } from '../src/records/record.js';
 import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
 
@@ -35,7 +35,9 @@ export const workload: Workload<QuorumTypes, Part> = {
     ref,
     key,
     value:
-      f === 'count' ? putting(amountEntry(1)) : (f === 'add' ? putting : removing)(new TextEncoder().encode(value)),
+      f === 'count'
+        ? encodePut(amountEntry(1))
+        : (f === 'add' ? encodePut : encodeRemove)(new TextEncoder().encode(value)),
     context: [],
     timeMs: 0,
     w: 2, // of three, so that every removal sees all acknowledged additions

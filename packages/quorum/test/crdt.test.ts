@@ -8,11 +8,11 @@ import {
   amountEntry,
   countIn,
   elementsIn,
+  encodePut,
+  encodeRemove,
   fieldEntry,
   fieldName,
   fieldsIn,
-  putting,
-  removing,
   withChange,
 } from '../src/records/crdt.js';
 import { entriesOf } from '../src/records/record.js';
@@ -36,10 +36,12 @@ const steps = fc.array(
 );
 
 const CHANGES = {
-  counter: ({ timeMs }) => putting(amountEntry(timeMs - 1)),
-  set: ({ kind, part }) => (kind === 'put' ? putting(bytes(part)) : removing(bytes(part))),
+  counter: ({ timeMs }) => encodePut(amountEntry(timeMs - 1)),
+  set: ({ kind, part }) => (kind === 'put' ? encodePut(bytes(part)) : encodeRemove(bytes(part))),
   map: ({ kind, part, timeMs }, i) =>
-    kind === 'put' ? putting(fieldEntry({ name: part, timeMs, value: bytes(`${i}`) })) : removing(fieldName(part)),
+    kind === 'put'
+      ? encodePut(fieldEntry({ name: part, timeMs, value: bytes(`${i}`) }))
+      : encodeRemove(fieldName(part)),
 };
 
 /**
@@ -237,9 +239,9 @@ test('a set holds 256 elements, and allows removals after a merge has exceeded t
     return answer().outcome;
   };
   fill('n1', 255);
-  expect([change(putting(bytes('a'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
+  expect([change(encodePut(bytes('a'))), change(encodePut(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
   fill('n2', 255);
-  expect([change(removing(bytes('n1 7'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
+  expect([change(encodeRemove(bytes('n1 7'))), change(encodePut(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
   expect(harness.read('n1', 'x').values).toHaveLength(510);
 });
 
@@ -250,7 +252,7 @@ test.each([
   const late = 'n3';
   const harness = new Harness({ prefixes: { likes: 'counter' } });
   const change = (id, amount, w = 2) => {
-    const value = amount === null ? null : putting(amountEntry(amount));
+    const value = amount === null ? null : encodePut(amountEntry(amount));
     const answer = harness.ask(id, { type: 'put', key: 'likes', value, context: [], timeMs: 0, w, standIns: false });
     harness.settle();
     expect(answer()).toEqual({ outcome: 'stored' });
@@ -271,7 +273,7 @@ test('a sloppy quorum adds a set element while two of three replicas are down', 
   const [first, ...away] = harness.home('cart');
   harness.partition(...away);
   const add = (item, standIns) => {
-    const input = { type: 'put', key: 'cart', value: putting(bytes(item)), context: [], timeMs: 0, w: 2, standIns };
+    const input = { type: 'put', key: 'cart', value: encodePut(bytes(item)), context: [], timeMs: 0, w: 2, standIns };
     const answer = harness.ask(first, input);
     harness.pass(3_000);
     return answer().outcome;

@@ -2,7 +2,7 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
 import { MAX_ENTRIES } from '../src/codec/limits.js';
-import { amountEntry, putting } from '../src/records/crdt.js';
+import { amountEntry, encodePut } from '../src/records/crdt.js';
 import { THREE } from './topology/fixtures.js';
 import { Nodes } from './topology/nodes.js';
 import { keysOf, Store } from './topology/store.js';
@@ -20,9 +20,9 @@ function remoteWriter(key, options) {
 test.each([
   ['sibling-limit', 'key', { maxSiblings: 2 }, ['a', 'b', 'c'].map(bytesOf)],
   ['size-limit', 'key', { maxValueBytes: 8 }, ['four', 'more', 'x'].map(bytesOf)],
-  ['size-limit', 'set/1', { maxValueBytes: 8 }, ['four', 'more', 'x'].map((text) => putting(bytesOf(text)))],
-  ['entry-limit', 'set/1', {}, keysOf(MAX_ENTRIES + 1).map((text) => putting(bytesOf(text)))],
-  ['counter-limit', 'counter/1', {}, [2 ** 44, 1].map((amount) => putting(amountEntry(amount)))],
+  ['size-limit', 'set/1', { maxValueBytes: 8 }, ['four', 'more', 'x'].map((text) => encodePut(bytesOf(text)))],
+  ['entry-limit', 'set/1', {}, keysOf(MAX_ENTRIES + 1).map((text) => encodePut(bytesOf(text)))],
+  ['counter-limit', 'counter/1', {}, [2 ** 44, 1].map((amount) => encodePut(amountEntry(amount)))],
 ])('the write that exceeds a limit has the reason %s for %s', (reason, key, options, values) => {
   const results = values.map(remoteWriter(key, options));
   expect(results.pop()).toEqual({ outcome: 'too-many-siblings', reason });

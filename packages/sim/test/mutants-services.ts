@@ -126,7 +126,7 @@ export const mutants: readonly Mutant[] = [
     sentence: 'A paused node never crashes.',
     file: 'src/faults/faults.ts',
     find: "const node = this.some(random, ({ isUp, state }) => isUp || state === 'paused');\n    return node !== null && this.crashFor",
-    replace: 'const node = this.someUp(random);\n    return node !== null && this.crashFor',
+    replace: 'const node = this.randomRunningNode(random);\n    return node !== null && this.crashFor',
     killedBy: FAULTS,
   },
   {

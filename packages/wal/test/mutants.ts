@@ -211,7 +211,7 @@ export const mutants: readonly Mutant[] = [
     id: 'W20',
     sentence: 'A rejected record reappears after its predecessor is overwritten.',
     file: 'src/file/tail.ts',
-    find: 'if (isThere) this.boot++;',
+    find: 'if (isPresent) this.boot++;',
     replace: '',
     killedBy: ['test/copy-on-write.test.ts'],
   },

@@ -8,11 +8,11 @@ import { dependenciesInImports } from './imports.js';
 import { oneInstallCommand } from './install-instructions.js';
 import { noMachinePaths } from './machine-paths.js';
 import {
-  changesetsMakeSense,
+  changesetsAreValid,
   dependenciesHaveReasons,
   dependenciesInManifests,
   manifestsAreComplete,
-  onlookersSeeAll,
+  packedTestsDependOnAll,
 } from './manifests.js';
 import { equivalentMutantsExist, mutantsApply } from './mutants.js';
 import { sentencesWithoutSubject } from './sentences.js';
@@ -25,8 +25,8 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
   dependenciesInImports,
   dependenciesHaveReasons,
   manifestsAreComplete,
-  onlookersSeeAll,
-  changesetsMakeSense,
+  packedTestsDependOnAll,
+  changesetsAreValid,
   oneInstallCommand,
   noClockTimerOrRandom,
   sourcesHaveShape,

@@ -7,7 +7,7 @@ import type { Finding } from '../check.js';
 import { mayDoIo } from '../dependencies.js';
 import { placeOf, type Repository } from '../workspace.js';
 
-const HAND_IT_IN = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
+const INJECT_HINT = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
 
 /** Forbidden globals, each with the reason it is forbidden. */
 const GLOBALS: Readonly<Record<string, string>> = {
@@ -35,8 +35,8 @@ export function noClockTimerOrRandom(repository: Repository): Finding[] {
       if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file)) continue;
       if (mayDoIo(file.slice(prefix.length)) && !file.startsWith(`${prefix}service/replicated/`)) continue;
       const source = repository.source(file);
-      for (const { name, why, position } of worldlyNames(source)) {
-        findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: HAND_IT_IN });
+      for (const { name, why, position } of nondeterministicNames(source)) {
+        findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: INJECT_HINT });
       }
     }
   }
@@ -53,7 +53,7 @@ interface Use {
  * Finds uses of forbidden globals as values. A name that is declared anywhere in the file is assumed to refer to that
  * declaration.
  */
-export function worldlyNames(source: ts.SourceFile): Use[] {
+export function nondeterministicNames(source: ts.SourceFile): Use[] {
   const own = declaredNames(source);
   const found: Use[] = [];
 

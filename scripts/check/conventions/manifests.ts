@@ -259,12 +259,12 @@ function same(a: readonly string[] | undefined, b: readonly string[]): boolean {
  * Checks that `tests/packed` depends on every published package, so that turbo builds them first and invalidates its
  * cache when they change.
  */
-export function onlookersSeeAll(repository: Repository): Finding[] {
+export function packedTestsDependOnAll(repository: Repository): Finding[] {
   const findings: Finding[] = [];
-  const onlooker = repository.members.find((m) => m.folder === 'tests/packed');
-  if (onlooker === undefined) return [];
+  const packedTests = repository.members.find((m) => m.folder === 'tests/packed');
+  if (packedTests === undefined) return [];
   for (const { manifest } of published(repository.members)) {
-    if (onlooker.manifest.devDependencies?.[manifest.name] !== undefined) continue;
+    if (packedTests.manifest.devDependencies?.[manifest.name] !== undefined) continue;
     const todo = `add "${manifest.name}": "workspace:^" to its devDependencies, then npm run lock`;
     findings.push({ at: 'tests/packed/package.json', what: `does not wait for ${manifest.name} to be built`, todo });
   }
@@ -272,7 +272,7 @@ export function onlookersSeeAll(repository: Repository): Finding[] {
 }
 
 /** Checks that each changeset names existing packages and has a description. */
-export function changesetsMakeSense(repository: Repository): Finding[] {
+export function changesetsAreValid(repository: Repository): Finding[] {
   const names = new Set(published(repository.members).map((m) => m.manifest.name));
   const folder = join(repository.root, '.changeset');
   if (!existsSync(folder)) return [];

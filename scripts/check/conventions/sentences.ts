@@ -16,12 +16,12 @@ export function sentencesWithoutSubject({ files, text, source }: Repository): { 
 
     const parsed = source(file);
     for (const { pos, end } of commentsIn(parsed)) {
-      const said = text(file)
+      const prose = text(file)
         .slice(pos, end)
         .replace(/^\/\*\*?|\*\/$|^\/\/ ?/g, '')
         .replace(/\n\s*(?:\*|\/\/) ?/g, ' ')
         .trim();
-      for (const [sentence] of said.matchAll(WITHOUT_SUBJECT)) {
+      for (const [sentence] of prose.matchAll(WITHOUT_SUBJECT)) {
         found.push({ at: placeOf(parsed, pos), begins: sentence.replace(/^[.!?:] /, '').slice(0, 60) });
       }
     }

@@ -128,7 +128,7 @@ export function promises(snippet: Snippet): { text: string; line: number }[] {
 }
 
 /** Checks that the expected lines appear in the program's output, in order. */
-export function brokenPromises(snippet: Snippet, stdout: string): Finding[] {
+export function outputMismatches(snippet: Snippet, stdout: string): Finding[] {
   const printed = stdout
     .trimEnd()
     .split('\n')

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Check, Finding } from '../check.js';
 import { inParallel, program } from '../program.js';
 import { published, readMembers, readRepository, runtimeDependencies } from '../workspace.js';
-import { brokenPromises, extract, extractExamples, type Snippet } from './extract.js';
+import { extract, extractExamples, outputMismatches, type Snippet } from './extract.js';
 
 export const snippets: Check = {
   name: 'snippets',
@@ -19,13 +19,13 @@ export const snippets: Check = {
     const folder = ownFolder(join(root, '.snippets'));
     prepare(root, folder, found.snippets);
 
-    const wrong = await compile(folder, found.snippets);
-    const broken = new Set(wrong.map((finding) => finding.at));
+    const compileErrors = await compile(folder, found.snippets);
+    const broken = new Set(compileErrors.map((finding) => finding.at));
     const runnable = found.snippets.filter(
       (s) => s.run && !s.lines.some(({ line }) => broken.has(`${s.file}:${line}`)),
     );
     const ran = await inParallel(2, runnable, (snippet) => execute(folder, snippet));
-    const failed = [...wrong, ...ran.flat()];
+    const failed = [...compileErrors, ...ran.flat()];
     if (failed.length === 0) rmSync(folder, { recursive: true, force: true });
     return [...found.misused, ...programless(root, found.snippets), ...failed];
   },
@@ -176,7 +176,7 @@ async function execute(folder: string, snippet: Snippet): Promise<Finding[]> {
     const what = `throws:\n      ${errorOf(ended.stderr)}`;
     return [{ at, what, todo: `correct the snippet or the package; ${again} runs it again` }];
   }
-  return brokenPromises(snippet, ended.stdout);
+  return outputMismatches(snippet, ended.stdout);
 }
 
 function errorOf(stderr: string): string {

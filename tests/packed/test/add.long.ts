@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
-import { brokenPromises, extract } from '../../../scripts/check/snippets/extract.js';
+import { extract, outputMismatches } from '../../../scripts/check/snippets/extract.js';
 import { miniatureClone } from './miniature-clone.js';
 import { hasRecentNode, installTool, NEWEST, RUNTIMES, succeed } from './tools.js';
 
@@ -123,7 +123,7 @@ describe.each(MANAGERS)('$title', (manager) => {
       const { snippets } = extract(guide, read(ROOT, 'apps/docs/guide', `${guide}.md`));
       const snippet = snippets.find((each) => each.run && each.language === 'mjs')!;
       writeFileSync(join(cwd, `${guide}.mjs`), snippet.lines.map(({ text }) => text).join('\n'));
-      expect(brokenPromises(snippet, await runNode(`${guide}.mjs`))).toEqual([]);
+      expect(outputMismatches(snippet, await runNode(`${guide}.mjs`))).toEqual([]);
     },
   );
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Bundles } from '@dsys/machine-kit';
 import { type Ended, program } from '../../../scripts/check/program.js';
-import { brokenPromises, type Snippet } from '../../../scripts/check/snippets/extract.js';
+import { outputMismatches, type Snippet } from '../../../scripts/check/snippets/extract.js';
 
 /** Separates the output of programs that run in one process. */
 const SEPARATOR = '=== the next program ===';
@@ -76,7 +76,10 @@ export class ReleasedPrograms {
     const printed = stdout.split(`${SEPARATOR}\n`).slice(1);
     if (status !== 0 || printed.length !== files.length)
       throw new Error(`${files[printed.length - 1]} failed: ${output.slice(-2000)}`);
-    return { unknownOptions, mismatches: files.flatMap((file, i) => brokenPromises(this.snippet(file), printed[i]!)) };
+    return {
+      unknownOptions,
+      mismatches: files.flatMap((file, i) => outputMismatches(this.snippet(file), printed[i]!)),
+    };
   }
 
   private snippet(file: string): Snippet {

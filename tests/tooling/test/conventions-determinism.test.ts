@@ -1,10 +1,10 @@
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { noClockTimerOrRandom, worldlyNames } from '../../../scripts/check/conventions/determinism.js';
+import { noClockTimerOrRandom, nondeterministicNames } from '../../../scripts/check/conventions/determinism.js';
 import { library, repository, said } from './fixture.js';
 
 function names(code: string): string[] {
-  return worldlyNames(ts.createSourceFile('a.ts', code, ts.ScriptTarget.Latest, true)).map((use) => use.name);
+  return nondeterministicNames(ts.createSourceFile('a.ts', code, ts.ScriptTarget.Latest, true)).map((use) => use.name);
 }
 
 describe('nondeterministic globals', () => {

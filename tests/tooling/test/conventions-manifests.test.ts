@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
-  changesetsMakeSense,
+  changesetsAreValid,
   dependenciesHaveReasons,
   manifestsAreComplete,
-  onlookersSeeAll,
+  packedTestsDependOnAll,
 } from '../../../scripts/check/conventions/manifests.js';
 import { type Files, library, OWN_MANIFEST, repository, said } from './fixture.js';
 
@@ -155,8 +155,10 @@ describe('the workspace that tries every tarball', () => {
     const packed = (devDependencies: object) => ({
       'tests/packed/package.json': { name: 'packed', private: true, devDependencies },
     });
-    expect(onlookersSeeAll(repository({ ...library('hash'), ...packed({ '@dsys/hash': 'workspace:^' }) }))).toEqual([]);
-    expect(said(onlookersSeeAll(repository({ ...library('hash'), ...packed({}) })))).toEqual([
+    expect(
+      packedTestsDependOnAll(repository({ ...library('hash'), ...packed({ '@dsys/hash': 'workspace:^' }) })),
+    ).toEqual([]);
+    expect(said(packedTestsDependOnAll(repository({ ...library('hash'), ...packed({}) })))).toEqual([
       'tests/packed/package.json: does not wait for @dsys/hash to be built',
     ]);
   });
@@ -167,7 +169,7 @@ describe('changesets', () => {
 
   test('with a valid package and a description pass', () => {
     const text = '---\n"@dsys/hash": minor\n---\n\n`xxh32` takes a seed.\n';
-    expect(changesetsMakeSense(repository(changeset(text)))).toEqual([]);
+    expect(changesetsAreValid(repository(changeset(text)))).toEqual([]);
   });
 
   test.each([
@@ -176,6 +178,6 @@ describe('changesets', () => {
     ['---\n---\n\nSomething for someone.\n', 'names no package'],
     ['no front matter at all', 'names no package'],
   ])('%j is found', (text, what) => {
-    expect(said(changesetsMakeSense(repository(changeset(text))))).toEqual([`.changeset/brave-cats.md: ${what}`]);
+    expect(said(changesetsAreValid(repository(changeset(text))))).toEqual([`.changeset/brave-cats.md: ${what}`]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { contents, nothingOfTheWorkspace, packages, sourcesShipOnce } from '../../../scripts/check/packages.js';
+import { contents, packages, sourcesShipOnce, workspaceOnlyFields } from '../../../scripts/check/packages.js';
 import { folder, library, said } from './fixture.js';
 
 const GOOD = [
@@ -76,7 +76,7 @@ describe('the published manifest', () => {
       dependencies: { a: 'workspace:^', b: '^1.0.0' },
       peerDependencies: { c: 'catalog:' },
     };
-    expect(said(nothingOfTheWorkspace('p', manifest))).toEqual([
+    expect(said(workspaceOnlyFields('p', manifest))).toEqual([
       'p: the published dependencies say a: workspace:^',
       'p: the published peerDependencies say c: catalog:',
     ]);
@@ -84,7 +84,7 @@ describe('the published manifest', () => {
 
   test('does not lead consumers to our TypeScript', () => {
     const manifest = { name: 'p', exports: { '.': { '@dsys/source': './src/index.ts', default: './dist/index.js' } } };
-    expect(said(nothingOfTheWorkspace('p', manifest))).toEqual([
+    expect(said(workspaceOnlyFields('p', manifest))).toEqual([
       'p: the published exports have the condition "@dsys/source"',
     ]);
   });

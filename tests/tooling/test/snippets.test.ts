@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { brokenPromises, extract, extractExamples, promises } from '../../../scripts/check/snippets/extract.js';
+import { extract, extractExamples, outputMismatches, promises } from '../../../scripts/check/snippets/extract.js';
 import { snippets } from '../../../scripts/check/snippets/snippets.js';
 import { folder, said } from './fixture.js';
 
@@ -109,9 +109,9 @@ describe('programs in a page', () => {
       'README.md',
       page(`${fence}ts`, 'console.log(a); // → 1', 'console.log(b); // → 2', fence),
     ).snippets;
-    expect(brokenPromises(snippet!, '1\nother\n2\n')).toEqual([]);
-    expect(said(brokenPromises(snippet!, '2\n1\n'))).toEqual(['README.md:3: promises "2", and it printed ""']);
-    expect(said(brokenPromises(snippet!, '3\n'))).toEqual(['README.md:2: promises "1", and it printed "3"']);
+    expect(outputMismatches(snippet!, '1\nother\n2\n')).toEqual([]);
+    expect(said(outputMismatches(snippet!, '2\n1\n'))).toEqual(['README.md:3: promises "2", and it printed ""']);
+    expect(said(outputMismatches(snippet!, '3\n'))).toEqual(['README.md:2: promises "1", and it printed "3"']);
   });
 });
 

@@ -50,8 +50,8 @@ export async function refuseExisting(file: string): Promise<void> {
 }
 
 /** Interval between status checks while waiting for the node's response, in milliseconds. The first check is sooner. */
-const LOOK_MS = 5_000;
-const FIRST_LOOK_MS = 1_000;
+const POLL_MS = 5_000;
+const FIRST_POLL_MS = 1_000;
 
 const NO_STATE_REMEDY =
   'Keep all members running, and retry. If that fails too, remove this URL from --url to rescue the next member. ' +
@@ -69,7 +69,7 @@ const REASONS: Readonly<Record<string, string>> = {
   unavailable: 'it is not in the store',
 };
 
-type Asking = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
+type OperatorClient = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
 
 /**
  * Reports the progress of a node's snapshot, and rejects once there has been none for `timeoutMs`. If the node reports
@@ -77,12 +77,12 @@ type Asking = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
  */
 async function watchSnapshot(
   context: Context,
-  operators: Asking,
+  operators: OperatorClient,
   { url, activity }: { readonly url: string; readonly activity: string },
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<never> {
-  await sleep(Math.min(FIRST_LOOK_MS, timeoutMs), undefined, { signal });
+  await sleep(Math.min(FIRST_POLL_MS, timeoutMs), undefined, { signal });
   context.note(`${url} is ${activity}: waiting`);
   let lastBytes: unknown;
   let progressAt = performance.now();
@@ -96,14 +96,14 @@ async function watchSnapshot(
       throw new Error(`its snapshot has made no progress for ${timeoutMs / 1000} s`);
     }
     lastBytes = bytes;
-    await sleep(Math.min(LOOK_MS, timeoutMs / 4), undefined, { signal });
+    await sleep(Math.min(POLL_MS, timeoutMs / 4), undefined, { signal });
   }
 }
 
 /** Resolves to the node's response, which arrives after it has taken a snapshot. That can take minutes. */
 async function answerOf(
   context: Context,
-  operators: Asking,
+  operators: OperatorClient,
   url: string,
   timeoutMs: number,
   rescue: boolean,
@@ -111,9 +111,9 @@ async function answerOf(
   const [request, over] = [new AbortController(), new AbortController()];
   const response = operators.open(url, rescue ? 'rescue' : 'backup', undefined, 0, request.signal);
   const activity = rescue ? 'encoding its state' : 'confirming its log with a quorum and taking a snapshot';
-  const standstill = watchSnapshot(context, operators, { url, activity }, timeoutMs, over.signal);
+  const stall = watchSnapshot(context, operators, { url, activity }, timeoutMs, over.signal);
   try {
-    return await Promise.race([response, standstill]);
+    return await Promise.race([response, stall]);
   } catch (error) {
     request.abort();
     context.throwIfStopped();
@@ -136,7 +136,7 @@ async function refuseOther(url: string, response: IncomingMessage): Promise<void
 /** Writes a node's backup of everything that is decided. */
 export async function saveBackup<S>(
   context: Context,
-  operators: Asking,
+  operators: OperatorClient,
   { url, file, read, timeout, rescue = false }: Wanted<S>,
 ): Promise<S> {
   const timeoutMs = Math.ceil(timeout * 1000);
@@ -158,7 +158,7 @@ export async function saveBackup<S>(
 /** Requests backups from all nodes concurrently and concatenates them into one file. */
 export async function saveBackups<B extends { readonly from: readonly string[] }>(
   context: Context,
-  operators: Pick<Asking, 'open'>,
+  operators: Pick<OperatorClient, 'open'>,
   {
     nodes,
     file,
@@ -168,7 +168,7 @@ export async function saveBackups<B extends { readonly from: readonly string[] }
   const over = new AbortController();
 
   const answered = async (url: string): Promise<IncomingMessage> => {
-    const response = await operators.open(url, 'backup', undefined, LOOK_MS, over.signal).catch((error: unknown) => {
+    const response = await operators.open(url, 'backup', undefined, POLL_MS, over.signal).catch((error: unknown) => {
       context.throwIfStopped();
       throw inputError(`${url} returned no backup: ${reasonOf(error)}`, 'Retry the command.');
     });
@@ -287,10 +287,10 @@ async function renameOverPlaceholder(from: string, to: string): Promise<void> {
   }
 }
 
-/** Passes a backup file to `use`. `wrong` is the error code for an invalid backup. */
+/** Passes a backup file to `use`. `invalidBackupCode` is the error code for an invalid backup. */
 export async function fromBackup<T>(
   context: Context,
-  { file, wrong }: { readonly file: string; readonly wrong: string },
+  { file, invalidBackupCode }: { readonly file: string; readonly invalidBackupCode: string },
   use: (chunks: AsyncIterable<Uint8Array>) => Promise<T>,
 ): Promise<T> {
   const stream = createReadStream(file, { signal: context.signal });
@@ -301,7 +301,7 @@ export async function fromBackup<T>(
     const { code, message } = error as { code?: unknown; message: string };
     // The library's message refers to its own option, members[0].id.
     if (code === 'bad-option') throw usageError(message.replace(/^[\w.[\]]*?(\w+) must /, '--$1 must '));
-    throw code === wrong ? inputError(`${file}: ${message}`) : cannotRead(file, error);
+    throw code === invalidBackupCode ? inputError(`${file}: ${message}`) : cannotRead(file, error);
   } finally {
     stream.destroy();
   }

@@ -24,13 +24,13 @@ export class Context {
     this.signal = AbortSignal.any([io.signal, this.#stop.signal]);
     this.#coloured = isColoured(io.stdout, io.env);
     io.stdout.on('error', this.#onOutputError);
-    io.stderr.on('error', this.#onComplaintError);
+    io.stderr.on('error', this.#onStderrError);
   }
 
   /** Removes the listeners from the streams. */
   close(): void {
     this.io.stdout.off('error', this.#onOutputError);
-    this.io.stderr.off('error', this.#onComplaintError);
+    this.io.stderr.off('error', this.#onStderrError);
   }
 
   readonly #onOutputError = (error: NodeJS.ErrnoException): void => {
@@ -43,7 +43,7 @@ export class Context {
   };
 
   /** An error of stderr can't be reported anywhere, so it only ends the command. */
-  readonly #onComplaintError = (): void => this.#stop.abort();
+  readonly #onStderrError = (): void => this.#stop.abort();
 
   /** Writes to stdout. Resolves when more may be written. Throws `Stopped` when the command should end. */
   async write(text: string | Uint8Array): Promise<void> {
@@ -69,11 +69,11 @@ export class Context {
 
   /** Writes a note to stderr, so that it is not mixed with the output. */
   note(text: string): void {
-    this.complain({ message: text });
+    this.printError({ message: text });
   }
 
   /** Writes an error and its hint to stderr. Messages may quote files, so control characters are escaped. */
-  complain({ message, hint }: { readonly message: string; readonly hint?: string | undefined }): void {
+  printError({ message, hint }: { readonly message: string; readonly hint?: string | undefined }): void {
     this.io.stderr.write(showLines(`dsys: ${message}\n${hint === undefined ? '' : `      ${hint}\n`}`));
   }
 
@@ -86,7 +86,7 @@ export class Context {
       return await work();
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      this.complain(error);
+      this.printError(error);
       return error.exitCode;
     }
   }

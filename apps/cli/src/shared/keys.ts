@@ -78,14 +78,14 @@ export const linesJson = (read: KeysRead | undefined): LinesJson => ({
 });
 
 /** The end of a sentence about the lines: `, 2 empty lines skipped`, or an empty text. */
-export const passedOver = ({ emptyLines = 0 }: { readonly emptyLines?: number }): string =>
+export const skippedLinesText = ({ emptyLines = 0 }: { readonly emptyLines?: number }): string =>
   emptyLines === 0 ? '' : `, ${plural(emptyLines, 'empty line')} skipped`;
 
 export async function openKeys(context: Context, options: KeyOptions): Promise<KeySource | undefined> {
   const { keys: path, keyType = 'text', sizes = false } = options;
   const { io } = context;
-  const isAsked = path !== undefined;
-  if (!isAsked && (!io.stdinIsPiped || context.stdinIsTaken)) {
+  const isRequested = path !== undefined;
+  if (!isRequested && (!io.stdinIsPiped || context.stdinIsTaken)) {
     if (sizes) {
       throw usageError(
         '--sizes describes the lines of keys, but there are no keys',
@@ -101,7 +101,7 @@ export async function openKeys(context: Context, options: KeyOptions): Promise<K
     name: source.name,
     each: async (onBatch) => {
       const read = await readBatches(context, { source, totalBytes, keyType, sizes }, onBatch);
-      if (read.count === 0 && isAsked) {
+      if (read.count === 0 && isRequested) {
         throw inputError(`${source.name}: there are no keys in it`, 'Write one key per line.');
       }
       return read;

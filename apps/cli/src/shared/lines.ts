@@ -141,7 +141,7 @@ export class LineReader {
       if (this.#keepsBlank) this.#packer.add(EMPTY);
     } else {
       this.#packer.add(bare);
-      if (suspect) this.remark ??= remarkOn(bare, `${this.#name}:${this.lineCount}`);
+      if (suspect) this.remark ??= warningFor(bare, `${this.#name}:${this.lineCount}`);
     }
   }
 
@@ -169,7 +169,7 @@ const EMPTY = new Uint8Array(0);
 const MARK = Buffer.from('\ufeff');
 
 /**
- * Whether these bytes have characters that `remarkOn` looks for. Nearly none do, and checking each line would take as
+ * Whether these bytes have characters that `warningFor` looks for. Nearly none do, and checking each line would take as
  * long as reading it.
  */
 const isSuspect = (bytes: Uint8Array): boolean =>
@@ -177,7 +177,7 @@ const isSuspect = (bytes: Uint8Array): boolean =>
 
 const hasMark = (bytes: Uint8Array): boolean => viewOf(bytes).includes(MARK);
 
-function remarkOn(line: Uint8Array, where: string): string | undefined {
+function warningFor(line: Uint8Array, where: string): string | undefined {
   if (line.includes(CARRIAGE_RETURN)) return `${where}: a carriage return within the line was taken as part of it`;
   if (line.includes(0)) {
     return `${where}: a NUL within the line was taken as part of it; do NULs end the keys (tr '\\0' '\\n'), or was UTF-16 added?`;

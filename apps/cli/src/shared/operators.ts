@@ -21,7 +21,7 @@ export interface OperatorOptions {
 }
 
 /** The options of every command that contacts running nodes of this protocol. */
-export const optionsToAsk = (protocol: string): Option[] =>
+export const connectionOptionsFor = (protocol: string): Option[] =>
   grouped('Connection options:', [
     listOption('--url <urls>', `comma-separated admin API URLs (default: ${variableOf(protocol)})`),
     new Option('--cert <file>', 'client certificate; requires --key'),
@@ -119,7 +119,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
           }
 
           const status = answer as unknown as S;
-          if (!this.kinds.includes(status.kind)) return { url, status: null, problem: otherThan(status.kind) };
+          if (!this.kinds.includes(status.kind)) return { url, status: null, problem: unexpectedKindText(status.kind) };
 
           const name = this.names.get(url);
           if (name === undefined || name.split(', ').includes(`DNS:${status.id}`)) return { url, status };
@@ -138,8 +138,8 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     this.context.throwIfStopped();
     const names = new Set(found.flatMap(({ status }) => status?.cluster ?? status?.name ?? []));
     if (names.size > 1) {
-      const wholes = found.some(({ status }) => status?.cluster !== undefined) ? 'clusters' : 'instances';
-      throw usageError(`the urls are of different ${wholes}: ${[...names].map((name) => showText(name)).join(', ')}`);
+      const noun = found.some(({ status }) => status?.cluster !== undefined) ? 'clusters' : 'instances';
+      throw usageError(`the urls are of different ${noun}: ${[...names].map((name) => showText(name)).join(', ')}`);
     }
 
     return found;
@@ -239,7 +239,7 @@ function parseAnswer(text: string, httpStatus: number): unknown {
 const FAMILIES: Readonly<Record<string, string>> = { 'multi-paxos': 'paxos', 'cas-register': 'paxos' };
 
 /** Describes a server that returned a status of an unexpected kind, and suggests the right command if there is one. */
-function otherThan(kind: unknown): string {
+function unexpectedKindText(kind: unknown): string {
   const [, name = ''] = /^dsys-([\w-]+)-status$/.exec(String(kind)) ?? [];
   const other = name === '' ? undefined : (FAMILIES[name] ?? name);
   return other === undefined
@@ -250,8 +250,8 @@ function otherThan(kind: unknown): string {
 /** Explains in a few words why there was no answer. */
 export function reasonOf(error: unknown): string {
   const { code = '', message } = error as NodeJS.ErrnoException;
-  const said = `${code} ${message}`;
-  return REASONS.find(([pattern]) => pattern.test(said))?.[1] ?? (message || code);
+  const errorText = `${code} ${message}`;
+  return REASONS.find(([pattern]) => pattern.test(errorText))?.[1] ?? (message || code);
 }
 
 const REASONS: readonly [RegExp, string][] = [

@@ -22,11 +22,11 @@ export interface ProgressOptions {
 export function startProgress(io: Io, { name, unit, totalBytes }: ProgressOptions): Progress {
   if (io.stderr.isTTY !== true || io.env['TERM'] === 'dumb') return NONE;
 
-  const began = io.now();
+  const startedAt = io.now();
   let bar: SingleBar | undefined;
   return {
     update(bytes, items) {
-      const seconds = (io.now() - began) / 1000;
+      const seconds = (io.now() - startedAt) / 1000;
       if (bar === undefined && seconds < SHOW_AFTER_SECONDS) return;
 
       const left = totalBytes === undefined ? 0 : seconds * (totalBytes / bytes - 1);
@@ -40,7 +40,7 @@ export function startProgress(io: Io, { name, unit, totalBytes }: ProgressOption
       if (bar === undefined) {
         const format =
           totalBytes === undefined ? `{name}  ${COUNTED}` : `{name}  {bar} {percentage} %  ${COUNTED}  {left} s left`;
-        bar = new SingleBar({ ...LOOK, stream: io.stderr, format: format.replaceAll('UNIT', unit) });
+        bar = new SingleBar({ ...BAR_OPTIONS, stream: io.stderr, format: format.replaceAll('UNIT', unit) });
         bar.start(Math.max(totalBytes ?? 0, bytes, 1), bytes, payload);
       } else {
         bar.update(Math.min(bytes, bar.getTotal()), payload);
@@ -54,7 +54,7 @@ export function startProgress(io: Io, { name, unit, totalBytes }: ProgressOption
 
 const SHOW_AFTER_SECONDS = 1;
 const COUNTED = '{items} UNIT, {rate}/s';
-const LOOK: Options = {
+const BAR_OPTIONS: Options = {
   clearOnComplete: true,
   hideCursor: true,
   // The program handles Ctrl-C itself: it aborts the context's signal, and the reader then stops the bar.

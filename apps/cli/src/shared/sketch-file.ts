@@ -5,7 +5,7 @@ import { type CommandError, inputError } from './exit.js';
 import { writeWhole } from './file.js';
 import { showKey } from './key.js';
 import { Source } from './source.js';
-import { begun } from './text.js';
+import { peekSource } from './text.js';
 
 /** Largest sketch that is read, in bytes. A Bloom filter of 2^32 bits has half a gigabyte. */
 export const MAX_SKETCH_BYTES: number = 1024 * 2 ** 20;
@@ -26,22 +26,22 @@ export async function readSketch<S>(
 ): Promise<S> {
   const source = new Source(context, path);
   const { name } = source;
-  const { head, all } = await begun(source.bytes(), MAGIC.length);
+  const { head, all } = await peekSource(source.bytes(), MAGIC.length);
 
   // Reject a file early if it cannot be a sketch, because a device such as /dev/zero never ends.
   const isSketch = MAGIC.every((byte, i) => byte === head[i]);
   const bytes = isSketch ? await source.whole(all, MAX_SKETCH_BYTES) : head;
   await all.return();
 
-  const whatItIs = `To see what the file is: dsys explain ${name}.`;
+  const explainHint = `To see what the file is: dsys explain ${name}.`;
   if (!isSketch) {
     throw inputError(
       `${name} is not a dsys sketch: the file begins "${showKey(head.subarray(0, 12))}"`,
-      `For the lines of a file, write ${forLines.replace('FILE', name)}. ${whatItIs}`,
+      `For the lines of a file, write ${forLines.replace('FILE', name)}. ${explainHint}`,
     );
   }
 
-  return decoded(bytes, read, (error) => inputError(`${name}: ${error.message}`, whatItIs)).value;
+  return decoded(bytes, read, (error) => inputError(`${name}: ${error.message}`, explainHint)).value;
 }
 
 /** The first bytes of every envelope of `@dsys/codec`. */

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { Context } from './context.js';
 import { inputError, Stopped } from './exit.js';
 import { cannotRead, nameOf } from './file.js';
-import { begun, textOf } from './text.js';
+import { peekSource, textOf } from './text.js';
 
 /**
  * A file, a pipe, or stdin (`-`), to be read once. A file packed by gzip is unpacked on the way, piece by piece. The
@@ -56,7 +56,7 @@ export class Source {
 
   /** Reads the text as UTF-8. Also throws `CommandError` for a file that is known not to be text. */
   text(): AsyncGenerator<Uint8Array, void, undefined> {
-    return textOf(this.bytes(), this.name, (remark) => this.#context.note(remark));
+    return textOf(this.bytes(), this.name, (warning) => this.#context.note(warning));
   }
 
   /** Collects all of `bytes()`, or of `text()`. Throws an input error for more than `maxBytes`. */
@@ -127,7 +127,7 @@ async function* copied(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8A
 }
 
 async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): AsyncGenerator<Uint8Array, void, undefined> {
-  const { head, all } = await begun(source);
+  const { head, all } = await peekSource(source);
   try {
     if (head[0] === 0x1f && head[1] === 0x8b && head[2] === DEFLATE) {
       yield* gunzipped(all, name);

@@ -53,8 +53,8 @@ export async function reportStatus<S extends Status>(
     await context.write(`${view.head}\n\n${nodes}${view.foot ?? ''}${warningsOf(found)}`);
   }
 
-  const isWell = view.isAgreed && !isClaimedTwice(found) && found.every(({ status }) => status?.health.ready);
-  return isWell ? EXIT.ok : EXIT.finding;
+  const isHealthy = view.isAgreed && !hasDuplicateId(found) && found.every(({ status }) => status?.health.ready);
+  return isHealthy ? EXIT.ok : EXIT.finding;
 }
 
 function healthText({ live, reasons }: Health): string {
@@ -64,16 +64,19 @@ function healthText({ live, reasons }: Health): string {
 
 /** Lists each distinct warning with the nodes that report it. */
 function warningsOf(found: readonly Found<Status>[]): string {
-  const saidBy = new Map<string, string[]>();
+  const reportersOf = new Map<string, string[]>();
   for (const { status } of found) {
     for (const { detail } of status?.health.warnings ?? []) {
-      saidBy.set(detail, [...(saidBy.get(detail) ?? []), showText(status!.id)]);
+      reportersOf.set(detail, [...(reportersOf.get(detail) ?? []), showText(status!.id)]);
     }
   }
-  const lines = Array.from(saidBy, ([detail, ids]) => `  warning by ${ids.join(', ')}: ${showText(detail, 2_000)}\n`);
+  const lines = Array.from(
+    reportersOf,
+    ([detail, ids]) => `  warning by ${ids.join(', ')}: ${showText(detail, 2_000)}\n`,
+  );
   return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 
 /** Whether two processes claim to be the same node. An operator must stop one of them. */
-const isClaimedTwice = (found: readonly Found<Status>[]): boolean =>
+const hasDuplicateId = (found: readonly Found<Status>[]): boolean =>
   found.some(({ status }) => status?.health.warnings?.some(({ code }) => code === 'claimed-twice'));

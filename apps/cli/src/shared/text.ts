@@ -9,21 +9,21 @@ import { notText } from './not-text.js';
  *     61 00 0a 00            the same without a mark: every second byte is 0
  *
  * Other bytes stay as they are, since a key may be any bytes. Throws an input error for a file that is no
- * text, such as a ZIP archive, and names its kind. `remark` gets a sentence when the encoding had to be guessed.
+ * text, such as a ZIP archive, and names its kind. `warning` gets a sentence when the encoding had to be guessed.
  */
 export async function* textOf(
   source: AsyncIterable<Uint8Array>,
   name: string,
-  remark: (text: string) => void,
+  warning: (text: string) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { head, all } = await begun(source);
+  const { head, all } = await peekSource(source);
   try {
     const refusal = notText(name, head);
     if (refusal !== undefined) throw refusal;
     const marked = markedEncoding(head);
     const encoding = marked ?? unmarkedEncoding(head);
     if (encoding === undefined) return yield* all;
-    if (marked === undefined) remark(`${name} was read as UTF-16: every second byte is 0`);
+    if (marked === undefined) warning(`${name} was read as UTF-16: every second byte is 0`);
     yield* decodedFrom(encoding, all, name);
   } finally {
     await all.return();
@@ -89,7 +89,7 @@ function unmarkedEncoding(head: Uint8Array): Utf16 | undefined {
 }
 
 /** The first bytes of a source, and the whole source. */
-export interface Begun {
+export interface PeekedSource {
   /** The first bytes: at least a line or eight bytes, unless the source is shorter. */
   readonly head: Uint8Array;
   /** All bytes, the first ones included. Read them to the end, or call `return()`, which closes the source. */
@@ -101,7 +101,7 @@ export interface Begun {
  * Reads only enough bytes to detect the encoding, because an interactive user may wait for output after each line.
  * Reads at least `least` bytes if that many are available.
  */
-export async function begun(source: AsyncIterable<Uint8Array>, least = 0): Promise<Begun> {
+export async function peekSource(source: AsyncIterable<Uint8Array>, least = 0): Promise<PeekedSource> {
   const chunks = source[Symbol.asyncIterator]();
   let head: Uint8Array = new Uint8Array(0);
   while (head.length < least || (head.length < 8 && !head.includes(0x0a))) {

@@ -5,7 +5,7 @@ import { counted, quoted } from '../kit/format.js';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { answerOf, bitsOf, filterOf, wrongYes } from './filter.js';
+import { answerOf, bitsOf, filterOf, firstFalsePositive } from './filter.js';
 
 const BIT_COUNT = 64;
 const INITIAL_WORDS = ['ant', 'bee', 'cat', 'dog'];
@@ -52,7 +52,7 @@ function add(): void {
     <template #controls>
       <TextField v-model="word" label="Word" :max-length="16" @enter="add" />
       <button type="button" class="kit-button primary" @click="add">Add</button>
-      <button type="button" class="kit-button" @click="word = wrongYes(filter, words) ?? word"
+      <button type="button" class="kit-button" @click="word = firstFalsePositive(filter, words) ?? word"
         >Find a false positive</button
       >
       <button type="button" class="kit-button" @click="words = INITIAL_WORDS">Reset</button>

@@ -59,7 +59,7 @@ export function answerOf(shape: Shape, words: readonly string[], word: string): 
 }
 
 /** The first of `guess-1` … `guess-10000` that the filter has though it was never added. */
-export function wrongYes(filter: BloomFilter, words: readonly string[]): string | undefined {
+export function firstFalsePositive(filter: BloomFilter, words: readonly string[]): string | undefined {
   const added = new Set(words);
   const guesses = Array.from({ length: 10_000 }, (_, i) => `guess-${i + 1}`).filter((guess) => !added.has(guess));
   const found = filter.hasMany(guesses).indexOf(1);

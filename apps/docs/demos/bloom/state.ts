@@ -1,7 +1,7 @@
 /** The demo's state and actions, as plain data and pure functions. */
 import { planBloomFilter } from '@dsys/bloom';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
-import { filterOf, wrongYes } from './filter.js';
+import { filterOf, firstFalsePositive } from './filter.js';
 import { nextWords } from './samples.js';
 
 /** A filter small enough to see every bit. */
@@ -81,7 +81,7 @@ export function step(state: State, action: Action): State {
     case 'ask':
       return { ...state, asked: action.word };
     case 'hunt': {
-      const found = wrongYes(filterOf(state.shape, state.words), state.words);
+      const found = firstFalsePositive(filterOf(state.shape, state.words), state.words);
       if (found === undefined)
         throw new RangeError(
           'None of 10,000 other words is a false positive. Add more words, or make the filter smaller.',

@@ -11,7 +11,7 @@ import type { Requirements } from './state.js';
 export const ITEMS = 1_000;
 export const TRIALS = 1_000;
 /** Questions a trial asks at each point; none of the keys was added. */
-const QUESTIONS = 400;
+const QUERIES = 400;
 /** Trials between two looks. */
 const BATCH = 20;
 
@@ -40,8 +40,8 @@ export const predictedRate = ({ layout, bitCount, hashCount }: BloomPlan, items:
       : splitBlockRate((256 * items) / bitCount);
 
 /** Runs the trials, yielding partial results every few trials. */
-export function* trials(wish: Requirements, seed: number): Generator<Measured, void> {
-  const plan = planOf(wish);
+export function* trials(requirements: Requirements, seed: number): Generator<Measured, void> {
+  const plan = planOf(requirements);
   const rows: number[][] = FILLS.map(() => []);
   for (let trial = 0; trial < TRIALS; trial++) {
     const filter = emptyFilter(plan);
@@ -49,10 +49,10 @@ export function* trials(wish: Requirements, seed: number): Generator<Measured, v
     FILLS.forEach((fill, i) => {
       const from = Math.round((FILLS[i - 1] ?? 0) * ITEMS);
       filter.addMany(countedKeys(2 * run, from, Math.round(fill * ITEMS) - from));
-      const wrong = filter
-        .hasMany(countedKeys(2 * run + 1, i * QUESTIONS, QUESTIONS))
+      const falsePositives = filter
+        .hasMany(countedKeys(2 * run + 1, i * QUERIES, QUERIES))
         .reduce((sum, yes) => sum + yes, 0);
-      rows[i]!.push(wrong / QUESTIONS);
+      rows[i]!.push(falsePositives / QUERIES);
     });
     if ((trial + 1) % BATCH === 0) yield measured(rows);
   }

@@ -23,13 +23,13 @@ export function narrate(before: State, action: Action, after: State): string {
 }
 
 function asked({ quorum, raft }: State): string {
-  const mine = quorum.requests.at(-1)!;
+  const request = quorum.requests.at(-1)!;
   const theirs = raft.requests.at(-1)!;
-  const who = `A client of ${mine.node} ${mine.f === 'write' ? `writes ${mine.value}` : 'reads'}.`;
-  const [ours, rafts] = [answerOf(quorum, mine), answerOf(raft, theirs)];
+  const requestText = `A client of ${request.node} ${request.f === 'write' ? `writes ${request.value}` : 'reads'}.`;
+  const [ours, rafts] = [answerOf(quorum, request), answerOf(raft, theirs)];
   return ours === rafts
-    ? `${who} Both stores ${ours.replace(/^gives/, 'give').replace(/^confirms/, 'confirm')}.`
-    : `${who} The quorum store ${ours}; Raft ${rafts}.`;
+    ? `${requestText} Both stores ${ours.replace(/^gives/, 'give').replace(/^confirms/, 'confirm')}.`
+    : `${requestText} The quorum store ${ours}; Raft ${rafts}.`;
 }
 
 /** A read that finds no number has an answer all the same. */

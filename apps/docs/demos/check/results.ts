@@ -102,7 +102,7 @@ export function timeLineOf(board: Board, maxClients: number): TimeLine {
   return { ...timeLine, bars: [...timeLine.bars, ...failed].sort((a, b) => order.get(a.id)! - order.get(b.id)!) };
 }
 
-function failedBar({ id, client, f, key, input, start, end }: Drawn, who: string): Bar {
+function failedBar({ id, client, f, key, input, start, end }: Drawn, clientName: string): Bar {
   const label = callText({ f, key: key ?? '', input, output: undefined, end: Number.POSITIVE_INFINITY });
   const note = 'failed: did not happen';
   return {
@@ -114,14 +114,14 @@ function failedBar({ id, client, f, key, input, start, end }: Drawn, who: string
     tone: 'aside',
     point: null,
     note,
-    title: `${label}, ${who}, from ${start} to ${end}, ${note}`,
+    title: `${label}, ${clientName}, from ${start} to ${end}, ${note}`,
   };
 }
 
-const who = (process: string | number): string => `client ${process}`;
+const clientName = (process: string | number): string => `client ${process}`;
 
 export const linearSentence = (board: Board): string =>
-  verdictSentence(checkBoard(board).linear, kindOf(board.kind).model, who);
+  verdictSentence(checkBoard(board).linear, kindOf(board.kind).model, clientName);
 
 const quoted = (operation: Operation): string => `“${callText(operation)}”`;
 
@@ -152,7 +152,7 @@ export function lines(board: Board): Line[] {
       id: guarantee,
       name,
       holds: false,
-      sentence: `${capital(who(later.process))} had ${quoted(earlier)}, and then ${quoted(later)}.`,
+      sentence: `${capital(clientName(later.process))} had ${quoted(earlier)}, and then ${quoted(later)}.`,
     };
   };
   return [

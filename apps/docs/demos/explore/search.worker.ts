@@ -8,12 +8,12 @@ const SLICE = 250;
 let current = 0;
 
 globalThis.onmessage = ({ data }: MessageEvent<Wanted | null>) => {
-  const mine = ++current;
+  const searchId = ++current;
   if (data === null) return;
   try {
     const search = new Search(data);
     const slice = (): void => {
-      if (mine !== current) return;
+      if (searchId !== current) return;
       const found = search.run(SLICE);
       postMessage({ found } satisfies FromWorker);
       if (!found.isDone) setTimeout(slice, 0);

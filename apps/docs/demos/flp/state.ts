@@ -4,12 +4,12 @@ import { checkLasso } from '@dsys/theorems';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
 import {
   ACCEPTORS,
-  beginning,
   decided,
   decisionIn,
   ESCAPES,
   type Escape,
   type InFlightMessage,
+  initialNet,
   messagesIn,
   type Net,
   PROPOSERS,
@@ -38,7 +38,7 @@ export type Action =
   | { readonly type: 'under'; readonly under: Escape };
 
 export const start = (): State => ({
-  ...{ net: beginning(), under: 'nothing', deliveries: 0 },
+  ...{ net: initialNet(), under: 'nothing', deliveries: 0 },
   ...{ steps: [], trail: [], loop: null },
 });
 
@@ -72,8 +72,8 @@ function loopTo(net: Net, trail: State['trail'], under: Escape): number | null {
   if (from === -1 || under === 'a coin') return null;
   const loop = trail.slice(from).map(({ action }) => action);
   const system = { ...SYSTEMS[under], initial: () => [trail[from]!.net] };
-  const wrong = checkLasso(system, { from: 0, path: [], loop }, { decided, sameBut, turns: 2 });
-  return wrong === null ? loop.length : null;
+  const problem = checkLasso(system, { from: 0, path: [], loop }, { decided, sameBut, turns: 2 });
+  return problem === null ? loop.length : null;
 }
 
 /** An action from a link. Throws `RangeError` on anything else. */

@@ -97,7 +97,7 @@ export const SYSTEMS: Readonly<Record<Escape, System>> = {
 export const OPENING: readonly string[] = ['ask A', 'ask B', 'timeout A', 'timeout B'];
 
 /** The initial state: both proposers have started and nothing has been delivered. */
-export function beginning(): Net {
+export function initialNet(): Net {
   let [net] = [...opening.initial()];
   for (const step of OPENING) net = [...opening.next(net!)].find(({ action }) => action.startsWith(step))!.state;
   return net!;

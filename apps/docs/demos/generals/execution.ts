@@ -63,17 +63,17 @@ export function verdictOf({ agreement, validity, decisions, traitors }: OrderExe
   const loyal = decisions.flatMap((order, general) => (order === null || general === 0 ? [] : [{ order, general }]));
   if (loyal.length === 0) return 'No lieutenant is loyal, so agreement is trivial.';
   if (!agreement) {
-    const who = (wanted: Order): string =>
+    const generalsWith = (wanted: Order): string =>
       loyal
         .filter(({ order }) => order === wanted)
         .map(({ general }) => general)
         .join(' and ');
-    return `Split: ${who('attack')} attacks, ${who('retreat')} retreats. The traitors have won.`;
+    return `Split: ${generalsWith('attack')} attacks, ${generalsWith('retreat')} retreats. The traitors have won.`;
   }
   const many = loyal.length === 2 ? 'Both loyal lieutenants' : `All ${loyal.length} loyal lieutenants`;
   const { order } = loyal[0]!;
   const does = loyal.length === 1 ? `The loyal lieutenant ${order}s` : `${many} ${order}`;
   if (!validity) return `${does}, against the order of a loyal commander. The traitors have won.`;
-  const harm = traitors.length === 0 ? '' : ` ${counted(traitors.length, 'traitor')} did no harm.`;
-  return `${does}${traitors.includes(0) ? ', though the commander is a traitor' : ', as ordered'}.${harm}`;
+  const traitorsText = traitors.length === 0 ? '' : ` ${counted(traitors.length, 'traitor')} did no harm.`;
+  return `${does}${traitors.includes(0) ? ', though the commander is a traitor' : ', as ordered'}.${traitorsText}`;
 }

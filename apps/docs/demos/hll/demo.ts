@@ -4,7 +4,7 @@ import { digestOf } from '../kit/digest.js';
 import { counted, number, percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
-import { landingOf, type Row, risen, rowsOf, sketchOf } from './sketches.js';
+import { countRaised, landingOf, type Row, rowsOf, sketchOf } from './sketches.js';
 import {
   type Action,
   DEFAULTS,
@@ -59,9 +59,9 @@ function narrate(before: State, action: Action, after: State): string {
   switch (action.type) {
     case 'add': {
       const day = action.part === 'b' ? 'b' : 'a';
-      const rose = risen(sketchOf(before, day).registers(), sketchOf(after, day).registers());
+      const raisedCount = countRaised(sketchOf(before, day).registers(), sketchOf(after, day).registers());
       const row = rowOf(after, day);
-      return `${counted(action.count, 'new visitor')} raised ${rose === 0 ? 'no register' : counted(rose, 'register')} of day ${day.toUpperCase()}. ${estimateOf(row)}`;
+      return `${counted(action.count, 'new visitor')} raised ${raisedCount === 0 ? 'no register' : counted(raisedCount, 'register')} of day ${day.toUpperCase()}. ${estimateOf(row)}`;
     }
     case 'word': {
       const { index, rank } = landingOf(action.word, after.precision);

@@ -105,7 +105,7 @@ const methodOf = (sketch: HyperLogLog): string =>
   sketch.representation === 'dense' ? (sketch.hasMartingale ? 'martingale' : 'improved') : sketch.representation;
 
 /** Registers that are higher than they were. */
-export function risen(before: Uint8Array, after: Uint8Array): number {
+export function countRaised(before: Uint8Array, after: Uint8Array): number {
   if (before.length !== after.length) return 0;
   return after.reduce((sum, rank, i) => sum + (rank > before[i]! ? 1 : 0), 0);
 }

@@ -46,18 +46,18 @@ const entryOf = ({ net }: State, id: string): number => shownEntry(net, id);
 const hasExecuted = ({ net }: State, id: string, entry: number): boolean => stateIn(net, id).lastExecuted >= entry;
 
 function waited(before: State, after: State): string {
-  const asking = honestIn(after).filter((id) => suspectedBy(after.net, id) > suspectedBy(before.net, id));
+  const suspecting = honestIn(after).filter((id) => suspectedBy(after.net, id) > suspectedBy(before.net, id));
   const caughtUp = newly(before, after, (state, id) => hasExecuted(state, id, 1));
   const seconds = (after.net.now / 1_000_000).toFixed(1);
   if (caughtUp.length > 0)
     return `${listed(caughtUp)} ${each(caughtUp, 'fetches', 'fetch')} the signed decision: entry 1 is ${ledgerOf(after.net, caughtUp[0]!)[0]}.`;
-  if (asking.length === 0)
+  if (suspecting.length === 0)
     return `${seconds} seconds have passed. The replicas resend messages that may have been lost.`;
-  const view = suspectedBy(after.net, asking[0]!) + 1;
-  const timeout = `${listed(asking)} ${each(asking, 'times', 'time')} out on ${primaryIn(view - 1)}`;
-  return asking.some((id) => stateIn(after.net, id).view >= view)
+  const view = suspectedBy(after.net, suspecting[0]!) + 1;
+  const timeout = `${listed(suspecting)} ${each(suspecting, 'times', 'time')} out on ${primaryIn(view - 1)}`;
+  return suspecting.some((id) => stateIn(after.net, id).view >= view)
     ? `${timeout}. Two suspicions justify a VIEW-CHANGE.`
-    : `${timeout} and ${each(asking, 'sends', 'send')} SUSPECT, requesting view ${view}.`;
+    : `${timeout} and ${each(suspecting, 'sends', 'send')} SUSPECT, requesting view ${view}.`;
 }
 
 function received(before: State, messages: readonly InFlightMessage[], after: State): string {

@@ -29,11 +29,15 @@ export const linkName = ({ from, to }: Link): string => `${from}>${to}`;
 export const severing = (links: readonly Link[]): string => `sever ${links.map(linkName).join()}`;
 
 /** All links between one side and the rest, or only those in one direction. */
-export function linksBetween(side: readonly string[], rest: readonly string[], ways: 'both' | 'out' | 'in'): Link[] {
+export function linksBetween(
+  side: readonly string[],
+  rest: readonly string[],
+  direction: 'both' | 'out' | 'in',
+): Link[] {
   return side.flatMap((one) =>
     rest.flatMap((other) => [
-      ...(ways === 'in' ? [] : [{ from: one, to: other }]),
-      ...(ways === 'out' ? [] : [{ from: other, to: one }]),
+      ...(direction === 'in' ? [] : [{ from: one, to: other }]),
+      ...(direction === 'out' ? [] : [{ from: other, to: one }]),
     ]),
   );
 }
@@ -77,8 +81,8 @@ export function worldActions<V extends ProtocolTypes>(
       return cutLinks(world).map((link) => named({ type: 'heal', ...link }));
     case 'sever': {
       const { nodes, network } = world;
-      const wrong = act.links.find(({ from, to }) => from === to || !nodes.has(from) || !nodes.has(to));
-      if (wrong !== undefined) throw new RangeError(`There is no link ${linkName(wrong)}.`);
+      const invalidLink = act.links.find(({ from, to }) => from === to || !nodes.has(from) || !nodes.has(to));
+      if (invalidLink !== undefined) throw new RangeError(`There is no link ${linkName(invalidLink)}.`);
       return act.links
         .filter(({ from, to }) => !network.isCut(from, to))
         .map((link) => named({ type: 'cut', ...link }));
@@ -113,8 +117,8 @@ export function cutLinks<V extends ProtocolTypes>({ nodes, network }: World<V, u
 export function cutSentence(links: readonly Link[]): string {
   const names = new Set(links.map(linkName));
   const all = [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort();
-  const covers = (side: readonly string[], rest: readonly string[], ways: 'both' | 'out'): boolean => {
-    const wanted = linksBetween(side, rest, ways);
+  const covers = (side: readonly string[], rest: readonly string[], direction: 'both' | 'out'): boolean => {
+    const wanted = linksBetween(side, rest, direction);
     return wanted.length === names.size && wanted.every((link) => names.has(linkName(link)));
   };
   const first = links[0]!.from;

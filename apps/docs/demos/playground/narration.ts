@@ -10,7 +10,7 @@ export function narrate(view: View, protocol: ProtocolName): string {
   const failed = members.find(({ status }) => status === 'failed');
   const crashed = members.find(({ status }) => status === 'crashed');
   const starting = members.find(({ status }) => status === 'starting');
-  const liars = running.filter(({ isLying }) => isLying);
+  const byzantine = running.filter(({ isLying }) => isLying);
   const pending = calls.find(({ outcome }) => outcome === 'pending');
 
   if (members.some(({ agreement }) => agreement === 'differs')) return explainDivergence(view, protocol);
@@ -27,9 +27,9 @@ export function narrate(view: View, protocol: ProtocolName): string {
   if (!leader) return `There is no ${leaderTitle}. Make a call, and see whether it gets through.`;
   if (starting && cutLinks.includes(linkOf(starting.id, leader.id)))
     return `${starting.id} is starting, but cannot reach the ${leaderTitle}. Restore the link ${linkOf(starting.id, leader.id)}.`;
-  if (liars.length > 1)
+  if (byzantine.length > 1)
     return 'Two liars are more than four members tolerate. If their replies come first, the client accepts a false result.';
-  if (liars.length > 0) return explainLiar(view, liars[0]!.id);
+  if (byzantine.length > 0) return explainByzantine(view, byzantine[0]!.id);
   if (crashed)
     return `${crashed.id} is down, but the others are a quorum. Make a call, then restart ${crashed.id} to see it catch up.`;
   if (cutLinks.length > 0)
@@ -52,16 +52,16 @@ function explainDivergence({ mutatingQuery }: View, protocol: ProtocolName): str
 }
 
 /** A PBFT client first asks only f + 1 members, so a liar may have no opportunity to reply. */
-function explainLiar({ repliers, members, calls }: View, liar: string): string {
+function explainByzantine({ repliers, members, calls }: View, byzantineId: string): string {
   if (repliers.length === 0 || calls.at(-1)?.outcome !== 'returned')
-    return `${liar} will lie if the client asks it for a result. Make a call.`;
-  if (repliers.includes(liar))
-    return `${liar} replied 'a lie', but the client accepts only a result that two members give.`;
+    return `${byzantineId} will lie if the client asks it for a result. Make a call.`;
+  if (repliers.includes(byzantineId))
+    return `${byzantineId} replied 'a lie', but the client accepts only a result that two members give.`;
 
   const backup = members.find(({ id, isLeader }) => !isLeader && repliers.includes(id));
   const advice =
     backup && members.every(({ status }) => status === 'up')
       ? ` To see its lie, crash ${backup.id} and call again.`
       : '';
-  return `${repliers.join(' and ')} gave the same result, so the client needed no reply from ${liar}.${advice}`;
+  return `${repliers.join(' and ')} gave the same result, so the client needed no reply from ${byzantineId}.${advice}`;
 }

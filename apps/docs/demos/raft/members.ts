@@ -37,7 +37,7 @@ export function isKnown({ world }: Stage<RaftTypes>, id: string): boolean {
 }
 
 /** The role of a node without a vote, by its own log; null for a voter. */
-export function asideRole({ id, configuration }: Readonly<RaftState>): string | null {
+export function nonVoterRole({ id, configuration }: Readonly<RaftState>): string | null {
   const { voters, outgoing, learners } = configuration;
   if ([...voters, ...(outgoing ?? [])].some((each) => each.id === id)) return null;
   return learners.some((each) => each.id === id) ? 'learner' : 'not a member';

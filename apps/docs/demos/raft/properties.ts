@@ -27,7 +27,7 @@ const at = <T>({ base, entries }: Log<T>, index: number): T | undefined => entri
 const lastOf = ({ base, entries }: Log<unknown>): number => base + entries.length;
 
 /** Checks the state of the node that was stepped. */
-function looking<S>(
+function nodeMonitor<S>(
   name: string,
   init: S,
   look: (seen: S, node: string, state: Readonly<RaftState>, report: Report) => S,
@@ -44,14 +44,14 @@ function looking<S>(
 }
 
 type ByTerm = Readonly<Record<number, string>>;
-const electionSafety = looking<ByTerm>('Election Safety', {}, (leaders, node, { role, term }, report) => {
+const electionSafety = nodeMonitor<ByTerm>('Election Safety', {}, (leaders, node, { role, term }, report) => {
   if (role !== 'leader' || leaders[term] === node) return leaders;
   if (leaders[term] !== undefined) report.broken(`In term ${term} both ${leaders[term]} and ${node} lead.`);
   return { ...leaders, [term]: node };
 });
 
 type ByLeader = Readonly<Record<string, { readonly term: number; readonly log: Log }>>;
-const leaderAppendOnly = looking<ByLeader>(
+const leaderAppendOnly = nodeMonitor<ByLeader>(
   'Leader Append-Only',
   {},
   (leaders, node, state, report) => {
@@ -70,32 +70,32 @@ const leaderAppendOnly = looking<ByLeader>(
 );
 
 type ByNode = Readonly<Record<string, Log<string>>>;
-const logMatching = looking<ByNode>(
+const logMatching = nodeMonitor<ByNode>(
   'Log Matching',
   {},
   (logs, node, { log }, report) => {
-    const mine = { base: log.baseIndex, entries: log.slice(log.firstIndex, log.lastIndex).map(textOf) };
+    const ownLog = { base: log.baseIndex, entries: log.slice(log.firstIndex, log.lastIndex).map(textOf) };
     for (const [other, theirs] of Object.entries(logs)) {
       if (other === node) continue;
-      const first = Math.max(mine.base, theirs.base) + 1;
-      const both = Array.from({ length: Math.max(0, Math.min(lastOf(mine), lastOf(theirs)) - first + 1) }, (_, i) => {
-        const [a, b] = [at(mine, first + i)!, at(theirs, first + i)!];
+      const first = Math.max(ownLog.base, theirs.base) + 1;
+      const both = Array.from({ length: Math.max(0, Math.min(lastOf(ownLog), lastOf(theirs)) - first + 1) }, (_, i) => {
+        const [a, b] = [at(ownLog, first + i)!, at(theirs, first + i)!];
         return { index: first + i, isOfOneTerm: termOf(a) === termOf(b), isSame: a === b };
       });
       const agreed = both.findLast(({ isOfOneTerm }) => isOfOneTerm)?.index ?? 0;
-      const wrong = both.find(({ index, isSame }) => index <= agreed && !isSame);
-      if (wrong !== undefined)
+      const mismatch = both.find(({ index, isSame }) => index <= agreed && !isSame);
+      if (mismatch !== undefined)
         report.broken(
-          `${node} and ${other} have the same term at index ${agreed}, and differ at index ${wrong.index}.`,
+          `${node} and ${other} have the same term at index ${agreed}, and differ at index ${mismatch.index}.`,
         );
     }
-    return { ...logs, [node]: mine };
+    return { ...logs, [node]: ownLog };
   },
   without,
 );
 
 type Committed = readonly { readonly term: Term; readonly inTerm: number }[];
-const leaderCompleteness = looking<Committed>('Leader Completeness', [], (committed, node, state, report) => {
+const leaderCompleteness = nodeMonitor<Committed>('Leader Completeness', [], (committed, node, state, report) => {
   const log = logOf(state);
   if (state.role === 'leader') {
     const lost = committed.findIndex(

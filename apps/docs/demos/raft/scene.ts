@@ -5,7 +5,7 @@ import type { NodeLook, Scene, Variant } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { brief } from './captions.js';
 import { goals } from './goals.js';
-import { asideRole, configurationList, isKnown, memberRequest } from './members.js';
+import { configurationList, isKnown, memberRequest, nonVoterRole } from './members.js';
 import { changesOf, labelOfMessage, ROLES } from './narration.js';
 import { restartsOf } from './releases.js';
 import type { Op } from './system.js';
@@ -91,10 +91,10 @@ export const raftScene: Scene<RaftTypes> = {
   look({ executor, machine }): NodeLook {
     const state = stateOf(executor!.core);
     const { log, durable, commitIndex, snapshot, recovery } = state;
-    const aside = state.role === 'follower' ? asideRole(state) : null;
+    const nonVoter = state.role === 'follower' ? nonVoterRole(state) : null;
     return {
-      role: recovery === null ? (aside ?? ROLES[state.role]) : 'recovering',
-      tone: recovery === null && aside === null ? TONES[state.role] : 'aside',
+      role: recovery === null ? (nonVoter ?? ROLES[state.role]) : 'recovering',
+      tone: recovery === null && nonVoter === null ? TONES[state.role] : 'aside',
       badge: `term ${state.term}`,
       isTimerHidden: state.role === 'leader',
       memory: saved(state, log.lastIndex),

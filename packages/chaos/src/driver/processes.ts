@@ -38,7 +38,7 @@ export class Processes {
   private readonly watchdog: Watchdog;
   private readonly running = new Map<string, Root>();
   /** For each node that has exited, a promise that resolves once its descendants have too. */
-  private readonly dying = new Map<string, Promise<void>>();
+  private readonly descendantExits = new Map<string, Promise<void>>();
   private readonly exitCodes = new WeakMap<Root, number | null>();
   /** The nodes that got SIGTERM. They count as running until their descendants have exited too. */
   private readonly terminating = new WeakSet<Root>();
@@ -72,7 +72,7 @@ export class Processes {
       this.exitCodes.set(root, code);
       if (this.terminating.has(root)) await terminateOrphans(root);
       // Kill its descendants now. Once they are gone, the PID may be reused, and must never be signalled again.
-      if (process.platform !== 'win32') this.dying.set(id, killTree(root));
+      if (process.platform !== 'win32') this.descendantExits.set(id, killTree(root));
       this.running.delete(id);
       this.watchdog.watch([...this.running.values()]);
     });
@@ -116,7 +116,7 @@ export class Processes {
     if (root === undefined) return null;
     await this.terminate([root], timeoutMs);
     if (this.running.get(id) === root) await this.kill(id);
-    await this.dying.get(id);
+    await this.descendantExits.get(id);
     return this.exitCodes.get(root) ?? null;
   }
 
@@ -148,7 +148,7 @@ export class Processes {
   async close(graceMs = 0): Promise<void> {
     if (graceMs > 0) await this.terminate([...this.running.values()], graceMs);
     await Promise.all([...this.running.keys()].map((id) => this.kill(id)));
-    await Promise.all([...this.dying.values()]);
+    await Promise.all([...this.descendantExits.values()]);
     await fs.promises.rm(this.dir, { recursive: true, force: true, maxRetries: 5 });
     this.watchdog.close();
   }

@@ -36,7 +36,7 @@ export function checkExactlyOnce(
   }
 
   const lost = new Set<Operation>();
-  const lacking = new Set<unknown>();
+  const missingValues = new Set<unknown>();
   const repeated = new Map<Operation, number>();
   const unexpected = new Map<unknown, number>();
   let missingWrites = 0;
@@ -55,14 +55,14 @@ export function checkExactlyOnce(
     for (const write of writes.values()) {
       if (write.end < read.start && !counts.has(write.input)) {
         lost.add(write);
-        lacking.add(read.process);
+        missingValues.add(read.process);
         missingWrites++;
       }
     }
   }
 
   const acknowledged = [...writes.values()].filter(({ end }) => Number.isFinite(end)).length;
-  const through = lacking.size < lastReads.size ? ` through client ${[...lacking].join(', ')}` : '';
+  const through = missingValues.size < lastReads.size ? ` through client ${[...missingValues].join(', ')}` : '';
   const anomalies: Anomaly[] = [
     {
       name: 'lost-write',

@@ -99,10 +99,10 @@ function checkRequests(history: readonly RecordedEvent[]): Findings {
 }
 
 function checkResponses(sends: readonly Operation[]): Anomaly[] {
-  const firsts = new Map<unknown, Operation>();
+  const firstByKey = new Map<unknown, Operation>();
   for (const send of sends.filter(({ output }) => output !== null)) {
-    const first = firsts.get(send.input) ?? send;
-    firsts.set(send.input, first);
+    const first = firstByKey.get(send.input) ?? send;
+    firstByKey.set(send.input, first);
     if (first.output === send.output) continue;
     const title = `two requests with the key ${send.input} had different results`;
     const explanation = [first, send].map(({ process, output }) => `Client ${process} got ${output}.`);

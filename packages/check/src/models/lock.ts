@@ -8,14 +8,14 @@ export const lock: Model<string | null> = {
   name: 'lock',
   init: null,
   step(holder, { f, process, output, end }) {
-    const who = textOf(process);
+    const processName = textOf(process);
     switch (f) {
       case 'acquire':
         if (output === false) return holder === null ? ILLEGAL : holder;
-        if (holder === null) return who;
+        if (holder === null) return processName;
         return end === Number.POSITIVE_INFINITY ? holder : ILLEGAL;
       case 'release':
-        if (holder === who) return null;
+        if (holder === processName) return null;
         return end === Number.POSITIVE_INFINITY ? holder : ILLEGAL;
       default:
         throw new RangeError(`the lock model has no operation "${f}"`);

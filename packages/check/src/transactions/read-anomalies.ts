@@ -99,13 +99,13 @@ export function checkLostUpdates({ key, reads }: KeyHistory, findings: Findings)
   const byLastElement = new Map<Element | undefined, Read>();
   for (const read of reads) {
     if (read.next === undefined) continue;
-    const rival = byLastElement.get(read.list.at(-1));
+    const conflicting = byLastElement.get(read.list.at(-1));
     byLastElement.set(read.list.at(-1), read);
-    if (rival === undefined || rival.transaction === read.transaction) continue;
+    if (conflicting === undefined || conflicting.transaction === read.transaction) continue;
     findings.add(
       'lost-update',
-      [rival.transaction, read.transaction],
-      ...[rival, read].map((each) => `${readText(key, each)}, and then appended ${quote(each.next!.element)}.`),
+      [conflicting.transaction, read.transaction],
+      ...[conflicting, read].map((each) => `${readText(key, each)}, and then appended ${quote(each.next!.element)}.`),
       'Both committed, although neither read the append of the other.',
     );
   }

@@ -8,9 +8,10 @@
  *
  * @module
  */
-export { type BrokenDetails, CodecLawBroken } from './broken.js';
+
 export { type CodecLaw, checkCodec, codecLaws } from './check.js';
 export type { CheckOptions, ChecksummedPart, CodecUnderTest } from './codec-under-test.js';
+export { type BrokenDetails, CodecLawBroken } from './conformance-error.js';
 export { insideEnvelope } from './inside-envelope.js';
 export { Random } from './random.js';
 export type { Tally } from './trial.js';

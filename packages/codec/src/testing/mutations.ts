@@ -11,16 +11,16 @@ export interface Mutation {
  * Longer inputs are mutated only at some offsets: all offsets at the start, where lengths usually are, and at the end,
  * plus a seeded random sample.
  */
-const MOST_POSITIONS = 2048;
+const MAX_POSITIONS = 2048;
 
 function* positions(length: number, random: Random): Generator<number> {
-  if (length <= MOST_POSITIONS) {
+  if (length <= MAX_POSITIONS) {
     for (let at = 0; at < length; at++) yield at;
     return;
   }
-  for (let at = 0; at < MOST_POSITIONS / 2; at++) yield at;
-  for (let at = length - MOST_POSITIONS / 8; at < length; at++) yield at;
-  for (let left = (MOST_POSITIONS * 3) / 8; left > 0; left--) yield random.below(length);
+  for (let at = 0; at < MAX_POSITIONS / 2; at++) yield at;
+  for (let at = length - MAX_POSITIONS / 8; at < length; at++) yield at;
+  for (let left = (MAX_POSITIONS * 3) / 8; left > 0; left--) yield random.below(length);
 }
 
 /** Truncates the input at every offset. */
@@ -83,7 +83,7 @@ const FIXED: readonly [name: string, bytes: readonly number[]][] = [
  * Treats the bytes at every position as a length, and replaces it by a large one: a varint as a whole, a fixed width in
  * place.
  */
-export function* exaggerations(bytes: Uint8Array, random: Random): Generator<Mutation> {
+export function* oversizedLengths(bytes: Uint8Array, random: Random): Generator<Mutation> {
   for (const at of positions(bytes.length, random)) {
     let end = at;
     while (end < bytes.length - 1 && bytes[end]! > 0x7f) end++;

@@ -1,24 +1,24 @@
 /** The properties ("laws") that every codec for untrusted input must satisfy, one per function. */
-import { cuts, edited, exaggerations, flips, type Mutation, paddings, tails } from './mutations.js';
+import { cuts, edited, flips, type Mutation, oversizedLengths, paddings, tails } from './mutations.js';
 import type { Random } from './random.js';
 import { sameBytes, type Trial } from './trial.js';
 
 /** A property's name and its test. */
-export interface LawText {
+export interface Property {
   readonly name: string;
   readonly check: <T>(trial: Trial<T>) => void;
 }
 
 /** The properties in test order. Properties of valid input come first. */
-export const LAWS: readonly LawText[] = [
+export const LAWS: readonly Property[] = [
   { name: 'an encoded value decodes to an equal value', check: roundTrips },
   { name: 'a value has one encoding', check: isCanonical },
-  { name: 'encoded bytes are not modified by later calls', check: handsOver },
+  { name: 'encoded bytes are not modified by later calls', check: returnsOwnedBytes },
   { name: 'decoding works at any buffer offset and does not modify its input', check: readsInPlace },
   { name: 'truncated input is rejected', check: refusesCuts },
   { name: 'input with a flipped bit is rejected or decodes to another value', check: refusesFlips },
   { name: 'padded numbers are rejected or decode to another value', check: refusesPaddings },
-  { name: 'oversized lengths are rejected before memory is allocated', check: refusesExaggerations },
+  { name: 'oversized lengths are rejected before memory is allocated', check: refusesOversizedLengths },
   { name: 'trailing bytes are rejected', check: refusesTails },
   { name: 'random input is rejected or is a canonical encoding', check: refusesNoise },
   { name: 'randomly edited samples are rejected or are canonical encodings', check: refusesEdits },
@@ -44,7 +44,7 @@ function isCanonical<T>(trial: Trial<T>): void {
   }
 }
 
-function handsOver<T>(trial: Trial<T>): void {
+function returnsOwnedBytes<T>(trial: Trial<T>): void {
   const samples = trial.samples();
   for (const [i, { value, bytes }] of samples.entries()) {
     trial.case(`kept/${i}`, bytes, (broken) => {
@@ -101,8 +101,8 @@ function refusesPaddings<T>(trial: Trial<T>): void {
   attackAll(trial, 'padding', paddings, true);
 }
 
-function refusesExaggerations<T>(trial: Trial<T>): void {
-  attackAll(trial, 'length', exaggerations, true);
+function refusesOversizedLengths<T>(trial: Trial<T>): void {
+  attackAll(trial, 'length', oversizedLengths, true);
 }
 
 function refusesTails<T>(trial: Trial<T>): void {

@@ -1,8 +1,8 @@
 import { isDecodeError } from '../errors.js';
 import { isError } from '../realms.js';
 import { AllocationMeter, AllocationRefused } from './allocation.js';
-import { CodecLawBroken, toHex } from './broken.js';
 import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
+import { CodecLawBroken, toHex } from './conformance-error.js';
 import { deepEqual } from './equal.js';
 import { Random } from './random.js';
 

@@ -122,8 +122,8 @@ export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatD
 }
 
 /** Builds the dialect's name, which is stored in serialized rings. Options with default values are omitted. */
-function dialectName(base: string, usual: LibmemcachedHash, hash: LibmemcachedHash, char: ByteSign): string {
-  const options = [...(hash === usual ? [] : [hash]), ...(char === 'signed' ? [] : [char])];
+function dialectName(base: string, defaultHash: LibmemcachedHash, hash: LibmemcachedHash, char: ByteSign): string {
+  const options = [...(hash === defaultHash ? [] : [hash]), ...(char === 'signed' ? [] : [char])];
   return options.length === 0 ? base : `${base}(${options.join(',')})`;
 }
 

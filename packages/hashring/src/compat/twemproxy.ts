@@ -73,7 +73,7 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
     throw outOfRange('hashTag', 'two ASCII characters', hashTag);
   }
 
-  const ofWhole = (key: Key): number => (isEmpty(key) ? 0 : keyHash.hash(key));
+  const hashWholeKey = (key: Key): number => (isEmpty(key) ? 0 : keyHash.hash(key));
   return {
     name: `twemproxy(${[hash, ...(char === 'signed' ? [] : [char]), ...(hashTag === undefined ? [] : [`tag=${hashTag}`])].join(',')})`,
     bits: 32,
@@ -82,7 +82,7 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
     independent: false,
     pointsPerNode: fixedPoints(160),
     weight: INTEGER_WEIGHTS,
-    position: hashTag === undefined ? ofWhole : (key) => ofWhole(taggedPart(key, hashTag[0]!, hashTag[1]!)),
+    position: hashTag === undefined ? hashWholeKey : (key) => hashWholeKey(taggedPart(key, hashTag[0]!, hashTag[1]!)),
     points: withMinPoints(minKetamaPoints, (members) =>
       withoutLostTies(members, weightedPoints(members, twemproxyName, MAX_LABEL_BYTES)),
     ),

@@ -5,9 +5,9 @@
 import { PoolError } from './errors.js';
 import type { PoolClock } from './options.js';
 
-export type Ending = 'returned' | 'threw' | 'timeout' | 'aborted';
+export type AttemptOutcome = 'returned' | 'threw' | 'timeout' | 'aborted';
 /** Receives the callback's value if it `returned`, and otherwise an error. */
-export type OnEnd = (ending: Ending, result: unknown) => void;
+export type OnEnd = (attemptOutcome: AttemptOutcome, result: unknown) => void;
 
 interface Limits {
   readonly timeoutMs: number;
@@ -104,23 +104,23 @@ class Attempt<N> {
     }
   }
 
-  end(ending: Ending, result?: unknown): void {
+  end(attemptOutcome: AttemptOutcome, result?: unknown): void {
     const { onEnd } = this;
     if (onEnd === undefined) return;
 
     this.onEnd = undefined;
     this.batch.remove(this);
     this.unwatch?.();
-    if (ending === 'timeout' || ending === 'aborted') this.abandon(result);
+    if (attemptOutcome === 'timeout' || attemptOutcome === 'aborted') this.abandon(result);
 
     const { owner } = this.batch;
-    if (ending === 'returned' && this.holds > 0) {
+    if (attemptOutcome === 'returned' && this.holds > 0) {
       owner.held.add(this);
     } else {
       owner.onRelease?.();
     }
 
-    onEnd(ending, result);
+    onEnd(attemptOutcome, result);
   }
 
   /** Aborts the attempt's signal. */
@@ -184,12 +184,12 @@ class Batch {
     this.stopIfEmpty();
   }
 
-  endAll(ending: Ending, result: unknown): void {
+  endAll(attemptOutcome: AttemptOutcome, result: unknown): void {
     this.seal();
     const attempts: Attempt<unknown>[] = [];
     for (let attempt = this.last; attempt; attempt = attempt.previous) attempts.push(attempt);
     // Oldest first, so that retries keep their order.
-    for (const attempt of attempts.reverse()) attempt.end(ending, result);
+    for (const attempt of attempts.reverse()) attempt.end(attemptOutcome, result);
   }
 
   private stopIfEmpty(): void {
@@ -238,7 +238,8 @@ export class Attempts {
   /** Runs a callback as an attempt, and settles with its result. */
   run<N, T>(subject: string, node: N, limits: Limits, callback: (context: Attempt<N>) => T): Promise<Awaited<T>> {
     return new Promise((resolve, reject) => {
-      const onEnd: OnEnd = (ending, result) => (ending === 'returned' ? resolve(result as Awaited<T>) : reject(result));
+      const onEnd: OnEnd = (attemptOutcome, result) =>
+        attemptOutcome === 'returned' ? resolve(result as Awaited<T>) : reject(result);
       const attempt = this.start(subject, node, limits, onEnd);
       attempt.run(callback, attempt);
     });
@@ -250,8 +251,8 @@ export class Attempts {
   }
 
   /** Ends the pending attempts, and abandons the held ones. */
-  endAll(ending: Ending, result?: unknown): void {
-    for (const batch of [...this.batches]) batch.endAll(ending, result);
+  endAll(attemptOutcome: AttemptOutcome, result?: unknown): void {
+    for (const batch of [...this.batches]) batch.endAll(attemptOutcome, result);
     for (const attempt of this.held) {
       attempt.abandon(result);
       this.release(attempt);

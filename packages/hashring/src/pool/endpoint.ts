@@ -18,7 +18,7 @@
 
 import { idOf, type RingNode } from '../node.js';
 import type { Key } from '../ring/dialect.js';
-import { Attempts, type Ending } from './attempts.js';
+import { type AttemptOutcome, Attempts } from './attempts.js';
 import { Clients } from './clients.js';
 import { isTimeout } from './connection-errors.js';
 import { describeError, PoolError } from './errors.js';
@@ -98,7 +98,7 @@ export class Endpoint<N extends RingNode, C> {
     this.host = host;
     this.settings = settings;
     this.clients = new Clients(this, settings, (error) => this.report('close', error));
-    this.rounds = new Rounds(settings, (hasManyKeys) => this.judgeBadRounds(hasManyKeys));
+    this.rounds = new Rounds(settings, (hasManyKeys) => this.evaluateBadRounds(hasManyKeys));
     this.roundMs = Math.min(MAX_ROUND_MS, Math.ceil(settings.probeIntervalMs / MIN_ROUNDS_PER_PROBE));
     this.waiting = new Attempts(settings.clock);
     this.checks = new Attempts(settings.clock);
@@ -145,15 +145,15 @@ export class Endpoint<N extends RingNode, C> {
     this.totals.calls++;
     this.load.pending++;
 
-    clients.send(call, options, (ending, result) => {
-      const outcome = this.classify(ending, result, options.idempotent);
+    clients.send(call, options, (attemptOutcome, result) => {
+      const outcome = this.classify(attemptOutcome, result, options.idempotent);
       if (outcome.isFailure) this.totals.failures++;
-      this.recordLoad(ending, outcome.isFailure && key !== undefined && isTimeout(result));
+      this.recordLoad(attemptOutcome, outcome.isFailure && key !== undefined && isTimeout(result));
       done(outcome);
       if (epoch !== this.epoch) return;
 
       if (outcome.isFailure) this.lastError = result;
-      if (ending === 'returned') {
+      if (attemptOutcome === 'returned') {
         this.recordSuccess();
       } else if (outcome.isFailure && key !== undefined) {
         this.recordFailure(key, result, clients.responses !== responses);
@@ -183,8 +183,8 @@ export class Endpoint<N extends RingNode, C> {
   }
 
   private wait(options: RunSettings, done: (outcome: Outcome) => void): void {
-    this.waiting.start(this.name, this.node, options, (ending, result) => {
-      if (ending === 'timeout') {
+    this.waiting.start(this.name, this.node, options, (attemptOutcome, result) => {
+      if (attemptOutcome === 'timeout') {
         const message = `${this.name} is still ${this.state} after ${options.timeoutMs} ms`;
         done({ verdict: 'retry', result: new PoolError('node-down', message, this.lastError) });
       } else {
@@ -194,16 +194,20 @@ export class Endpoint<N extends RingNode, C> {
   }
 
   /** Decides whether a call may be retried, and whether it has ended with a failure of the node. */
-  private classify(ending: Ending, result: unknown, isIdempotent: boolean): Outcome & { readonly isFailure: boolean } {
-    if (ending === 'returned') return { verdict: 'resolve', result, isFailure: false };
+  private classify(
+    attemptOutcome: AttemptOutcome,
+    result: unknown,
+    isIdempotent: boolean,
+  ): Outcome & { readonly isFailure: boolean } {
+    if (attemptOutcome === 'returned') return { verdict: 'resolve', result, isFailure: false };
 
     // If the callers' deadlines did not count, short ones would hide a node that hangs.
-    if (ending === 'aborted') return { verdict: 'reject', result, isFailure: isTimeout(result) };
+    if (attemptOutcome === 'aborted') return { verdict: 'reject', result, isFailure: isTimeout(result) };
 
     const { isFailure: isNodeFailure, isUnsent } = this.settings;
     try {
-      const isFailure = ending === 'timeout' || isNodeFailure(result);
-      const mayRetry = isFailure && (isIdempotent || (ending === 'threw' && isUnsent?.(result)));
+      const isFailure = attemptOutcome === 'timeout' || isNodeFailure(result);
+      const mayRetry = isFailure && (isIdempotent || (attemptOutcome === 'threw' && isUnsent?.(result)));
       return { verdict: mayRetry ? 'retry' : 'reject', result, isFailure };
     } catch (predicateError) {
       return { verdict: 'reject', result: predicateError, isFailure: false };
@@ -211,9 +215,9 @@ export class Endpoint<N extends RingNode, C> {
   }
 
   /** Calls from an earlier epoch count too, because an ejection does not empty the server's queue. */
-  private recordLoad(ending: Ending, hasTimedOut: boolean): void {
+  private recordLoad(attemptOutcome: AttemptOutcome, hasTimedOut: boolean): void {
     this.load.pending--;
-    if (ending === 'returned') this.load.recordSuccess();
+    if (attemptOutcome === 'returned') this.load.recordSuccess();
     if (hasTimedOut && this.state !== 'draining') this.host.throttle.recordTimeout(this.load);
   }
 
@@ -238,7 +242,7 @@ export class Endpoint<N extends RingNode, C> {
     this.rounds.recordFailure(key, isBusy ? this.settings.timeoutMs : this.roundMs);
   }
 
-  private judgeBadRounds(hasManyKeys: boolean): void {
+  private evaluateBadRounds(hasManyKeys: boolean): void {
     const hasProbeFailed = this.streaks.failedProbes > 0;
     // If the probe passes, the calls may be at fault: those for a few keys, or those that fail on every node.
     if (this.settings.probe && !hasProbeFailed && !(hasManyKeys && this.host.canSpare(this))) return;
@@ -425,7 +429,7 @@ export class Endpoint<N extends RingNode, C> {
     // Calls wait for a new node, so one timeout ejects it, and other failures are retried soon.
     const isNew = state === 'opening';
     const isUnhealthy = streaks.failedProbes >= unhealthyThreshold || (isNew && isTimeout(error));
-    if (isUnhealthy && !this.isJudgedByCalls()) {
+    if (isUnhealthy && !this.isHealthFromCalls()) {
       this.passesProbes = false;
       this.eject();
     } else {
@@ -439,7 +443,7 @@ export class Endpoint<N extends RingNode, C> {
    * A node that is up without a good probe was admitted by a trial call. A fix of the probe may reach it last, so failed
    * probes eject it only once enough fixed nodes can take its keys.
    */
-  private isJudgedByCalls(): boolean {
+  private isHealthFromCalls(): boolean {
     if (this.state !== 'up' || this.passesProbes) return false;
     return !(this.settings.failover && this.host.doMostProbesPass());
   }

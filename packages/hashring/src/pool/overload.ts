@@ -114,8 +114,8 @@ export class FailoverThrottle {
     }
 
     load.recordTimeout();
-    if (this.areMany(({ isCongested }) => isCongested)) this.periodsSinceCongestion = 0;
-    if (this.areMany(({ isSlow }) => isSlow)) {
+    if (this.isWidespread(({ isCongested }) => isCongested)) this.periodsSinceCongestion = 0;
+    if (this.isWidespread(({ isSlow }) => isSlow)) {
       this.isActive = true;
       this.periodsSinceOverload = 0;
       this.quietPeriods = 0;
@@ -132,7 +132,7 @@ export class FailoverThrottle {
   }
 
   /** Returns whether enough nodes are affected to suggest an overload. Other ejected nodes are down, and left out. */
-  private areMany(isAffected: (load: Load) => boolean): boolean {
+  private isWidespread(isAffected: (load: Load) => boolean): boolean {
     const nodes = this.nodes();
     const running = nodes.filter(({ state, load }) => state !== 'ejected' || isAffected(load));
     const affected = running.filter(({ load }) => isAffected(load)).length;

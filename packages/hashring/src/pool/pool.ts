@@ -296,8 +296,8 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
 
   private waitForList(settings: RunSettings): Promise<Outcome> {
     return new Promise((done) => {
-      this.waiting.start('the node source', undefined, settings, (ending, result) => {
-        if (ending === 'timeout') {
+      this.waiting.start('the node source', undefined, settings, (attemptOutcome, result) => {
+        if (attemptOutcome === 'timeout') {
           done({ verdict: 'reject', result: this.noNodesError() });
         } else {
           done({ verdict: 'reroute', result });

@@ -104,14 +104,14 @@ const collectInto =
 export function signFrame(cluster: Cluster, frame: Uint8Array, sign: Sign): Uint8Array {
   mustBeCluster(cluster);
   if (typeof sign !== 'function') throw wrongType('sign', 'a function', sign);
-  let made = 0;
+  let signedCount = 0;
   const message = withSignatures(cluster, messageIn(cluster, frame), (signer, text, signature) => {
     if (signer.type === 'client' || isSigned(signature)) return signature;
     const own = sign(text(), signer.id);
-    if (own !== null) made++;
+    if (own !== null) signedCount++;
     return own ?? signature;
   });
-  return made === 0 ? frame : encodeMessage(cluster, message);
+  return signedCount === 0 ? frame : encodeMessage(cluster, message);
 }
 
 /** Returns the signature that replaces the visited one. */

@@ -66,7 +66,7 @@ const SHARE = 8;
 /** Batches queued per thread, so that it does not idle. Only full batches are queued ahead. */
 const BATCHES_AHEAD = 2;
 /** Maximum number of signatures that the main thread verifies instead of idle threads: a PRE-PREPARE of one request. */
-const MAX_LONE = 2;
+const MAX_INLINE_SIGNATURES = 2;
 
 /** A pool of threads that verify signatures. */
 export class Verifiers {
@@ -152,7 +152,7 @@ export class Verifiers {
     this.clock.nextTurn(() => {
       this.isDispatching = false;
       if (this.isClosed) return;
-      if (this.waiting <= MAX_LONE && [...this.workers].every(({ batches }) => batches.length === 0)) {
+      if (this.waiting <= MAX_INLINE_SIGNATURES && [...this.workers].every(({ batches }) => batches.length === 0)) {
         this.verifyHere();
       } else {
         this.dispatch();

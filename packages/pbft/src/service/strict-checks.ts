@@ -40,17 +40,19 @@ export class PbftStrictChecks extends StrictChecks {
         const isSigned = kind === 'commands' || version < UPGRADE_VERSION;
 
         const check = (invocation: Invocation): void => {
-          const here = runOnCopy(handlers, invocation, version);
-          if (here.emptyField !== null) {
+          const inOwnLocale = runOnCopy(handlers, invocation, version);
+          if (inOwnLocale.emptyField !== null) {
             this.fail(
-              `${subject} read this.${here.emptyField}, which is undefined on PBFT. Pass the value as an argument.`,
+              `${subject} read this.${inOwnLocale.emptyField}, which is undefined on PBFT. Pass the value as an argument.`,
             );
           }
 
           if (!isSigned) return;
 
-          const { value: there, used } = withOtherLocale(() => runOnCopy(handlers, invocation, version));
-          const part = (['state', 'result'] as const).find((each) => !areEqualBytes(here[each], there[each]));
+          const { value: inOtherLocale, used } = withOtherLocale(() => runOnCopy(handlers, invocation, version));
+          const part = (['state', 'result'] as const).find(
+            (each) => !areEqualBytes(inOwnLocale[each], inOtherLocale[each]),
+          );
 
           // The shared checks explain a command that differs for another reason.
           if (part === undefined || (used === null && kind === 'commands')) return;

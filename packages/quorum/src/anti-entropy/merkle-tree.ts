@@ -181,10 +181,10 @@ export const leafHash = (tree: Tree, peer: NodeId, leaf: number): number =>
 export function differing(a: readonly TreeNodeHash[], b: readonly TreeNodeHash[]): number[] {
   const places: number[] = [];
   for (let i = 0, j = 0; i < a.length || j < b.length; ) {
-    const [mine, theirs] = [a[i]?.place ?? FAN_OUT, b[j]?.place ?? FAN_OUT];
-    if (mine !== theirs || a[i]!.sum !== b[j]!.sum) places.push(Math.min(mine, theirs));
-    if (mine <= theirs) i++;
-    if (theirs <= mine) j++;
+    const [ours, theirs] = [a[i]?.place ?? FAN_OUT, b[j]?.place ?? FAN_OUT];
+    if (ours !== theirs || a[i]!.sum !== b[j]!.sum) places.push(Math.min(ours, theirs));
+    if (ours <= theirs) i++;
+    if (theirs <= ours) j++;
   }
   return places;
 }

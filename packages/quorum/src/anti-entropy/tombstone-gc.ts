@@ -18,12 +18,12 @@ import { preferenceListOf } from '../configuration/cluster.js';
 import { ruleOf } from '../configuration/prefix-config.js';
 import type { GcPhase, KeyDigest, MessageOf } from '../message.js';
 import { isServing, isStable } from '../rebalancing/ring-transition.js';
-import { compareTickets, isDeleted, type RequestId } from '../records/record.js';
+import { compareRequestIds, isDeleted, type RequestId } from '../records/record.js';
 import { countOf } from '../records/version-vector.js';
 import { actorIdOf } from '../replication/actor-id.js';
 import { requestIdOf } from '../replication/requests.js';
 import type { Outputs, QuorumState } from '../state.js';
-import { sendWhenKept } from '../storage/durability.js';
+import { sendWhenDurable } from '../storage/durability.js';
 import { peekDurable, peekLatest, pendingOf, queueWrite } from '../storage/store.js';
 import { digestOf } from './digest.js';
 
@@ -100,7 +100,7 @@ export function onCollect(s: QuorumState, from: NodeId, message: MessageOf<'coll
   const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !hasHints(s, key));
   const upTo = requestIdOf(s, s.lastRequestNumber);
   s.lastRequestNumber++; // Later messages get a higher number, and so pass the fence.
-  sendWhenKept(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
+  sendWhenDurable(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
 }
 
 /** Records a node's response, and starts the next phase once all nodes have responded. */
@@ -112,7 +112,7 @@ export function onCollected(
   out: Outputs,
 ): void {
   const { gcRound } = s;
-  if (gcRound === null || compareTickets(ticket, requestIdOf(s, gcRound.number)) !== 0) return;
+  if (gcRound === null || compareRequestIds(ticket, requestIdOf(s, gcRound.number)) !== 0) return;
 
   const agreed = new Set(keys);
   const left = gcRound.keys.filter(({ key }) => agreed.has(key));
@@ -129,7 +129,7 @@ export function onCollected(
 
 /** Whether a message was sent before its sender confirmed that it has no older versions. */
 export const isBehindFence = ({ gcState }: QuorumState, from: NodeId, sentAt: RequestId): boolean =>
-  gcState.fences.some(({ id, upTo }) => id === from && compareTickets(sentAt, upTo) <= 0);
+  gcState.fences.some(({ id, upTo }) => id === from && compareRequestIds(sentAt, upTo) <= 0);
 
 /**
  * Whether this node has exactly this tombstone on disk with no write pending, or has no record and is not a replica of
@@ -152,12 +152,12 @@ function raise(s: QuorumState, fences: MessageOf<'collect'>['fences']): void {
   if (fences.length === 0) return;
 
   // Messages from nodes that have left are rejected anyway, so their fences can go.
-  const stay = s.gcState.fences.filter(({ id }) => s.placement.ids.includes(id));
-  const all = new Map(stay.map(({ id, upTo }) => [id, upTo]));
+  const memberFences = s.gcState.fences.filter(({ id }) => s.placement.ids.includes(id));
+  const all = new Map(memberFences.map(({ id, upTo }) => [id, upTo]));
   for (const { id, upTo } of fences) {
     const before = all.get(id);
     if (!s.placement.ids.includes(id)) continue;
-    if (before === undefined || compareTickets(before, upTo) < 0) all.set(id, upTo);
+    if (before === undefined || compareRequestIds(before, upTo) < 0) all.set(id, upTo);
   }
 
   const sorted = Array.from(all, ([id, upTo]) => ({ id, upTo })).sort((a, b) => (a.id < b.id ? -1 : 1));

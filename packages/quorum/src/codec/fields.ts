@@ -34,13 +34,13 @@ import { recurring } from './recurring.js';
 export const KEY: f.Plain<string> = f.checked(f.string(MAX_KEY_BYTES), (key) => key !== '', 'a key');
 export const ID: f.Plain<string> = recurring(f.checked(f.string(MAX_ID_BYTES), (id) => id !== '', 'a node ID'));
 /** The replica that a hint is for, or null for a node's own copy. */
-export const HOME: f.Plain<string | null> = f.nullable(ID);
+export const HINT_TARGET: f.Plain<string | null> = f.nullable(ID);
 export const IDS: f.Plain<readonly string[]> = f.list(ID, { maxCount: 2 * MAX_NODES, minItemBytes: 2 });
 /** The `count` of a timestamp. */
 export const COUNT: f.Plain<number> = f.checked(f.varint, (count) => count <= MAX_COUNT, `0..${MAX_COUNT}`);
 /** A value, or null for a tombstone. The decoded value is a view, because a replica copies what it stores. */
 export const VALUE: f.Plain<Uint8Array | null> = f.nullable(f.bytes(MAX_VALUE_BYTES));
-export const TICKET: f.Plain<RequestId> = f.nested<RequestId>(
+export const REQUEST_ID: f.Plain<RequestId> = f.nested<RequestId>(
   (writer, { incarnation, boot, number }) => {
     writeVarint(writer, incarnation);
     writeVarint(writer, boot);
@@ -55,7 +55,7 @@ export const TICKET: f.Plain<RequestId> = f.nested<RequestId>(
 
 /** The fences of tombstone collection. */
 export const FENCES: f.Plain<readonly Fence[]> = f.ascending(
-  f.list(f.struct<Fence>({ id: ID, upTo: TICKET }), { maxCount: MAX_NODES, minItemBytes: 5 }),
+  f.list(f.struct<Fence>({ id: ID, upTo: REQUEST_ID }), { maxCount: MAX_NODES, minItemBytes: 5 }),
   ({ id }) => id,
   'IDs in ascending order',
 );
@@ -123,7 +123,7 @@ export function writeRecord(writer: ByteWriter, record: KeyRecord): void {
   writeU8(writer, 2);
   COUNT.write(writer, stamp.count);
   ID.write(writer, stamp.id);
-  TICKET.write(writer, stamp);
+  REQUEST_ID.write(writer, stamp);
   VALUE.write(writer, value);
 }
 
@@ -151,7 +151,7 @@ export function readRecord(reader: ByteReader, field: string): KeyRecord {
 
   const count = COUNT.read(reader, 'count');
   const id = ID.read(reader, 'id');
-  const { incarnation, boot, number } = TICKET.read(reader, 'stamp');
+  const { incarnation, boot, number } = REQUEST_ID.read(reader, 'stamp');
   const stamp = { count, id, incarnation, boot, number };
   return { type: 'register', stamp, value: VALUE.read(reader, 'value') };
 }

@@ -23,7 +23,7 @@ import { FAN_OUT } from '../anti-entropy/merkle-tree.js';
 import type { Placement } from '../configuration/cluster.js';
 import type { KeyDigest, ListedKey, QuorumMessage, RefusalReason, TreeNodeHash } from '../message.js';
 import type { RingPosition } from '../rebalancing/ring-transition.js';
-import { COUNT, DOTS, FENCES, HOME, IDS, KEY, RECORD, RING, TICKET, VALUE } from './fields.js';
+import { COUNT, DOTS, FENCES, HINT_TARGET, IDS, KEY, RECORD, REQUEST_ID, RING, VALUE } from './fields.js';
 import { MAX_CLUSTER_BYTES, MAX_KEYS, MAX_PAGE_KEYS, TOPOLOGY_VERSION, VERSION } from './limits.js';
 import { BALLOT, COUNTER, DISK, EPOCH, PREFIX, TOPOLOGY, VOTE } from './topology.js';
 
@@ -74,61 +74,61 @@ const REASON: f.Plain<RefusalReason> = {
 };
 const PAGE_SIZE = f.checked(f.upTo(MAX_PAGE_KEYS), (limit) => limit > 0, 'at least 1');
 const PAGE = f.list(f.struct<ListedKey>({ key: KEY, record: RECORD }), { maxCount: MAX_PAGE_KEYS, minItemBytes: 6 });
-const OPTIONAL_TICKET = f.nullable(TICKET);
+const OPTIONAL_REQUEST_ID = f.nullable(REQUEST_ID);
 const OPTIONAL_COUNT = f.nullable(COUNT);
 const OF_BALLOT = { base: EPOCH, ballot: BALLOT };
 
 const MESSAGES = f.kinds<QuorumMessage, Pick<QuorumMessage, 'at' | 'reads'>>('message', {
-  read: { kind: 1, fields: { ticket: TICKET, key: KEY } },
-  update: { kind: 2, fields: { ticket: TICKET, key: KEY, value: VALUE, context: DOTS, over: f.nullable(RECORD) } },
+  read: { kind: 1, fields: { ticket: REQUEST_ID, key: KEY } },
+  update: { kind: 2, fields: { ticket: REQUEST_ID, key: KEY, value: VALUE, context: DOTS, over: f.nullable(RECORD) } },
   store: {
     kind: 3,
     write(writer, { ticket, sentAt, home, key, record }) {
-      OPTIONAL_TICKET.write(writer, ticket);
-      TICKET.write(writer, sentAt);
-      HOME.write(writer, home);
+      OPTIONAL_REQUEST_ID.write(writer, ticket);
+      REQUEST_ID.write(writer, sentAt);
+      HINT_TARGET.write(writer, home);
       KEY.write(writer, key);
       RECORD.write(writer, record);
     },
     read: (reader, { at }) => ({
       type: 'store',
       at,
-      ticket: OPTIONAL_TICKET.read(reader, 'ticket'),
-      sentAt: TICKET.read(reader, 'sentAt'),
-      home: HOME.read(reader, 'home'),
+      ticket: OPTIONAL_REQUEST_ID.read(reader, 'ticket'),
+      sentAt: REQUEST_ID.read(reader, 'sentAt'),
+      home: HINT_TARGET.read(reader, 'home'),
       key: KEY.read(reader, 'key'),
       record: RECORD.read(reader, 'record'),
     }),
   },
-  found: { kind: 4, fields: { ticket: TICKET, record: f.nullable(RECORD), above: COUNT } },
+  found: { kind: 4, fields: { ticket: REQUEST_ID, record: f.nullable(RECORD), above: COUNT } },
   stored: {
     kind: 5,
     write(writer, { ticket, newer }) {
-      TICKET.write(writer, ticket);
+      REQUEST_ID.write(writer, ticket);
       OPTIONAL_COUNT.write(writer, newer);
     },
     read: (reader, { at }) => ({
       type: 'stored',
       at,
-      ticket: TICKET.read(reader, 'ticket'),
+      ticket: REQUEST_ID.read(reader, 'ticket'),
       newer: OPTIONAL_COUNT.read(reader, 'newer'),
     }),
   },
-  refused: { kind: 6, fields: { ticket: TICKET, reason: REASON } },
+  refused: { kind: 6, fields: { ticket: REQUEST_ID, reason: REASON } },
   sums: { kind: 7, fields: { branch: f.nullable(f.u8), sums: SUMS } },
   keys: { kind: 8, fields: { leaf: f.u16, keys: LEAF_DIGESTS } },
   want: { kind: 9, fields: { keys: KEYS } },
   collect: {
     kind: 10,
-    fields: { ticket: TICKET, step: f.oneOf(['have', 'stop', 'fence', 'drop']), keys: DIGESTS, fences: FENCES },
+    fields: { ticket: REQUEST_ID, step: f.oneOf(['have', 'stop', 'fence', 'drop']), keys: DIGESTS, fences: FENCES },
   },
-  collected: { kind: 11, fields: { ticket: TICKET, keys: KEYS, upTo: TICKET } },
+  collected: { kind: 11, fields: { ticket: REQUEST_ID, keys: KEYS, upTo: REQUEST_ID } },
   ring: { kind: 12, fields: { now: RING, next: f.nullable(RING), choice: f.varint, lost: IDS, asks: f.bool } },
-  offer: { kind: 13, fields: { ticket: TICKET, keys: DIGESTS } },
-  move: { kind: 14, fields: { ticket: TICKET, key: KEY, record: RECORD } },
-  lacks: { kind: 15, fields: { ticket: TICKET, keys: KEYS } },
-  list: { kind: 16, since, fields: { ticket: TICKET, prefix: PREFIX, after: f.nullable(KEY), limit: PAGE_SIZE } },
-  listed: { kind: 17, since, fields: { ticket: TICKET, keys: PAGE, last: f.nullable(KEY) } },
+  offer: { kind: 13, fields: { ticket: REQUEST_ID, keys: DIGESTS } },
+  move: { kind: 14, fields: { ticket: REQUEST_ID, key: KEY, record: RECORD } },
+  lacks: { kind: 15, fields: { ticket: REQUEST_ID, keys: KEYS } },
+  list: { kind: 16, since, fields: { ticket: REQUEST_ID, prefix: PREFIX, after: f.nullable(KEY), limit: PAGE_SIZE } },
+  listed: { kind: 17, since, fields: { ticket: REQUEST_ID, keys: PAGE, last: f.nullable(KEY) } },
   progress: {
     kind: 18,
     since,

@@ -4,7 +4,7 @@ import { IDENTITY } from '@dsys/core/format';
 import type { RingPlan } from '../configuration/cluster.js';
 import { REST, type Rings, STEPS } from '../rebalancing/ring-transition.js';
 import type { GcState, QuorumRecord, ReplicaHistory } from '../storage/disk-record.js';
-import { COUNT, FENCES, HOME, ID, IDS, KEY, RECORD, RING } from './fields.js';
+import { COUNT, FENCES, HINT_TARGET, ID, IDS, KEY, RECORD, RING } from './fields.js';
 import { TOPOLOGY_VERSION } from './limits.js';
 import { STORED_TOPOLOGY } from './topology.js';
 
@@ -29,13 +29,13 @@ const RECORDS = f.kinds<QuorumRecord>('record', {
   keep: {
     kind: 2,
     write(writer, { home, key, record }) {
-      HOME.write(writer, home);
+      HINT_TARGET.write(writer, home);
       KEY.write(writer, key);
       RECORD.write(writer, record);
     },
     read: (reader) => ({
       type: 'keep',
-      home: HOME.read(reader, 'home'),
+      home: HINT_TARGET.read(reader, 'home'),
       key: KEY.read(reader, 'key'),
       record: RECORD.read(reader, 'record'),
     }),

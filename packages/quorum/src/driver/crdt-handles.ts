@@ -6,11 +6,11 @@ import {
   amountEntry,
   countIn,
   elementsIn,
+  encodePut,
+  encodeRemove,
   fieldEntry,
   fieldName,
   fieldsIn,
-  putting,
-  removing,
 } from '../records/crdt.js';
 import type { QuorumAnswer } from '../types.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
@@ -73,15 +73,15 @@ export const counterOf = (parts: Parts): QuorumCounter => ({
     if (!Number.isInteger(amount) || Math.abs(amount) > MAX_INCREMENT) {
       throw outOfRange('amount', 'an integer between -2^40 and 2^40', amount);
     }
-    return parts.change(putting(amountEntry(amount)), only(options));
+    return parts.change(encodePut(amountEntry(amount)), only(options));
   },
   read: (options) => readAs(parts, options, (entries) => ({ count: countIn(entries) })),
 });
 
 /** Creates a set handle. */
 export const setOf = (parts: Parts): QuorumSet => ({
-  add: async (element, options) => parts.change(putting(checkBytes('element', element)), only(options)),
-  remove: async (element, options) => parts.change(removing(checkBytes('element', element)), only(options)),
+  add: async (element, options) => parts.change(encodePut(checkBytes('element', element)), only(options)),
+  remove: async (element, options) => parts.change(encodeRemove(checkBytes('element', element)), only(options)),
   read: (options) =>
     readAs(parts, options, (entries) => ({ elements: elementsIn(entries).map((each) => new Uint8Array(each)) })),
 });
@@ -91,11 +91,11 @@ export const mapOf = (parts: Parts): QuorumMap => ({
   async set(name, value, options) {
     checkText('name', name, MAX_KEY_BYTES);
     const entry = fieldEntry({ name, timeMs: Math.max(0, parts.wallNow()), value: checkBytes('value', value) });
-    return parts.change(putting(entry), only(options));
+    return parts.change(encodePut(entry), only(options));
   },
   async remove(name, options) {
     checkText('name', name, MAX_KEY_BYTES);
-    return parts.change(removing(fieldName(name)), only(options));
+    return parts.change(encodeRemove(fieldName(name)), only(options));
   },
   read: (options) =>
     readAs(parts, options, (entries) => ({

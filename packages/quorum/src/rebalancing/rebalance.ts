@@ -15,7 +15,7 @@ import { digestOf } from '../anti-entropy/digest.js';
 import { purge } from '../anti-entropy/tombstone-gc.js';
 import { isGovernedBy } from '../configuration/prefix-config.js';
 import type { MessageBody, MessageOf } from '../message.js';
-import { compareTickets, valueBytesOf } from '../records/record.js';
+import { compareRequestIds, valueBytesOf } from '../records/record.js';
 import { endTransfer, pacedBytesOf, startTransfer, type Transfer, windowOf } from '../replication/flow-control.js';
 import { mergeIn } from '../replication/replica.js';
 import { requestIdOf } from '../replication/requests.js';
@@ -258,7 +258,7 @@ export function onMissingKeys(
 ): void {
   const { rebalance } = s;
   const task = rebalance?.sent.get(ticket.number);
-  if (task?.to !== from || compareTickets(ticket, requestIdOf(s, ticket.number)) !== 0) return;
+  if (task?.to !== from || compareRequestIds(ticket, requestIdOf(s, ticket.number)) !== 0) return;
 
   removeSent(rebalance!, ticket.number);
   if (task.transfer !== null) endTransfer(s, from, task.transfer, now);

@@ -44,9 +44,9 @@ export interface Field {
 const [REMOVE, PUT] = [0, 1];
 
 /** Encodes an update that adds or replaces an entry. */
-export const putting = (entry: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(PUT), entry]);
+export const encodePut = (entry: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(PUT), entry]);
 /** Encodes an update that removes an element or field. */
-export const removing = (part: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(REMOVE), part]);
+export const encodeRemove = (part: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(REMOVE), part]);
 /** Whether the update is a removal or a delete, and so cannot increase the number of entries. */
 export const isRemoval = (change: Uint8Array | null): boolean => change === null || change[0] === REMOVE;
 

@@ -15,7 +15,7 @@ export interface RequestId {
 }
 
 /** Compares two request IDs of one node by the order in which they were issued. */
-export const compareTickets = (a: RequestId, b: RequestId): number =>
+export const compareRequestIds = (a: RequestId, b: RequestId): number =>
   a.incarnation - b.incarnation || a.boot - b.boot || a.number - b.number;
 
 /** The position of a write in the total order of a key's writes. Ties are broken by node ID, then by request ID. */
@@ -46,7 +46,7 @@ export type KeyRecord = Versions | Register;
 export function compareStamps(a: Timestamp, b: Timestamp): number {
   if (a.count !== b.count) return a.count - b.count;
   if (a.id !== b.id) return a.id < b.id ? -1 : 1;
-  return compareTickets(a, b);
+  return compareRequestIds(a, b);
 }
 
 /** Merges two records. Returns `a` itself if `b` adds nothing. */

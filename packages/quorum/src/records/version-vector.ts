@@ -99,10 +99,10 @@ export function withWrite(
 export function mergeVersions(a: Versions, b: Versions): Versions {
   const siblings: Sibling[] = [];
   for (let i = 0, j = 0; i < a.siblings.length || j < b.siblings.length; ) {
-    const mine = a.siblings[i];
+    const ours = a.siblings[i];
     const theirs = b.siblings[j];
-    const order = mine === undefined ? 1 : theirs === undefined ? -1 : compareDots(mine, theirs);
-    if (order === 0 || (order < 0 && !isSeen(b.seen, mine!))) siblings.push(mine!);
+    const order = ours === undefined ? 1 : theirs === undefined ? -1 : compareDots(ours, theirs);
+    if (order === 0 || (order < 0 && !isSeen(b.seen, ours!))) siblings.push(ours!);
     if (order > 0 && !isSeen(a.seen, theirs!)) siblings.push(theirs!);
     if (order <= 0) i++;
     if (order >= 0) j++;

@@ -45,12 +45,12 @@ function sendHints(s: QuorumState, home: NodeId, now: number, out: Outputs): voi
   const first = table.size > batchSize || link !== undefined ? below(s.random, shards.length) : 0;
   const batch: [string, KeyRecord][] = [];
   let bytes = 0;
-  const hasRoom = (): boolean => batch.length < batchSize && bytes < windowOf(s, home);
+  const hasCapacity = (): boolean => batch.length < batchSize && bytes < windowOf(s, home);
 
-  for (let i = 0; i < shards.length && hasRoom(); i++) {
+  for (let i = 0; i < shards.length && hasCapacity(); i++) {
     for (const slot of table.index.slotsIn(shards[(first + i) % shards.length]!)) {
       const key = table.index.keyAt(slot);
-      if (!hasRoom() || pendingOf(s, home, key)?.record === null) continue;
+      if (!hasCapacity() || pendingOf(s, home, key)?.record === null) continue;
       const record = table.recordAt(slot);
       batch.push([key, record]);
       bytes += pacedBytesOf(record);

@@ -8,7 +8,7 @@ import { TOPOLOGY_VERSION } from '../codec/limits.js';
 import type { ListedKey, MessageOf } from '../message.js';
 import { isServing, nodesOf, ringsAt, stageOf } from '../rebalancing/ring-transition.js';
 import {
-  compareTickets,
+  compareRequestIds,
   isDeleted,
   type KeyRecord,
   mapValues,
@@ -102,7 +102,7 @@ export function onListed(
   out: Outputs,
 ): void {
   const listing = s.listings.get(ticket.number);
-  if (listing === undefined || compareTickets(ticket, requestIdOf(s, ticket.number)) !== 0) return;
+  if (listing === undefined || compareRequestIds(ticket, requestIdOf(s, ticket.number)) !== 0) return;
   if (!keys.every(({ key, record }) => matchesRule(s, key, record))) return;
 
   const pages = new Map(listing.pages).set(from, { keys, last });

@@ -71,8 +71,8 @@ async function nodesFrom(ring: shared.RingReply, settings: Settings, sender: sha
 
   const self = ring.nodes.find((node) => node.id === id);
   if (self !== undefined && self.address !== address) {
-    const namesake = await shared.askAll(sender, [self], { type: 'status' });
-    if (latestRingIn(namesake) !== undefined) throw shared.duplicateId(id);
+    const answersAtOwnAddress = await shared.askAll(sender, [self], { type: 'status' });
+    if (latestRingIn(answersAtOwnAddress) !== undefined) throw shared.duplicateId(id);
   }
 
   // Before the first epoch, this may be an initial member that starts late.

@@ -45,7 +45,7 @@ export function storeOf<V>(
     let { context } = options;
     // Without a context, each write would add a sibling, and a delete would do nothing.
     if (context === undefined && typeof key === 'string' && ruleOf(node['core'].state.placement, key) === 'siblings') {
-      ({ context } = await read(call, key, options.sloppyQuorum ? 1 : options.w).catch(blameWriteQuorum));
+      ({ context } = await read(call, key, options.sloppyQuorum ? 1 : options.w).catch(rethrowForWriteQuorum));
     }
     await call.run('write', (signal) => {
       const all = { ...writeOptions(options, signal), ...(context !== undefined && { context }) };
@@ -112,6 +112,6 @@ function encodeDefined(call: Call, value: unknown): Uint8Array {
 }
 
 /** The read before a write uses `w` as its `r`, so an error about `r` must name the option that the caller wrote. */
-function blameWriteQuorum(error: Error & { readonly option?: unknown }): never {
+function rethrowForWriteQuorum(error: Error & { readonly option?: unknown }): never {
   throw error.option === 'r' ? Object.assign(error, { option: 'w', message: error.message.replace(/^r/, 'w') }) : error;
 }

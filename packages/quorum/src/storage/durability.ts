@@ -27,7 +27,7 @@ export function replyWhenDurable(
 }
 
 /** Sends a message once the current tombstone collection state is durable. */
-export function sendWhenKept(s: QuorumState, to: NodeId, message: DeferredReply['message'], out: Outputs): void {
+export function sendWhenDurable(s: QuorumState, to: NodeId, message: DeferredReply['message'], out: Outputs): void {
   if (s.gcState === s.issuedGcState) {
     out.push({ type: 'send', to: [to], message });
   } else {

@@ -19,7 +19,7 @@ import type { Outputs, QuorumState } from '../state.js';
 import { recordCountOf, usePlacement } from '../storage/store.js';
 import { sendDurableResponses } from './acceptor.js';
 import { peersOf, sendProgress } from './barrier.js';
-import { onRingsKept } from './legacy.js';
+import { onRingsDurable } from './legacy.js';
 import { reach } from './peers.js';
 import { finishRequests } from './requests.js';
 import type { StoredTopology } from './state.js';
@@ -123,7 +123,7 @@ export function onMembershipPersisted(s: QuorumState, id: number, now: number, o
   if (issuedRings === null || issuedMembership === null || id < s.membershipWriteId) return;
   s.rings = issuedRings;
   s.durableMembership = issuedMembership;
-  if (s.rings !== before) (s.rings.topology === undefined ? onRingsKept : adopt)(s, before, now, out);
+  if (s.rings !== before) (s.rings.topology === undefined ? onRingsDurable : adopt)(s, before, now, out);
   if (s.control.responses.length > 0) sendDurableResponses(s, out);
 }
 

@@ -35,16 +35,16 @@ export const votersOf = (topology: Topology): NodeId[] =>
   idsOf(completeRingOf(topology).members).filter((id) => diskOf(topology, id) !== undefined);
 
 /**
- * Returns the quorum for the epoch after `base`. `gone` lists the nodes whose admitted disks will never vote again,
+ * Returns the quorum for the epoch after `base`. `lostIds` lists the nodes whose admitted disks will never vote again,
  * because they were replaced or declared lost. If no majority is left without them, the epoch is *forced*: it needs
  * every other node, so that none of them can have seen another decision.
  */
-export function quorumAfter(base: Topology, gone: readonly NodeId[]): Quorum {
+export function quorumAfter(base: Topology, lostIds: readonly NodeId[]): Quorum {
   const voters = votersOf(base);
-  const acceptors = voters.filter((id) => !gone.includes(id));
+  const acceptors = voters.filter((id) => !lostIds.includes(id));
   const size = majorityOf(voters);
   if (acceptors.length >= size) return { acceptors, size, isForced: false };
-  const remaining = idsOf(base.disks).filter((id) => !gone.includes(id));
+  const remaining = idsOf(base.disks).filter((id) => !lostIds.includes(id));
   return { acceptors: remaining, size: remaining.length, isForced: true };
 }
 

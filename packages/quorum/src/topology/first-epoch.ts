@@ -63,7 +63,7 @@ export function release(s: QuorumState, now: number): readonly HeldRequest[] {
   const isReady = !isUnconfirmed && isServing(s) && s.durableMembership.topology === s.latestMembership.topology;
   if (held === null || !(isReady || (releaseAt !== null && now >= releaseAt))) return [];
   // The node stays available without its peers, under an actor ID that no earlier disk can have used.
-  if (isUnconfirmed) s.history = { ...s.history, life: lifeOf(s) };
+  if (isUnconfirmed) s.history = { ...s.history, life: actorNumberOf(s) };
   control.held = null;
   control.releaseAt = null;
   return held;
@@ -94,10 +94,11 @@ export function onFirstProgress(
   if (!s.control.firstDiskIds.has(from)) s.control.firstDiskIds.set(from, diskId);
   const isReplacement = !s.wasInitialized && firstDiskId !== 0 && firstDiskId !== s.durableMembership.diskId;
   if (!isReplacement || s.history.hasForgotten || s.settings.incarnation > 1 || !isServing(s)) return;
-  s.history = { life: lifeOf(s), losses: 0, hasForgotten: true };
+  s.history = { life: actorNumberOf(s), losses: 0, hasForgotten: true };
   startRefill(s, now);
   out.push({ type: 'event', event: { type: 'forgot', reason: 'replaced' } });
 }
 
 /** Derives a number for the actor ID from the disk ID. It is short, because every record that the node writes has it. */
-const lifeOf = ({ durableMembership }: QuorumState): number => 1_000_000 + (durableMembership.diskId % 9_000_000);
+const actorNumberOf = ({ durableMembership }: QuorumState): number =>
+  1_000_000 + (durableMembership.diskId % 9_000_000);

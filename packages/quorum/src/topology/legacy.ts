@@ -56,7 +56,7 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
 
   const next = ringAfter(rings.now, nodes);
   const choice = 1 + Math.max(rings.choice, s.highestChoice);
-  const gone = lost.filter((id) => nodesOf(rings).includes(id));
+  const newlyLost = lost.filter((id) => nodesOf(rings).includes(id));
 
   // A node stays lost while it is in the ring, because other nodes hold the keys whose replicas are all lost (see
   // `dropUnownedKeys`).
@@ -68,19 +68,19 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
     if (areAddressesAgreed && ringHashOf({ ...next, members: rings.now.members }) === next.mark) {
       return answer('changed');
     }
-    const allGone = union(lostBefore, gone);
-    if (mayLoseLastCopy(rings.now, next, allGone)) return answer('other-change');
-    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: allGone });
+    const allLost = union(lostBefore, newlyLost);
+    if (mayLoseLastCopy(rings.now, next, allLost)) return answer('other-change');
+    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: allLost });
   } else if (rings.next.mark === next.mark) {
-    want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
+    want(s, { ...rings, lost: union(rings.lost, newlyLost), choice: instead ? choice : rings.choice });
   } else if (instead && rings.step === KNOWN) {
     // The operator can revoke a `lost` declaration by including the node in the chosen ring.
     const stillLost = lostBefore.filter((id) => !next.ids.includes(id));
-    want(s, { ...rings, next, choice, lost: union(stillLost, gone) });
-  } else if (mayFollow(rings, next, gone)) {
+    want(s, { ...rings, next, choice, lost: union(stillLost, newlyLost) });
+  } else if (mayFollow(rings, next, newlyLost)) {
     // The previous change may already be reported as done elsewhere, or may be blocked by a lost node. Let it finish
     // without the lost nodes, and queue this change.
-    want(s, { ...rings, lost: union(rings.lost, gone) });
+    want(s, { ...rings, lost: union(rings.lost, newlyLost) });
     return void s.queuedChangeRequests.push(asked);
   } else {
     return answer('other-change');
@@ -89,13 +89,13 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
   s.changeRequests.set(ref, next.mark);
 }
 
-/** Whether the change in progress can finish without the nodes in `gone`, and be followed by the ring `after`. */
-function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gone: readonly NodeId[]): boolean {
+/** Whether the change in progress can finish without the nodes in `newlyLost`, and be followed by the ring `after`. */
+function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, newlyLost: readonly NodeId[]): boolean {
   const leaving = now.ids.filter((id) => !next!.ids.includes(id));
   // A node that has left cannot return, so the second change would wait for it forever.
   if (leaving.some((id) => after.ids.includes(id))) return false;
   if (step === NEW) return true;
-  return !mayLoseLastCopy(now, next!, union(lost, gone)) && gone.some((id) => next!.ids.includes(id));
+  return !mayLoseLastCopy(now, next!, union(lost, newlyLost)) && newlyLost.some((id) => next!.ids.includes(id));
 }
 
 /** Whether a leaving node could hold the last copy of a key, because all new replicas of that key are lost. */
@@ -113,34 +113,34 @@ export function onRing(
   out: Outputs,
 ): void {
   const { at, asks } = message;
-  const mine = s.latestRings;
+  const ownRings = s.latestRings;
   const theirs = reportedRingsOf(s, message);
-  const isSame = theirs.now.mark === mine.now.mark;
+  const isSame = theirs.now.mark === ownRings.now.mark;
   const isNextTaken = at.stage % STEPS.length >= BOTH;
   const isTaken = !isSame || isNextTaken;
 
   // A node that has left or has not joined yet may report an obsolete ring.
-  const isSenderMember = (isNextTaken ? nodesOf({ ...mine, ...theirs }) : theirs.now.ids).includes(from);
+  const isSenderMember = (isNextTaken ? nodesOf({ ...ownRings, ...theirs }) : theirs.now.ids).includes(from);
   // Ignore a next ring that an operator has since replaced, which one peer may still report. Otherwise, a node that is
   // in only one of the two rings would keep switching between them.
   const isAbandoned = isSame && theirs.next !== null && !isNextTaken && theirs.choice < s.highestChoice;
   if (isSame && theirs.next !== null) s.highestChoice = Math.max(s.highestChoice, theirs.choice);
 
-  if (mine.standing === 'new') {
+  if (ownRings.standing === 'new') {
     // This node may know a newer ring than the peer, if it lost only part of its log.
-    if (isSenderMember && !isAbandoned && (theirs.next ?? theirs.now).version >= mine.now.version) {
+    if (isSenderMember && !isAbandoned && (theirs.next ?? theirs.now).version >= ownRings.now.version) {
       adoptRings(s, theirs, at);
     }
     // The members of that ring can report its successors.
-    else if (theirs.now.version > mine.now.version) {
+    else if (theirs.now.version > ownRings.now.version) {
       want(s, firstRings(theirs.now, 'new'));
     }
-  } else if (theirs.lost.includes(s.id) && theirs.now.version >= mine.now.version) {
-    if (mine.standing === 'member') leave(s);
-  } else if (mine.next !== null && [theirs.now.mark, theirs.next?.mark].includes(mine.next.mark)) {
+  } else if (theirs.lost.includes(s.id) && theirs.now.version >= ownRings.now.version) {
+    if (ownRings.standing === 'member') leave(s);
+  } else if (ownRings.next !== null && [theirs.now.mark, theirs.next?.mark].includes(ownRings.next.mark)) {
     // The peer may have finished the change already. This node must learn of the lost nodes before it drops old copies.
-    const choice = isSame ? Math.max(mine.choice, theirs.choice) : mine.choice;
-    want(s, { ...mine, lost: union(mine.lost, theirs.lost), choice });
+    const choice = isSame ? Math.max(ownRings.choice, theirs.choice) : ownRings.choice;
+    want(s, { ...ownRings, lost: union(ownRings.lost, theirs.lost), choice });
 
     // A peer at the step `known` can still switch to another next ring, if an operator makes a choice that this node
     // has not received yet.
@@ -150,26 +150,26 @@ export function onRing(
 
     // After a disk loss, this node has forgotten steps that its peers saw it complete. They may be too far ahead to
     // accept its messages, so adopt their state.
-    if (at.stage > stageOf(mine) + 1 && mine.standing === 'member' && hasLostDisk(s)) {
+    if (at.stage > stageOf(ownRings) + 1 && ownRings.standing === 'member' && hasLostDisk(s)) {
       adoptRings(s, isSame ? { ...theirs, lost: s.latestRings.lost } : theirs, at);
     }
   } else if (isSame && theirs.next !== null) {
     // There are two candidates for the next ring. Once all nodes have reached the step `known` for one of them, the
     // other can no longer be chosen.
-    const isChosen = mine.step === KNOWN && (isTaken || theirs.choice > mine.choice);
-    if (mine.next !== null && !isChosen) {
-      report(s, mine.next, theirs.next, out);
-    } else if (!nodesOf({ ...mine, ...theirs }).includes(s.id)) {
+    const isChosen = ownRings.step === KNOWN && (isTaken || theirs.choice > ownRings.choice);
+    if (ownRings.next !== null && !isChosen) {
+      report(s, ownRings.next, theirs.next, out);
+    } else if (!nodesOf({ ...ownRings, ...theirs }).includes(s.id)) {
       waitAgain(s, theirs);
-    } else if (mine.standing === 'member') {
-      const choice = isTaken ? Math.max(mine.choice + 1, theirs.choice) : theirs.choice;
-      want(s, { ...mine, ...theirs, choice, step: KNOWN });
+    } else if (ownRings.standing === 'member') {
+      const choice = isTaken ? Math.max(ownRings.choice + 1, theirs.choice) : theirs.choice;
+      want(s, { ...ownRings, ...theirs, choice, step: KNOWN });
       s.peerStages.set(from, at.stage);
     }
-  } else if (!isSame && theirs.now.version === mine.now.version) {
-    report(s, mine.now, theirs.now, out);
-  } else if (theirs.now.version > mine.now.version && mine.standing === 'member') {
-    if (nodesOf(mine).includes(from) || (hasLostDisk(s) && isSenderMember)) catchUp(s, theirs, at);
+  } else if (!isSame && theirs.now.version === ownRings.now.version) {
+    report(s, ownRings.now, theirs.now, out);
+  } else if (theirs.now.version > ownRings.now.version && ownRings.standing === 'member') {
+    if (nodesOf(ownRings).includes(from) || (hasLostDisk(s) && isSenderMember)) catchUp(s, theirs, at);
   }
 
   if (asks || at.stage < stageOf(s.rings)) sendRings(s, [from], out);
@@ -206,13 +206,13 @@ export function sendRings(s: QuorumState, to: readonly NodeId[], out: Outputs, a
 }
 
 /** Puts the rings in `s.rings` into effect, which have just become durable. */
-export function onRingsKept(s: QuorumState, before: PlacedRings, now: number, out: Outputs): void {
+export function onRingsDurable(s: QuorumState, before: PlacedRings, now: number, out: Outputs): void {
   const after = s.rings;
   const hasLeft = after.standing === 'left' && before.standing !== 'left';
   if (hasLeft) out.push({ type: 'event', event: { type: 'left' } });
 
-  const isElsewhere = after.step !== before.step || after.next !== before.next;
-  if (after.now !== before.now || (isElsewhere && !hasLeft)) enter(s, before, now, out);
+  const hasStageChanged = after.step !== before.step || after.next !== before.next;
+  if (after.now !== before.now || (hasStageChanged && !hasLeft)) enter(s, before, now, out);
   if (hasLeft) {
     for (const ref of s.changeRequests.keys()) out.push({ type: 'answer', ref, answer: { outcome: 'unknown' } });
   }
@@ -235,8 +235,8 @@ export function maybeAdvance(s: QuorumState): void {
 
   const stage = stageOf(rings);
   const stages = awaited(s).map((id) => stageIn(s, id));
-  const isLed = stages.some((each) => each > stage);
-  if (!isLed && (stages.some((each) => each < stage) || onlyFollows(s))) return;
+  const isPeerAhead = stages.some((each) => each > stage);
+  if (!isPeerAhead && (stages.some((each) => each < stage) || onlyFollows(s))) return;
   if (step < NEW) return want(s, { ...rings, step: step + 1 });
 
   // A node in neither ring was joining until that change was cancelled. It was never a member, and can join later.
@@ -375,12 +375,12 @@ function waitAgain(s: QuorumState, { now }: ReportedRings): void {
   if (s.latestRings.standing !== 'left') want(s, firstRings(now, 'new'));
 }
 
-function report(s: QuorumState, mine: Placement, theirs: Placement, out: Outputs): void {
+function report(s: QuorumState, ownRings: Placement, theirs: Placement, out: Outputs): void {
   if (s.conflictingRings.has(theirs.mark)) return;
   s.conflictingRings.set(theirs.mark, theirs.ids);
   out.push({
     type: 'event',
-    event: { type: 'conflict', version: mine.version, nodes: [mine.ids, theirs.ids] },
+    event: { type: 'conflict', version: ownRings.version, nodes: [ownRings.ids, theirs.ids] },
   });
 }
 

@@ -108,7 +108,7 @@ function sendPhase(s: QuorumState, attempt: Attempt, now: number, out: Outputs):
 }
 
 /** Notes another node's ballot, and gives it time to complete. */
-export function onRivalBallot(s: QuorumState, { ballot }: BallotMessage, now: number): void {
+export function onCompetingBallot(s: QuorumState, { ballot }: BallotMessage, now: number): void {
   const { control } = s;
   control.round = Math.max(control.round, ballot.round);
   if (control.attempt === null && control.requests.length === 0) control.proposeAt = now + 4 * pollIntervalOf(s);

@@ -9,7 +9,7 @@ import { onBallot } from './acceptor.js';
 import { learn } from './adoption.js';
 import { sendProgress } from './barrier.js';
 import { hasStableRing, onFirstProgress } from './first-epoch.js';
-import { onResponse, onRivalBallot } from './proposer.js';
+import { onCompetingBallot, onResponse } from './proposer.js';
 import { type BallotMessage, epochOf, type Progress, type TopologyMessage } from './state.js';
 import { compareEpochs, type Epoch, idsOf, isAdmitted, participantsOf, type Topology } from './topology.js';
 
@@ -34,7 +34,7 @@ export function onTopologyMessage(
   }
   if (!mayTakePart(s, from, message, at)) return;
   if (message.type !== 'prepare' && message.type !== 'accept') return onResponse(s, from, message, now, out);
-  if (from !== s.id) onRivalBallot(s, message, now);
+  if (from !== s.id) onCompetingBallot(s, message, now);
   onBallot(s, from, message, out);
 }
 
@@ -56,30 +56,30 @@ function mayTakePart(s: QuorumState, from: NodeId, message: BallotMessage, at: R
 }
 
 function onDecided(s: QuorumState, from: NodeId, theirs: Topology, at: RingPosition, out: Outputs): void {
-  const { topology: mine, diskId, vote } = s.latestMembership;
-  if (mine === null) {
+  const { topology: ownTopology, diskId, vote } = s.latestMembership;
+  if (ownTopology === null) {
     // A member accepts an epoch from another member, or one that lists it. Other nodes serve nothing until admitted.
     const isKnown = nodesOf(s.rings).includes(from) && !s.rings.lost.includes(from);
     if (isKnown || s.rings.standing !== 'member' || participantsOf(theirs).includes(s.id)) learn(s, theirs, out);
     return;
   }
 
-  if (isAdmitted(mine, s.id, diskId)) {
-    if (!participantsOf(mine).includes(from)) return;
-    if (theirs.origin !== mine.origin) return reportConflict(s, mine, theirs, out);
+  if (isAdmitted(ownTopology, s.id, diskId)) {
+    if (!participantsOf(ownTopology).includes(from)) return;
+    if (theirs.origin !== ownTopology.origin) return reportConflict(s, ownTopology, theirs, out);
     // A lost node can force an epoch together with empty disks. They must not pass it on to the store that it has left.
-    if (theirs.forced > (vote?.value ?? mine).forced && !isAdmitted(mine, from, at.diskId)) return;
+    if (theirs.forced > (vote?.value ?? ownTopology).forced && !isAdmitted(ownTopology, from, at.diskId)) return;
   }
 
-  if (compareEpochs(theirs, mine) > 0) learn(s, theirs, out);
+  if (compareEpochs(theirs, ownTopology) > 0) learn(s, theirs, out);
 }
 
 /** Reports that two stores with the same name have met. They ignore each other. */
-function reportConflict(s: QuorumState, mine: Topology, theirs: Topology, out: Outputs): void {
-  const nodes = [idsOf(mine.now.members), idsOf(theirs.now.members)];
+function reportConflict(s: QuorumState, ownTopology: Topology, theirs: Topology, out: Outputs): void {
+  const nodes = [idsOf(ownTopology.now.members), idsOf(theirs.now.members)];
   if (s.conflictingRings.size > 0) return;
   s.conflictingRings.set(ringHashOf(theirs.now), nodes[1]!);
-  out.push({ type: 'event', event: { type: 'conflict', version: mine.now.version, nodes } });
+  out.push({ type: 'event', event: { type: 'conflict', version: ownTopology.now.version, nodes } });
 }
 
 function onProgress(

@@ -1,6 +1,6 @@
 /** Regression scenarios for bugs that resurrect deleted values or lose writes after a delete. */
 import { expect, test } from 'vitest';
-import { putting, removing } from '../../src/records/crdt.js';
+import { encodePut, encodeRemove } from '../../src/records/crdt.js';
 import { Harness } from '../harness.js';
 
 const QUICK = { tombstoneGcIntervalMs: 1_000 };
@@ -110,14 +110,14 @@ test('Q2: a delayed CRDT update does not resurrect the elements that it was base
   const outside = nodes.map(({ id }) => id).find((id) => !harness.home('x').includes(id));
   const put = (id, change) => harness.ask(id, { type: 'put', key: 'x', value: change, context: [], timeMs: 0, w: 3 });
   const [milk, bread] = ['milk', 'bread'].map((text) => new TextEncoder().encode(text));
-  put(first, putting(milk));
+  put(first, encodePut(milk));
   harness.settle();
-  put(outside, putting(bread));
+  put(outside, encodePut(bread));
   harness.deliver({ type: 'read' });
   harness.deliver({ type: 'found' });
   const late = harness.take({ type: 'update' });
   expect(late).toHaveLength(1);
-  put(first, removing(milk));
+  put(first, encodeRemove(milk));
   harness.pass(10_000);
   expect(isForgotten(harness)).toBe(true);
   harness.mail.push(...late);

@@ -17,11 +17,11 @@ import {
   amountEntry,
   countIn,
   elementsIn,
+  encodePut,
+  encodeRemove,
   fieldEntry,
   fieldName,
   fieldsIn,
-  putting,
-  removing,
   withChange,
 } from '../../src/records/crdt.js';
 import {
@@ -120,26 +120,26 @@ describe('CRDT updates', () => {
   const field = (name, timeMs, text) => fieldEntry({ name, timeMs, value: bytesOf(text) });
 
   test('a counter has one entry per replica, up to 2^44, and rejects removals', () => {
-    const add = (of, amount, by) => update(of, 'counter', putting(amountEntry(amount)), by);
+    const add = (of, amount, by) => update(of, 'counter', encodePut(amountEntry(amount)), by);
     const record = add(add(add(null, 1, 'p'), 10, 'q'), 100, 'p');
     expect(entriesOf(record).map((entry) => countIn([entry]))).toEqual([101, 10]);
     expect(add(null, 2 ** 44)).not.toBeNull();
     expect(add(null, 2 ** 44 + 1)).toBeNull();
-    expect(update(record, 'counter', removing(amountEntry(1)))).toBeNull();
+    expect(update(record, 'counter', encodeRemove(amountEntry(1)))).toBeNull();
     expect(update(record, 'counter', null).siblings).toEqual([]);
     expect(countIn([amountEntry(0.5), amountEntry(2), Uint8Array.of(1)])).toBe(2);
   });
 
   test('a set update replaces only its own element', () => {
-    const ab = update(update(versions(null), 'set', putting(bytesOf('a'))), 'set', putting(bytesOf('b')));
-    expect(entriesOf(update(ab, 'set', removing(bytesOf('a'))))).toEqual([bytesOf('b')]);
+    const ab = update(update(versions(null), 'set', encodePut(bytesOf('a'))), 'set', encodePut(bytesOf('b')));
+    expect(entriesOf(update(ab, 'set', encodeRemove(bytesOf('a'))))).toEqual([bytesOf('b')]);
     expect(elementsIn([bytesOf('a'), bytesOf('b'), bytesOf('a')])).toEqual([bytesOf('a'), bytesOf('b')]);
   });
 
   test('a map update replaces only its own field, and a malformed one is rejected', () => {
-    const put = (of, entry) => update(of, 'map', putting(entry));
+    const put = (of, entry) => update(of, 'map', encodePut(entry));
     const map = put(put(put(null, field('a', 1, 'x')), field('b', 1, 'y')), field('a', 2, 'z'));
-    expect(entriesOf(update(map, 'map', removing(fieldName('b'))))).toEqual([field('a', 2, 'z')]);
+    expect(entriesOf(update(map, 'map', encodeRemove(fieldName('b'))))).toEqual([field('a', 2, 'z')]);
     expect(put(map, Uint8Array.of(9))).toBeNull();
   });
 

@@ -3,7 +3,7 @@ import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
 import { digestOf } from '../../src/anti-entropy/digest.js';
 import { readDisk } from '../../src/index.js';
-import { putting, removing } from '../../src/records/crdt.js';
+import { encodePut, encodeRemove } from '../../src/records/crdt.js';
 import { valuesOf } from '../../src/records/record.js';
 import { actorIdOf } from '../../src/replication/actor-id.js';
 import { Harness, LegacyHarness } from '../harness.js';
@@ -133,12 +133,12 @@ describe('limits', () => {
 
   test('a set is not limited by maxSiblings, and an oversized one accepts removals only', () => {
     const harness = three({ maxSiblings: 1, maxValueBytes: 4 });
-    for (const text of ['a', 'b']) expect(send(harness, update('set/k', putting(bytesOf(text))))).toEqual(['found']);
+    for (const text of ['a', 'b']) expect(send(harness, update('set/k', encodePut(bytesOf(text))))).toEqual(['found']);
     send(harness, store('set/k', versions('large')));
-    expect(send(harness, update('set/k', putting(bytesOf('c'))))).toEqual(['size']);
-    expect(send(harness, update('set/k', removing(bytesOf('a'))))).toEqual(['found']);
+    expect(send(harness, update('set/k', encodePut(bytesOf('c'))))).toEqual(['size']);
+    expect(send(harness, update('set/k', encodeRemove(bytesOf('a'))))).toEqual(['found']);
     const over = versions('x'.repeat(30), 1, 'y');
-    expect(send(harness, update('set/k', removing(bytesOf('b')), { over }))).toEqual(['size']);
+    expect(send(harness, update('set/k', encodeRemove(bytesOf('b')), { over }))).toEqual(['size']);
   });
 
   test('a delete of an oversized key with siblings is limited like any write', () => {
@@ -149,7 +149,7 @@ describe('limits', () => {
 
   test('an invalid counter update is rejected', () => {
     const harness = new Harness({ prefixes: { '': 'counter' } });
-    expect(send(harness, update('k', removing(bytesOf('a'))))).toEqual(['counter']);
+    expect(send(harness, update('k', encodeRemove(bytesOf('a'))))).toEqual(['counter']);
   });
 
   test('a merged record may hold twice maxValueBytes per replica, but no more', () => {

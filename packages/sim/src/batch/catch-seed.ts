@@ -55,7 +55,7 @@ export function reproduceSeed<V extends Vocabulary, Op>(
     if (whole.violation?.invariant !== JUDGED) {
       return { run: shrink(system as System<V>, result, forShrinking), whole: null };
     }
-    return { run: shrinkJudged(system as System<V>, result, judge!, forShrinking), whole: null };
+    return { run: shrinkWithChecker(system as System<V>, result, judge!, forShrinking), whole: null };
   } catch (error) {
     return { run: whole, whole: (error as Error).message };
   }
@@ -94,16 +94,16 @@ function wholeRun(system: { readonly name: string }, result: SimulationResult, j
 }
 
 /** Checking a history takes longer than a replay, so the replay limit is lower. */
-const JUDGED_REPLAYS = 3_000;
+const MAX_CHECKED_REPLAYS = 3_000;
 
 /** Like `shrink`, but runs the history checker at the end of each replay. */
-function shrinkJudged<V extends Vocabulary>(
+function shrinkWithChecker<V extends Vocabulary>(
   system: System<V>,
   result: SimulationResult,
   judge: Judge,
   limits: ShrinkOptions,
 ): Run {
-  const steps = shrinking(system.name, result, { replays: JUDGED_REPLAYS, ...limits });
+  const steps = shrinking(system.name, result, { replays: MAX_CHECKED_REPLAYS, ...limits });
   let next = steps.next();
   while (next.done !== true) {
     const { options, actions, guess } = next.value;

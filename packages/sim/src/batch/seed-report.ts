@@ -75,7 +75,9 @@ export function reportOf(
   const judgement = result.violation === null ? judge?.(result.history) : undefined;
   const violation = result.violation ?? (judgement === undefined ? null : violationOf(judgement));
   const discounted =
-    violation !== null ? null : (notCome(result) ?? notJudged(judgement) ?? tooLittle(result, countsFrom));
+    violation !== null
+      ? null
+      : (unfinishedReason(result) ?? uncheckedReason(judgement) ?? lowActivityReason(result, countsFrom));
 
   return {
     seed,
@@ -96,13 +98,16 @@ export function reportOf(
   };
 }
 
-const notCome = ({ end }: SimulationResult): string | null =>
+const unfinishedReason = ({ end }: SimulationResult): string | null =>
   end === 'events' ? 'the run reached the event limit before it converged' : null;
 
-const notJudged = (judgement: Judgement | undefined): string | null =>
+const uncheckedReason = (judgement: Judgement | undefined): string | null =>
   judgement?.verdict === 'unknown' ? 'checking the history took too long' : null;
 
-function tooLittle({ acknowledged, faults }: SimulationResult, minimumActivity: MinimumActivity): string | null {
+function lowActivityReason(
+  { acknowledged, faults }: SimulationResult,
+  minimumActivity: MinimumActivity,
+): string | null {
   if (acknowledged < minimumActivity.acknowledged) {
     return `fewer than ${minimumActivity.acknowledged.toLocaleString('en')} operations were acknowledged`;
   }

@@ -91,14 +91,15 @@ export class Summary {
 /**
  * Formats totals as readable lines.
  *
- * @param tookMs - Elapsed wall-clock time. If given, the output includes events per second.
+ * @param durationMs - Elapsed wall-clock time. If given, the output includes events per second.
  */
-export function summaryLines(totals: Totals, tookMs?: number): string[] {
+export function summaryLines(totals: Totals, durationMs?: number): string[] {
   checkHas('totals', totals, 'seeds');
-  if (tookMs !== undefined && typeof tookMs !== 'number') throw wrongType('tookMs', 'a number', tookMs);
+  if (durationMs !== undefined && typeof durationMs !== 'number') throw wrongType('tookMs', 'a number', durationMs);
 
   const { seeds, counted, acknowledged, asked, events, virtualUs, violations, never } = totals;
-  const speed = tookMs === undefined || tookMs <= 0 ? '' : `, ${number((events * 1_000) / tookMs)} per second`;
+  const speed =
+    durationMs === undefined || durationMs <= 0 ? '' : `, ${number((events * 1_000) / durationMs)} per second`;
   const rows: [string, string][] = [
     ['seeds', `${number(seeds)} (${list(totals.profiles)}), ${number(counted)} conclusive`],
     ...Object.entries(totals.discounted).map(([why, count]): [string, string] => ['', `${number(count)}: ${why}`]),

@@ -6,7 +6,7 @@ import { createViolation } from './violation.js';
 /** A filter bit that is set on every event, for monitors without a filter. */
 const ANY = 1;
 
-interface Look<E> {
+interface MonitorEntry<E> {
   /** The bits of the names in `only`, or `ANY`. */
   readonly bits: number;
   readonly name: string;
@@ -22,19 +22,19 @@ export class Verdict<E extends { readonly type: string }> {
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   private readonly monitors: readonly Observer<E, any>[];
   /** Precomputed dispatch data for each monitor. */
-  private readonly looks: readonly Look<E>[];
+  private readonly monitorEntries: readonly MonitorEntry<E>[];
   /** The union of all monitors' filter bits. */
   private readonly wanted: number;
   /** A bit for each name that some monitor has in `only`. */
   private readonly bits: Map<string, number>;
   private readonly states: unknown[];
   private readonly met: Map<string, number>;
-  /** Shared by all monitors. `looking` names the current one. */
+  /** Shared by all monitors. `currentMonitor` names the current one. */
   private readonly report: Report = {
-    broken: (detail) => this.broke(this.looking, detail),
+    broken: (detail) => this.broke(this.currentMonitor, detail),
     sometimes: (what) => this.meet(what),
   };
-  private looking = '';
+  private currentMonitor = '';
   /** The bit of the `stepped` event type. */
   readonly steppedBit: number;
 
@@ -44,8 +44,8 @@ export class Verdict<E extends { readonly type: string }> {
     this.bits = from?.bits ?? new Map();
 
     // This is a hot path, so all entries have the same object shape and `observe` is not bound.
-    this.looks =
-      from?.looks ??
+    this.monitorEntries =
+      from?.monitorEntries ??
       monitors.map((monitor) => ({
         bits: monitor.only?.reduce((bits, name) => bits | this.claim(name), 0) ?? ANY,
         name: monitor.name,
@@ -53,7 +53,7 @@ export class Verdict<E extends { readonly type: string }> {
         observe: monitor.observe,
       }));
 
-    this.wanted = from?.wanted ?? this.looks.reduce((all, { bits }) => all | bits, 0);
+    this.wanted = from?.wanted ?? this.monitorEntries.reduce((all, { bits }) => all | bits, 0);
     this.steppedBit = this.bitOf('stepped');
     this.states = from === undefined ? monitors.map(({ init }) => init) : from.states.slice();
     this.met = new Map(from?.met);
@@ -65,8 +65,8 @@ export class Verdict<E extends { readonly type: string }> {
   }
 
   /** Returns whether any monitor observes an event with these bits. If none does, the event need not be allocated. */
-  sees(about: number): boolean {
-    return (this.wanted & (about | ANY)) !== 0;
+  sees(eventBits: number): boolean {
+    return (this.wanted & (eventBits | ANY)) !== 0;
   }
 
   /**
@@ -84,14 +84,14 @@ export class Verdict<E extends { readonly type: string }> {
     return this.bits.get(name) ?? 0;
   }
 
-  observe(event: E, about: number = this.bitOf(event.type)): void {
-    const { looks, states } = this;
-    const bits = about | ANY;
-    for (let i = 0; i < looks.length; i++) {
-      const look = looks[i]!;
-      if ((look.bits & bits) === 0) continue;
-      this.looking = look.name;
-      states[i] = look.observe.call(look.monitor, states[i], event, this.report);
+  observe(event: E, eventBits: number = this.bitOf(event.type)): void {
+    const { monitorEntries, states } = this;
+    const bits = eventBits | ANY;
+    for (let i = 0; i < monitorEntries.length; i++) {
+      const entry = monitorEntries[i]!;
+      if ((entry.bits & bits) === 0) continue;
+      this.currentMonitor = entry.name;
+      states[i] = entry.observe.call(entry.monitor, states[i], event, this.report);
     }
   }
 

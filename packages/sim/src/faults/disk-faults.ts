@@ -9,19 +9,19 @@ export type DiskFault =
   | { readonly type: 'rot'; readonly position: number };
 
 /** Applies a disk fault. Returns false if `rot` names a position without a durable record. */
-export function harmDisk(disk: MemoryDisk, harm: DiskFault): boolean {
-  switch (harm.type) {
+export function harmDisk(disk: MemoryDisk, fault: DiskFault): boolean {
+  switch (fault.type) {
     case 'full':
     case 'roomy':
-      disk.setFull(harm.type === 'full');
+      disk.setFull(fault.type === 'full');
       return true;
     case 'ioError':
       disk.failNextFlush();
       return true;
     case 'rot': {
       const { firstPosition, durablePosition } = disk.status();
-      if (harm.position < firstPosition || harm.position > durablePosition) return false;
-      disk.damage(harm.position);
+      if (fault.position < firstPosition || fault.position > durablePosition) return false;
+      disk.damage(fault.position);
       return true;
     }
   }

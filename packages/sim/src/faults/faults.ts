@@ -20,7 +20,7 @@ interface FaultPlanOptions<N extends ScheduledNode> {
   readonly repair: (inUs: number, run: () => void) => void;
   readonly perform: (action: SimAction) => boolean;
   /** Releases the frames that a stalled link has buffered. */
-  readonly goOn: (held: readonly unknown[]) => void;
+  readonly releaseFrames: (held: readonly unknown[]) => void;
 }
 
 const AFTER_FLUSH = 'crash after a flush';
@@ -76,11 +76,11 @@ export class FaultPlan<N extends ScheduledNode> {
 
   /** Starts the recovery phase: heals links, frees disks, and restarts all nodes except the `away` nodes. */
   makePeace(): void {
-    const { world, perform, repair, links, goOn, random, profile } = this.options;
+    const { world, perform, repair, links, releaseFrames, random, profile } = this.options;
     this.away = shuffle(split(random, 'away'), [...world.nodes.keys()]).slice(0, profile.away);
     this.hungUntil.clear();
     this.afterFlush = null;
-    goOn(links.makePeace());
+    releaseFrames(links.makePeace());
 
     for (const link of world.network.cutLinks()) {
       const [from, to] = link.split('>') as [string, string];
@@ -198,7 +198,7 @@ export class FaultPlan<N extends ScheduledNode> {
   }
 
   private toggle(random: Random, forUs: number, on: 'pause' | 'full', off: 'resume' | 'wake' | 'roomy'): boolean {
-    const node = this.someUp(random);
+    const node = this.randomRunningNode(random);
     if (node === null) return false;
     const { perform, later } = this.options;
     perform(named({ type: on, node: node.id }));
@@ -207,21 +207,21 @@ export class FaultPlan<N extends ScheduledNode> {
   }
 
   private hang(random: Random, forUs: number): boolean {
-    const node = this.someUp(random);
+    const node = this.randomRunningNode(random);
     if (node === null) return false;
     this.hungUntil.set(node, this.options.world.now + forUs);
     return true;
   }
 
   private failDisk(random: Random): boolean {
-    const node = this.someUp(random);
+    const node = this.randomRunningNode(random);
     if (node === null) return false;
     this.options.perform(named({ type: 'ioError', node: node.id }));
     return true;
   }
 
   private jump(random: Random): boolean {
-    const node = this.someUp(random);
+    const node = this.randomRunningNode(random);
     const { jump } = this.options.profile;
     if (node === null || jump === null) return false;
     this.options.perform(named({ type: 'jump', node: node.id, ms: between(random, ...jump.ms) }));
@@ -229,19 +229,19 @@ export class FaultPlan<N extends ScheduledNode> {
   }
 
   private stall(random: Random, forUs: number): boolean {
-    const { links, later, goOn } = this.options;
+    const { links, later, releaseFrames } = this.options;
     const chosen =
-      this.options.profile.stalledLink?.ofNode === true ? this.linksOfSome(random) : [this.someLink(random)];
+      this.options.profile.stalledLink?.ofNode === true ? this.linksOfRandomNode(random) : [this.randomLink(random)];
     const stalled = chosen.filter((link) => link !== null && links.stall(...link));
     if (stalled.length === 0) return false;
     later(forUs, () => {
-      for (const link of stalled) goOn(links.release(...link!));
+      for (const link of stalled) releaseFrames(links.release(...link!));
     });
     return true;
   }
 
   private slowDown(random: Random, forUs: number): boolean {
-    const link = this.someLink(random);
+    const link = this.randomLink(random);
     const { slowLink } = this.options.profile;
     if (link === null || slowLink === null) return false;
     this.options.links.slowDown(...link, between(random, ...slowLink.byUs), this.options.world.now + forUs);
@@ -249,7 +249,7 @@ export class FaultPlan<N extends ScheduledNode> {
   }
 
   private wipe(random: Random, forUs: number): boolean {
-    const node = this.someVictim(random, this.options.profile.wipe);
+    const node = this.randomVictim(random, this.options.profile.wipe);
     return node !== null && this.crashFor(node, 0, forUs, 'wipe');
   }
 
@@ -258,7 +258,7 @@ export class FaultPlan<N extends ScheduledNode> {
    * write.
    */
   private rot(random: Random): boolean {
-    const node = this.someVictim(random, this.options.profile.rot);
+    const node = this.randomVictim(random, this.options.profile.rot);
     if (node === null) return false;
     const { firstPosition, recordedPosition } = node.disk.status();
     if (recordedPosition < firstPosition) return false;
@@ -266,29 +266,29 @@ export class FaultPlan<N extends ScheduledNode> {
     return this.options.perform(named({ type: 'rot', node: node.id, position }));
   }
 
-  private someUp(random: Random): N | null {
+  private randomRunningNode(random: Random): N | null {
     return this.some(random, ({ isUp }) => isUp);
   }
 
   /** Disk loss always affects the same few nodes, so that the other nodes keep their data. */
-  private someVictim(random: Random, damage: Profile['wipe']): N | null {
+  private randomVictim(random: Random, damage: Profile['wipe']): N | null {
     const ids = this.victims.slice(0, damage?.nodes ?? 0);
     return this.some(random, ({ id, isUp, state }) => ids.includes(id) && (isUp || state === 'paused'));
   }
 
-  private some(random: Random, isMeant: (node: N) => boolean): N | null {
-    const meant = [...this.options.world.nodes.values()].filter(isMeant);
-    return meant.length === 0 ? null : pick(random, meant);
+  private some(random: Random, isEligible: (node: N) => boolean): N | null {
+    const eligible = [...this.options.world.nodes.values()].filter(isEligible);
+    return eligible.length === 0 ? null : pick(random, eligible);
   }
 
   /** Returns all links to and from a random running node. */
-  private linksOfSome(random: Random): (readonly [from: NodeId, to: NodeId])[] {
-    const node = this.someUp(random);
+  private linksOfRandomNode(random: Random): (readonly [from: NodeId, to: NodeId])[] {
+    const node = this.randomRunningNode(random);
     const others = [...this.options.world.nodes.keys()].filter((id) => node !== null && id !== node.id);
     return others.flatMap((id) => [[id, node!.id] as const, [node!.id, id] as const]);
   }
 
-  private someLink(random: Random): readonly [from: NodeId, to: NodeId] | null {
+  private randomLink(random: Random): readonly [from: NodeId, to: NodeId] | null {
     const ids = [...this.options.world.nodes.keys()];
     if (ids.length < 2) return null;
     const [from, to] = shuffle(random, ids);

@@ -203,7 +203,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
   checkObject('tolerated', tolerated);
   resolveOptions('tolerated', tolerated, TOLERATED_NAMES);
   const { crash = true, fullDisk = true, ioError = true, clocks = true, garbled = true, wipe = 0, rot = 0 } = tolerated;
-  const { driftPpm: mostDrift = 0, spacing: spacings = [20, 50, 100, 300], mixes = [] } = tolerated;
+  const { driftPpm: maxDriftPpm = 0, spacing: spacings = [20, 50, 100, 300], mixes = [] } = tolerated;
   const isHarsh = below(random, 3) > 0;
   const share = (percent: number) => Math.max(1, Math.floor((scaleUs * percent) / 100));
   const spacing = isHarsh ? pick(random, spacings) : pick(random, [1_000, 3_000]);
@@ -261,7 +261,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
   };
 
   // Half of the seeds use the full tolerated drift, because wrong bounds fail at the limit.
-  const drift = () => (mostDrift > 0 && own('drift', (draws) => chance(draws, 0.5)) ? mostDrift : 0);
+  const drift = () => (maxDriftPpm > 0 && own('drift', (draws) => chance(draws, 0.5)) ? maxDriftPpm : 0);
   return {
     ...newer,
     name: isHarsh ? 'harsh' : 'mild',

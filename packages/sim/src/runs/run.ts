@@ -7,7 +7,7 @@ import type { SimulationResult, TimedAction } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { parseAction } from '../world/action.js';
 import { World } from '../world/world.js';
-import { atOnce, type ReplayedIn, replaying } from './replaying.js';
+import { atOnce, type ReplayedIn, replaying } from './replay.js';
 
 /** The version of the format of saved runs. */
 export const RUN_VERSION = 1;

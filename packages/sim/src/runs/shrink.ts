@@ -12,7 +12,7 @@ import { RECOVERS } from '../checking/violation.js';
 import type { TimedAction } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { named } from '../world/action.js';
-import type { ReplayedIn } from './replaying.js';
+import type { ReplayedIn } from './replay.js';
 import { RUN_VERSION, type Run, type RunOptions, replayActions, written } from './run.js';
 
 /** Options of {@link shrink}. */
@@ -74,12 +74,16 @@ export interface Trial extends Candidate {
   readonly guess: boolean;
 }
 
-type Tried = Pick<ReplayedIn<unknown>, 'violation' | 'happened'>;
+type ReplayResult = Pick<ReplayedIn<unknown>, 'violation' | 'happened'>;
 
 const OPTION_NAMES: OptionNames<ShrinkOptions> = { replays: true, signal: true, onProgress: true };
 
 /** The shrinking algorithm as a generator, so that the caller can replay candidates synchronously or asynchronously. */
-export function shrinking(system: string, run: Shrinkable, options: ShrinkOptions): Generator<Trial, Run, Tried> {
+export function shrinking(
+  system: string,
+  run: Shrinkable,
+  options: ShrinkOptions,
+): Generator<Trial, Run, ReplayResult> {
   checkHas('run', run, 'actions');
   resolveOptions('shrink', options, OPTION_NAMES);
   if (run.violation?.invariant === RECOVERS) {
@@ -90,7 +94,7 @@ export function shrinking(system: string, run: Shrinkable, options: ShrinkOption
   return new Shrinking(system, run, options).shortest();
 }
 
-type Step<R> = Generator<Trial, R, Tried>;
+type Step<R> = Generator<Trial, R, ReplayResult>;
 
 class Shrinking {
   private readonly system: string;
@@ -123,8 +127,8 @@ class Shrinking {
     for (let before: Candidate | null = null; before !== this.best; ) {
       before = this.best;
       yield* this.simplify();
-      yield* this.leaveOut();
-      yield* this.loseMore();
+      yield* this.removeChunks();
+      yield* this.simplifyCrashes();
     }
 
     const { options, actions } = this.best;
@@ -163,7 +167,7 @@ class Shrinking {
   }
 
   /** Simplifies crashes so that no pending record survives. */
-  private *loseMore(): Step<void> {
+  private *simplifyCrashes(): Step<void> {
     for (const [i, { at, action }] of this.best.actions.entries()) {
       if (action.type !== 'crash' || action.survivors === 0 || this.best.actions[i]?.action !== action) continue;
       const worst = { at, action: named({ type: 'crash', node: action.node, survivors: 0 }) };
@@ -172,7 +176,7 @@ class Shrinking {
   }
 
   /** Removes ever smaller chunks of actions, until no single action can be removed. */
-  private *leaveOut(): Step<void> {
+  private *removeChunks(): Step<void> {
     let size = Math.ceil(this.best.actions.length / 2);
     while (size >= 1 && this.best.actions.length > 0) {
       let isShorter = false;

@@ -12,7 +12,7 @@ import { checkHas, checkObject } from '../checked.js';
 import type { TimedAction } from '../simulation-result.js';
 import type { System } from '../system.js';
 import type { SimAction } from '../world/action.js';
-import { fromOutside } from '../world/external-actions.js';
+import { externalEventOf } from '../world/external-actions.js';
 import type { Frame } from '../world/network.js';
 import type { PendingOperation } from '../world/operations.js';
 import type { SimNode } from '../world/sim-node.js';
@@ -107,12 +107,12 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
     this.action = null;
     if (happened) {
       if (action.type === 'crash') this.shownStates.delete(action.node);
-      const outside = fromOutside(action, world.now, frame, (one) => this.read(one));
+      const outside = externalEventOf(action, world.now, frame, (one) => this.read(one));
       // Insert the action before its effects.
       if (outside !== null) this.events.splice(at, 0, outside);
     }
 
-    this.lookForViolation();
+    this.checkForViolation();
     return happened;
   }
 
@@ -153,7 +153,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
 
   // ---- Formatting ----
 
-  private given(input: Input<V> | null): Words {
+  private given(input: Input<V> | null): EventText {
     if (input === null) return { type: 'start' };
 
     if (this.action?.type === 'ask' && !STEPS_OF_EXECUTOR.has(input.type)) {
@@ -164,7 +164,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
     const common = input as CommonInput<V['message']>;
     switch (common.type) {
       case 'receive':
-        return { type: 'receive', peers: [common.from], text: this.said(common.message) };
+        return { type: 'receive', peers: [common.from], text: this.describeMessage(common.message) };
       case 'persisted':
       case 'refused':
         return { type: common.type, text: `#${common.id}` };
@@ -183,7 +183,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
     switch (output.type) {
       case 'send': {
         const peers = typeof output.to === 'string' ? [output.to] : output.to;
-        const clock = this.note(node, { type: 'send', peers, text: this.said(output.message) });
+        const clock = this.note(node, { type: 'send', peers, text: this.describeMessage(output.message) });
         this.announced.push({ node, left: new Set(peers), clock });
         break;
       }
@@ -211,7 +211,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
     }
   }
 
-  private note(node: NodeId, { type, peers = [], text = '' }: Words, state: string | null = null): VectorClock {
+  private note(node: NodeId, { type, peers = [], text = '' }: EventText, state: string | null = null): VectorClock {
     const clock = this.clocks.tick(node);
     this.events.push({ at: this.world.now, node, type, peers, text, state, clock });
     return clock;
@@ -226,10 +226,10 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
 
   private read(frame: Frame): string {
     const message = this.world.read(frame);
-    return message === null ? `unreadable: ${frame.bytes.length} bytes` : this.said(message.said);
+    return message === null ? `unreadable: ${frame.bytes.length} bytes` : this.describeMessage(message.said);
   }
 
-  private said(message: V['message']): string {
+  private describeMessage(message: V['message']): string {
     return this.show.message?.(message) ?? this.world.system.protocol.fingerprintMessage(message);
   }
 
@@ -240,7 +240,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
       .join(' ');
   }
 
-  private lookForViolation(): void {
+  private checkForViolation(): void {
     const violation = this.world.violation();
     if (violation === null || this.isBroken) return;
     this.isBroken = true;
@@ -250,7 +250,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
   }
 }
 
-interface Words {
+interface EventText {
   readonly type: string;
   readonly peers?: readonly string[];
   readonly text?: string;

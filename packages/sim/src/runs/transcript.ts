@@ -50,13 +50,13 @@ export function transcript(events: readonly TraceEvent[], options: TranscriptOpt
   const stateWidth = clocks ? widest(events.map(({ state }) => state ?? '')) : 0;
   const lines = events.map(({ at, node, type, peers, text, state, clock }) => {
     // A violation is the last line, so it is never truncated.
-    const said = type === 'broken' ? text : cut(text, textWidth);
+    const shownText = type === 'broken' ? text : cut(text, textWidth);
     const columns = [
       millis(at).padStart(11),
       node.padEnd(nodeWidth),
       type.padEnd(typeWidth),
       peers.join(' ').padEnd(peersWidth),
-      said.padEnd(textWidth),
+      shownText.padEnd(textWidth),
       (state ?? '').padEnd(stateWidth),
     ];
 

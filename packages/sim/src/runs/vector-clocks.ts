@@ -6,7 +6,7 @@ export type VectorClock = Readonly<Record<NodeId, number>>;
 /** Tracks the vector clocks (Fidge 1988, Mattern 1989) of all nodes and sent frames. */
 export class VectorClocks {
   private readonly nodes: Map<NodeId, VectorClock>;
-  private readonly sendings = new Map<string, VectorClock>();
+  private readonly clocksAtSend = new Map<string, VectorClock>();
 
   constructor(nodes: Iterable<NodeId>) {
     this.nodes = new Map([...nodes].map((id) => [id, {}]));
@@ -22,13 +22,13 @@ export class VectorClocks {
 
   /** Records the clock of a frame's send event. The default is the sender's current clock. */
   sent(frame: string, from: NodeId, clock: VectorClock = this.nodes.get(from)!): void {
-    this.sendings.set(frame, clock);
+    this.clocksAtSend.set(frame, clock);
   }
 
   /** Merges the frame's clock into the receiver's clock. */
   received(frame: string, to: NodeId): void {
     const clock = { ...this.nodes.get(to) };
-    for (const [id, count] of Object.entries(this.sendings.get(frame) ?? {})) {
+    for (const [id, count] of Object.entries(this.clocksAtSend.get(frame) ?? {})) {
       clock[id] = Math.max(count, clock[id] ?? 0);
     }
     this.nodes.set(to, clock);
@@ -40,7 +40,7 @@ export class VectorClocks {
   }
 
   /** Restores an earlier clock. */
-  putBack(node: NodeId, clock: VectorClock): void {
+  restoreClock(node: NodeId, clock: VectorClock): void {
     this.nodes.set(node, clock);
   }
 }

@@ -23,7 +23,7 @@ interface ClientPoolOptions {
   /** Maximum think time in the recovery phase. */
   readonly recoveryThinkUs: number;
   /** Schedules the next request of the client in this slot. */
-  readonly askIn: (inUs: number, place: number) => void;
+  readonly scheduleRequest: (inUs: number, place: number) => void;
 }
 
 /** Tracks the simulated clients and schedules their requests. */
@@ -44,7 +44,8 @@ export class ClientPool {
 
   /** Schedules each client's first request within `withinUs`. */
   begin(withinUs: number): void {
-    for (const place of this.places.keys()) this.options.askIn(between(this.options.random, 0, withinUs), place);
+    for (const place of this.places.keys())
+      this.options.scheduleRequest(between(this.options.random, 0, withinUs), place);
   }
 
   makePeace(): void {
@@ -68,8 +69,8 @@ export class ClientPool {
     return { name: client.name, count: client.asked++ };
   }
 
-  askSoon(place: number): void {
-    this.options.askIn(between(this.options.random, 1, this.thinkUs), place);
+  scheduleNextRequest(place: number): void {
+    this.options.scheduleRequest(between(this.options.random, 1, this.thinkUs), place);
   }
 
   heard({ client: name, node }: PendingOperation, type: 'ok' | 'fail' | 'info'): void {
@@ -80,11 +81,11 @@ export class ClientPool {
     client.waits = false;
     client.at = type === 'ok' ? node : null;
     if (type === 'info') this.rename(place);
-    this.askSoon(place);
+    this.scheduleNextRequest(place);
   }
 
   /** Times out the client's `count`-th operation. Returns false if that operation has already completed. */
-  givesUp(place: number, name: number, count: number): boolean {
+  timeOutOperation(place: number, name: number, count: number): boolean {
     const client = this.places[place]!;
     if (!client.waits || client.name !== name || client.asked !== count + 1) return false;
     client.waits = false;

@@ -52,9 +52,9 @@ export class Links<T> {
   ): number | null {
     const waitUs = Math.max(0, (this.freeAt.get(link) ?? 0) - nowUs);
     if (waitUs > 0 && (waitUs * bytesPerSecond) / 1_000_000 + byteCount > queueBytes) return null;
-    const takesUs = Math.ceil((byteCount * 1_000_000) / bytesPerSecond);
-    this.freeAt.set(link, nowUs + waitUs + takesUs);
-    return waitUs + takesUs + slowUs;
+    const transmitUs = Math.ceil((byteCount * 1_000_000) / bytesPerSecond);
+    this.freeAt.set(link, nowUs + waitUs + transmitUs);
+    return waitUs + transmitUs + slowUs;
   }
 
   /** Returns whether a frame sent now must wait for earlier frames. */

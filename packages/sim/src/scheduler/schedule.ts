@@ -40,7 +40,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   readonly world: W;
   readonly profile: Profile;
   protected readonly options: Settings;
-  private readonly agenda = new EventQueue<Due<N>>();
+  private readonly queue = new EventQueue<Due<N>>();
   private readonly digest = new Digest();
   private readonly actions: TimedAction[] = [];
   private readonly faults: FaultPlan<N>;
@@ -51,13 +51,13 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   private readonly applyRandom: Random;
   private readonly clientRandom: Random;
   private readonly garbleRandom: Random;
-  private readonly lives = new NodeLifecycles<N, Due<N>>();
+  private readonly lifecycles = new NodeLifecycles<N, Due<N>>();
   /** Arrival time of the latest frame on each lane. Used only if delivery is ordered. */
   private readonly lastArrivals = new Map<string, number>();
   private clocks: RunOptions['clocks'] = {};
   private events = 0;
   private deliveries = 0;
-  private isPeaceful = false;
+  private isRecoveryPhase = false;
   private recoveryEndUs = Number.POSITIVE_INFINITY;
   private readonly maxLatencyUs: number;
   private acknowledgedBefore = 0;
@@ -83,7 +83,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       random: split(root, 'thinking'),
       thinkUs: this.options.thinkUs,
       recoveryThinkUs: this.options.recoveryThinkUs,
-      askIn: (inUs, place) => this.agenda.add(this.world.now + inUs, { type: 'ask', place }),
+      scheduleRequest: (inUs, place) => this.queue.add(this.world.now + inUs, { type: 'ask', place }),
     });
 
     this.faults = new FaultPlan<N>({
@@ -91,10 +91,10 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       links: this.links,
       profile: this.profile,
       random: split(root, 'faults'),
-      later: (inUs, run) => this.agenda.add(this.world.now + inUs, { type: 'fault', run }),
-      repair: (inUs, run) => this.agenda.add(this.world.now + inUs, { type: 'repair', run }),
+      later: (inUs, run) => this.queue.add(this.world.now + inUs, { type: 'fault', run }),
+      repair: (inUs, run) => this.queue.add(this.world.now + inUs, { type: 'repair', run }),
       perform: (action) => this.perform(action),
-      goOn: (held) => this.goOn(held as readonly Due<N>[]),
+      releaseFrames: (held) => this.releaseFrames(held as readonly Due<N>[]),
     });
   }
 
@@ -104,7 +104,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     this.faults.setClocks(split(seededRandom(this.options.seed), 'clocks'));
     this.clocks = Object.fromEntries([...world.nodes.values()].map(({ id, ppm, offsetUs }) => [id, { ppm, offsetUs }]));
     world.boot();
-    for (const node of world.nodes.values()) this.lookAtClock(node);
+    for (const node of world.nodes.values()) this.scheduleWakeUp(node);
     this.faults.begin();
     if (world.system.workload !== undefined) this.clients.begin(this.options.scaleUs);
   }
@@ -114,13 +114,13 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
    * remain.
    */
   protected step(): boolean {
-    const { world, agenda, options } = this;
+    const { world, queue, options } = this;
     if (world.violation() !== null || this.events >= options.maxEvents) return false;
-    const isTime = this.clients.acknowledged >= options.operations || agenda.nextAt > options.maxUs;
+    const isTime = this.clients.acknowledged >= options.operations || queue.nextAt > options.maxUs;
     if (isTime) this.makePeace();
-    if (agenda.nextAt > this.recoveryEndUs || agenda.size === 0) return false;
-    world.advance(Math.max(world.now, agenda.nextAt));
-    this.happen(agenda.take());
+    if (queue.nextAt > this.recoveryEndUs || queue.size === 0) return false;
+    world.advance(Math.max(world.now, queue.nextAt));
+    this.dispatch(queue.take());
     return true;
   }
 
@@ -128,14 +128,14 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   protected settled(): void {
     for (const node of this.world.nodes.values()) {
       if (hasFailed(node) && node.diskFailed) this.faults.restartSoon(node);
-      this.lookAtClock(node);
+      this.scheduleWakeUp(node);
     }
   }
 
   /** Runs the liveness check and returns the result. */
   protected end(): SimulationResult {
     const { world } = this;
-    const isOver = this.isPeaceful && this.events < this.options.maxEvents;
+    const isOver = this.isRecoveryPhase && this.events < this.options.maxEvents;
     if (world.violation() === null && isOver) world.judgePeace();
     return this.result(world.violation() !== null ? 'violation' : isOver ? 'peace' : 'events');
   }
@@ -155,20 +155,20 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       }
       if (request.type === 'finish') this.recoveryEndUs = Number.NEGATIVE_INFINITY;
     };
-    this.agenda.add(this.world.now + (request.type === 'inject' ? request.inUs : 0), { type: 'repair', run });
+    this.queue.add(this.world.now + (request.type === 'inject' ? request.inUs : 0), { type: 'repair', run });
   }
 
   // ---- Watcher callbacks ----
 
   /** As `Watcher.sent`. */
   sent(frame: Frame): void {
-    const { wire, agenda, world, links } = this;
+    const { wire, queue, world, links } = this;
     const { from, to, bytes } = frame;
     wire.draw();
 
     if (wire.copies === 0) {
       this.faults.count('frames lost');
-      this.vanish(frame);
+      this.dropFrame(frame);
       return;
     }
 
@@ -176,37 +176,37 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     const delayUs = links.delayUs(from, to, bytes.length, world.now);
     if (delayUs === null) {
       this.faults.count('frames without room');
-      this.vanish(frame);
+      this.dropFrame(frame);
       return;
     }
 
     const copies = wire.copies === 1 ? ONCE : { left: 2 };
     const at = world.now + wire.firstUs + delayUs;
-    agenda.add(world.isOrdered ? this.inOrder(frame, at) : at, { type: 'arrive', frame, copies });
+    queue.add(world.isOrdered ? this.inOrder(frame, at) : at, { type: 'arrive', frame, copies });
     if (copies === ONCE) return;
 
     this.faults.count('frames repeated');
-    agenda.add(world.now + wire.secondUs + delayUs, { type: 'arrive', frame, copies });
+    queue.add(world.now + wire.secondUs + delayUs, { type: 'arrive', frame, copies });
   }
 
   /** As `Watcher.flushing`. */
   flushing(node: N): void {
     const { flushUs } = this.profile;
     const us = this.capLatency(between(this.diskRandom, flushUs[0], flushUs[1])) + this.faults.hangOf(node);
-    this.agenda.add(this.world.now + us, { type: 'flushed', node, life: this.lives.of(node) });
+    this.queue.add(this.world.now + us, { type: 'flushed', node, life: this.lifecycles.of(node) });
   }
 
   /** As `Watcher.applying`. */
   applying(node: N): void {
     const { applyUs } = this.profile;
     const us = this.capLatency(between(this.applyRandom, applyUs[0], applyUs[1]));
-    this.agenda.add(this.world.now + us, { type: 'applied', node, life: this.lives.of(node) });
+    this.queue.add(this.world.now + us, { type: 'applied', node, life: this.lifecycles.of(node) });
   }
 
   /** As `Watcher.owing`. */
   owing(node: N): void {
     const us = this.capLatency(between(this.diskRandom, ...this.profile.flushUs));
-    this.agenda.add(this.world.now + us, { type: 'snapshot', node, life: this.lives.of(node) });
+    this.queue.add(this.world.now + us, { type: 'snapshot', node, life: this.lifecycles.of(node) });
   }
 
   /** As `Watcher.stepped`. */
@@ -222,7 +222,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   // ---- Event handlers ----
 
-  private happen(due: Due<N>): void {
+  private dispatch(due: Due<N>): void {
     this.events++;
     this.digest.number(this.world.now);
     switch (due.type) {
@@ -244,10 +244,10 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
         this.ask(due.place);
         break;
       case 'giveUp':
-        if (this.clients.givesUp(due.place, due.name, due.count)) this.ask(due.place);
+        if (this.clients.timeOutOperation(due.place, due.name, due.count)) this.ask(due.place);
         break;
       case 'fault':
-        if (!this.isPeaceful) due.run();
+        if (!this.isRecoveryPhase) due.run();
         break;
       case 'repair':
         due.run();
@@ -262,7 +262,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     if (links.holds(frame.from, frame.to, due)) return;
 
     if (node.state === 'paused') {
-      this.lives.park(node, due);
+      this.lifecycles.park(node, due);
       return;
     }
 
@@ -284,12 +284,12 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     // Only a `bag` network has a stored frame to remove. An `unnamed` network, used when not recording, stores none.
     if (isLast && world.network.kind === 'bag') world.network.drop(frame.id);
     world.deliver(frame);
-    this.lookAtClock(node);
+    this.scheduleWakeUp(node);
   }
 
   private isGarbled(): boolean {
     const { garbleOneIn } = this.profile;
-    return garbleOneIn > 0 && !this.isPeaceful && nextUint32(this.garbleRandom) % garbleOneIn === 0;
+    return garbleOneIn > 0 && !this.isRecoveryPhase && nextUint32(this.garbleRandom) % garbleOneIn === 0;
   }
 
   private garble(frame: Frame): void {
@@ -302,17 +302,17 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   private complete(due: Extract<Due<N>, { readonly life: number }>): void {
     const { world } = this;
     const { type, node, life } = due;
-    if (life !== this.lives.of(node) || node.state === 'down' || node.state === 'failed') return;
+    if (life !== this.lifecycles.of(node) || node.state === 'down' || node.state === 'failed') return;
 
     if (node.state === 'paused') {
-      this.lives.park(node, due);
+      this.lifecycles.park(node, due);
       return;
     }
 
     // A hung disk also delays flushes that started earlier. Snapshot tasks wait for the pending flush.
     const waitUs = type === 'flushed' ? this.faults.hangOf(node) : node.owes(type) ? 0 : 1_000;
     if (waitUs > 0) {
-      this.agenda.add(world.now + waitUs, due);
+      this.queue.add(world.now + waitUs, due);
       return;
     }
 
@@ -324,17 +324,17 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       this.faults.flushed(node);
     }
 
-    this.lookAtClock(node);
+    this.scheduleWakeUp(node);
   }
 
   private wake({ node, at }: Extract<Due<N>, { readonly type: 'wake' }>): void {
-    if (!this.lives.wakes(node, at) || !node.isUp) return; // A paused node's timer is rescheduled on resume.
+    if (!this.lifecycles.wakes(node, at) || !node.isUp) return; // A paused node's timer is rescheduled on resume.
     const deadline = node.deadline();
     if (deadline !== null && node.nowMs(this.world.now) >= deadline) {
       if (this.options.record) this.note(named({ type: 'timeout', node: node.id }));
       this.world.maybeTimeout(node);
     }
-    this.lookAtClock(node);
+    this.scheduleWakeUp(node);
   }
 
   private ask(place: number): void {
@@ -346,18 +346,18 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     for (const node of world.nodes.values()) if (node.isReady && acceptsClients(workload, node.id)) ready.push(node);
 
     if (ready.length === 0) {
-      clients.askSoon(place);
+      clients.scheduleNextRequest(place);
       return;
     }
 
     const before = this.options.stay ? ready.find(({ id }) => id === clients.at(place)) : undefined;
     const node = before ?? ready[below(random, ready.length)]!;
     const { name, count } = clients.ask(place);
-    const op = workload.next(random, name, count, this.isPeaceful);
+    const op = workload.next(random, name, count, this.isRecoveryPhase);
     if (this.options.record) this.note(named({ type: 'ask', node: node.id, client: name, op }));
-    this.agenda.add(world.now + this.options.clientTimeoutUs, { type: 'giveUp', place, name, count });
+    this.queue.add(world.now + this.options.clientTimeoutUs, { type: 'giveUp', place, name, count });
     world.ask(node, name, op);
-    this.lookAtClock(node);
+    this.scheduleWakeUp(node);
   }
 
   /** Performs a fault action. Returns whether it was enabled. */
@@ -372,23 +372,23 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
     if ('node' in action) {
       const node = this.world.nodes.get(action.node)!;
-      if (action.type === 'crash') this.lives.ended(node);
+      if (action.type === 'crash') this.lifecycles.ended(node);
       if (action.type === 'crash' || action.type === 'resume' || action.type === 'wake') {
-        this.goOn(this.lives.unpark(node));
+        this.releaseFrames(this.lifecycles.unpark(node));
       }
-      this.lookAtClock(node);
+      this.scheduleWakeUp(node);
     }
 
     return true;
   }
 
-  private goOn(held: readonly Due<N>[]): void {
-    for (const due of held) this.agenda.add(this.world.now, due);
+  private releaseFrames(held: readonly Due<N>[]): void {
+    for (const due of held) this.queue.add(this.world.now, due);
   }
 
   private makePeace(): void {
-    if (this.isPeaceful) return;
-    this.isPeaceful = true;
+    if (this.isRecoveryPhase) return;
+    this.isRecoveryPhase = true;
     this.recoveryEndUs = this.world.now + this.options.recoveryUs;
     this.wire.makePeace(this.maxLatencyUs);
     this.clients.makePeace();
@@ -398,7 +398,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   /** Caps a latency at a small fraction of the protocol's timeouts during the recovery phase. */
   private capLatency(us: number): number {
-    return this.isPeaceful ? Math.min(us, this.maxLatencyUs) : us;
+    return this.isRecoveryPhase ? Math.min(us, this.maxLatencyUs) : us;
   }
 
   private note(action: SimAction): void {
@@ -417,9 +417,9 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
    * Loses a frame. For services this is a separate event, because it can resolve a promise that waits for queue
    * capacity.
    */
-  private vanish(frame: Frame): void {
+  private dropFrame(frame: Frame): void {
     if (this.world.isOrdered) {
-      this.agenda.add(this.world.now, { type: 'vanish', frame });
+      this.queue.add(this.world.now, { type: 'vanish', frame });
     } else {
       this.lose(frame);
     }
@@ -434,17 +434,17 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   }
 
   /** Schedules a wake-up for the node's deadline, unless an earlier one exists. An early wake-up reschedules itself. */
-  private lookAtClock(node: N): void {
+  private scheduleWakeUp(node: N): void {
     const deadline = node.isUp ? node.deadline() : null;
-    if (deadline === null || this.lives.isWokenFor(node, deadline)) return;
+    if (deadline === null || this.lifecycles.isWokenFor(node, deadline)) return;
     const at = Math.max(this.world.now, node.whenUs(deadline));
-    if (this.lives.plansWake(node, deadline, at)) this.agenda.add(at, { type: 'wake', node, at });
+    if (this.lifecycles.plansWake(node, deadline, at)) this.queue.add(at, { type: 'wake', node, at });
   }
 
   private result(end: SimulationResult['end']): SimulationResult {
     const { world, clients } = this;
     const invariants = world.system.monitors ?? world.system.invariants ?? [];
-    const acknowledgedAfterRecovery = this.isPeaceful ? clients.acknowledged - this.acknowledgedBefore : 0;
+    const acknowledgedAfterRecovery = this.isRecoveryPhase ? clients.acknowledged - this.acknowledgedBefore : 0;
     return {
       seed: this.options.seed,
       profile: this.profile,

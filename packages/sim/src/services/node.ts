@@ -115,10 +115,10 @@ export class ServiceNode<S> implements ScheduledNode {
   /**
    * Stops the service after an error or `env.exit`. A stop caused by a disk error or by `env.exit` is not a violation.
    */
-  stop(reason: string, isExcused: boolean): void {
+  stop(reason: string, isExpected: boolean): void {
     this.state = 'failed';
     this.failure = reason;
-    this.diskFailed = isExcused;
+    this.diskFailed = isExpected;
     this.life?.end();
   }
 
@@ -140,9 +140,9 @@ export class ServiceNode<S> implements ScheduledNode {
   }
 
   /** Applies a disk fault. Returns false if it is not applicable. */
-  harmDisk(harm: DiskFault): boolean {
-    if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
-    return harmDisk(this.disk, harm);
+  harmDisk(fault: DiskFault): boolean {
+    if (fault.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
+    return harmDisk(this.disk, fault);
   }
 
   /** Called after an external change to the node. */

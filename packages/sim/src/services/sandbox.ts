@@ -35,13 +35,13 @@ export class RealWorldError extends BrandedError {
   /** The stack frame of the call. */
   readonly place: string;
 
-  constructor(called: string, instead: string, node: NodeId, trap: unknown) {
+  constructor(called: string, alternative: string, node: NodeId, trap: unknown) {
     super();
     // V8 only: omits the sandbox's own frames from the stack.
     (Error as unknown as { captureStackTrace?(error: Error, from: unknown): void }).captureStackTrace?.(this, trap);
     this.called = called;
     this.place = (/\n\s*(at .*)/.exec(this.stack ?? '')?.[1] ?? 'at an unknown location').trim();
-    this.message = `${called} is not available to the simulated node ${node}; use ${instead}. Called ${this.place}`;
+    this.message = `${called} is not available to the simulated node ${node}; use ${alternative}. Called ${this.place}`;
   }
 }
 
@@ -67,9 +67,9 @@ let identifyCaller: () => Caller | null = () => null;
 const currentCaller = (): Caller | null => identifyCaller() ?? inside;
 
 /** Attributes all code to this node until the next `turn`. */
-export function enter(who: Inside): void {
-  inside = who;
-  last = who;
+export function enter(caller: Inside): void {
+  inside = caller;
+  last = caller;
 }
 
 /** Resolves after all pending microtasks have run. */
@@ -103,7 +103,7 @@ export async function guarded<T>(run: () => Promise<T>): Promise<T> {
 
 const TIME = 'env.clock.now()';
 const TIMER = 'env.clock.sleep() or setTimer()';
-const CHANCE = 'env.random';
+const RANDOM = 'env.random';
 const WIRE = 'env.transport';
 const NOTHING = 'a synchronous alternative';
 
@@ -119,9 +119,9 @@ const FORBIDDEN: readonly (readonly [path: string, instead: string])[] = [
   ['performance.now', TIME],
   ['process.hrtime', TIME],
   ['process.hrtime.bigint', TIME],
-  ['Math.random', CHANCE],
-  ['crypto.getRandomValues', CHANCE],
-  ['crypto.randomUUID', CHANCE],
+  ['Math.random', RANDOM],
+  ['crypto.getRandomValues', RANDOM],
+  ['crypto.randomUUID', RANDOM],
   ['crypto.subtle.generateKey', 'a key that was generated before the run'],
   ['fetch', WIRE],
   ['WebSocket', WIRE],
@@ -140,10 +140,10 @@ const FORBIDDEN_IN_NODE: readonly (readonly [module: string, name: string, inste
   ['timers/promises', 'setTimeout', TIMER],
   ['timers/promises', 'setInterval', TIMER],
   ['timers/promises', 'setImmediate', TIMER],
-  ['crypto', 'randomUUID', CHANCE],
-  ['crypto', 'randomBytes', CHANCE],
-  ['crypto', 'randomInt', CHANCE],
-  ['crypto', 'randomFillSync', CHANCE],
+  ['crypto', 'randomUUID', RANDOM],
+  ['crypto', 'randomBytes', RANDOM],
+  ['crypto', 'randomInt', RANDOM],
+  ['crypto', 'randomFillSync', RANDOM],
 ];
 
 export const SUBTLE_METHODS: readonly string[] = [
@@ -174,26 +174,28 @@ type Bag = Record<string, unknown>;
 
 function install(): () => void {
   const undo: (() => void)[] = [];
-  for (const [path, instead] of FORBIDDEN) undo.push(forbid(...locate(path), path, instead));
+  for (const [path, alternative] of FORBIDDEN) undo.push(forbid(...locate(path), path, alternative));
   undo.push(forbidDates(), ...forbidThreadPool());
   const load = runtime().process?.getBuiltinModule;
-  for (const [module, name, instead] of load === undefined ? [] : FORBIDDEN_IN_NODE) {
-    undo.push(forbid(load!(`node:${module}`), name, `${name} of node:${module}`, instead));
+  for (const [module, name, alternative] of load === undefined ? [] : FORBIDDEN_IN_NODE) {
+    undo.push(forbid(load!(`node:${module}`), name, `${name} of node:${module}`, alternative));
   }
-  undo.push(catchTheUncaught());
+  undo.push(catchUncaughtErrors());
   return publish(undo);
 }
 
 /** Work on the thread pool finishes at a real time. Processes with simulated globals are exempt, as they never are `inside`. */
 function forbidThreadPool(): (() => void)[] {
-  const instead = `${NOTHING}, or globals: 'simulated'`;
+  const alternative = `${NOTHING}, or globals: 'simulated'`;
   const paths = [
     ...SUBTLE_METHODS.map((name) => `crypto.subtle.${name}`),
     ...ASYNC_CRYPTO.map((name) => `node:crypto.${name}`),
   ];
   return [
-    ...paths.map((path) => forbid(...locate(path), path, instead, () => inside)),
-    ...zlibHandlePrototypes().map((handle) => forbid(handle, 'write', 'asynchronous node:zlib', instead, () => inside)),
+    ...paths.map((path) => forbid(...locate(path), path, alternative, () => inside)),
+    ...zlibHandlePrototypes().map((handle) =>
+      forbid(handle, 'write', 'asynchronous node:zlib', alternative, () => inside),
+    ),
   ];
 }
 
@@ -213,12 +215,12 @@ function publish(undo: (() => void)[]): () => void {
  * Adds replacements to the installed sandbox, until it is removed.
  *
  * @param identify - Identifies the calling node, in preference to `enter`.
- * @param replaceMore - Makes the replacements, and returns the functions that undo them.
+ * @param replaceGlobals - Makes the replacements, and returns the functions that undo them.
  */
-export function extendSandbox(identify: () => Caller | null, replaceMore: () => (() => void)[]): void {
+export function extendSandbox(identify: () => Caller | null, replaceGlobals: () => (() => void)[]): void {
   if (runs === 0) throw new TypeError('simulated globals need the sandbox of simulateService or replayService');
   identifyCaller = identify;
-  restore = publish([restore, ...replaceMore()]);
+  restore = publish([restore, ...replaceGlobals()]);
 }
 
 /** Resolves a path such as `Math.random` or `node:fs.open` to an object and the name of its property. */
@@ -235,7 +237,7 @@ export function forbid(
   holder: unknown,
   name: string,
   called: string,
-  instead: string,
+  alternative: string,
   identify: () => Caller | null = currentCaller,
 ): () => void {
   const original = (holder as Bag | undefined)?.[name];
@@ -243,11 +245,11 @@ export function forbid(
 
   const trap: ProxyHandler<() => unknown> = {
     apply(target, self, args) {
-      refuse(called, instead, trap.apply, identify());
+      refuse(called, alternative, trap.apply, identify());
       return Reflect.apply(target, self, args);
     },
     construct(target, args, newTarget) {
-      refuse(`new ${called}`, instead, trap.construct, identify());
+      refuse(`new ${called}`, alternative, trap.construct, identify());
       return Reflect.construct(target, args, newTarget);
     },
   };
@@ -290,9 +292,9 @@ export function replace(holder: object, name: string, value: unknown): () => voi
   };
 }
 
-function refuse(called: string, instead: string, trap: unknown, caller = currentCaller()): void {
+function refuse(called: string, alternative: string, trap: unknown, caller = currentCaller()): void {
   if (caller === null) return;
-  const error = new RealWorldError(called, instead, caller.node, trap);
+  const error = new RealWorldError(called, alternative, caller.node, trap);
   // Allow calls by Node.js itself, for example when it resumes after an exception.
   if (/[( ]node:internal/.test(error.place)) return;
   caller.caught(error);
@@ -300,7 +302,7 @@ function refuse(called: string, instead: string, trap: unknown, caller = current
 }
 
 /** Makes an uncaught error fail the simulated node instead of the real process. */
-function catchTheUncaught(): () => void {
+function catchUncaughtErrors(): () => void {
   const { process } = runtime();
   if (process?.on === undefined || process.listeners === undefined) return catchInBrowser();
 

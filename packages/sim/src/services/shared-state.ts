@@ -67,9 +67,9 @@ export class SharedService {
 
     if (other === undefined) return null;
 
-    const who = other.process.node === node ? `each restart of ${node}` : `${other.process.node} and ${node}`;
+    const sharers = other.process.node === node ? `each restart of ${node}` : `${other.process.node} and ${node}`;
     return new TypeError(
-      `start returned the same service for ${who}, and it keeps state that no crash or partition can affect: ` +
+      `start returned the same service for ${sharers}, and it keeps state that no crash or partition can affect: ` +
         `${request.slice(0, 100)} gave ${other.text.slice(0, 100)} and then ${text.slice(0, 100)}. Create the service ` +
         'and its state inside start, as in start: () => createApp(). State outside the nodes belongs in env.shared',
     );

@@ -2,7 +2,7 @@
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Tolerated } from '../faults/profile.js';
-import { oneByOne, type ReplayedIn, replaying } from '../runs/replaying.js';
+import { oneByOne, type ReplayedIn, replaying } from '../runs/replay.js';
 import {
   parsedActions,
   REPLAY_OPTION_NAMES,

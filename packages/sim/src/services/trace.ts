@@ -2,13 +2,13 @@
 
 import type { NodeId } from '@dsys/transport';
 import { checkHas, checkObject } from '../checked.js';
-import { oneByOne, replaying } from '../runs/replaying.js';
+import { oneByOne, replaying } from '../runs/replay.js';
 import type { Run } from '../runs/run.js';
 import { type TraceEvent, timed } from '../runs/trace.js';
 import { VectorClocks } from '../runs/vector-clocks.js';
 import type { TimedAction } from '../simulation-result.js';
 import type { SimAction } from '../world/action.js';
-import { fromOutside } from '../world/external-actions.js';
+import { externalEventOf } from '../world/external-actions.js';
 import type { Frame } from '../world/network.js';
 import type { PendingOperation } from '../world/operations.js';
 import type { ServiceNode } from './node.js';
@@ -98,10 +98,10 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     const node = frame?.to ?? ('node' in action ? action.node : action.id);
     const clock = this.nodes.has(node) ? this.clocks.at(node) : null;
     // Record the action before its effects, and remove it again if it was not enabled.
-    this.foretell(action, frame);
+    this.recordAction(action, frame);
     if (super.tryPerform(action)) return true;
     this.events.length = length;
-    if (clock !== null) this.clocks.putBack(node, clock);
+    if (clock !== null) this.clocks.restoreClock(node, clock);
     return false;
   }
 
@@ -114,8 +114,8 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     return [...this.events, { at: this.now, node, type: 'broken', peers: [], text, state: null, clock: null }];
   }
 
-  private foretell(action: SimAction, frame: Frame | undefined): void {
-    const outside = fromOutside(action, this.now, frame, ({ bytes }) => this.said(bytes));
+  private recordAction(action: SimAction, frame: Frame | undefined): void {
+    const outside = externalEventOf(action, this.now, frame, ({ bytes }) => this.describeMessage(bytes));
     if (outside !== null) {
       if (action.type === 'crash') this.states.delete(action.node);
       this.events.push(outside);
@@ -126,7 +126,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
       case 'deliver':
         if (frame === undefined) return;
         this.clocks.received(frame.id, frame.to);
-        this.note(frame.to, 'receive', this.said(frame.bytes), [frame.from]);
+        this.note(frame.to, 'receive', this.describeMessage(frame.bytes), [frame.from]);
         break;
       case 'ask':
         if (this.nodes.has(action.node)) {
@@ -148,7 +148,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
   }
 
   private sent({ id, from, to, bytes }: Frame): void {
-    this.note(from, 'send', this.said(bytes), [to]);
+    this.note(from, 'send', this.describeMessage(bytes), [to]);
     this.clocks.sent(id, from);
   }
 
@@ -169,7 +169,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     this.events.push({ at: this.now, node, type, peers, text, state: null, clock: this.clocks.tick(node) });
   }
 
-  private said(bytes: Uint8Array): string {
+  private describeMessage(bytes: Uint8Array): string {
     return this.show.message?.(bytes) ?? readable(bytes) ?? `${bytes.length} bytes`;
   }
 

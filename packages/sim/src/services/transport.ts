@@ -14,8 +14,8 @@ import {
 /** The parts of a `ServiceWorld` that a transport needs. */
 export interface Carrier {
   readonly peers: readonly NodeId[];
-  /** Sends a frame, and calls `gone` when it has been delivered or lost. */
-  carry(to: NodeId, frame: Uint8Array, lane: Lane, gone: () => void): void;
+  /** Sends a frame, and calls `onSettled` when it has been delivered or lost. */
+  carry(to: NodeId, frame: Uint8Array, lane: Lane, onSettled: () => void): void;
 }
 
 /** Small limits, so that services encounter `full`. */

@@ -36,9 +36,9 @@ export function turnsOf({ setImmediate, MessageChannel }: Runtime): () => Promis
   const { port1, port2 } = new MessageChannel();
   let waiting: (() => void)[] = [];
   port1.onmessage = () => {
-    const those = waiting;
+    const waiters = waiting;
     waiting = [];
-    for (const resolve of those) resolve();
+    for (const resolve of waiters) resolve();
   };
   return () =>
     new Promise<void>((resolve) => {

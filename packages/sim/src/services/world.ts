@@ -15,7 +15,7 @@ import type { PendingWork, ScheduledWorld } from '../scheduler/scheduled.js';
 import { parseAction, type SimAction } from '../world/action.js';
 import { Spending } from '../world/budget.js';
 import { type Frame, Network } from '../world/network.js';
-import { happenTo } from '../world/node-actions.js';
+import { applyNodeAction } from '../world/node-actions.js';
 import { lineOf, OperationLog, type PendingOperation } from '../world/operations.js';
 import { checkNodes } from '../world/world.js';
 import type { LifeHost } from './life.js';
@@ -80,15 +80,15 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   readonly isOrdered = true;
   watcher: ServiceWatcher<S> | null = null;
   private readonly options: ServiceWorldOptions;
-  private readonly ledger: OperationLog;
+  private readonly operationLog: OperationLog;
   private readonly verdict: Verdict<ServiceEvent<S>>;
   private readonly tampering: Tampering | null;
   private readonly spending = new Spending(undefined);
-  private readonly gone = new Map<string, () => void>();
+  private readonly onSettled = new Map<string, () => void>();
   /** The next acceptable frame number per lane. Earlier frames count as lost. */
   private readonly delivered = new Map<string, number>();
   private readonly acted = new Set<ServiceNode<S>>();
-  private escape: Error | null = null;
+  private escapedError: Error | null = null;
   /** Real work on the thread pool, which must finish before the next event. */
   private readonly work: Promise<unknown>[] = [];
   private readonly services: LifeHost['services'] = new WeakMap();
@@ -111,7 +111,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     resolveOptions('ServiceWorld', options, OPTION_NAMES);
     this.system = system;
     this.options = options;
-    this.ledger = new OperationLog(options.recordHistory ?? true);
+    this.operationLog = new OperationLog(options.recordHistory ?? true);
     this.verdict = new Verdict<ServiceEvent<S>>(system.invariants ?? []);
     this.tampering = system.tamper === undefined ? null : new Tampering(system.tamper, options.seed ?? 0);
 
@@ -121,8 +121,8 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     };
     this.nodes = new Map(system.nodes.map((id) => [id, new ServiceNode<S>(id, system as ServiceSystem<S>, around)]));
     this.network.onGone = (frame) => {
-      this.gone.get(frame.id)?.();
-      this.gone.delete(frame.id);
+      this.onSettled.get(frame.id)?.();
+      this.onSettled.delete(frame.id);
     };
   }
 
@@ -179,7 +179,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
       }
       default: {
         const node = this.nodes.get(action.node);
-        return node !== undefined && happenTo(this, this.spending, node, action);
+        return node !== undefined && applyNodeAction(this, this.spending, node, action);
       }
     }
   }
@@ -194,7 +194,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     } while (this.startNext() || this.completeFused());
 
     if (this.work.length > 0) await Promise.all(this.work.splice(0));
-    if (this.escape !== null) throw this.escape;
+    if (this.escapedError !== null) throw this.escapedError;
 
     for (const node of this.acted) {
       this.watcher?.stepped(node);
@@ -266,14 +266,14 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     }
 
     const ref = node.nextRef++;
-    this.ledger.ask(ref, { node: node.id, client, op });
+    this.operationLog.ask(ref, { node: node.id, client, op });
     this.record(client, 'invoke', op, workload.describe(op).value);
     this.enter(node);
 
     const service = node.service!;
 
-    const hear = (outcome: ServiceOutcome): void => {
-      const asked = this.ledger.answer(node.id, ref);
+    const onOutcome = (outcome: ServiceOutcome): void => {
+      const asked = this.operationLog.answer(node.id, ref);
       if (asked !== undefined) this.hear(asked, outcome);
     };
 
@@ -283,7 +283,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
         async () => workload.ask(service, op),
         (outcome) => outcome,
       )
-      .then(hear, () => hear({ type: 'info' }));
+      .then(onOutcome, () => onOutcome({ type: 'info' }));
   }
 
   /**
@@ -293,7 +293,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     this.enter(node);
     node.crash(Math.min(survivors, node.disk.inFlight), snapshotsSurvive);
     this.network.dropAllTo(node.id);
-    for (const asked of this.ledger.giveUp(node.id)) this.hear(asked, { type: 'info' });
+    for (const asked of this.operationLog.giveUp(node.id)) this.hear(asked, { type: 'info' });
     this.verdict.observe({ type: 'crashed', node: node.id });
   }
 
@@ -312,8 +312,8 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
-    const wrong = checkAfterRecovery(this.system, this);
-    if (wrong !== null) this.verdict.broke(RECOVERS, wrong);
+    const problem = checkAfterRecovery(this.system, this);
+    if (problem !== null) this.verdict.broke(RECOVERS, problem);
   }
 
   /** Returns the hit count of each coverage assertion. */
@@ -328,7 +328,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   /** Returns the client history in chronological order. */
   history(): readonly HistoryEvent[] {
-    return this.ledger.history();
+    return this.operationLog.history();
   }
 
   /** Hashes the externally visible state: nodes, disks, the network, pending operations and invariant states. */
@@ -341,7 +341,11 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
     for (const { id } of this.network.inOrder()) digest.string(id);
     const same = (id: NodeId): NodeId => id;
-    for (const text of [this.ledger.fingerprint(same), this.verdict.fingerprint(same), ...this.network.cutLinks()]) {
+    for (const text of [
+      this.operationLog.fingerprint(same),
+      this.verdict.fingerprint(same),
+      ...this.network.cutLinks(),
+    ]) {
       digest.string(text);
     }
     return digest.text();
@@ -364,7 +368,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     const inside: Inside = {
       node: node.id,
       caught: (error) => {
-        this.escape ??= error;
+        this.escapedError ??= error;
       },
       rejected: (reason) => node.fail(reason),
     };
@@ -405,10 +409,10 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
       seed: this.options.seed ?? 0,
       disks: node.disks,
       shared: this.shared,
-      carrier: { peers, carry: (to, bytes, lane, gone) => this.send(node.id, { to, bytes, lane }, gone) },
+      carrier: { peers, carry: (to, bytes, lane, onSettled) => this.send(node.id, { to, bytes, lane }, onSettled) },
       runStartMs: this.runStartMs.get(node.id)!,
       escaped: (error) => {
-        this.escape ??= error;
+        this.escapedError ??= error;
       },
       waitFor: (work) => void this.work.push(work),
       services: this.services,
@@ -420,14 +424,14 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     };
   }
 
-  private send(from: NodeId, said: { to: NodeId; bytes: Uint8Array; lane: Lane }, gone: () => void): void {
-    const frames = this.tampering === null ? [said] : this.tampering.frames(from, said);
+  private send(from: NodeId, outgoing: { to: NodeId; bytes: Uint8Array; lane: Lane }, onSettled: () => void): void {
+    const frames = this.tampering === null ? [outgoing] : this.tampering.frames(from, outgoing);
     // The sender's queue accounts only for the original frame.
-    if (!frames.includes(said)) gone();
+    if (!frames.includes(outgoing)) onSettled();
     for (const each of frames) {
       if (!this.nodes.has(each.to)) continue;
       const frame = this.network.send(from, each.to, each.bytes, each.lane)!;
-      if (each === said) this.gone.set(frame.id, gone);
+      if (each === outgoing) this.onSettled.set(frame.id, onSettled);
       this.watcher?.sent(frame);
     }
   }
@@ -439,7 +443,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   private record(process: number, type: HistoryEvent['type'], op: Op, value: unknown): void {
     const event = lineOf(this.system.workload!.describe(op), { process, type, value, time: this.now });
-    this.ledger.write(event);
+    this.operationLog.write(event);
     this.verdict.observe({ type: type === 'invoke' ? 'asked' : 'heard', event });
   }
 }

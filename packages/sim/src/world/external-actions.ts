@@ -15,11 +15,11 @@ const BY_NODES: ReadonlySet<string> = /* @__PURE__ */ new Set([
 ]);
 
 /** Returns the trace event for an injected fault, or null if the nodes' own events already show the action. */
-export function fromOutside(
+export function externalEventOf(
   action: SimAction,
   at: number,
   frame: Frame | undefined,
-  said: (frame: Frame) => string,
+  describeFrame: (frame: Frame) => string,
 ): TraceEvent | null {
   const event = (node: string, type: string, text = '', peers: readonly string[] = []): TraceEvent => ({
     at,
@@ -35,7 +35,7 @@ export function fromOutside(
 
   switch (action.type) {
     case 'drop':
-      return event(frame!.from, 'lost', said(frame!), [frame!.to]);
+      return event(frame!.from, 'lost', describeFrame(frame!), [frame!.to]);
     case 'crash':
       return event(action.node, 'crash', action.survivors === 0 ? '' : `${action.survivors} in flight survive`);
     case 'jump':

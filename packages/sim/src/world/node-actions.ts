@@ -17,11 +17,11 @@ interface ActingNode extends ScheduledNode {
   pausedAtMs: number;
   wipe(): void;
   changed(): void;
-  harmDisk(harm: DiskFault): boolean;
+  harmDisk(fault: DiskFault): boolean;
 }
 
 /** The parts of a `World` that these actions need. */
-interface HappensIn<N extends ActingNode> {
+interface ActionContext<N extends ActingNode> {
   readonly now: number;
   complete(what: PendingWork, node: N): void;
   maybeTimeout(node: N): void;
@@ -32,8 +32,8 @@ interface HappensIn<N extends ActingNode> {
 }
 
 /** Performs the action on a node that no fork shares. Returns false if the action is not enabled. */
-export function happenTo<N extends ActingNode>(
-  world: HappensIn<N>,
+export function applyNodeAction<N extends ActingNode>(
+  world: ActionContext<N>,
   spending: Spending,
   node: N,
   action: NodeAction,

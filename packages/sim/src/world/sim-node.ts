@@ -317,7 +317,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
         this.executor!.appliedDone(now);
         break;
       case 'snapshot':
-        this.owe({ type: 'take', name: work.name, index: work.index, bytes: this.machine.snapshot() });
+        this.enqueueJob({ type: 'take', name: work.name, index: work.index, bytes: this.machine.snapshot() });
         this.executor!.appliedDone(now);
         break;
     }
@@ -385,13 +385,13 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   }
 
   /** Applies a disk fault. Returns false if it is not applicable. */
-  harmDisk(harm: DiskFault): boolean {
-    if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
-    if (!harmDisk(this.disk, harm)) return false;
-    if (harm.type === 'ioError') {
+  harmDisk(fault: DiskFault): boolean {
+    if (fault.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
+    if (!harmDisk(this.disk, fault)) return false;
+    if (fault.type === 'ioError') {
       this.willFail = true;
-    } else if (harm.type !== 'rot') {
-      this.isFull = harm.type === 'full';
+    } else if (fault.type !== 'rot') {
+      this.isFull = fault.type === 'full';
     }
     return true;
   }
@@ -421,10 +421,10 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     // never read.
     const { firstPosition, durablePosition } = this.disk.status();
     const records = this.disk.inspect();
-    const rottenAt = records.findIndex(({ position }, i) => position !== firstPosition + i);
-    const sound = rottenAt === -1 ? records : records.slice(0, rottenAt);
-    const isRotten = firstPosition + sound.length <= durablePosition;
-    const stored = `${protocol.fingerprintRecords(sound, rename)}${isRotten ? ' rotten' : ''}`;
+    const corruptAt = records.findIndex(({ position }, i) => position !== firstPosition + i);
+    const sound = corruptAt === -1 ? records : records.slice(0, corruptAt);
+    const isCorrupt = firstPosition + sound.length <= durablePosition;
+    const stored = `${protocol.fingerprintRecords(sound, rename)}${isCorrupt ? ' rotten' : ''}`;
     const snapshots = this.disk.snapshots.list().map(({ name, checksum }) => ` ${name}=${checksum}`);
     const disk = `${stored}${snapshots.join('')}${this.isFull ? ' full' : ''}${this.willFail ? ' failing' : ''}${this.disks === 1 ? '' : ` ${this.disks}`}`;
 
@@ -436,10 +436,10 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     if (this.state === 'failed') return `f|${disk}|${this.disk.boot} ${this.disk.inFlight}${machine}`;
 
     const core = this.executor === null ? '' : this.executor.fingerprint(this.nowMs(nowUs), rename);
-    const flying = this.flush === null ? '' : `f${this.flush.appended === null ? '!' : this.disk.inFlight}`;
+    const inFlightText = this.flush === null ? '' : `f${this.flush.appended === null ? '!' : this.disk.inFlight}`;
     const work = this.work === null ? '' : `w${this.work.type}${this.work.index}`;
     const jobs = this.jobs.map(jobText).join();
-    return `${this.state[0]}${core}|${disk}|${flying}${work}${jobs}|${this.startedAs}${this.machine.fingerprint()}`;
+    return `${this.state[0]}${core}|${disk}|${inFlightText}${work}${jobs}|${this.startedAs}${this.machine.fingerprint()}`;
   }
 
   /** An exception stops the node, as it would stop a process. */
@@ -470,8 +470,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
         around.applying(this);
       },
       answer: (ref, answer) => around.answered(this, ref, answer),
-      readSnapshot: ({ name, offset, maxBytes }) => this.owe({ type: 'read', name, offset, maxBytes }),
-      writeSnapshot: (chunk) => this.owe({ type: 'write', chunk }),
+      readSnapshot: ({ name, offset, maxBytes }) => this.enqueueJob({ type: 'read', name, offset, maxBytes }),
+      writeSnapshot: (chunk) => this.enqueueJob({ type: 'write', chunk }),
       removeSnapshot: (name) => {
         if (this.disk.snapshots.list().some((each) => each.name === name)) this.disk.snapshots.remove(name);
       },
@@ -493,7 +493,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  private owe(job: SnapshotJob): void {
+  private enqueueJob(job: SnapshotJob): void {
     this.jobs = [...this.jobs, job];
     this.around.owing(this);
   }
@@ -502,9 +502,9 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
 /** Keeps only the top stack frame, because the rest of the stack differs in a replay. */
 function unreadable(error: unknown): Error {
   const place = isError(error) ? (/\n\s+(at .*)/.exec(error.stack ?? '')?.[1] ?? '') : '';
-  const made = new Error(`decodeMessage must throw a DecodeError for invalid bytes, but threw ${error} ${place}`);
-  made.stack = made.message;
-  return made;
+  const wrapped = new Error(`decodeMessage must throw a DecodeError for invalid bytes, but threw ${error} ${place}`);
+  wrapped.stack = wrapped.message;
+  return wrapped;
 }
 
 const machineOf = <V extends Vocabulary>(system: System<V>, id: NodeId): Machine =>

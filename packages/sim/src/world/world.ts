@@ -17,7 +17,7 @@ import type { SimAction } from './action.js';
 import { type Budget, Spending } from './budget.js';
 import { enabledIn } from './enabled.js';
 import { type Frame, Network, type NetworkKind } from './network.js';
-import { happenTo } from './node-actions.js';
+import { applyNodeAction } from './node-actions.js';
 import { lineOf, OperationLog, type PendingOperation } from './operations.js';
 import { type NodeCallbacks, SimNode } from './sim-node.js';
 import type { Watcher } from './watcher.js';
@@ -60,7 +60,7 @@ export interface WorldOptions<Op = unknown> {
 /** Cache of frame fingerprints by renaming. It is keyed by the bytes, which broadcasts and forks share. */
 const DESCRIBED = /* @__PURE__ */ new WeakMap<object, Map<Rename, string>>();
 
-const asItIs: Rename = (id) => id;
+const noRename: Rename = (id) => id;
 
 const OPTION_NAMES: OptionNames<WorldOptions> = {
   network: true,
@@ -106,7 +106,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   readonly isOrdered = false;
   watcher: Watcher<V> | null = null;
   private readonly around: NodeCallbacks<V>;
-  private readonly ledger: OperationLog;
+  private readonly operationLog: OperationLog;
   private readonly verdict: Verdict<WorldEvent<V>>;
   private readonly tampering: Tampering | null;
   private readonly spending: Spending<Op>;
@@ -118,11 +118,11 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   constructor(system: System<V, Op>, options: WorldOptions<Op> = {}, from?: World<V, Op>) {
     this.system = system;
     this.options = options;
-    this.around = this.surroundings();
+    this.around = this.nodeCallbacks();
 
     if (from !== undefined) {
       this.network = from.network.clone();
-      this.ledger = from.ledger.clone();
+      this.operationLog = from.operationLog.clone();
       this.verdict = from.verdict.clone();
       this.tampering = from.tampering?.clone() ?? null;
       this.spending = from.spending.clone();
@@ -136,7 +136,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
     checkRenamedMembers(system);
     resolveOptions('World', options, OPTION_NAMES);
     this.network = new Network(options.network ?? 'bag');
-    this.ledger = new OperationLog(options.recordHistory ?? true);
+    this.operationLog = new OperationLog(options.recordHistory ?? true);
     this.verdict = new Verdict(system.monitors ?? []);
     this.tampering = system.tamper === undefined ? null : new Tampering(system.tamper, options.seed ?? 0);
     this.spending = new Spending(options.budget);
@@ -206,7 +206,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
         this.ask(this.own(action.node), action.client, action.op as Op);
         return true;
       default:
-        return this.nodes.has(action.node) && happenTo(this, this.spending, this.own(action.node), action);
+        return this.nodes.has(action.node) && applyNodeAction(this, this.spending, this.own(action.node), action);
     }
   }
 
@@ -259,69 +259,69 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
 
   /** Completes the node's pending flush. */
   completeFlush(node: SimNode<V>): void {
-    const mine = this.own(node.id);
-    mine.completeFlush(this.now);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.completeFlush(this.now);
+    this.settle(ownNode);
   }
 
   /** Completes the pending work of the node's state machine. */
   completeApply(node: SimNode<V>): void {
-    const mine = this.own(node.id);
-    mine.completeApply(this.now);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.completeApply(this.now);
+    this.settle(ownNode);
   }
 
   /** Completes the node's oldest snapshot task. */
   completeJob(node: SimNode<V>): void {
-    const mine = this.own(node.id);
-    mine.completeJob(this.now);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.completeJob(this.now);
+    this.settle(ownNode);
   }
 
   /** Fires the node's timer if it is due. */
   maybeTimeout(node: SimNode<V>): void {
-    const mine = this.own(node.id);
-    mine.timeout(this.now);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.timeout(this.now);
+    this.settle(ownNode);
   }
 
   /** Notifies the node that it has resumed from a system suspend. */
   stoodStill(node: SimNode<V>): void {
-    const mine = this.own(node.id);
-    mine.stoodStill(this.now);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.stoodStill(this.now);
+    this.settle(ownNode);
   }
 
   /** Sends a client request to the node. Throws `RangeError` if the system has no workload. */
   ask(node: SimNode<V>, client: number, op: Op): void {
-    const mine = this.own(node.id);
+    const ownNode = this.own(node.id);
     const { workload } = this.system;
     if (workload === undefined) {
       throw outOfRange('action', 'something other than a client request, because the system has no workload', 'ask');
     }
 
-    const ref = mine.nextRef++;
-    this.ledger.ask(ref, { node: mine.id, client, op });
+    const ref = ownNode.nextRef++;
+    this.operationLog.ask(ref, { node: ownNode.id, client, op });
     this.record(client, 'invoke', op, workload.describe(op).value);
 
     const input = workload.input(op, ref, (id) => this.nodes.get(id)?.disks ?? 1);
-    mine.step(input, this.now);
-    this.settle(mine);
+    ownNode.step(input, this.now);
+    this.settle(ownNode);
   }
 
   /** Crashes the node. `survivors` records of the pending flush reach the disk. */
   crash(node: SimNode<V>, survivors: number, snapshotsSurvive: boolean = survivors > 0): void {
-    const mine = this.own(node.id);
-    mine.crash(Math.min(survivors, mine.disk.inFlight), snapshotsSurvive);
-    for (const asked of this.ledger.giveUp(mine.id)) this.hear(asked, { type: 'info' });
-    this.verdict.observe({ type: 'crashed', node: mine.id });
+    const ownNode = this.own(node.id);
+    ownNode.crash(Math.min(survivors, ownNode.disk.inFlight), snapshotsSurvive);
+    for (const asked of this.operationLog.giveUp(ownNode.id)) this.recordOutcome(asked, { type: 'info' });
+    this.verdict.observe({ type: 'crashed', node: ownNode.id });
   }
 
   /** Restarts the node from its disk. `as` is passed to the system's `software` and `options`. */
   restart(node: SimNode<V>, as: string | null = null): void {
-    const mine = this.own(node.id);
-    mine.start(this.now, as);
-    this.settle(mine);
+    const ownNode = this.own(node.id);
+    ownNode.start(this.now, as);
+    this.settle(ownNode);
   }
 
   // ---- Results ----
@@ -333,8 +333,8 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
 
   /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
-    const wrong = checkAfterRecovery(this.system, this);
-    if (wrong !== null) this.verdict.broke(RECOVERS, wrong);
+    const problem = checkAfterRecovery(this.system, this);
+    if (problem !== null) this.verdict.broke(RECOVERS, problem);
   }
 
   /** Number of frames that `tamper` changed or withheld. */
@@ -349,7 +349,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
 
   /** Returns the client history in chronological order. */
   history(): readonly HistoryEvent[] {
-    return this.ledger.history();
+    return this.operationLog.history();
   }
 
   /** Returns an independent copy. This is cheap, because nodes are copied on write. */
@@ -368,7 +368,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
 
   /** Returns a string that identifies the state. `rename` maps node IDs for symmetry reduction. */
   fingerprint(rename?: Rename): string {
-    const name: Rename = rename ?? asItIs;
+    const name: Rename = rename ?? noRename;
     const nodes = [...this.nodes.values()].map((node) => `${name(node.id)}=${node.fingerprint(this.now, rename)}`);
     const frames = this.network.inOrder().map((frame) => this.describe(frame, name));
     const cuts = this.network.cutLinks().map((link) => link.split('>').map(name).join('>'));
@@ -379,7 +379,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
       ...nodes,
       frames.join(' '),
       cuts.join(),
-      this.ledger.fingerprint(name),
+      this.operationLog.fingerprint(name),
       this.spending.fingerprint(name),
       this.verdict.fingerprint(name),
       ...(this.tampering === null ? [] : [this.tampering.fingerprint(name)]),
@@ -399,9 +399,9 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
    */
   private describe(frame: Frame, rename: Rename): string {
     const { from, to, bytes } = frame;
-    const said = this.system.guard === undefined ? bytes : frame;
-    let texts = DESCRIBED.get(said);
-    if (texts === undefined) DESCRIBED.set(said, (texts = new Map()));
+    const payload = this.system.guard === undefined ? bytes : frame;
+    let texts = DESCRIBED.get(payload);
+    if (texts === undefined) DESCRIBED.set(payload, (texts = new Map()));
     let text = texts.get(rename);
     if (text === undefined) texts.set(rename, (text = this.textOf(frame, rename)));
     return `${rename(from)}>${rename(to)}:${text}`;
@@ -427,10 +427,10 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   private own(id: NodeId): SimNode<V> {
     const node = this.nodes.get(id)!;
     if (this.owned.size === this.nodes.size || this.owned.has(id)) return node;
-    const mine = node.clone(this.around);
-    (this.nodes as Map<NodeId, SimNode<V>>).set(id, mine);
+    const ownNode = node.clone(this.around);
+    (this.nodes as Map<NodeId, SimNode<V>>).set(id, ownNode);
     this.owned.add(id);
-    return mine;
+    return ownNode;
   }
 
   /** Completes pending work if `fused` is set, and reports an unexpected node failure. */
@@ -453,17 +453,17 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
     }
   }
 
-  private surroundings(): NodeCallbacks<V> {
+  private nodeCallbacks(): NodeCallbacks<V> {
     return {
       sent: (node, to, bytes, lane) => this.send(node.id, to, bytes, lane),
       answered: (node, ref, answer) => this.answered(node, ref, answer),
       stepped: (node, input, outputs, now) => {
         this.watcher?.stepped(node, input, outputs);
         const { verdict } = this;
-        let about = verdict.steppedBit | verdict.bitOf(input === null ? 'recover' : input.type);
-        for (let i = 0; i < outputs.length; i++) about |= verdict.bitOf(outputs[i]!.type);
-        if (!verdict.sees(about)) return;
-        verdict.observe({ type: 'stepped', node: node.id, core: node.executor!.core, input, outputs, now }, about);
+        let eventBits = verdict.steppedBit | verdict.bitOf(input === null ? 'recover' : input.type);
+        for (let i = 0; i < outputs.length; i++) eventBits |= verdict.bitOf(outputs[i]!.type);
+        if (!verdict.sees(eventBits)) return;
+        verdict.observe({ type: 'stepped', node: node.id, core: node.executor!.core, input, outputs, now }, eventBits);
       },
       flushing: (node) => this.watcher?.flushing(node),
       applying: (node) => this.watcher?.applying(node),
@@ -477,8 +477,8 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
     } else if (!this.nodes.has(to)) {
       return;
     } else {
-      for (const said of this.tampering.frames(from, { to, bytes, lane })) {
-        this.put(from, said.to, said.bytes, said.lane);
+      for (const payload of this.tampering.frames(from, { to, bytes, lane })) {
+        this.put(from, payload.to, payload.bytes, payload.lane);
       }
     }
   }
@@ -491,18 +491,22 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
 
   private answered(node: SimNode<V>, ref: Ref, answer: Answer<V>): void {
     this.verdict.observe({ type: 'answered', node: node.id, answer });
-    const asked = this.ledger.answer(node.id, ref);
-    if (asked !== undefined) this.hear(asked, this.system.workload!.outcome(asked.op as Op, answer, node.machine));
+    const asked = this.operationLog.answer(node.id, ref);
+    if (asked !== undefined)
+      this.recordOutcome(asked, this.system.workload!.outcome(asked.op as Op, answer, node.machine));
   }
 
-  private hear(asked: PendingOperation, { type, value }: { type: 'ok' | 'fail' | 'info'; value?: unknown }): void {
+  private recordOutcome(
+    asked: PendingOperation,
+    { type, value }: { type: 'ok' | 'fail' | 'info'; value?: unknown },
+  ): void {
     this.record(asked.client, type, asked.op as Op, value);
     this.watcher?.answered(asked, type, value);
   }
 
   private record(process: number, type: HistoryEvent['type'], op: Op, value: unknown): void {
     const event = lineOf(this.system.workload!.describe(op), { process, type, value, time: this.now });
-    this.ledger.write(event);
+    this.operationLog.write(event);
     this.verdict.observe({ type: type === 'invoke' ? 'asked' : 'heard', event });
   }
 }

@@ -244,8 +244,8 @@ export class MemoryNetwork {
     if (id === node.self) return;
 
     const other = this.nodes.get(id);
-    const isHere = this.nodes.get(node.self) === node;
-    const isPeer = isHere && (node.peers === null ? other !== undefined : node.peers.has(id));
+    const isRegistered = this.nodes.get(node.self) === node;
+    const isPeer = isRegistered && (node.peers === null ? other !== undefined : node.peers.has(id));
     const isConnected =
       isPeer && other !== undefined && (other.peers?.has(node.self) ?? true) && !this.cuts.has(pair(node.self, id));
     if (!isPeer && !node.links.has(id)) return;

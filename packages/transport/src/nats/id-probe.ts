@@ -48,12 +48,12 @@ export class IdProbe {
 
     const { isByDialler: isProbe, connectionId } = head;
     if (connectionId === this.connectionId) {
-      if (!isProbe) this.giveWay();
+      if (!isProbe) this.yieldId();
     } else if (isProbe) {
       if (isRunning || this.connectionId < connectionId) {
         this.answer(connectionId);
       } else {
-        this.giveWay();
+        this.yieldId();
       }
     }
   }
@@ -67,7 +67,7 @@ export class IdProbe {
     this.parts.publish(wrap(head, encodeGoodbye('claimed-twice', 'the node ID is in use')));
   }
 
-  private giveWay(): void {
+  private yieldId(): void {
     this.unanswered = 0;
     if (this.isTaken) return;
     this.isTaken = true;

@@ -215,10 +215,10 @@ export class Hub {
   connect(options: LinkOptions, pipe: (link: () => Link) => Pipe): Link {
     if (this.isClosed) throw new TypeError('the transport is closed');
     // A getter is needed because the pipe is created before the link.
-    let made: Link | null = null;
-    const opened = pipe(() => made!);
+    let created: Link | null = null;
+    const opened = pipe(() => created!);
     const link = new Link(this.host, opened, options);
-    made = link;
+    created = link;
     this.links.add(link);
     if (!options.isDialled) this.admit(link);
     return link;
@@ -307,8 +307,8 @@ export class Hub {
     const refused = { reason: 'token', detail: `${from} was not authorized` } as const;
     if (typeof verdict === 'boolean') return verdict ? null : refused;
 
-    return verdict.then((isWelcome) => {
-      if (!isWelcome) return refused;
+    return verdict.then((isAccepted) => {
+      if (!isAccepted) return refused;
       // The peers or connections may have changed during authorization.
       if (this.named?.has(from) === false) {
         return { reason: 'unknown-node', detail: `${from} is not a configured peer` };

@@ -283,7 +283,7 @@ export class TcpTransportImpl implements TcpTransport {
           lane,
           limits,
           onUp: () => this.onLinkUp(peer),
-          onDown: (_, ending) => this.onLinkDown(peer, ending),
+          onDown: (_, closeReason) => this.onLinkDown(peer, closeReason),
           onDropped: (_, frames, reason) => stats.dropped(id, lane, frames, reason),
         }),
     );

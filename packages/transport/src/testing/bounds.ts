@@ -8,7 +8,7 @@ export const boundCases: readonly CaseDraft[] = [
     of: 'backPressure',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       await harness.stall!('b', true);
 
       const size = Math.min(a.maxFrameBytes, 64 << 10);
@@ -20,10 +20,10 @@ export const boundCases: readonly CaseDraft[] = [
       await harness.stall!('b', false);
       holds(await resolves(harness, writable), 'writable resolves once the peer has read');
       await sendWhenPossible(harness, a, 'b', numbered(2, 20));
-      await until(harness, () => got.at(-1) === 'a 2/20', 'a peer that resumes reading receives new frames');
-      holds(got.length <= taken + 1, 'nothing arrives twice');
+      await until(harness, () => received.at(-1) === 'a 2/20', 'a peer that resumes reading receives new frames');
+      holds(received.length <= taken + 1, 'nothing arrives twice');
       holds(
-        got.slice(0, -1).every((frame) => frame === `a 1/${size}`),
+        received.slice(0, -1).every((frame) => frame === `a 1/${size}`),
         'a frame rejected as full is not sent',
       );
     },
@@ -46,11 +46,11 @@ export const boundCases: readonly CaseDraft[] = [
     async run(harness) {
       const [a, b, c] = [await harness.open('a'), await harness.open('b'), await harness.open('c')];
       inbox(b);
-      const got = inbox(c);
+      const received = inbox(c);
       await harness.stall!('b', true);
       await fill(harness, a, 'b', numbered(1, Math.min(a.maxFrameBytes, 64 << 10)));
       for (let n = 0; n < 100; n++) await sendWhenPossible(harness, a, 'c', numbered(n, 100));
-      await until(harness, () => got.length === 100, 'other peers receive their frames');
+      await until(harness, () => received.length === 100, 'other peers receive their frames');
     },
   },
   {
@@ -71,7 +71,7 @@ export const boundCases: readonly CaseDraft[] = [
     of: 'lanes',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       await harness.stall!('b', true);
 
       const size = Math.min(a.maxFrameBytes, 64 << 10);
@@ -83,10 +83,10 @@ export const boundCases: readonly CaseDraft[] = [
       );
       holds(await resolves(harness, a.writable('b', 'control')), 'a full bulk lane leaves control writable');
       await harness.stall!('b', false);
-      await until(harness, () => got.includes('a 2/20'), 'control frames arrive during a bulk transfer');
+      await until(harness, () => received.includes('a 2/20'), 'control frames arrive during a bulk transfer');
 
-      const before = got.indexOf('a 2/20');
-      await until(harness, () => got.length >= bulk + 1, 'bulk arrives too');
+      const before = received.indexOf('a 2/20');
+      await until(harness, () => received.length >= bulk + 1, 'bulk arrives too');
       holds(before < bulk, 'control never waits behind bulk', `${before} of ${bulk} bulk frames came before it`);
     },
   },

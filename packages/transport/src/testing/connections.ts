@@ -8,7 +8,7 @@ export const connectionCases: readonly CaseDraft[] = [
     of: 'reconnects',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       await harness.stall?.('b', true);
 
       const size = Math.min(a.maxFrameBytes, 1000);
@@ -24,12 +24,16 @@ export const connectionCases: readonly CaseDraft[] = [
       holds(await resolves(harness, writable), 'writable resolves when a disconnect drops the queued frames');
       await settle(harness);
 
-      const before = got.length;
+      const before = received.length;
       await harness.heal!('a', 'b');
       await sendWhenPossible(harness, a, 'b', numbered(2, 20));
-      await until(harness, () => got.includes('a 2/20'), 'frames flow again');
+      await until(harness, () => received.includes('a 2/20'), 'frames flow again');
       await settle(harness);
-      holds(got.slice(before).join() === 'a 2/20', 'no frame survives a reconnect', `got ${got.slice(before).join()}`);
+      holds(
+        received.slice(before).join() === 'a 2/20',
+        'no frame survives a reconnect',
+        `got ${received.slice(before).join()}`,
+      );
     },
   },
   {
@@ -37,21 +41,25 @@ export const connectionCases: readonly CaseDraft[] = [
     of: 'reconnects',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const [gotA, gotB] = [inbox(a), inbox(b)];
+      const [receivedByA, receivedByB] = [inbox(a), inbox(b)];
       for (let round = 0; round < 3; round++) {
         await harness.cut!('a', 'b');
         await harness.heal!('a', 'b');
-        gotA.length = 0;
-        gotB.length = 0;
+        receivedByA.length = 0;
+        receivedByB.length = 0;
 
         for (let n = 0; n < 20; n++) {
           await sendWhenPossible(harness, a, 'b', numbered(n, 30), 'bulk');
           await sendWhenPossible(harness, b, 'a', numbered(n, 30));
         }
 
-        await until(harness, () => gotA.length >= 20 && gotB.length >= 20, 'frames flow again in both directions');
+        await until(
+          harness,
+          () => receivedByA.length >= 20 && receivedByB.length >= 20,
+          'frames flow again in both directions',
+        );
         const all = (from: string): string => Array.from({ length: 20 }, (_, n) => `${from} ${n}/30`).join();
-        holds(gotA.join() === all('b') && gotB.join() === all('a'), 'in order, each once');
+        holds(receivedByA.join() === all('b') && receivedByB.join() === all('a'), 'in order, each once');
       }
     },
   },
@@ -60,7 +68,7 @@ export const connectionCases: readonly CaseDraft[] = [
     of: 'peers',
     async run(harness) {
       const [a, b, c] = [await harness.open('a'), await harness.open('b'), await harness.open('c')];
-      const [gotA, gotB, gotC] = [inbox(a), inbox(b), inbox(c)];
+      const [receivedByA, receivedByB, receivedByC] = [inbox(a), inbox(b), inbox(c)];
       const all = harness.addresses!();
       holds(a.setPeers !== undefined, 'a transport that declares peers has setPeers');
       await harness.stall?.('b', true);
@@ -73,26 +81,26 @@ export const connectionCases: readonly CaseDraft[] = [
       await harness.stall?.('b', false);
       for (let n = 0; n < 10; n++) b.send('a', numbered(3, 20));
       await settle(harness);
-      holds(!gotA.some((frame) => frame.startsWith('b')), 'frames from a removed peer are not delivered');
+      holds(!receivedByA.some((frame) => frame.startsWith('b')), 'frames from a removed peer are not delivered');
       await sendWhenPossible(harness, a, 'c', numbered(4, 20));
-      await until(harness, () => gotC.includes('a 4/20'), 'a remaining peer is unaffected');
+      await until(harness, () => receivedByC.includes('a 4/20'), 'a remaining peer is unaffected');
 
-      const before = gotB.length;
+      const before = receivedByB.length;
       a.setPeers(new Map([...all].filter(([id]) => id !== 'a')));
       await until(
         harness,
         () => {
-          if (!gotB.includes('a 5/20')) a.send('b', numbered(5, 20));
-          return gotB.includes('a 5/20');
+          if (!receivedByB.includes('a 5/20')) a.send('b', numbered(5, 20));
+          return receivedByB.includes('a 5/20');
         },
         'a peer that is added again is reachable',
       );
 
       await settle(harness);
       holds(
-        gotB.slice(before).every((frame) => frame === 'a 5/20'),
+        receivedByB.slice(before).every((frame) => frame === 'a 5/20'),
         'frames queued for a removed peer are dropped',
-        `got ${gotB.slice(before, before + 5).join()}`,
+        `got ${receivedByB.slice(before, before + 5).join()}`,
       );
     },
   },

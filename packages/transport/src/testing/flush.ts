@@ -21,13 +21,13 @@ export const flushCases: readonly CaseDraft[] = [
     of: 'flushes',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       const size = Math.min(a.maxFrameBytes, b.maxFrameBytes, 100_000);
       for (let n = 0; n < 6; n++) {
         await sendWhenPossible(harness, a, 'b', numbered(n, size), n % 2 ? 'bulk' : 'control');
       }
       holds(await flush(harness, a), 'flushAndClose resolves to true if the peer reads');
-      holds(got.length === 6, 'flushed frames have arrived', `got ${got.length} of 6`);
+      holds(received.length === 6, 'flushed frames have arrived', `got ${received.length} of 6`);
     },
   },
   {

@@ -10,7 +10,7 @@ export const frameTypeCases: readonly CaseDraft[] = [
     of: 'checksTypes',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       const buffer = new ArrayBuffer(4);
       const views = [new DataView(buffer), Uint16Array.of(256), Float64Array.of(0.5), BigInt64Array.of(1n)];
       for (const value of ['text', '', 7, null, undefined, {}, { length: 4 }, ['a'], [256], buffer, ...views]) {
@@ -19,9 +19,9 @@ export const frameTypeCases: readonly CaseDraft[] = [
       }
 
       sent(a, 'b', numbered(1, 10));
-      await until(harness, () => got.length > 0, 'a frame arrives after a refused one');
+      await until(harness, () => received.length > 0, 'a frame arrives after a refused one');
       await settle(harness);
-      holds(got.join() === 'a 1/10', 'no part of a refused value arrives', `got ${got.join()}`);
+      holds(received.join() === 'a 1/10', 'no part of a refused value arrives', `got ${received.join()}`);
     },
   },
 ];

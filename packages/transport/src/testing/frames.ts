@@ -13,8 +13,8 @@ export const frameCases: readonly CaseDraft[] = [
       const sizes = [0, 1, 2, 3, 4, 126, 127, 128, 255, 256, 257, 1000, 16_384, 65_535, 65_536, 65_537, 200_000]
         .filter((size) => size < maxBytes)
         .concat(maxBytes);
-      const got = inbox(b);
-      const gotByA = inbox(a);
+      const inboxFrames = inbox(b);
+      const receivedByA = inbox(a);
 
       for (const lane of LANES) {
         for (const size of sizes) await sendWhenPossible(harness, a, 'b', numbered(size, size), lane);
@@ -22,17 +22,17 @@ export const frameCases: readonly CaseDraft[] = [
 
       await sendWhenPossible(harness, b, 'a', numbered(1, 300));
       await sendWhenPossible(harness, c, 'a', numbered(2, 300));
-      await until(harness, () => got.length >= 2 * sizes.length, 'frames arrive');
-      await until(harness, () => gotByA.length >= 2, 'frames arrive in the other direction');
+      await until(harness, () => inboxFrames.length >= 2 * sizes.length, 'frames arrive');
+      await until(harness, () => receivedByA.length >= 2, 'frames arrive in the other direction');
       await settle(harness);
 
       const expected = [...sizes, ...sizes].map((size) => `a ${describeFrame(numbered(size, size))}`).sort();
       holds(
-        [...got].sort().join() === expected.join(),
+        [...inboxFrames].sort().join() === expected.join(),
         'a frame arrives intact, with the ID of its sender',
-        `sent ${expected.join()}, got ${got.join()}`,
+        `sent ${expected.join()}, got ${inboxFrames.join()}`,
       );
-      const named = [...gotByA].sort().join();
+      const named = [...receivedByA].sort().join();
       holds(named === 'b 1/300,c 2/300', 'a frame arrives with the ID of its sender', `got ${named}`);
     },
   },
@@ -40,20 +40,20 @@ export const frameCases: readonly CaseDraft[] = [
     name: 'a frame of the maximum size arrives, and a larger one is rejected as too-large',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const inboxFrames = inbox(b);
       const size = Math.min(a.maxFrameBytes, b.maxFrameBytes);
       holds(a.send('b', new Uint8Array(size + 1)) === 'too-large', 'a frame above maxFrameBytes is too-large');
       await sendWhenPossible(harness, a, 'b', numbered(1, size));
-      await until(harness, () => got.length > 0, 'a frame of maxFrameBytes arrives');
+      await until(harness, () => inboxFrames.length > 0, 'a frame of maxFrameBytes arrives');
       await settle(harness);
-      holds(got.join() === `a 1/${size}`, 'no part of an oversized frame arrives', `got ${got.join()}`);
+      holds(inboxFrames.join() === `a 1/${size}`, 'no part of an oversized frame arrives', `got ${inboxFrames.join()}`);
     },
   },
   {
     name: 'frames of a lane arrive in order, at most once, none of them merged or split',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const inboxFrames = inbox(b);
       const expected: Record<'control' | 'bulk', string[]> = { control: [], bulk: [] };
       const count = 3000;
       for (let n = 0; n < count; n++) {
@@ -64,14 +64,14 @@ export const frameCases: readonly CaseDraft[] = [
         if (n % 500 === 0) await harness.pass();
       }
 
-      const received = (): number => got.length;
+      const received = (): number => inboxFrames.length;
       await until(harness, () => received() >= count, 'frames queued for a reading peer arrive', received);
       await settle(harness);
 
       for (const lane of LANES) {
         const known = new Set(expected[lane]);
         const other = new Set(expected[lane === 'bulk' ? 'control' : 'bulk']);
-        const ofLane = got.filter((frame) => known.has(frame) || !other.has(frame));
+        const ofLane = inboxFrames.filter((frame) => known.has(frame) || !other.has(frame));
         const at = ofLane.findIndex((frame, i) => frame !== expected[lane][i]);
         holds(
           at < 0 && ofLane.length === expected[lane].length,
@@ -115,7 +115,7 @@ export const frameCases: readonly CaseDraft[] = [
     name: 'the sender’s bytes are neither changed nor detached, and one frame may go to several peers',
     async run(harness) {
       const [a, b, c] = [await harness.open('a'), await harness.open('b'), await harness.open('c')];
-      const [gotB, gotC] = [inbox(b), inbox(c)];
+      const [receivedByB, receivedByC] = [inbox(b), inbox(c)];
       const around = new Uint8Array(1000).fill(0xee);
       const frame = around.subarray(100, 400);
       frame.set(numbered(5, 300));
@@ -131,7 +131,11 @@ export const frameCases: readonly CaseDraft[] = [
         checkAttached();
       }
 
-      await until(harness, () => gotB.length >= 3 && gotC.length >= 3, 'a frame that goes to several peers arrives');
+      await until(
+        harness,
+        () => receivedByB.length >= 3 && receivedByC.length >= 3,
+        'a frame that goes to several peers arrives',
+      );
       checkAttached();
       holds(describeFrame(frame) === '5/300', 'the bytes of a frame are not changed');
       holds(
@@ -139,9 +143,9 @@ export const frameCases: readonly CaseDraft[] = [
         'the bytes around a frame are not changed',
       );
       holds(
-        [...gotB, ...gotC].every((one) => one === 'a 5/300'),
+        [...receivedByB, ...receivedByC].every((one) => one === 'a 5/300'),
         'only the viewed bytes of a larger buffer arrive',
-        `got ${[...gotB, ...gotC].join()}`,
+        `got ${[...receivedByB, ...receivedByC].join()}`,
       );
     },
   },
@@ -171,15 +175,22 @@ export const frameCases: readonly CaseDraft[] = [
     name: 'both sides may send at once',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const [gotA, gotB] = [inbox(a), inbox(b)];
+      const [receivedByA, receivedByB] = [inbox(a), inbox(b)];
       for (let n = 0; n < 200; n++) {
         await sendWhenPossible(harness, a, 'b', numbered(n, 50));
         await sendWhenPossible(harness, b, 'a', numbered(n, 60));
       }
-      await until(harness, () => gotA.length >= 200 && gotB.length >= 200, 'frames from both sides arrive');
+      await until(
+        harness,
+        () => receivedByA.length >= 200 && receivedByB.length >= 200,
+        'frames from both sides arrive',
+      );
       const all = (from: string, size: number): string =>
         Array.from({ length: 200 }, (_, n) => `${from} ${n}/${size}`).join();
-      holds(gotA.join() === all('b', 60) && gotB.join() === all('a', 50), 'each direction keeps its order');
+      holds(
+        receivedByA.join() === all('b', 60) && receivedByB.join() === all('a', 50),
+        'each direction keeps its order',
+      );
     },
   },
 ];

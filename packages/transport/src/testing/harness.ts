@@ -112,9 +112,9 @@ export function describeFrame(frame: Uint8Array): string {
 
 /** Collects the frames that a node receives from now on, as `from number/length`. */
 export function inbox(transport: Transport): string[] {
-  const got: string[] = [];
-  transport.receive((from, frame) => got.push(`${from} ${describeFrame(frame)}`));
-  return got;
+  const received: string[] = [];
+  transport.receive((from, frame) => received.push(`${from} ${describeFrame(frame)}`));
+  return received;
 }
 
 /** Sends a frame, and waits while the queue is full. */

@@ -8,7 +8,7 @@ export const identityCases: readonly CaseDraft[] = [
     of: 'authenticatedSender',
     async run(harness) {
       const a = await harness.open('a');
-      const got = inbox(a);
+      const received = inbox(a);
       const impostor = await harness.openImpostor!('b');
       for (let n = 0; n < 10; n++) {
         impostor.send('a', numbered(n, 20));
@@ -16,15 +16,15 @@ export const identityCases: readonly CaseDraft[] = [
       }
 
       await settle(harness);
-      holds(got.length === 0, 'nothing comes from an impostor', `got ${got.join()}`);
+      holds(received.length === 0, 'nothing comes from an impostor', `got ${received.join()}`);
       await impostor.close();
 
       const b = await harness.open('b');
       await until(
         harness,
         () => {
-          if (!got.includes('b 1/20')) b.send('a', numbered(1, 20));
-          return got.includes('b 1/20');
+          if (!received.includes('b 1/20')) b.send('a', numbered(1, 20));
+          return received.includes('b 1/20');
         },
         'a node that proves its ID is admitted',
       );
@@ -35,7 +35,7 @@ export const identityCases: readonly CaseDraft[] = [
     of: 'incarnations',
     async run(harness) {
       const a = await harness.open('a');
-      const got = inbox(a);
+      const received = inbox(a);
       const runs = [
         { incarnation: 1, boot: 5 },
         { incarnation: 1, boot: 4 },
@@ -48,7 +48,7 @@ export const identityCases: readonly CaseDraft[] = [
       for (const [i, run] of runs.entries()) {
         const node = await harness.openLife!('b', run);
         open.push(node);
-        const mine = (): boolean => got.some((frame) => frame.startsWith(`b ${i}/`));
+        const hasArrived = (): boolean => received.some((frame) => frame.startsWith(`b ${i}/`));
 
         const sendFrames = (): void => {
           node.send('a', numbered(i, 20));
@@ -59,7 +59,7 @@ export const identityCases: readonly CaseDraft[] = [
             harness,
             () => {
               sendFrames();
-              return mine();
+              return hasArrived();
             },
             'a newer process is admitted',
           );
@@ -68,18 +68,18 @@ export const identityCases: readonly CaseDraft[] = [
             sendFrames();
             await harness.pass();
           }
-          holds(!mine(), 'an older process is rejected');
+          holds(!hasArrived(), 'an older process is rejected');
         }
 
-        got.length = 0;
+        received.length = 0;
         for (const [j, earlier] of open.entries()) if (j < i) earlier.send('a', numbered(j, 20));
         await settle(harness);
 
         const latest = isLater[i] ? i : i - 1;
         holds(
-          got.every((frame) => frame.startsWith(`b ${latest}/`)),
+          received.every((frame) => frame.startsWith(`b ${latest}/`)),
           'frames from an older process are not delivered',
-          `got ${got.join()}`,
+          `got ${received.join()}`,
         );
       }
 

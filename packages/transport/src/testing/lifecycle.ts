@@ -23,7 +23,7 @@ export const lifecycleCases: readonly CaseDraft[] = [
     name: 'a second receiver is rejected, and the first keeps receiving',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const got = inbox(b);
+      const received = inbox(b);
       let isRefused = false;
       try {
         b.receive(() => undefined);
@@ -33,7 +33,7 @@ export const lifecycleCases: readonly CaseDraft[] = [
 
       holds(isRefused, 'receive throws when there is a receiver');
       await sendWhenPossible(harness, a, 'b', numbered(1, 10));
-      await until(harness, () => got.length === 1, 'the first receiver still receives frames');
+      await until(harness, () => received.length === 1, 'the first receiver still receives frames');
     },
   },
   {
@@ -53,19 +53,23 @@ export const lifecycleCases: readonly CaseDraft[] = [
       await sendWhenPossible(harness, a, 'b', numbered(60, 100));
       await settle(harness);
 
-      const got = inbox(b);
+      const received = inbox(b);
       stop();
       await settle(harness);
       await sendWhenPossible(harness, a, 'b', numbered(61, 100));
-      await until(harness, () => got.length > 0, 'a new receiver receives later frames');
-      holds(got.join() === 'a 61/100', 'frames that came while there was no receiver are dropped', `got ${got.join()}`);
+      await until(harness, () => received.length > 0, 'a new receiver receives later frames');
+      holds(
+        received.join() === 'a 61/100',
+        'frames that came while there was no receiver are dropped',
+        `got ${received.join()}`,
+      );
     },
   },
   {
     name: 'sending to an unknown peer or to the node itself returns unknown-peer, and writable does not wait',
     async run(harness) {
       const [a, b] = [await harness.open('a'), await harness.open('b')];
-      const [gotA, gotB] = [inbox(a), inbox(b)];
+      const [receivedByA, receivedByB] = [inbox(a), inbox(b)];
       for (const id of ['nobody', 'a', '', '__proto__', 'constructor', 'b ', 'x'.repeat(300)]) {
         for (const lane of ['control', 'bulk'] as const) {
           holds(sent(a, id, numbered(1, 10), lane) === 'unknown-peer', `${JSON.stringify(id)} is unknown-peer`);
@@ -73,7 +77,7 @@ export const lifecycleCases: readonly CaseDraft[] = [
         }
       }
       await settle(harness);
-      holds(gotA.length + gotB.length === 0, 'frames for unknown peers are not delivered');
+      holds(receivedByA.length + receivedByB.length === 0, 'frames for unknown peers are not delivered');
     },
   },
   {

@@ -59,13 +59,13 @@ export class AuthorizationLimit {
     return result;
   }
 
-  private adapt(tookMs: number, isApproved: boolean): void {
+  private adapt(durationMs: number, isApproved: boolean): void {
     const { machine, timeoutMs } = this;
     let limit = this.limit + 1 / TIMELY_PER_LATE;
-    if (tookMs >= timeoutMs) {
+    if (durationMs >= timeoutMs) {
       limit = this.limit - 1;
       this.restoreAt = machine.now() + MAX_TIMEOUTS * timeoutMs;
-    } else if (isApproved && tookMs < QUICK_SHARE * timeoutMs) {
+    } else if (isApproved && durationMs < QUICK_SHARE * timeoutMs) {
       // The running checks have not delayed this one. A refusal proves nothing, because it may have skipped the queue.
       limit = Math.max(this.limit, this.running.size) + SLOTS_PER_QUICK;
     }

@@ -43,7 +43,7 @@ export class IoScheduler implements CallRunner {
     const thread = this.idle.pop();
     if (thread !== undefined) return this.runOn(thread, call, done);
     this.queue.push({ call, done });
-    this.relieveQueue();
+    this.maybeAddThread();
   }
 
   private runOn(thread: CallThread, call: FileCall, done: CallDone): void {
@@ -74,7 +74,7 @@ export class IoScheduler implements CallRunner {
   }
 
   /** If calls are waiting, starts a thread, or samples the queue to decide whether one is needed. */
-  private relieveQueue(): void {
+  private maybeAddThread(): void {
     if (this.queue.length === 0 || this.isStarting || this.threads.size === MAX_THREADS) return;
     if (this.threads.size === 0 || this.waitingSamples >= SAMPLES_PER_THREAD) return this.addThread();
     if (this.isSampling) return;
@@ -82,7 +82,7 @@ export class IoScheduler implements CallRunner {
     setTimeout(() => {
       this.isSampling = false;
       if (this.queue.length > 0) this.waitingSamples++;
-      this.relieveQueue();
+      this.maybeAddThread();
     }, SAMPLE_MS).unref();
   }
 
@@ -97,13 +97,13 @@ export class IoScheduler implements CallRunner {
           this.isStarting = false;
           this.threads.add(thread);
           this.release(thread);
-          this.relieveQueue();
+          this.maybeAddThread();
         },
         onExit: () => {
           if (!wasReady) return this.onStartFailed();
           this.threads.delete(thread);
           this.idle = this.idle.filter((other) => other !== thread);
-          this.relieveQueue();
+          this.maybeAddThread();
         },
       });
     } catch {

@@ -308,12 +308,12 @@ async function readLinkedHolder(files: FileSystem, target: string, openError: un
 async function rejectIfAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
   if (holder.token === UNKNOWN_TOKEN) return;
 
-  const isElsewhere = holder.pid !== 0 && holder.namespace !== own.namespace;
+  const isInOtherNamespace = holder.pid !== 0 && holder.namespace !== own.namespace;
   const liveness = await livenessOf(folder, holder, own);
   if (liveness === 'dead' || (liveness === 'unknown' && takeOver)) return;
 
-  const who = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
-  const where = isElsewhere ? `${who} of another container or pid namespace` : who;
+  const holderText = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
+  const where = isInOtherNamespace ? `${holderText} of another container or pid namespace` : holderText;
 
   // A holder that is known only by its pid counts as alive, but the pid may belong to another program by now.
   const isOnlyPid = holder.started === '' && holder.listens !== true && holder.hasPipe !== true;

@@ -72,16 +72,16 @@ export class FileSnapshots implements SnapshotStore {
 
     const path = join(folder, `${name}${UNFINISHED}`);
     const release = (): void => void writing.delete(name);
-    const made = files
+    const created = files
       .open(path, 'create')
       .then((file) => new FileSnapshotWriter({ files, folder, name, file, path, release }));
     writing.set(
       name,
-      made.catch(() => null),
+      created.catch(() => null),
     );
 
     try {
-      return await made;
+      return await created;
     } catch (error) {
       release();
       throw failed(name, error);

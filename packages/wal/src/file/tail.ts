@@ -189,14 +189,14 @@ export class LogTail {
    * Rolls back a flush that ran out of space, and all records after it. If part of it reached the disk, later records
    * get a higher boot count, so that recovery ignores that part.
    */
-  retreat({ images }: Flush, isThere: boolean): void {
+  retreat({ images }: Flush, isPresent: boolean): void {
     const { segment, base, bytes, markAt, position } = images[0]!;
     this.segment = segment;
     this.offset = base + markAt;
     this.block.set(bytes.subarray(0, markAt));
     this.nextPosition = position;
     this.pending = null;
-    if (isThere) this.boot++;
+    if (isPresent) this.boot++;
   }
 
   private enter(segment: OpenSegment): OpenSegment {

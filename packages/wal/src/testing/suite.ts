@@ -27,7 +27,7 @@ export interface CaseDraft {
  * Returns the conformance tests for a `Storage` implementation.
  *
  * @param makeHarness - Creates a new harness for each test.
- * @param able - A sample harness, used only to detect which optional methods exist. None of them is called.
+ * @param abilities - A sample harness, used only to detect which optional methods exist. None of them is called.
  * @example
  * ```ts
  * import { type StorageHarness, storageCases } from '@dsys/wal/testing';
@@ -41,13 +41,13 @@ export interface CaseDraft {
  */
 export function storageCases(
   makeHarness: () => Promise<StorageHarness>,
-  able: Pick<StorageHarness, HarnessAbility>,
+  abilities: Pick<StorageHarness, HarnessAbility>,
 ): StorageCase[] {
   if (typeof makeHarness !== 'function') throw wrongType('makeHarness', 'a function', makeHarness);
 
-  requireOptions(able);
+  requireOptions(abilities);
   return [...logCases, ...snapshotCases].map(({ name, needs, run }) => {
-    const missing = needs.filter((ability) => able[ability] === undefined);
+    const missing = needs.filter((ability) => abilities[ability] === undefined);
     return {
       name,
       skipped: missing.length === 0 ? null : `the harness has no ${missing.join(', ')}`,

@@ -149,10 +149,10 @@ async function runRound(comparison: Comparison, firstTurn: number, read: Clock) 
       await contender.prepare?.(firstTurn + turns);
       const total = totals[i]!;
       const [wall, cpu] = [CLOCKS.wall(), readCpu()];
-      const began = read();
+      const startedAt = read();
       const result = contender.run(firstTurn + turns);
       sink = result instanceof Promise ? await result : result;
-      total.seconds += Math.max(read() - began, 1e-9);
+      total.seconds += Math.max(read() - startedAt, 1e-9);
       total.cpuSeconds += readCpu() - cpu;
       total.wallSeconds += CLOCKS.wall() - wall;
     }

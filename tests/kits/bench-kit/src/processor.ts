@@ -33,7 +33,7 @@ export function generationOf(cpuinfo: string): string {
   const field = (name: string): string => new RegExp(`^${name}\\s*: (.*)$`, 'm').exec(cpuinfo)?.[1] ?? 'unknown';
   const [vendor, family, model] = [field('vendor_id'), Number(field('cpu family')), Number(field('model'))];
   const known = GENERATIONS.find(
-    ([maker, its, from, to]) => maker === vendor && its === family && from <= model && model <= to,
+    ([rowVendor, rowFamily, from, to]) => rowVendor === vendor && rowFamily === family && from <= model && model <= to,
   );
   return known?.[4] ?? `family ${field('cpu family')}, model ${field('model')}`;
 }

@@ -30,14 +30,14 @@ export class NatsServer {
     const child = spawn(program, ['-a', '127.0.0.1', '-p', String(port), '-c', file], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
-    let said = '';
+    let output = '';
     const address = await new Promise<string>((resolve, reject) => {
       child.stderr!.on('data', (chunk) => {
-        said += String(chunk);
-        const [, found] = /client connections on (\S+)/.exec(said) ?? [];
-        if (found !== undefined && said.includes('Server is ready')) resolve(found);
+        output += String(chunk);
+        const [, found] = /client connections on (\S+)/.exec(output) ?? [];
+        if (found !== undefined && output.includes('Server is ready')) resolve(found);
       });
-      child.on('exit', () => reject(new Error(`nats-server ended: ${said}`)));
+      child.on('exit', () => reject(new Error(`nats-server ended: ${output}`)));
     });
     return new NatsServer(child, folder, address);
   }
@@ -48,9 +48,9 @@ export class NatsServer {
   }
 
   async stop(): Promise<void> {
-    const isGone = new Promise((resolve) => this.child.once('exit', resolve));
+    const exited = new Promise((resolve) => this.child.once('exit', resolve));
     this.child.kill('SIGKILL');
-    await isGone;
+    await exited;
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

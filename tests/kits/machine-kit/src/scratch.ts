@@ -8,13 +8,13 @@ import { join } from 'node:path';
  */
 export function newScratch(prefix: string): string {
   const memory = '/dev/shm';
-  const hasRoom = existsSync(memory) && roomOn(memory) > NEEDED_BYTES;
-  return mkdtempSync(join(process.env['TMPDIR'] === undefined && hasRoom ? memory : tmpdir(), prefix));
+  const hasSpace = existsSync(memory) && freeBytesOn(memory) > NEEDED_BYTES;
+  return mkdtempSync(join(process.env['TMPDIR'] === undefined && hasSpace ? memory : tmpdir(), prefix));
 }
 
 const NEEDED_BYTES = 2 ** 31;
 
-function roomOn(folder: string): number {
+function freeBytesOn(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
 }

@@ -38,8 +38,10 @@ export function mutationTests(testUrl: string, all: readonly Mutant[]): void {
       (id, _, regression) => {
         const { fault, killedBy } = verdicts.get(id)!;
         expect(fault).toBeNull();
-        const noticed = killedBy.filter((name) => name.includes(regression));
-        expect(noticed, `a test is missing; failed instead: ${killedBy.join('; ') || 'none'}`).not.toEqual([]);
+        const regressionFailures = killedBy.filter((name) => name.includes(regression));
+        expect(regressionFailures, `a test is missing; failed instead: ${killedBy.join('; ') || 'none'}`).not.toEqual(
+          [],
+        );
       },
     );
   });

@@ -7,6 +7,6 @@ export function shareOf<T>(mutants: readonly T[], share: string = process.env['D
   if (!(Number.isInteger(part) && Number.isInteger(parts) && part >= 1 && part <= parts)) {
     throw new RangeError(`DSYS_SHARE must be such as 3/8, got ${share}`);
   }
-  const mine = mutants.filter((_, i) => i % parts === part - 1);
-  return mine.length > 0 ? mine : mutants.slice(0, 1);
+  const ownShare = mutants.filter((_, i) => i % parts === part - 1);
+  return ownShare.length > 0 ? ownShare : mutants.slice(0, 1);
 }

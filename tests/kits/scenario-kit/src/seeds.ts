@@ -44,9 +44,9 @@ export function testManySeeds<V extends ProtocolTypes, Op>(
   const timeout = scale * Math.max(seeds * 20_000, 3_600_000);
   for (const [title, system, run] of simulations) {
     test(`${title}: all invariants hold for many seeds`, { timeout }, () => {
-      const began = performance.now();
+      const startedAt = performance.now();
       const result = runSeeds(system, run, 1_000, scale * seeds);
-      console.log([title, ...summaryLines(result.totals, performance.now() - began)].join('\n'));
+      console.log([title, ...summaryLines(result.totals, performance.now() - startedAt)].join('\n'));
       expect(result).toPassSimulation();
     });
   }

@@ -44,7 +44,7 @@ export interface BatchResult extends Totals {
 
 /** Runs a batch, and prints what came of it. The exit code. */
 export async function runBatch(io: Io, place: Place, bundle: Bundle, options: Options): Promise<number> {
-  const began = io.now();
+  const startedAt = io.now();
   const summary = new Summary();
   const found: { readonly job: Job; readonly report: SeedReport }[] = [];
   const total = options.forMs === null ? options.seeds! : options.forMs / 1_000;
@@ -54,7 +54,7 @@ export async function runBatch(io: Io, place: Place, bundle: Bundle, options: Op
 
   const next = (): Job | null => {
     if (found.length > 0 && !options.keepGoing) return null;
-    if (options.forMs === null ? given >= options.seeds! : io.now() - began >= options.forMs) return null;
+    if (options.forMs === null ? given >= options.seeds! : io.now() - startedAt >= options.forMs) return null;
     return jobOf(options, options.from + given++);
   };
 
@@ -69,7 +69,7 @@ export async function runBatch(io: Io, place: Place, bundle: Bundle, options: Op
         ran++;
         summary.add(report);
         if (report.violation !== null) found.push({ job, report });
-        const done = options.forMs === null ? ran : (io.now() - began) / 1_000;
+        const done = options.forMs === null ? ran : (io.now() - startedAt) / 1_000;
         progress.update(done, `${ran} seeds, ${found.length} violations`);
       },
     });
@@ -77,7 +77,7 @@ export async function runBatch(io: Io, place: Place, bundle: Bundle, options: Op
     progress.stop();
   }
 
-  const tookMs = io.now() - began;
+  const tookMs = io.now() - startedAt;
   const first = found.sort((a, b) => a.job.seed - b.job.seed)[0];
   const failure = first === undefined ? null : await describe(io, place, bundle, options, first.job, first.report);
   const result: BatchResult = { ...summary.totals(), tookMs, interrupted: io.signal.aborted, failure };

@@ -11,7 +11,7 @@ import { startProgress } from './progress.js';
 import type { Place } from './systems.js';
 
 /** One mistake: by column, in how many seeds it was found; null where such a profile is not tolerated. */
-export interface PlantedFault {
+export interface InjectedBug {
   readonly system: string;
   readonly variant: string;
   readonly seeds: number;
@@ -44,12 +44,7 @@ export function columns(): { readonly name: string; readonly profile: Job['profi
 }
 
 /** Runs all variants of one system. Seeds that were aborted count as not detected. */
-export async function tryVariants(
-  io: Io,
-  place: Place,
-  bundle: Bundle,
-  options: TableOptions,
-): Promise<PlantedFault[]> {
+export async function tryVariants(io: Io, place: Place, bundle: Bundle, options: TableOptions): Promise<InjectedBug[]> {
   const all = columns();
   const jobs: { readonly job: Job; readonly column: string }[] = [];
   for (const variant of bundle.engine.variants) {
@@ -114,7 +109,7 @@ const keyOf = ({ seed, variant, profile }: Job): string => JSON.stringify([seed,
 
 /** The page of the docs. */
 export function page(
-  rows: readonly PlantedFault[],
+  rows: readonly InjectedBug[],
   { seeds, operations }: Pick<TableOptions, 'seeds' | 'operations'>,
 ): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;

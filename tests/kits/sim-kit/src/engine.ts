@@ -91,7 +91,7 @@ export class Engine {
     const again = reportOf(await this.simulate(job, options), this.module.judge, this.module.countsFrom);
     if (again.traceHash === report.traceHash && again.finalDigest === report.finalDigest) return { report };
     const detail = `the trace hash was ${report.traceHash}, and then ${again.traceHash}`;
-    return { report: { ...report, violation: { invariant: TWICE, detail } } };
+    return { report: { ...report, violation: { invariant: DETERMINISM, detail } } };
   }
 
   /** Shrinks a failing seed's run until it is minimal or `signal` aborts. */
@@ -186,4 +186,4 @@ export interface Replay {
 }
 
 /** The invariant that a nondeterministic seed violates. */
-export const TWICE = 'a seed always produces the same run';
+export const DETERMINISM = 'a seed always produces the same run';

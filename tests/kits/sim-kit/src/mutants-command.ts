@@ -6,7 +6,7 @@ import { Command, CommanderError } from 'commander';
 import { BadInput, EXIT } from './bad-input.js';
 import type { Io } from './io.js';
 import { type Control, checkPlaces, control, type Kill, killBySeeds, type Row, readRows } from './mutants.js';
-import { isFallen, linesOf, NOTHING, page, readPage, sharesOf } from './mutation-report.js';
+import { isKilled, linesOf, NOTHING, page, readPage, sharesOf } from './mutation-report.js';
 import { count } from './options.js';
 import { startProgress } from './progress.js';
 import { findSystems } from './systems.js';
@@ -21,7 +21,7 @@ interface Given {
 }
 
 /** The share of detectable mutants that simulation must detect. */
-const WANTED = 0.95;
+const MIN_DETECTED_SHARE = 0.95;
 
 /** Runs it with these arguments. The exit code; never throws for what the caller did wrong. */
 export async function mutantsCommand(argv: readonly string[], io: Io): Promise<number> {
@@ -48,7 +48,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   }
 
   const named = given.only === undefined ? all : given.only.split(',').map((id) => rowOf(all, id));
-  const rows = given.survivors === true ? named.filter((row) => !isFallen(before.get(row.id))) : named;
+  const rows = given.survivors === true ? named.filter((row) => !isKilled(before.get(row.id))) : named;
   checkPlaces(io.root, name, rows);
 
   const places = findSystems(io.root).filter(({ file }) => file.startsWith(`packages/${name}/sim/`));
@@ -77,7 +77,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   }
 
   if (given.json === true) {
-    const { sights: _, ...control } = right;
+    const { coverage: _, ...control } = right;
     const text = `${JSON.stringify({ package: name, seconds, workers, control, kills })}\n`;
     if (out === null) {
       io.stdout.write(text);
@@ -97,7 +97,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   }
 
   const { fell, survived } = sharesOf(lines());
-  return right.found === null && fell >= WANTED * (fell + survived) ? EXIT.held : EXIT.broken;
+  return right.found === null && fell >= MIN_DETECTED_SHARE * (fell + survived) ? EXIT.held : EXIT.broken;
 }
 
 function rowOf(rows: readonly Row[], id: string): Row {

@@ -84,7 +84,7 @@ function faulty(path: string, { id, find, replace }: Row): Plugin {
 /** A seed that uses this much processor time is considered hung, which counts as detection. */
 const HANGS_AFTER_MS = 30_000;
 /** A coverage assertion that holds in this many seeds without the mutant, and in none with it, counts as detection. */
-export const SURELY = 15;
+export const MIN_COVERED_SEEDS = 15;
 
 /** The prefix of such a detection in a report. */
 export const NEVER = 'coverage assertion never hit:';
@@ -111,39 +111,39 @@ export interface KillOptions {
 /** The control run without a mutant: its violations and coverage. */
 export interface Control extends Kill {
   /** By system and what should happen sometimes: the seeds in which it did. */
-  readonly sights: ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<number>>>;
+  readonly coverage: ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<number>>>;
 }
 
 /** Runs what is there, without a fault. */
 export async function control(io: Io, options: KillOptions): Promise<Control> {
-  const sights = new Map<string, Map<string, Set<number>>>();
+  const coverage = new Map<string, Map<string, Set<number>>>();
   const kill = await runSeeds(io, null, options, (system, { seed, sometimes }) => {
-    if (!sights.has(system)) sights.set(system, new Map());
-    const seen = sights.get(system)!;
+    if (!coverage.has(system)) coverage.set(system, new Map());
+    const seen = coverage.get(system)!;
     for (const [what, count] of Object.entries(sometimes)) {
       if (!seen.has(what)) seen.set(what, new Set());
       if (count > 0) seen.get(what)!.add(seed);
     }
     return null;
   });
-  return { ...kill, sights };
+  return { ...kill, coverage };
 }
 
 /**
  * Runs seeds with the mutant until one finds a violation, or until a coverage assertion that is common in the control
  * run has never held. In the latter case, `npm run sim` would exit with 2.
  */
-export function killBySeeds(io: Io, row: Row, { sights }: Control, options: KillOptions): Promise<Kill> {
+export function killBySeeds(io: Io, row: Row, { coverage }: Control, options: KillOptions): Promise<Kill> {
   const met = new Set<string>();
   const missed = new Map<string, number>();
   return runSeeds(io, row, options, (system, { seed, sometimes }) => {
-    for (const [what, seeds] of sights.get(system) ?? []) {
-      const sight = `${system}: ${what}`;
-      if ((sometimes[what] ?? 0) > 0) met.add(sight);
-      if (met.has(sight) || !seeds.has(seed)) continue;
-      const count = (missed.get(sight) ?? 0) + 1;
-      if (count === SURELY) return `${NEVER} ${what}`;
-      missed.set(sight, count);
+    for (const [what, seeds] of coverage.get(system) ?? []) {
+      const assertion = `${system}: ${what}`;
+      if ((sometimes[what] ?? 0) > 0) met.add(assertion);
+      if (met.has(assertion) || !seeds.has(seed)) continue;
+      const count = (missed.get(assertion) ?? 0) + 1;
+      if (count === MIN_COVERED_SEEDS) return `${NEVER} ${what}`;
+      missed.set(assertion, count);
     }
     return null;
   });
@@ -164,14 +164,14 @@ async function runSeeds(
   const plugins = row === null ? [] : [faulty(join(root, 'packages', name, row.file), row)];
   const all = { id: row?.id ?? '', found: null as Kill['found'], ms: 0, seeds: 0, events: 0 };
   using loaded = await bundleAll(root, places, plugins);
-  const began = io.worked();
-  const spent = () => (io.worked() - began) / workers;
+  const startedAt = io.worked();
+  const spent = () => (io.worked() - startedAt) / workers;
   const turns = new Map(places.map(({ name: system }) => [system, { system, given: 0, ran: 0, events: 0 }]));
 
   // Running seeds are assumed to be as long as earlier ones.
   const share = ({ given, ran, events }: { given: number; ran: number; events: number }) =>
     ran === 0 ? given : (events * given) / ran;
-  const underWay = new Map<string, Job>();
+  const inProgress = new Map<string, Job>();
   const keyOf = ({ system, seed }: Job) => `${system} ${seed}`;
   const hung = new AbortController();
   let endedAt = 0;
@@ -186,11 +186,11 @@ async function runSeeds(
         if (all.found !== null || spent() >= ms) return null;
         const turn = [...turns.values()].reduce((least, each) => (share(each) < share(least) ? each : least));
         const job = jobOf(turn.system, ++turn.given);
-        underWay.set(keyOf(job), job);
+        inProgress.set(keyOf(job), job);
         return job;
       },
       onRan(job, { report }) {
-        underWay.delete(keyOf(job));
+        inProgress.delete(keyOf(job));
         endedAt = spent();
         all.seeds++;
         all.events += report!.events;
@@ -210,7 +210,7 @@ async function runSeeds(
     clearInterval(watch);
   }
 
-  const [endless] = underWay.values();
+  const [endless] = inProgress.values();
   if (hung.signal.aborted && endless !== undefined) {
     all.found ??= { system: endless.system!, seed: endless.seed, what: 'the simulation hangs' };
   }

@@ -2,7 +2,7 @@
  * Writes and parses the mutation report, which has one row per mutant. A partial run keeps the other rows, so the
  * report can be built in several runs.
  */
-import { type Control, type Kill, NEVER, type Row, SURELY } from './mutants.js';
+import { type Control, type Kill, MIN_COVERED_SEEDS, NEVER, type Row } from './mutants.js';
 
 /** The simulation result for one mutant, as table cells. */
 interface Cells {
@@ -28,7 +28,7 @@ const UNSHOWABLE = 'no schedule';
 const NOT_TRIED: Cells = { seconds: 'not tried', what: '' };
 
 /** Whether a page has it as fallen. */
-export const isFallen = (cells: Cells | undefined): boolean => /^[\d.]+ s$/.test(cells?.seconds ?? '');
+export const isKilled = (cells: Cells | undefined): boolean => /^[\d.]+ s$/.test(cells?.seconds ?? '');
 
 /** Reads what `page` has written. */
 export function readPage(text: string): Page {
@@ -67,12 +67,12 @@ export function sharesOf(lines: readonly Line[]): {
   unshowable: number;
   missed: number;
 } {
-  const fallen = lines.filter(isFallen);
+  const killed = lines.filter(isKilled);
   return {
-    fell: fallen.length,
+    fell: killed.length,
     survived: lines.filter(({ seconds }) => seconds === SURVIVED).length,
     unshowable: lines.filter(({ row }) => row.unshowable !== undefined).length,
-    missed: fallen.filter(({ what }) => what.startsWith(NEVER)).length,
+    missed: killed.filter(({ what }) => what.startsWith(NEVER)).length,
   };
 }
 
@@ -81,7 +81,7 @@ export function page(name: string, lines: readonly Line[], { seeds, events, foun
   const cells = (of: readonly string[]) => `| ${of.join(' | ')} |\n`;
   const { fell, survived, unshowable, missed } = sharesOf(lines);
   const share = ((100 * fell) / Math.max(1, fell + survived)).toFixed(0);
-  const table = lines.map(({ row, seconds, what }) => cells([row.id, row.sentence, voicesOf(row), seconds, what]));
+  const table = lines.map(({ row, seconds, what }) => cells([row.id, row.sentence, testKindsOf(row), seconds, what]));
   return `# Mutation report for ${name}
 
 Each row is a mutant: a bug that was deliberately injected into the source. It gives the kind of regression test that detects the
@@ -89,7 +89,7 @@ mutant, and how long randomized simulation took to detect it. Times are processo
 the mutant, and each runs one seed in turn. Violations are quoted as the simulator prints them.
 
 Simulation detected **${fell} of ${fell + survived}** mutants that were tried and that it can expose (${share} %). ${missed} of them were detected by a coverage
-assertion that held in ${SURELY} seeds without the mutant and in none with it. Another ${unshowable} cannot be exposed by any schedule, for the reason in their row.
+assertion that held in ${MIN_COVERED_SEEDS} seeds without the mutant and in none with it. Another ${unshowable} cannot be exposed by any schedule, for the reason in their row.
 Without a mutant, ${seeds} seeds with ${events.toLocaleString('en')} events found ${found === null ? 'no violation' : 'a violation'}.
 
 Written by \`npm run mutants -- ${name} --out FILE\`.
@@ -98,11 +98,11 @@ ${cells(['ID', 'Mutant', 'Test', 'Simulation', 'Violation or reason'])}${cells([
 }
 
 /** Which of the voices has its named test. */
-function voicesOf({ killedBy }: Row): string {
-  const voices = killedBy.map((file) => {
+function testKindsOf({ killedBy }: Row): string {
+  const testKinds = killedBy.map((file) => {
     if (file.startsWith('test/paper/')) return 'paper';
-    const [, voice = 'test'] = /^test\/(?:.*-)?(scenarios|properties|seeds|explore)\b/.exec(file) ?? [];
-    return voice;
+    const [, testKind = 'test'] = /^test\/(?:.*-)?(scenarios|properties|seeds|explore)\b/.exec(file) ?? [];
+    return testKind;
   });
-  return [...new Set(voices)].join(', ');
+  return [...new Set(testKinds)].join(', ');
 }

@@ -11,7 +11,7 @@ import type { Place } from './systems.js';
 /** Runs one seed, and prints its trace if that is wanted. The exit code. */
 export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Options): Promise<number> {
   const job = jobOf(options, options.seed!);
-  const began = io.now();
+  const startedAt = io.now();
   const ran = await bundle.engine.run(job);
   if (ran.report === null) throw new BadInput('there is no such profile for this protocol');
 
@@ -28,7 +28,7 @@ export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Opt
     );
   } else {
     if (text !== null) io.stdout.write(text);
-    const lines = [...summaryLines(totals, io.now() - began), `${'trace hash'.padEnd(13)} ${report.traceHash}`];
+    const lines = [...summaryLines(totals, io.now() - startedAt), `${'trace hash'.padEnd(13)} ${report.traceHash}`];
     io.stdout.write(`${[...lines, ...failureLines(failure, totals.violations)].join('\n')}\n`);
   }
 

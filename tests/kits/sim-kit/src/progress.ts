@@ -15,14 +15,14 @@ const LINE_EVERY_MS = 10_000;
 
 /** `total` and `unit` are of what is counted: seeds, or seconds. */
 export function startProgress(io: Io, total: number, unit: string): Progress {
-  const began = io.now();
-  let saidAt = began;
+  const startedAt = io.now();
+  let reportedAt = startedAt;
   if (io.stderr.isTTY !== true || process.env['TERM'] === 'dumb') {
     return {
       update(done, note) {
         const now = io.now();
-        if (now - saidAt < LINE_EVERY_MS) return;
-        saidAt = now;
+        if (now - reportedAt < LINE_EVERY_MS) return;
+        reportedAt = now;
         io.stderr.write(`${Math.round(done)} of ${Math.round(total)} ${unit}, ${note}\n`);
       },
       stop: () => undefined,
@@ -33,7 +33,7 @@ export function startProgress(io: Io, total: number, unit: string): Progress {
   return {
     update(done, note) {
       if (bar === null) {
-        if (io.now() - began < SHOW_AFTER_MS) return;
+        if (io.now() - startedAt < SHOW_AFTER_MS) return;
 
         bar = new SingleBar({
           stream: io.stderr,

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { EXIT } from './bad-input.js';
-import { type PlantedFault, page, tryVariants } from './bug-variants.js';
+import { type InjectedBug, page, tryVariants } from './bug-variants.js';
 import { bundle } from './bundle.js';
 import type { Io } from './io.js';
 import type { Options } from './options.js';
@@ -17,7 +17,7 @@ export const TABLE_OPERATIONS = 300;
 export async function writeTable(io: Io, places: readonly Place[], options: Options): Promise<number> {
   const tried = { seeds: options.seeds!, from: options.from, workers: options.workers };
   const operations = options.operations ?? TABLE_OPERATIONS;
-  const rows: PlantedFault[] = [];
+  const rows: InjectedBug[] = [];
   for (const place of places) {
     if (io.signal.aborted) return EXIT.interrupted;
     using loaded = await bundle(io.root, place);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { columns, type PlantedFault } from '../src/bug-variants.js';
+import { columns, type InjectedBug } from '../src/bug-variants.js';
 import { main } from '../src/index.js';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -47,7 +47,7 @@ test.each(shown)('the detection counts for %s match docs/injected-bugs.md', asyn
     now: () => performance.now(),
     worked: () => performance.now(),
   });
-  for (const { system, variant, found } of JSON.parse(out.join('')) as PlantedFault[]) {
+  for (const { system, variant, found } of JSON.parse(out.join('')) as InjectedBug[]) {
     const counts = Object.entries(found).map(([kind, count]) => [kind, count === null ? '–' : `${count}`]);
     expect(columnOf(`${system}: ${variant}`)).toEqual(Object.fromEntries(counts));
   }

@@ -5,7 +5,7 @@ import type { Context } from '../../shared/context.js';
 import { EXIT, usageError } from '../../shared/exit.js';
 import { checkOutput } from '../../shared/file.js';
 import type { KeyType } from '../../shared/key.js';
-import { keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
+import { keyOptions, type LinesJson, linesJson, openKeys, skippedLinesText } from '../../shared/keys.js';
 import { readSketch, writeSketch } from '../../shared/sketch-file.js';
 import { byteSize, count, percent, plural } from '../../shared/table.js';
 
@@ -108,7 +108,7 @@ function warnOfIgnoredSize(context: Context, stored: BloomFilter, { expected, ra
   const { bitCount } = planBloomFilter({ expected, falsePositiveRate: rate, layout });
   if (bitCount <= stored.bitCount) return;
 
-  context.complain({
+  context.printError({
     message:
       `--expected ${expected} is ignored: it needs ${byteSize(bitCount / 8)}, ` +
       `but the stored filter has ${byteSize(stored.bitCount / 8)} and cannot grow`,
@@ -119,7 +119,7 @@ function warnOfIgnoredSize(context: Context, stored: BloomFilter, { expected, ra
 function warnIfOverfull(context: Context, { falsePositiveRate, out }: Report, { rate }: Options): void {
   if (falsePositiveRate <= 1.5 * rate) return;
 
-  context.complain({
+  context.printError({
     message: `${out} holds more lines than its capacity: ${percent(falsePositiveRate)} false positives, for a --rate of ${rate}`,
     hint: 'A stored filter cannot grow. Build a new one from all the original lines, with a larger --expected and no stored filter.',
   });
@@ -135,7 +135,7 @@ interface Report extends LinesJson {
 
 function textOf(context: Context, report: Report): string {
   const { layout, bitCount, estimatedCount, falsePositiveRate, lines, out } = report;
-  const read = lines === null ? '' : `  ${plural(lines, 'line')} read${passedOver(report)}\n`;
+  const read = lines === null ? '' : `  ${plural(lines, 'line')} read${skippedLinesText(report)}\n`;
   const contents = Number.isFinite(estimatedCount)
     ? `about ${count(estimatedCount)} different ${estimatedCount === 1 ? 'line' : 'lines'} in it`
     : 'every bit is set';

@@ -45,7 +45,7 @@ export const filterCommand: CommandSpec<Options> = {
 
     const rate = filter.estimateFalsePositiveRate();
     if (rate > OVERFULL_RATE) {
-      context.complain({
+      context.printError({
         message: `${path} is overfull, and treats ${percent(rate)} of new lines as present`,
         hint: 'Build a new filter from all the original lines, with a larger --expected.',
       });

@@ -5,7 +5,7 @@ import { count, plural } from '../../shared/table.js';
 import { witnessText } from './witness.js';
 
 /** Maximum number of operations in a drawing. More would be unreadable. */
-const MOST_DRAWN = 300;
+const MAX_DRAWN = 300;
 const WIDTH = 1_200;
 
 /** Builds the page section for one history. */
@@ -16,7 +16,7 @@ export function sectionOf(
   model: Model<unknown>,
 ): Section {
   const all = operationsOf(history);
-  const shown = worthDrawing(all, verdict);
+  const shown = operationsToDraw(all, verdict);
   const sentence = verdictSentence(verdict, model);
   const title = { ok: 'linearizable', illegal: 'not linearizable', unknown: 'undecided' }[verdict.verdict];
   const picture = shown.length === 0 ? null : draw(shown, verdict, model);
@@ -33,20 +33,20 @@ export function sectionOf(
 }
 
 /** Chooses the operations to draw: all of them, or only the contradiction when there are too many. */
-function worthDrawing(all: readonly Operation[], verdict: Verdict): readonly Operation[] {
-  if (all.length <= MOST_DRAWN) return all;
+function operationsToDraw(all: readonly Operation[], verdict: Verdict): readonly Operation[] {
+  if (all.length <= MAX_DRAWN) return all;
   if (verdict.verdict !== 'illegal') return [];
   const { key, operations } = verdict.witness;
   const own = all.filter((each) => each.key === key);
-  if (own.length <= MOST_DRAWN) return own;
-  return operations.length <= MOST_DRAWN ? operations : [];
+  if (own.length <= MAX_DRAWN) return own;
+  return operations.length <= MAX_DRAWN ? operations : [];
 }
 
 function extent(all: readonly Operation[], shown: readonly Operation[], verdict: Verdict): string {
   const keys = new Set(all.map(({ key }) => key)).size;
   const size = `${plural(all.length, 'operation')} on ${plural(keys, 'key')}, ${plural(verdict.steps, 'step')} of search.`;
   if (shown.length === all.length) return size;
-  if (shown.length === 0) return `${size} More than ${count(MOST_DRAWN)} operations are not drawn.`;
+  if (shown.length === 0) return `${size} More than ${count(MAX_DRAWN)} operations are not drawn.`;
   return `${size} The drawing has ${count(shown.length)} of them, with the contradiction; times are in order, not to scale.`;
 }
 

@@ -18,15 +18,15 @@ export function reportIsolation(
   const level = result.level.replace('-', ' ');
   const title = { ok: level, illegal: `not ${level}`, unknown: 'undecided' }[verdict];
   const size = `${plural(counts.ok, 'transaction')} committed, ${count(counts.fail)} failed, ${count(counts.info)} unknown`;
-  const remarks: string[] = [];
+  const notes: string[] = [];
 
   if (verdict === 'unknown' && counts.ok > 0) {
-    remarks.push('Too many appends were never read. Read every key at the end, or raise --steps.');
+    notes.push('Too many appends were never read. Read every key at the end, or raise --steps.');
   }
 
-  if (counts.ok === 0) remarks.push('Warning: no transaction committed, so this history proves nothing.');
+  if (counts.ok === 0) notes.push('Warning: no transaction committed, so this history proves nothing.');
   if (warnings.length > 0) {
-    remarks.push(
+    notes.push(
       'Warning: writes were lost, or the last reads were stale. Only --level strict-serializable forbids this.',
     );
   }
@@ -35,7 +35,7 @@ export function reportIsolation(
   const summary: Section = {
     title: `${name}: ${title}`,
     tone: ({ ok: 'holds', illegal: 'broken', unknown: 'plain' } as const)[verdict],
-    sentences: [`${size}.`, ...remarks],
+    sentences: [`${size}.`, ...notes],
     picture: null,
     alt: '',
     hint: '',
@@ -47,7 +47,7 @@ export function reportIsolation(
     verdict,
     headline: `${showText(name, 200)}: ${context.bold(verdict === 'illegal' ? title.toUpperCase() : title)}, ${size}\n`,
     explain: () => ({
-      text: [remarks, ...found.map(anomalyText)].map(indented).join('\n'),
+      text: [notes, ...found.map(anomalyText)].map(indented).join('\n'),
       json: result,
       sections: () => [summary, ...found.map(anomalySection)],
     }),

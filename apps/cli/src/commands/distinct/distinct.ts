@@ -5,7 +5,7 @@ import type { Context } from '../../shared/context.js';
 import { EXIT, usageError } from '../../shared/exit.js';
 import { checkOutput } from '../../shared/file.js';
 import type { KeyType } from '../../shared/key.js';
-import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
+import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, skippedLinesText } from '../../shared/keys.js';
 import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
 import { count, percent, plural } from '../../shared/table.js';
 
@@ -72,7 +72,7 @@ const distinctCommand: CommandSpec<Options> = {
     const lines = await source?.each(({ forSketch }) => void sketch.addMany(forSketch));
     for (const other of sketches) sketch.merge(other);
     if (options.precision !== undefined && sketch.precision < options.precision) {
-      context.complain({
+      context.printError({
         message: `--precision ${options.precision} is ignored: a stored sketch has precision ${sketch.precision} and cannot grow`,
         hint: 'Count all the original lines again, without passing that sketch.',
       });
@@ -108,13 +108,13 @@ interface Report extends LinesJson {
 function reportOf(sketch: HyperLogLog, read: KeysRead | undefined, sketches: number): Report {
   const { lower, estimate, upper } = sketch.bounds(SIGMAS);
   // The estimate can't be above the number of lines.
-  const most = sketches === 0 && read !== undefined ? read.count : Infinity;
+  const upperBound = sketches === 0 && read !== undefined ? read.count : Infinity;
   return {
     kind: 'dsys-distinct',
     version: 1,
-    estimate: Math.min(most, Math.round(estimate)),
-    lower: Math.min(most, Math.floor(lower)),
-    upper: Math.min(most, Math.ceil(upper)),
+    estimate: Math.min(upperBound, Math.round(estimate)),
+    lower: Math.min(upperBound, Math.floor(lower)),
+    upper: Math.min(upperBound, Math.ceil(upper)),
     error: sketch.error,
     precision: sketch.precision,
     ...linesJson(read),
@@ -131,5 +131,5 @@ function textOf(context: Context, report: Report, out: string | undefined): stri
   const band =
     error === 0 ? 'exact' : `${count(lower)} to ${count(upper)} with 95 % certainty, error ${percent(error)}`;
   const written = out === undefined ? '' : `\n  sketch written to ${out}`;
-  return `${context.bold(count(estimate))} different ${estimate === 1 ? 'line' : 'lines'} in ${from}${passedOver(report)}\n  ${band}${written}\n`;
+  return `${context.bold(count(estimate))} different ${estimate === 1 ? 'line' : 'lines'} in ${from}${skippedLinesText(report)}\n  ${band}${written}\n`;
 }

@@ -7,7 +7,7 @@ import { notText } from '../../shared/not-text.js';
 import { decoded, MAX_SKETCH_BYTES } from '../../shared/sketch-file.js';
 import { Source } from '../../shared/source.js';
 import { byteSize } from '../../shared/table.js';
-import { begun } from '../../shared/text.js';
+import { peekSource } from '../../shared/text.js';
 import { engines } from './engines.js';
 import { envelopes } from './envelopes.js';
 import type { Explanation, Format } from './explanation.js';
@@ -66,7 +66,7 @@ interface Explained {
 async function explain(context: Context, path: string): Promise<Explained> {
   const source = new Source(context, path);
   const { name } = source;
-  const { head, all } = await begun(source.bytes(), 64);
+  const { head, all } = await peekSource(source.bytes(), 64);
   if (!FORMATS.some((format) => format.mayBegin?.(head) ?? format.isLike(head))) {
     // Reject a file early if it cannot be a sketch, because a device such as /dev/zero never ends.
     await all.return();
@@ -94,7 +94,7 @@ const LINE_END = 'The file ends in a line end, which redis-cli --raw has added: 
  * Whether the bytes were corrupted by being saved as text: they have a UTF-16 byte order mark, or U+FFFD in place of
  * invalid UTF-8.
  */
-const isSpoilt = (head: Uint8Array): boolean =>
+const isCorruptedText = (head: Uint8Array): boolean =>
   (head[0] === 0xff && head[1] === 0xfe) || Buffer.from(head.subarray(0, 64)).includes('\ufffd');
 
 function unknown(name: string, head: Uint8Array): CommandError {
@@ -104,7 +104,7 @@ function unknown(name: string, head: Uint8Array): CommandError {
   const what = head.length === 0 ? 'the file is empty' : `the file begins ${first}`;
   const kind = notText(name, head);
   if (kind !== undefined) return kind;
-  if (isSpoilt(head)) {
+  if (isCorruptedText(head)) {
     return inputError(
       `${name} is not a valid sketch: a program has saved its bytes as text`,
       "PowerShell's > changes bytes before version 7.4. Write the sketch with --out, or through cmd /c.",

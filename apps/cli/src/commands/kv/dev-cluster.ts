@@ -70,7 +70,7 @@ export class DevCluster {
     onClosed: (id, reason, error) => {
       if (reason === 'removed') this.report(`${id} was removed from the cluster`);
       if (reason !== 'failed') return;
-      this.context.complain({ message: `${id} has failed: ${error?.message}` });
+      this.context.printError({ message: `${id} has failed: ${error?.message}` });
       this.end(EXIT.finding);
     },
   };
@@ -78,7 +78,7 @@ export class DevCluster {
   private async execute(line: string): Promise<void> {
     const [, verb, name] = /^(stop|start|restart)\s+(\S+)$/.exec(line.toLowerCase()) ?? [];
     if (name === undefined) {
-      return this.context.complain({ message: `unknown command: ${showText(line)}`, hint: USAGE });
+      return this.context.printError({ message: `unknown command: ${showText(line)}`, hint: USAGE });
     }
 
     const id = name === 'leader' ? this.leader()?.id : name;

@@ -26,7 +26,7 @@ export const devCommand: CommandSpec<{ readonly port: number }> = {
   examples: [['dsys kv dev', 'start a cluster']],
   async run(context, { port, json = false }) {
     const cluster = new DevCluster(context, json);
-    const ending = new AbortController();
+    const controller = new AbortController();
     let folder: string | undefined;
     try {
       folder = await mkdtemp(join(tmpdir(), 'dsys-kv-dev-'));
@@ -35,13 +35,13 @@ export const devCommand: CommandSpec<{ readonly port: number }> = {
         ? writeDocument(context, 'dev', { endpoints: cluster.members.map(({ url }) => url), folder })
         : context.write(guide(context, cluster));
       announced.catch(() => undefined);
-      await Promise.race([cluster.interact(typedLines(context.takeStdin(), ending.signal)), cluster.ended]);
+      await Promise.race([cluster.interact(typedLines(context.takeStdin(), controller.signal)), cluster.ended]);
       return await cluster.ended;
     } catch (error) {
       if (context.io.signal.aborted) return EXIT.ok;
       throw startErrorOf(error, {});
     } finally {
-      ending.abort();
+      controller.abort();
       await cluster.close();
       if (folder !== undefined) await rm(folder, { recursive: true, force: true });
     }

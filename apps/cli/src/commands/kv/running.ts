@@ -26,7 +26,7 @@ export function untilStopped(context: Context, member: KvMember): Promise<number
     if (signal.aborted) resolve(EXIT.ok);
     signal.addEventListener('abort', () => resolve(EXIT.ok), { once: true });
     member.on('closed', ({ reason, error }) => {
-      if (reason === 'failed') context.complain({ message: `${member.id} has failed: ${error?.message}` });
+      if (reason === 'failed') context.printError({ message: `${member.id} has failed: ${error?.message}` });
       resolve(reason === 'failed' ? EXIT.finding : EXIT.ok);
     });
   });

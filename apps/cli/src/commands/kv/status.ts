@@ -9,8 +9,8 @@ import type { Found } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
+import { collectStatuses, type Reading, type Survey } from './member-statuses.js';
 import { hexOf, writeDocument } from './output.js';
-import { type Reading, type Survey, survey } from './survey.js';
 
 interface Status extends Pick<MemberStatus, 'revision' | 'term' | 'commitIndex' | 'appliedIndex' | 'sizeBytes'> {
   readonly kind: 'dsys-kv-status';
@@ -70,7 +70,7 @@ export const statusCommand: CommandSpec<StatusOptions> = {
       connection,
       async (kv, settings) => {
         for (let members: readonly EtcdMember[] = []; ; ) {
-          const found = await survey(kv, settings, members);
+          const found = await collectStatuses(kv, settings, members);
           members = found.members;
           const [listed, others] = rowsOf(found);
           const all = [...listed, ...others];

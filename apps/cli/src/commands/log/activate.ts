@@ -2,7 +2,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import type { LogFamily } from './family.js';
 import { requestOfService } from './service-request.js';
 import { versionsText } from './service-text.js';
@@ -14,7 +14,7 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
   description:
     'Raises the command versions and runs the pending migrations, at one log index on all members. Members cannot be rolled ' +
     'back afterwards. Use it with manual activation, or to retry a failed migration after correcting the data.',
-  options: [...optionsToAsk(family.name), yesOption()],
+  options: [...connectionOptionsFor(family.name), yesOption()],
   json: `one JSON object: kind "dsys-${family.kind}-activate", with "outcome"`,
   examples: [
     [

@@ -8,14 +8,14 @@ import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import type { Reached } from '../../shared/log-nodes.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { shellWord } from '../../shared/shell-word.js';
 import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
 import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
 import { membershipLines, namesOf } from './members-text.js';
-import { type Asking, askOrThrow, refusalText, sameAgain } from './requests.js';
+import { askOrThrow, REPEAT_COMMAND, type RequestContext, refusalText } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
 
 interface ChangeOptions extends OperatorOptions {
@@ -53,7 +53,7 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
       2 ** 31,
     ),
     unneededYesOption(),
-    ...optionsToAsk(family.name),
+    ...connectionOptionsFor(family.name),
   ],
   deprecatedFlags: { '--disk': '--incarnation' },
   json: jsonHelp(family),
@@ -81,7 +81,7 @@ export const removeCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> =
     `Prompts for confirmation, because a removed node can rejoin only with an empty disk. The command returns when the removal is ${family.decided}; ` +
     'the nodes can then be shut down. A leader transfers leadership before it is removed.',
   operands: [['<ids...>', 'the nodes to remove']],
-  options: [yesOption(), ...optionsToAsk(family.name)],
+  options: [yesOption(), ...connectionOptionsFor(family.name)],
   json: jsonHelp(family),
   examples: [
     [
@@ -112,7 +112,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
     ['<id>', 'the node to replace'],
     ['<member>', 'the new node: ID=ADDRESS'],
   ],
-  options: [yesOption(), ...optionsToAsk(family.name)],
+  options: [yesOption(), ...connectionOptionsFor(family.name)],
   json: jsonHelp(family),
   examples: [
     [`dsys ${family.name} replace n3 n4=10.0.0.4:7000 --url http://localhost:9101`, 'replace a machine'],
@@ -151,14 +151,14 @@ async function change(
   const rest = family.restOf?.(from, target) ?? {};
   if (!json) await context.write(planText(context, { cluster, leader, from, target, hasQuorums: 'quorums' in rest }));
 
-  const trouble = checkAddresses([...target.voters, ...target.learners]);
-  if (trouble !== null) context.note(`warning: ${trouble.replace('dsys raft', `dsys ${family.name}`)}`);
+  const addressProblem = checkAddresses([...target.voters, ...target.learners]);
+  if (addressProblem !== null) context.note(`warning: ${addressProblem.replace('dsys raft', `dsys ${family.name}`)}`);
   if (question !== undefined && !(await confirm(context, question, yes))) return EXIT.finding;
 
-  const again = againText(family, from, target);
-  const asking = { family, operators, again };
-  const joined = await inviteNewMembers(context, asking, found, target);
-  const answer = Array.isArray(joined) ? await commit(context, asking, found, targetOf, joined) : joined;
+  const again = retryText(family, from, target);
+  const requestContext = { family, operators, again };
+  const joined = await inviteNewMembers(context, requestContext, found, target);
+  const answer = Array.isArray(joined) ? await commit(context, requestContext, found, targetOf, joined) : joined;
   const isDone = answer.outcome === 'changed';
 
   if (json) {
@@ -179,31 +179,31 @@ async function change(
 /** Requests the part of the change that invitations have not made. If nothing is left, the leader confirms the members. */
 async function commit(
   context: Context,
-  asking: Asking,
+  requestContext: RequestContext,
   found: Reached<NodeStatus>,
   targetOf: TargetOf,
   joined: readonly string[],
 ): Promise<Answered> {
-  const { family, operators } = asking;
+  const { family, operators } = requestContext;
   const leader = joined.length === 0 ? found : await operators.leader();
   const from = leader.status.members!;
   const target = targetOf(new Change(from, family.name), leader.status, joined);
-  return askOrThrow(context, asking, leader, 'members', { ...target, ...family.restOf?.(from, target), from });
+  return askOrThrow(context, requestContext, leader, 'members', { ...target, ...family.restOf?.(from, target), from });
 }
 
 /**
  * Describes how to resume a change. Repeating `replace` for a new disk would request the incarnation after it, which
  * does not exist.
  */
-function againText(family: LogFamily, from: Members, target: Members): string {
+function retryText(family: LogFamily, from: Members, target: Members): string {
   const before = [...from.voters, ...from.learners];
-  const isAnew = ({ id, incarnation }: Member): boolean =>
+  const isNewIncarnation = ({ id, incarnation }: Member): boolean =>
     before.some((known) => known.id === id && known.incarnation !== incarnation);
-  const anew = [...target.voters, ...target.learners].find(isAnew);
-  if (anew === undefined) return sameAgain;
-  const { id, address, incarnation } = anew;
-  const asWhat = target.learners.includes(anew) ? ' --learner' : '';
-  return `continue with dsys ${family.name} add ${shellWord(`${id}=${address}`)} --incarnation ${incarnation}${asWhat}`;
+  const readded = [...target.voters, ...target.learners].find(isNewIncarnation);
+  if (readded === undefined) return REPEAT_COMMAND;
+  const { id, address, incarnation } = readded;
+  const learnerFlag = target.learners.includes(readded) ? ' --learner' : '';
+  return `continue with dsys ${family.name} add ${shellWord(`${id}=${address}`)} --incarnation ${incarnation}${learnerFlag}`;
 }
 
 interface Plan {

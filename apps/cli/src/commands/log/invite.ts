@@ -10,7 +10,7 @@ import { showText } from '../../shared/key.js';
 import type { Reached } from '../../shared/log-nodes.js';
 import { SILENT_MS } from '../../shared/members-table.js';
 import type { Answered, NodeStatus } from './family.js';
-import { type Asking, askOrThrow } from './requests.js';
+import { askOrThrow, type RequestContext } from './requests.js';
 import { allOf, type Member, type Members } from './target.js';
 
 const POLL_MS = 250;
@@ -22,7 +22,7 @@ export const JOIN_TIMEOUT_MS = 60_000;
  */
 export async function inviteNewMembers(
   context: Context,
-  asking: Asking,
+  requestContext: RequestContext,
   leader: Reached<NodeStatus>,
   target: Members,
 ): Promise<string[] | Answered> {
@@ -32,14 +32,14 @@ export async function inviteNewMembers(
 
   for (const { id, address } of added) {
     const learner = target.learners.some((each) => each.id === id);
-    const answer = await askOrThrow(context, asking, leader, 'roster', { id, address, learner });
+    const answer = await askOrThrow(context, requestContext, leader, 'roster', { id, address, learner });
     if (answer.httpStatus === 404) return []; // An older release.
     if (answer.outcome !== 'invited') return answer;
   }
 
   const ids = added.map(({ id }) => id);
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-    const { roster, httpStatus } = await askOrThrow(context, asking, leader, 'roster');
+    const { roster, httpStatus } = await askOrThrow(context, requestContext, leader, 'roster');
     if (roster === undefined) return { httpStatus, outcome: 'unknown' };
     const joined = roster.filter(({ state }) => state === 'voter' || state === 'learner');
     const pending = ids.filter((id) => !joined.some((member) => member.id === id));

@@ -24,7 +24,7 @@ export const segmentOption = (): Option =>
   );
 
 /** Upper bound on the bytes that a segment needs in addition to its largest record. */
-const BESIDE_BYTES = 8_192;
+const SEGMENT_OVERHEAD_BYTES = 8_192;
 
 /**
  * Creates the data folder of a new cluster's first node. No node can start on it until it is fully on disk. If
@@ -36,7 +36,8 @@ export async function writeNodeDisk(
   found: (storage: Storage) => Promise<void>,
   { segmentBytes, signal }: Disk = {},
 ): Promise<void> {
-  const sizes = segmentBytes === undefined ? {} : { segmentBytes, maxRecordBytes: segmentBytes - BESIDE_BYTES };
+  const sizes =
+    segmentBytes === undefined ? {} : { segmentBytes, maxRecordBytes: segmentBytes - SEGMENT_OVERHEAD_BYTES };
   const write = async (storage: Storage): Promise<void> => {
     await found(storage);
     if (signal?.aborted) throw new Stopped();

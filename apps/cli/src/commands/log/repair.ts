@@ -5,7 +5,7 @@ import { confirm, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk, reasonOf } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
 import type { Answered, LogFamily, MemberState } from './family.js';
 
@@ -36,7 +36,7 @@ export const repairCommandOf = (family: LogFamily, name: string = family.name): 
   options: [
     new Option('--from <id>', 'the member whose state is correct'),
     new Option('--cancel', 'end the repair that is in progress').conflicts('from'),
-    ...optionsToAsk(family.name),
+    ...connectionOptionsFor(family.name),
     yesOption(),
   ],
   json: `one JSON object: kind "dsys-${family.kind}-repair", with "outcome" and "states"`,

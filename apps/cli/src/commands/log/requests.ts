@@ -5,19 +5,19 @@ import type { LogOperators, Reached } from '../../shared/log-nodes.js';
 import { reasonOf } from '../../shared/operators.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
 
-export interface Asking {
+export interface RequestContext {
   readonly family: LogFamily;
   readonly operators: LogOperators<NodeStatus, Answered>;
   /** What the operator should do if there is no response. */
   readonly again?: string;
 }
 
-export const sameAgain = 'repeat the command';
+export const REPEAT_COMMAND = 'repeat the command';
 
 /** Throws an input error if there is no response. The change may still have been applied. */
 export async function askOrThrow(
   context: Context,
-  { family, operators, again = sameAgain }: Asking,
+  { family, operators, again = REPEAT_COMMAND }: RequestContext,
   { url, status }: Reached<NodeStatus>,
   what: string,
   body?: object,
@@ -37,7 +37,7 @@ export async function askOrThrow(
 export function refusalText(
   { name, late }: LogFamily,
   { outcome, message, members, reasons = {}, hint, to }: Answered,
-  again: string = sameAgain,
+  again: string = REPEAT_COMMAND,
 ): string {
   switch (outcome) {
     case 'refused':

@@ -2,7 +2,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import type { LogFamily } from './family.js';
 import { requestOfService } from './service-request.js';
 
@@ -15,7 +15,7 @@ export const resetClockCommandOf = (family: LogFamily): CommandSpec<OperatorOpti
   description:
     'A wrong clock on the leader can leave this.now in the future, where it stands still. Correct the clocks of all members ' +
     'first. The reset increments this.clockEpoch. Times that commands have already stored do not change.',
-  options: [...optionsToAsk(family.name), yesOption()],
+  options: [...connectionOptionsFor(family.name), yesOption()],
   json: `one JSON object: kind "dsys-${family.kind}-reset-clock", with "outcome"`,
   examples: [
     [

@@ -18,7 +18,7 @@ interface RestoreOptions {
 }
 
 /** The new cluster, and its first node. */
-export interface Founder {
+export interface RestoreTarget {
   readonly cluster: string;
   readonly member: Member;
 }
@@ -46,12 +46,17 @@ export const upTo = (
 
 /**
  * Builds the `restore` command, which creates a new cluster's first node from a backup. `restore` writes the folder.
- * `wrong` is the error code for an invalid backup.
+ * `invalidBackupCode` is the error code for an invalid backup.
  */
 export const restoreCommandOf = (
   family: LogFamily,
-  wrong: string,
-  restore: (chunks: AsyncIterable<Uint8Array>, folder: string, founder: Founder, disk: Disk) => Promise<Restored>,
+  invalidBackupCode: string,
+  restore: (
+    chunks: AsyncIterable<Uint8Array>,
+    folder: string,
+    restoreTarget: RestoreTarget,
+    disk: Disk,
+  ) => Promise<Restored>,
 ): CommandSpec<RestoreOptions> => ({
   name: 'restore',
   summary: 'restore a backup into the data folder of a new cluster’s first node',
@@ -79,9 +84,9 @@ export const restoreCommandOf = (
   ],
   async run(context, { cluster, id, address, segmentBytes, json = false }, [file, folder]) {
     await refuseFull(folder!, RESTORE_ORDER);
-    const founder = { cluster, member: { id, incarnation: 1, address } };
-    const restored = await fromBackup(context, { file: file!, wrong }, (chunks) =>
-      restore(chunks, folder!, founder, { segmentBytes, signal: context.signal }),
+    const restoreTarget = { cluster, member: { id, incarnation: 1, address } };
+    const restored = await fromBackup(context, { file: file!, invalidBackupCode }, (chunks) =>
+      restore(chunks, folder!, restoreTarget, { segmentBytes, signal: context.signal }),
     );
     const { from, voters, holds, said, kind = family.kind, node } = restored;
 

@@ -80,17 +80,17 @@ export class Change {
   replace(oldId: string, spec: string): Members {
     const { from, family } = this;
     const old = this.known(oldId);
-    const comes = memberOf(spec, 1);
-    if (comes.id !== oldId && from.voters.some(({ id }) => id === comes.id)) {
+    const joining = memberOf(spec, 1);
+    if (joining.id !== oldId && from.voters.some(({ id }) => id === joining.id)) {
       throw usageError(
-        `${showText(comes.id)} is already a voter`,
+        `${showText(joining.id)} is already a voter`,
         `To remove ${showText(oldId)} without a replacement: dsys ${family} remove ${shellWord(oldId)}.`,
       );
     }
 
-    const member = comes.id === oldId ? { ...comes, incarnation: old.incarnation + 1 } : comes;
+    const member = joining.id === oldId ? { ...joining, incarnation: old.incarnation + 1 } : joining;
     const as = from.voters.includes(old) ? 'voters' : 'learners';
-    const rest = withoutIds(from, [oldId, comes.id]);
+    const rest = withoutIds(from, [oldId, joining.id]);
     return { ...rest, [as]: [...rest[as], member] };
   }
 
@@ -98,11 +98,12 @@ export class Change {
     const members = allOf(this.from);
     const found = members.find((member) => member.id === id);
     if (found !== undefined) return found;
-    const meant = nearest(
+    const suggestion = nearest(
       id,
       members.map((member) => member.id),
     );
-    const hint = meant === undefined ? `dsys ${this.family} members lists all members.` : `Did you mean ${meant}?`;
+    const hint =
+      suggestion === undefined ? `dsys ${this.family} members lists all members.` : `Did you mean ${suggestion}?`;
     throw usageError(`${showText(id)} is not a member`, hint);
   }
 }

@@ -1,7 +1,7 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import type { LogFamily } from './family.js';
 import { askOrThrow, refusalText } from './requests.js';
 
@@ -13,7 +13,7 @@ export const transferCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     'The leader stops accepting commands, waits until the target has caught up, and has it start an election. The command ' +
     'does not prompt for confirmation, because another transfer can undo it.',
   operands: [['<id>', 'the new leader']],
-  options: optionsToAsk(family.name),
+  options: connectionOptionsFor(family.name),
   json: `one JSON object: kind "dsys-${family.kind}-transfer", with "outcome"`,
   examples: [
     [`dsys ${family.name} transfer n2 --url http://localhost:9101,http://localhost:9102`, 'make n2 the leader'],
@@ -22,15 +22,15 @@ export const transferCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     const operators = family.operators(context, options);
     const found = await operators.leader();
     const { status } = found;
-    const isThere = status.id === to;
-    const { httpStatus: _, ...answer } = isThere
+    const isAtTarget = status.id === to;
+    const { httpStatus: _, ...answer } = isAtTarget
       ? { httpStatus: 200, outcome: 'transferred', to: to! }
       : await askOrThrow(context, { family, operators }, found, 'transfer', { to });
     const isDone = answer.outcome === 'transferred';
 
     if (json) {
       await context.writeJson({ kind: `dsys-${family.kind}-transfer`, version: 1, from: status.id, ...answer });
-    } else if (isThere) {
+    } else if (isAtTarget) {
       await context.write(`${showText(to!)} is already the leader\n`);
     } else if (isDone) {
       await context.write(`transferred leadership from ${showText(status.id)} to ${showText(to!)}\n`);

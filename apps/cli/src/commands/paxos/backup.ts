@@ -10,7 +10,7 @@ import {
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { byteSize, count } from '../../shared/table.js';
 import { logOperators } from './operators.js';
 import { backUpRegisters, registersAmong } from './registers-backup.js';
@@ -24,7 +24,7 @@ export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & Rescue
     'backup. For registers, contacts all listed nodes, and a majority must respond; --timeout does not apply. ' +
     'The file is renamed into place after it has been synced and verified. An existing file is never overwritten.',
   operands: [['<file>', 'the file to write']],
-  options: [rescueOption(), backupTimeoutOption(), ...optionsToAsk('paxos')],
+  options: [rescueOption(), backupTimeoutOption(), ...connectionOptionsFor('paxos')],
   json: 'one JSON object: kind "dsys-multi-paxos-backup" or "dsys-cas-register-backup"',
   examples: [
     ['dsys paxos backup monday.backup --url http://localhost:9101,http://localhost:9102', 'back the nodes up'],

@@ -5,8 +5,8 @@ import { showText } from '../../shared/key.js';
 import { plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
-import { folderJson, remarksText } from './remarks.js';
-import { shownBallot, shownValue } from './shown.js';
+import { shownBallot, shownValue } from './value-text.js';
+import { folderJson, warningsText } from './warnings.js';
 
 type DecisionDisk = Pick<ClosedRecords, 'log'> & { readonly state: DiskState };
 
@@ -14,7 +14,7 @@ export function decisionOverview(context: Context, folder: string, { log, state 
   const { identity, decision, promised, vote, hasForgotten } = state;
   if (identity === null && log.damage === null) return `${folder}: the log was never initialized by a node\n`;
 
-  const whose =
+  const ownerText =
     identity === null
       ? 'a node with an unreadable identity'
       : `node ${showText(identity.id)} of instance ${showText(identity.cluster)}` +
@@ -26,7 +26,7 @@ export function decisionOverview(context: Context, folder: string, { log, state 
     lines.push(['vote', vote === null ? 'none' : `${shownValue(vote.value)} in ballot ${shownBallot(vote.ballot)}`]);
   }
 
-  const remarks = remarksText(
+  const warnings = warningsText(
     context,
     log,
     'Start the node: it no longer votes, but learns the decision from the others.',
@@ -35,8 +35,8 @@ export function decisionOverview(context: Context, folder: string, { log, state 
     hasForgotten && log.damage === null
       ? context.wrapped('the log was damaged once, so this acceptor never votes again.')
       : '';
-  const head = `${folder}: ${whose}, started ${plural(log.boot, 'time')}\n\n`;
-  return head + facts(context, lines) + (forgotten + remarks === '' ? '' : `\n${forgotten}${remarks}`);
+  const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;
+  return head + facts(context, lines) + (forgotten + warnings === '' ? '' : `\n${forgotten}${warnings}`);
 }
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

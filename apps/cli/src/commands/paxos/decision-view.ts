@@ -1,15 +1,15 @@
 import type { OperatorStatus } from '@dsys/paxos/operator';
 import { showText } from '../../shared/key.js';
 import type { View } from '../../shared/status.js';
-import { shownBallot, shownValue } from './shown.js';
+import { shownBallot, shownValue } from './value-text.js';
 
 /** The status table for single-decree Paxos. */
 export function decisionView(nodes: readonly OperatorStatus[]): View<OperatorStatus> {
   const decisions = [...new Set(nodes.flatMap(({ decision }) => decision ?? []))];
   const values = decisions.map((hex) => shownValue(Buffer.from(hex, 'hex'), 200));
-  const said = values.length === 0 ? 'no node has learned a decision' : `decided ${values.join(' AND ')}`;
+  const decisionText = values.length === 0 ? 'no node has learned a decision' : `decided ${values.join(' AND ')}`;
   return {
-    head: `instance ${showText(nodes[0]!.name)}: ${said}`,
+    head: `instance ${showText(nodes[0]!.name)}: ${decisionText}`,
     isAgreed: decisions.length < 2,
     columns: [{ title: 'node' }, { title: 'decision' }, { title: 'votes' }, { title: 'highest ballot' }],
     row({ id, decision, votes, promised, ballot }) {

@@ -23,7 +23,7 @@ export const inspectCommand: CommandSpec<object> = {
     '"dsys-cas-register-disk"',
   examples: [['dsys paxos inspect data/n1', 'show the node’s identity and promises']],
   async run(context, { json = false }, [folder]) {
-    const { text, said, isWell } = await readNodeDisk('paxos', context, folder!, (disk) =>
+    const { text, said, isHealthy } = await readNodeDisk('paxos', context, folder!, (disk) =>
       shown(context, folder!, disk),
     );
     if (json) {
@@ -31,7 +31,7 @@ export const inspectCommand: CommandSpec<object> = {
     } else {
       await context.write(text);
     }
-    return isWell ? EXIT.ok : EXIT.finding;
+    return isHealthy ? EXIT.ok : EXIT.finding;
   },
 };
 
@@ -39,7 +39,7 @@ export const inspectCommand: CommandSpec<object> = {
 interface Shown {
   readonly text: string;
   readonly said: object;
-  readonly isWell: boolean;
+  readonly isHealthy: boolean;
 }
 
 /**
@@ -51,20 +51,20 @@ function shown(context: Context, folder: string, { log, records }: ClosedRecords
   const ofLog = orNull(() => readLogDisk(records));
   if (ofLog !== null && ofLog.identity !== null) {
     const disk = { log, state: ofLog };
-    return { text: logOverview(context, folder, disk), said: logJson(disk), isWell: isWhole };
+    return { text: logOverview(context, folder, disk), said: logJson(disk), isHealthy: isWhole };
   }
 
   const ofDecision = orNull(() => readDisk(records));
   const ofRegisters = ofDecision === null ? orNull(() => readRegisterDisk(records)) : null;
   if (ofRegisters !== null) {
     const disk = { log, state: ofRegisters };
-    const isWell = isWhole && !ofRegisters.hasForgotten;
-    return { text: registerOverview(context, folder, disk), said: registerJson(disk), isWell };
+    const isHealthy = isWhole && !ofRegisters.hasForgotten;
+    return { text: registerOverview(context, folder, disk), said: registerJson(disk), isHealthy };
   }
 
   const disk = { log, state: ofDecision ?? readDisk(records) }; // throws an error that describes the invalid records
-  const isWell = isWhole && !disk.state.hasForgotten;
-  return { text: decisionOverview(context, folder, disk), said: decisionJson(disk), isWell };
+  const isHealthy = isWhole && !disk.state.hasForgotten;
+  return { text: decisionOverview(context, folder, disk), said: decisionJson(disk), isHealthy };
 }
 
 /** Returns null if the records were written by another protocol. */

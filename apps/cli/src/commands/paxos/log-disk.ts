@@ -5,14 +5,14 @@ import { showText } from '../../shared/key.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
-import { folderJson, remarksText } from './remarks.js';
-import { shownBallot } from './shown.js';
+import { shownBallot } from './value-text.js';
+import { folderJson, warningsText } from './warnings.js';
 
 type LogDisk = Pick<ClosedRecords, 'log'> & { readonly state: LogDiskState };
 
 export function logOverview(context: Context, folder: string, { log, state }: LogDisk): string {
   const { identity, promised, chosenIndex, lastIndex, holes, snapshot, members } = state;
-  const whose =
+  const ownerText =
     identity === null
       ? 'a node with an unreadable identity'
       : `node ${showText(identity.id)} of the log ${showText(identity.cluster)}` +
@@ -26,8 +26,8 @@ export function logOverview(context: Context, folder: string, { log, state }: Lo
     ['snapshot', snapshot === null ? 'none' : `up to ${count(snapshot.index)}, ${byteSize(snapshot.bytes)}`],
   ];
 
-  const head = `${folder}: ${whose}, started ${plural(log.boot, 'time')}\n\n`;
-  const tail = remarksText(context, log, 'Start the node: the leader brings it up to date, and then it votes again.');
+  const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;
+  const tail = warningsText(context, log, 'Start the node: the leader brings it up to date, and then it votes again.');
   return head + facts(context, lines) + (tail === '' ? '' : `\n${tail}`);
 }
 

@@ -3,7 +3,7 @@ import { showText } from '../../shared/key.js';
 import type { View } from '../../shared/status.js';
 import { count, plural } from '../../shared/table.js';
 import { serviceText } from '../log/service-text.js';
-import { shownBallot } from './shown.js';
+import { shownBallot } from './value-text.js';
 
 /** The status table for Multi-Paxos. `best` is the most up-to-date node. */
 export function logView(nodes: readonly LogOperatorStatus[], best: LogOperatorStatus): View<LogOperatorStatus> {
@@ -13,10 +13,10 @@ export function logView(nodes: readonly LogOperatorStatus[], best: LogOperatorSt
 
   // Count a node once even if two URLs reach it.
   const leaders = [...new Set(nodes.flatMap(({ role, id }) => (role === 'leader' ? [id] : [])))];
-  const led = leader === null ? 'NO LEADER' : `leader ${showText(leader)}`;
+  const leaderText = leader === null ? 'NO LEADER' : `leader ${showText(leader)}`;
   return {
     head:
-      `log ${showText(cluster)}: ${led}, ${voters}${learning}` +
+      `log ${showText(cluster)}: ${leaderText}, ${voters}${learning}` +
       (leaders.length < 2 ? '' : `\n${leaders.map((id) => showText(id)).join(' and ')} each claim to be the leader`),
     isAgreed: leaders.length < 2,
     foot: serviceText(nodes),

@@ -1,7 +1,7 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { membersTable } from '../../shared/members-table.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { logOperators } from './operators.js';
 
 /** `dsys paxos members`: lists the members of a log. */
@@ -9,15 +9,15 @@ export const membersCommand: CommandSpec<OperatorOptions> = {
   name: 'members',
   summary: 'list the members of a log, with their roles and replication lag',
   description: 'Prints the leader’s member list. A failed member stays in the list until it is removed.',
-  options: optionsToAsk('paxos'),
+  options: connectionOptionsFor('paxos'),
   json: 'one JSON object: kind "dsys-multi-paxos-members"',
   examples: [['dsys paxos members --url http://localhost:9101,http://localhost:9102', 'list all members']],
   async run(context, { json = false, ...options }) {
     const { status } = await logOperators(context, options).leader();
     const { cluster, id: leader, ballot, members, followers, lastIndex } = status;
     if (json) {
-      const said = { cluster, leader, ballot, ...members, followers, lastIndex };
-      await context.writeJson({ kind: 'dsys-multi-paxos-members', version: 1, ...said });
+      const summary = { cluster, leader, ballot, ...members, followers, lastIndex };
+      await context.writeJson({ kind: 'dsys-multi-paxos-members', version: 1, ...summary });
       return EXIT.ok;
     }
 

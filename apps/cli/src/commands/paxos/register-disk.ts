@@ -5,13 +5,13 @@ import { showText } from '../../shared/key.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
-import { folderJson, remarksText } from './remarks.js';
+import { folderJson, warningsText } from './warnings.js';
 
 type RegisterDisk = Pick<ClosedRecords, 'log'> & { readonly state: RegisterDiskState };
 
 export function registerOverview(context: Context, folder: string, { log, state }: RegisterDisk): string {
   const { identity, keys, valueBytes, emptyKeys, hasForgotten } = state;
-  const whose =
+  const ownerText =
     identity === null
       ? 'a node with an unreadable identity'
       : `node ${showText(identity.id)} of the registers ${showText(identity.cluster)}` +
@@ -21,10 +21,10 @@ export function registerOverview(context: Context, folder: string, { log, state 
     ['empty', `${count(emptyKeys)}, deleted or only read`],
   ];
   const ends = 'it no longer votes, but serves requests.';
-  const remarks = remarksText(context, log, `Start the node: ${ends}`);
+  const warnings = warningsText(context, log, `Start the node: ${ends}`);
   const forgotten = hasForgotten && log.damage === null ? context.wrapped(`the log was damaged once, so ${ends}`) : '';
-  const head = `${folder}: ${whose}, started ${plural(log.boot, 'time')}\n\n`;
-  return head + facts(context, lines) + (remarks + forgotten === '' ? '' : `\n${forgotten}${remarks}`);
+  const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;
+  return head + facts(context, lines) + (warnings + forgotten === '' ? '' : `\n${forgotten}${warnings}`);
 }
 
 export const registerJson = ({ log, state }: RegisterDisk): object => ({

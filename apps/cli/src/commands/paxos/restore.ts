@@ -3,13 +3,13 @@ import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
 import { restoreLog, restoreRegisters } from '@dsys/paxos/driver';
 import { count } from '../../shared/table.js';
 import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
-import { type Founder, type Restored, upTo } from '../log/restore.js';
+import { type Restored, type RestoreTarget, upTo } from '../log/restore.js';
 
 /** Writes the folder of the first node of a new log, or of new registers, from a backup. */
 export async function restore(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
-  founder: Founder,
+  restoreTarget: RestoreTarget,
   disk: Disk,
 ): Promise<Restored> {
   const source = chunks[Symbol.asyncIterator]();
@@ -19,19 +19,19 @@ export async function restore(
   }
   const isOfRegisters = !first.done && peekEnvelope(first.value)?.kind === 'creg';
   return isOfRegisters
-    ? writeRegistersFolder(all(), folder, founder, disk)
-    : writeLogFolder(all(), folder, founder, disk);
+    ? writeRegistersFolder(all(), folder, restoreTarget, disk)
+    : writeLogFolder(all(), folder, restoreTarget, disk);
 }
 
 async function writeLogFolder(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
-  founder: Founder,
+  restoreTarget: RestoreTarget,
   disk: Disk,
 ): Promise<Restored> {
   const backup = await openLogBackup(chunks);
-  refuseSameName(backup.from.cluster, founder.cluster);
-  await writeNodeDisk(folder, (storage) => restoreLog(storage, founder, backup), disk);
+  refuseSameName(backup.from.cluster, restoreTarget.cluster);
+  await writeNodeDisk(folder, (storage) => restoreLog(storage, restoreTarget, backup), disk);
   const { from, snapshot } = backup;
   return { from, voters: snapshot.eras.at(-1)!.members.voters, ...upTo('slot', snapshot) };
 }
@@ -39,12 +39,12 @@ async function writeLogFolder(
 async function writeRegistersFolder(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
-  founder: Founder,
+  restoreTarget: RestoreTarget,
   disk: Disk,
 ): Promise<Restored> {
   const backup = await openRegisterBackup(chunks);
-  refuseSameName(backup.cluster, founder.cluster);
-  await writeNodeDisk(folder, (storage) => restoreRegisters(storage, founder, backup), disk);
+  refuseSameName(backup.cluster, restoreTarget.cluster);
+  await writeNodeDisk(folder, (storage) => restoreRegisters(storage, restoreTarget, backup), disk);
 
   const { cluster, from, voters, registers } = backup;
   return {

@@ -3,7 +3,7 @@ import type { CasOperatorStatus, LogOperatorStatus, OperatorStatus } from '@dsys
 import type { CommandSpec } from '../../shared/command.js';
 import { usageError } from '../../shared/exit.js';
 import { bestOf } from '../../shared/log-nodes.js';
-import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
 import { reportStatus, type View } from '../../shared/status.js';
 import { decisionView } from './decision-view.js';
 import { logView } from './log-view.js';
@@ -20,7 +20,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
     'Queries all listed nodes of one instance or cluster concurrently. Exits with 1 if a node is unreachable or not ' +
     'ready, if nodes report different decisions, if there are two leaders, or if two processes use the same node id. An undecided instance ' +
     'is not an error, because a value may not have been proposed yet.',
-  options: optionsToAsk('paxos'),
+  options: connectionOptionsFor('paxos'),
   json:
     'one JSON object per node: kind "dsys-paxos-status" (decision in hexadecimal), "dsys-multi-paxos-status" or ' +
     '"dsys-cas-register-status"; with "problem" for a node that can’t be reached',

@@ -3,7 +3,7 @@ import { approveChange, BadKey, SigningKey, verifyHistory } from '@dsys/pbft/key
 import { Option } from 'commander';
 import { type CommandSpec, grouped, listOption } from '../../shared/command.js';
 import { EXIT, usageError } from '../../shared/exit.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { clusterOption, fetchHistory, readAs, readCluster } from './configuration.js';
 
 interface ChangeOptions {
@@ -41,7 +41,7 @@ export const approveCommand: CommandSpec<ApproveOptions> = {
       listOption('--add-client <clients>', 'comma-separated clients to authorize, each PUBLIC_KEY or NAME=PUBLIC_KEY'),
       listOption('--remove-client <names>', 'comma-separated clients to revoke'),
     ]),
-    ...optionsToAsk('pbft'),
+    ...connectionOptionsFor('pbft'),
   ],
   json: 'one JSON object: kind "dsys-pbft-approval"; also printed without this option',
   examples: [

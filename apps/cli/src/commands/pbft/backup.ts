@@ -18,12 +18,12 @@ import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions, Operators } from '../../shared/operators.js';
 import { byteSize, count } from '../../shared/table.js';
 import { refuseFull, segmentOption, writeNodeDisk } from '../log/new-folder.js';
 import { clusterOption, readAs, readCluster } from './configuration.js';
 
-const WRONG = 'pbft-wrong-backup';
+const INVALID_BACKUP_CODE = 'pbft-wrong-backup';
 
 export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & { readonly cluster: string }> = {
   name: 'backup',
@@ -32,7 +32,7 @@ export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & { read
     'Uses the most advanced replica, which waits for a stable checkpoint that includes every acknowledged write. The file is ' +
     'renamed into place after it has been synced and its signatures verified. An existing file is never overwritten.',
   operands: [['<file>', 'the file to write']],
-  options: [clusterOption(), backupTimeoutOption(), ...optionsToAsk('pbft')],
+  options: [clusterOption(), backupTimeoutOption(), ...connectionOptionsFor('pbft')],
   json: 'one JSON object: kind "dsys-pbft-backup"',
   examples: [
     ['dsys pbft backup monday.backup --cluster cluster.json --url http://localhost:9101', 'back the cluster up'],
@@ -85,11 +85,15 @@ export const verifyCommand: CommandSpec<{ readonly cluster: string }> = {
   examples: [['dsys pbft verify monday.backup --cluster cluster.json', 'verify a backup from another member']],
   async run(context, { json = false, ...options }, [file]) {
     const cluster = await readCluster(context, options.cluster);
-    const { checkpoint, configuration } = await fromBackup(context, { file: file!, wrong: WRONG }, async (chunks) => {
-      const backup = await openBackup(chunks, cluster);
-      for await (const _ of backup.bytes) context.throwIfStopped();
-      return backup;
-    });
+    const { checkpoint, configuration } = await fromBackup(
+      context,
+      { file: file!, invalidBackupCode: INVALID_BACKUP_CODE },
+      async (chunks) => {
+        const backup = await openBackup(chunks, cluster);
+        for await (const _ of backup.bytes) context.throwIfStopped();
+        return backup;
+      },
+    );
     const { epoch } = configuration;
 
     if (json) {
@@ -137,7 +141,7 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
     const log = isService ? await logOfUnusedKey(context, folder!, cluster, id) : folder!;
     await refuseFull(log);
 
-    await fromBackup(context, { file: file!, wrong: WRONG }, (chunks) =>
+    await fromBackup(context, { file: file!, invalidBackupCode: INVALID_BACKUP_CODE }, (chunks) =>
       writeNodeDisk(log, (storage) => restoreReplica(storage, chunks, { cluster, id }), {
         segmentBytes,
         signal: context.signal,

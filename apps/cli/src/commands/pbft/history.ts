@@ -3,7 +3,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { checkOutput, writeWhole } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
 import { clusterOption, fetchHistory, readCluster } from './configuration.js';
 
@@ -22,7 +22,7 @@ export const historyCommand: CommandSpec<HistoryOptions> = {
   options: [
     clusterOption(),
     new Option('--out <file>', 'also write the history as JSON, for PbftNode.join and PbftClient.open'),
-    ...optionsToAsk('pbft'),
+    ...connectionOptionsFor('pbft'),
   ],
   json: 'one JSON object: kind "dsys-pbft-history"',
   examples: [

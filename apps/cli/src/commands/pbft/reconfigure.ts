@@ -2,7 +2,7 @@ import type { ReconfigureResult } from '@dsys/pbft';
 import type { OperatorStatus } from '@dsys/pbft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT, inputError } from '../../shared/exit.js';
-import { type OperatorOptions, Operators, optionsToAsk, reasonOf } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions, Operators, reasonOf } from '../../shared/operators.js';
 import { readAs } from './configuration.js';
 
 type Answer = ReconfigureResult | { readonly outcome: 'bad-request'; readonly message: string };
@@ -15,7 +15,7 @@ export const reconfigureCommand: CommandSpec<OperatorOptions> = {
     'Submits the approvals to the first reachable replica, and waits until it has entered the new epoch. Upgrade all replicas first. ' +
     'Exits with 1 if the change is rejected or its outcome is unknown. It is safe to run the command again.',
   operands: [['<approvals...>', 'the output of dsys pbft approve, one file per member']],
-  options: optionsToAsk('pbft'),
+  options: connectionOptionsFor('pbft'),
   json: 'one JSON object: kind "dsys-pbft-change"',
   examples: [['dsys pbft reconfigure acme.json bolt.json corn.json --url http://localhost:9101', 'apply a change']],
   async run(context, { json = false, ...options }, files) {

@@ -1,7 +1,7 @@
 import type { OperatorStatus } from '@dsys/pbft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { showText } from '../../shared/key.js';
-import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 
@@ -12,7 +12,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
   description:
     'Queries all listed replicas concurrently. Any replica may be Byzantine, so trust only your own replica. Exits with 1 ' +
     'if a replica is unreachable or not ready, if no view has a quorum, or if two processes use the same replica id.',
-  options: optionsToAsk('pbft'),
+  options: connectionOptionsFor('pbft'),
   json: 'one JSON object per replica: kind "dsys-pbft-status"; with "problem" for an unreachable replica',
   examples: [
     ['dsys pbft status --url http://localhost:9101', 'check your own replica'],
@@ -53,8 +53,8 @@ function splitOf(found: readonly Found<OperatorStatus>[]): string | null {
   const [first] = reached;
   if (first === undefined || found.length < first.quorum) return null;
   const active = reached.filter(({ isActive }) => isActive).map(({ view }) => view);
-  const most = Math.max(0, ...active.map((view) => active.filter((other) => other === view).length));
-  return most >= first.quorum ? null : `no quorum is in one view: ${most} of ${first.quorum}`;
+  const largestCount = Math.max(0, ...active.map((view) => active.filter((other) => other === view).length));
+  return largestCount >= first.quorum ? null : `no quorum is in one view: ${largestCount} of ${first.quorum}`;
 }
 
 const reachedOf = (found: readonly Found<OperatorStatus>[]): OperatorStatus[] =>

@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
 import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk, reasonOf } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
 import { areDown, type Changed, downOf, latestOf, operatorsOf } from './store.js';
 
 interface PrefixOptions extends OperatorOptions {
@@ -25,7 +25,7 @@ export const addPrefixCommand: CommandSpec<PrefixOptions> = {
   ],
   options: [
     new Option('--n <number>', 'its replication factor, at most the highest one in use (default: the store’s n)'),
-    ...optionsToAsk('quorum'),
+    ...connectionOptionsFor('quorum'),
   ],
   json: 'one JSON object: kind "dsys-quorum-prefix", with "outcome"',
   examples: [['dsys quorum add-prefix likes/ counter --url http://localhost:9101', 'store counters under likes/']],

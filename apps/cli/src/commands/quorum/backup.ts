@@ -3,7 +3,7 @@ import { refuseExisting, saveBackups } from '../../shared/backup-file.js';
 import { type CommandSpec, listOption } from '../../shared/command.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { count } from '../../shared/table.js';
 import { latestOf, membersOf, operatorsOf } from './store.js';
 
@@ -22,7 +22,7 @@ export const backupCommand: CommandSpec<BackupOptions> = {
   operands: [['<file>', 'the file to write']],
   options: [
     listOption('--skip-nodes <ids>', 'nodes that are down; data that only they hold is not backed up'),
-    ...optionsToAsk('quorum'),
+    ...connectionOptionsFor('quorum'),
   ],
   deprecatedFlags: { '--without': '--skip-nodes' },
   json: 'one JSON object: kind "dsys-quorum-backup"',
@@ -35,10 +35,10 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     const { status: latest } = await latestOf(operators);
     const nodes = new Map(membersOf(await operators.survey()).map(({ url, status }) => [status.id, url]));
     const missing = latest.ring.nodes.filter((id) => !nodes.has(id));
-    const unsaid = missing.filter((id) => !skipNodes.includes(id));
-    if (unsaid.length > 0) {
+    const notSkipped = missing.filter((id) => !skipNodes.includes(id));
+    if (notSkipped.length > 0) {
       throw inputError(
-        `no response from ${unsaid.map((id) => showText(id)).join(', ')}; the backup would miss data stored only there`,
+        `no response from ${notSkipped.map((id) => showText(id)).join(', ')}; the backup would miss data stored only there`,
         'Pass all nodes with --url. List nodes that are down with --skip-nodes.',
       );
     }
@@ -48,8 +48,10 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     if (json) {
       await context.writeJson({ kind: 'dsys-quorum-backup', version: 1, file, cluster, from, missing, keys });
     } else {
-      const lacking = missing.length === 0 ? '' : `, without ${missing.map((id) => showText(id)).join(', ')}`;
-      await context.write(`${file}: ${count(keys)} keys of ${from.map((id) => showText(id)).join(', ')}${lacking}\n`);
+      const missingText = missing.length === 0 ? '' : `, without ${missing.map((id) => showText(id)).join(', ')}`;
+      await context.write(
+        `${file}: ${count(keys)} keys of ${from.map((id) => showText(id)).join(', ')}${missingText}\n`,
+      );
     }
 
     return EXIT.ok;

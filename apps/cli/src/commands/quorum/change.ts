@@ -5,7 +5,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { unneededYesOption, yesOption } from '../../shared/confirm.js';
 import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor } from '../../shared/operators.js';
 import { memberOf } from '../log/target.js';
 import { hasEpoch, idsOf, names, type Status, targetOf } from './store.js';
 import { type ChangeOptions, submitChange } from './submit.js';
@@ -47,7 +47,7 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
     new Option('--client-url <url>', 'where clients reach the new node'),
     replacePendingOption(),
     unneededYesOption(),
-    ...optionsToAsk('quorum'),
+    ...connectionOptionsFor('quorum'),
   ],
   deprecatedFlags: { '--instead': '--replace-pending' },
   json,
@@ -70,7 +70,7 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
     'nodes, and writes stored only on them are lost. If no majority is left, list every node that is down and add --force. ' +
     'A removed ID can be added again on an empty disk.',
   operands: [['<ids...>', 'the nodes to remove']],
-  options: [...lossOptions(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
+  options: [...lossOptions(), replacePendingOption(), yesOption(), ...connectionOptionsFor('quorum')],
   deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [
@@ -107,7 +107,7 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
     ['<id>', 'the node to replace'],
     ['<node>', 'the new one: ID=ADDRESS'],
   ],
-  options: [...lossOptions(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
+  options: [...lossOptions(), replacePendingOption(), yesOption(), ...connectionOptionsFor('quorum')],
   deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [['dsys quorum replace n3 n4=10.0.0.4:7000 --url http://localhost:9101', 'replace a machine']],

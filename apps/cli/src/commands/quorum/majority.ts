@@ -38,11 +38,11 @@ export function noMajorityError(
 /** Describes what a forced change may lose. */
 export function previewOf(status: Status, lost: readonly string[]): string {
   const { ring, replicationFactor } = status;
-  const gone = ring.nodes.filter((id) => lost.includes(id) || ring.lost?.includes(id));
+  const lostIds = ring.nodes.filter((id) => lost.includes(id) || ring.lost?.includes(id));
   const n = Math.min(replicationFactor ?? DEFAULT_REPLICATION_FACTOR, ring.nodes.length);
 
   const share = (least: number): string => {
-    const percent = 100 * shareWith(least, n, gone.length, ring.nodes.length);
+    const percent = 100 * shareWith(least, n, lostIds.length, ring.nodes.length);
     return percent === 0 ? 'none' : percent < 1 ? 'less than 1 %' : `about ${Math.round(percent)} %`;
   };
 

@@ -44,15 +44,19 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
   async run(context, { cluster, id, zone, segmentBytes, json = false }, [file, folder]) {
     await refuseFull(folder!, RESTORE_ORDER);
     const member = { id, ...(zone !== undefined && { zone }) };
-    const backup = await fromBackup(context, { file: file!, wrong: 'quorum-wrong-backup' }, async (chunks) => {
-      const read = await openStoreBackup(chunks);
-      refuseSameName(read.cluster, cluster);
-      await writeNodeDisk(folder!, (storage) => restoreStore(storage, { cluster, member }, read), {
-        segmentBytes,
-        signal: context.signal,
-      });
-      return read;
-    });
+    const backup = await fromBackup(
+      context,
+      { file: file!, invalidBackupCode: 'quorum-wrong-backup' },
+      async (chunks) => {
+        const read = await openStoreBackup(chunks);
+        refuseSameName(read.cluster, cluster);
+        await writeNodeDisk(folder!, (storage) => restoreStore(storage, { cluster, member }, read), {
+          segmentBytes,
+          signal: context.signal,
+        });
+        return read;
+      },
+    );
 
     const { cluster: from, keys } = backup;
     // A node was down during the backup, or the file is truncated.

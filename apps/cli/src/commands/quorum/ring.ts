@@ -1,7 +1,7 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
 import { hasEpoch, idsOf, isChanging, latestOf, operatorsOf, targetOf } from './store.js';
 
@@ -12,7 +12,7 @@ export const ringCommand: CommandSpec<OperatorOptions> = {
   description:
     'Prints the latest ring known to the listed nodes, its epoch, and the prefixes that were added after bootstrap. ' +
     'During a membership change, it shows which nodes are joining and leaving.',
-  options: optionsToAsk('quorum'),
+  options: connectionOptionsFor('quorum'),
   json: 'one JSON object: kind "dsys-quorum-ring"',
   examples: [['dsys quorum ring --url http://localhost:9101', 'list the nodes']],
   async run(context, { json = false, ...options }) {
@@ -38,8 +38,8 @@ export const ringCommand: CommandSpec<OperatorOptions> = {
       return EXIT.ok;
     }
 
-    const comes = target.filter(({ id }) => !ring.nodes.includes(id));
-    const rows = [...ring.members, ...comes].map(({ id, zone = '–', weight = 1, address = '–', url = '–' }) => {
+    const joining = target.filter(({ id }) => !ring.nodes.includes(id));
+    const rows = [...ring.members, ...joining].map(({ id, zone = '–', weight = 1, address = '–', url = '–' }) => {
       const ifKept = ring.nodes.includes(id) ? 'stays' : 'joins';
       const place = ring.lost?.includes(id) ? 'lost' : idsOf(target).includes(id) ? ifKept : 'leaves';
       return [showText(id), showText(zone), `${weight}`, showText(address, 100), showText(url, 100), place];

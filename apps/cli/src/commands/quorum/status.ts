@@ -1,6 +1,6 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { showText } from '../../shared/key.js';
-import { type Found, type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type Found, type OperatorOptions } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 import { noMajorityError } from './majority.js';
@@ -27,7 +27,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
     'the nodes that a membership change is waiting for, and all warnings. Exits with 1 if a node is down, not ready, lost or being ' +
     'refilled, if a node has a warning (except about an expiring certificate or a removed node), if two membership changes conflict, ' +
     'or if the nodes belong to separate stores.',
-  options: optionsToAsk('quorum'),
+  options: connectionOptionsFor('quorum'),
   json: 'one JSON object per node: kind "dsys-quorum-status"; with "problem" for an unreachable node',
   examples: [['dsys quorum status --url http://localhost:9101,http://localhost:9102', 'check the store’s health']],
   async run(context, { json = false, ...options }) {

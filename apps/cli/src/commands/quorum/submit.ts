@@ -109,8 +109,8 @@ function coordinatorOf(found: readonly Found<Status>[], { nodes, lost }: Change)
   if (members.length === 0) {
     throw usageError('a node cannot declare itself lost', 'Pass a node that stays in the store with --url.');
   }
-  const able = members.filter(({ status }) => noMajorityError(status, lost) === null);
-  return able.find(({ status }) => idsOf(nodes).includes(status.id)) ?? able[0] ?? members[0]!;
+  const eligible = members.filter(({ status }) => noMajorityError(status, lost) === null);
+  return eligible.find(({ status }) => idsOf(nodes).includes(status.id)) ?? eligible[0] ?? members[0]!;
 }
 
 function* warningsOf(status: Status, found: readonly Found<Status>[], { nodes, lost }: Change): Generator<string> {

@@ -54,36 +54,36 @@ function overview(context: Context, folder: string, { log, state }: NodeDisk): s
     ...(configuration === null ? [['voters', 'not known'] as [string, string]] : membershipLines(configuration)),
   ];
 
-  const whose =
+  const ownerText =
     identity === null
       ? 'a node with an unreadable identity'
       : `node ${showText(identity.id)} of cluster ${showText(identity.cluster)}` +
         (identity.group === 0 ? '' : `, group ${identity.group}`) +
         (identity.incarnation === 1 ? '' : `, disk ${identity.incarnation}`);
 
-  const remarks = remarksOf({ log, state }).map((text) => context.wrapped(text));
-  const head = `${folder}: ${whose}, started ${plural(log.boot, 'time')}\n\n`;
-  return head + facts(context, lines) + (remarks.length === 0 ? '' : `\n${remarks.join('')}`);
+  const warnings = warningsOf({ log, state }).map((text) => context.wrapped(text));
+  const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;
+  return head + facts(context, lines) + (warnings.length === 0 ? '' : `\n${warnings.join('')}`);
 }
 
-function remarksOf({ log, state }: Pick<NodeDisk, 'log' | 'state'>): string[] {
-  const remarks: string[] = [];
+function warningsOf({ log, state }: Pick<NodeDisk, 'log' | 'state'>): string[] {
+  const warnings: string[] = [];
   if (log.damage !== null) {
-    remarks.push(
+    warnings.push(
       `damaged: ${log.damage.reason}. Only the entries before the damage are shown. Start the node: it doesn't vote until the others have sent it the missing entries.`,
     );
   } else if (state.doubtIndex !== null) {
-    remarks.push(
+    warnings.push(
       `the log was damaged after entry ${count(state.doubtIndex)}, and still lacks entries. Start the node: a leader sends them.`,
     );
   }
 
   if (log.isTorn) {
-    remarks.push(
+    warnings.push(
       'torn tail: the log ends in part of a write that was never acknowledged. The node cuts it off when it starts.',
     );
   }
-  return remarks;
+  return warnings;
 }
 
 function diskJson({ log, state }: NodeDisk): object {

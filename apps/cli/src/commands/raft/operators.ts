@@ -3,13 +3,13 @@ import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Option } from 'commander';
 import type { Context } from '../../shared/context.js';
 import { bestOf, LogOperators } from '../../shared/log-nodes.js';
-import { type Found as FoundOf, type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { connectionOptionsFor, type Found as FoundOf, type OperatorOptions } from '../../shared/operators.js';
 import type { Answered, LogFamily } from '../log/family.js';
 
 export type { OperatorOptions } from '../../shared/operators.js';
 
 /** The options of every command that contacts running nodes. */
-export const operatorOptions = (): Option[] => optionsToAsk('raft');
+export const operatorOptions = (): Option[] => connectionOptionsFor('raft');
 
 /** A node's status, or the reason why it did not respond. */
 export type Found = FoundOf<OperatorStatus>;
@@ -17,7 +17,7 @@ export type Found = FoundOf<OperatorStatus>;
 const epochOf = ({ term }: OperatorStatus): number => term;
 
 /** Returns the most up-to-date node: one in the latest term, preferably the leader. Null if no node was reached. */
-export const bestInformed = (found: readonly Found[]): OperatorStatus | null => bestOf(found, epochOf);
+export const mostUpToDate = (found: readonly Found[]): OperatorStatus | null => bestOf(found, epochOf);
 
 /** Throws `CommandError` for invalid urls, and for files that can't be read. */
 export const operatorsOf = (context: Context, options: OperatorOptions): LogOperators<OperatorStatus, Answered> =>

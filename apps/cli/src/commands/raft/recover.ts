@@ -65,7 +65,7 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
 
     await refuseFull(into);
     const disk = await readRaftDisk(context, folder!);
-    const survived = survive(folder!, disk, options);
+    const survived = recoverDisk(folder!, disk, options);
     await context.write(json ? '' : plan(context, folder!, options, disk, survived));
 
     if (!(await confirm(context, `Create cluster ${showText(cluster)} from the remaining data?`, yes))) {
@@ -78,8 +78,8 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
     );
 
     if (json) {
-      const said = { folder: into, cluster, from, kept, newlyCommitted, wasDamaged, acceptDamage };
-      await context.writeJson({ kind: 'dsys-raft-recovered', version: 1, ...said });
+      const summary = { folder: into, cluster, from, kept, newlyCommitted, wasDamaged, acceptDamage };
+      await context.writeJson({ kind: 'dsys-raft-recovered', version: 1, ...summary });
     } else {
       await context.write(
         `\n${into} is written. Start the node with replicate() or RaftNode.restart, then add the other members on empty disks.\n`,
@@ -101,7 +101,7 @@ export function isWithin(
   return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
-function survive(folder: string, { log, records, state }: NodeDisk, options: RecoverOptions): RecoveryResult {
+function recoverDisk(folder: string, { log, records, state }: NodeDisk, options: RecoverOptions): RecoveryResult {
   if (state.identity === null) {
     throw inputError(`${folder}: the disk has no node identity`, 'Use another survivor, or a backup.');
   }

@@ -1,13 +1,13 @@
 import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
-import { type Founder, type Restored, upTo } from '../log/restore.js';
+import { type Restored, type RestoreTarget, upTo } from '../log/restore.js';
 
 /** Writes the folder of a new cluster's first node from a backup. */
 export async function restore(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
-  { cluster, member }: Founder,
+  { cluster, member }: RestoreTarget,
   disk: Disk,
 ): Promise<Restored> {
   const backup = await openBackup(chunks);

@@ -5,7 +5,7 @@ import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 import { serviceText } from '../log/service-text.js';
 import { contradictionsAmong } from './contradictions.js';
-import { bestInformed, type Found, type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
+import { type Found, mostUpToDate, type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
 
 /** `dsys raft status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
@@ -46,7 +46,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
 };
 
 function headOf(found: readonly Found[]): string {
-  const best = bestInformed(found);
+  const best = mostUpToDate(found);
   if (best === null) return 'no node can be reached';
   const { leader, members, cluster } = best;
   const { voters, learners } = members;

@@ -48,15 +48,15 @@ export async function readChange(
     return [withSettingsOf(list, before), withSettingsOf(before, list)];
   }
 
-  const gone = new Set(checkKnown(before, '--remove', remove));
+  const removedIds = new Set(checkKnown(before, '--remove', remove));
   const weights = weightsOf(before, reweight);
-  const stay = before.nodes.filter(({ id }) => !gone.has(id));
-  const changed = stay.map((node): ListedNode => ({ ...node, weight: weights.get(node.id) ?? node.weight }));
+  const remaining = before.nodes.filter(({ id }) => !removedIds.has(id));
+  const changed = remaining.map((node): ListedNode => ({ ...node, weight: weights.get(node.id) ?? node.weight }));
   const added = add === undefined ? [] : (await readNodes(context, '--add', add, dialect)).nodes;
-  const there = new Set(stay.map(({ id }) => id));
+  const remainingIds = new Set(remaining.map(({ id }) => id));
 
   for (const { id } of added) {
-    if (there.has(id)) {
+    if (remainingIds.has(id)) {
       throw usageError(
         `--add: node "${showText(id)}" already exists`,
         'To replace it, also list it in --remove; to change its weight, use --reweight.',

@@ -107,10 +107,10 @@ function textOf(context: Context, a: Placed, b: Placed, comparison: Comparison, 
   if (moved === 0) return text;
 
   const columns: Column[] = [{ title: 'a sends to' }, { title: 'b sends to' }, { title: 'share', align: 'right' }];
-  const rows = flows.slice(0, MOST_FLOWS).map(({ from, to, share }) => [showText(from), showText(to), percent(share)]);
+  const rows = flows.slice(0, MAX_FLOWS).map(({ from, to, share }) => [showText(from), showText(to), percent(share)]);
   const rest = flows.length - rows.length;
   const more = rest === 0 ? '' : `  ${context.dim(`and ${plural(rest, 'smaller flow')}; --json has them all`)}\n`;
   return `${text}\n${table(context, columns, rows)}${more}`;
 }
 
-const MOST_FLOWS = 20;
+const MAX_FLOWS = 20;

@@ -101,12 +101,12 @@ function npmHashringOf([vnodeCount, replicas, defaultPort]: readonly string[]): 
 const numberOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
 
 /** The names to suggest when a name is unknown. */
-export interface Among {
+export interface Candidates {
   readonly what: string;
   readonly names: readonly string[];
 }
 
-const DIALECTS: Among = { what: 'dialect', names: dialects.map(({ name }) => name) };
+const DIALECTS: Candidates = { what: 'dialect', names: dialects.map(({ name }) => name) };
 
 /**
  * Parses a dialect name in command-line form (`twemproxy:md5,{}`) or in serialized form (`twemproxy(md5,tag={})`).
@@ -122,15 +122,15 @@ interface ParsedDialect {
 }
 
 /** Like {@link dialectOf}, and also returns the parts of the name. */
-export function parseDialect(written: string, among: Among = DIALECTS): ParsedDialect {
+export function parseDialect(written: string, among: Candidates = DIALECTS): ParsedDialect {
   // A hash tag may be `()`, so only the serialized form loses its last parenthesis.
   const [, name = written, afterColon, inParentheses] = /^([^:(]+)(?::(.*)|\((.*?)\)?)?$/.exec(written) ?? [];
   const list = afterColon ?? inParentheses;
   const found = dialects.find((one) => one.name === name || storedName(one) === name);
   if (found === undefined) {
-    const meant = nearest(name, among.names);
+    const suggestion = nearest(name, among.names);
     throw usageError(
-      `there is no ${among.what} "${showText(name)}"${meant === undefined ? '' : `; did you mean ${meant}?`}`,
+      `there is no ${among.what} "${showText(name)}"${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
       '`dsys ring dialects` lists them all.',
     );
   }

@@ -69,7 +69,7 @@ export class Listing {
     const [odd] = /^-|[\s,;"'`“”‘’?\p{Cc}\p{Cf}]/u.exec(node.id) ?? [];
     if (odd !== undefined) {
       throw this.#fail(
-        `${where}: the id "${showText(node.id)}" ${ODDITIES.get(odd) ?? (/\s/.test(odd) ? 'has a space in it' : `has a ${showText(odd)} in it`)}`,
+        `${where}: the id "${showText(node.id)}" ${SUSPICIOUS_CHARACTERS.get(odd) ?? (/\s/.test(odd) ? 'has a space in it' : `has a ${showText(odd)} in it`)}`,
         `Write one node per line, or a,b=2,c. If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
       );
     }
@@ -97,7 +97,7 @@ export class Listing {
   }
 }
 
-const ODDITIES = new Map([
+const SUSPICIOUS_CHARACTERS = new Map([
   ['-', 'begins like an option'],
   [',', 'has a comma in it'],
   [';', 'has a semicolon in it'],

@@ -1,6 +1,6 @@
 import type { Context } from '../../shared/context.js';
 import { showText } from '../../shared/key.js';
-import { passedOver } from '../../shared/keys.js';
+import { skippedLinesText } from '../../shared/keys.js';
 import { byteSize, type Column, count, percent, plural, position, table } from '../../shared/table.js';
 import type { CountedRange, Moves, Summary } from './moves.js';
 import type { Placed } from './placements.js';
@@ -30,27 +30,27 @@ export function movesText(
 
 /** Lists the changed nodes: `+ d, − a, b 1 → 2`. */
 function changesText(before: Placed, after: Placed): string {
-  const had = new Map(before.members.map((member) => [member.id, member]));
+  const previous = new Map(before.members.map((member) => [member.id, member]));
   const has = new Map(after.members.map((member) => [member.id, member]));
   const changes = [
-    ...after.members.filter(({ id }) => !had.has(id)).map(({ id }) => `+ ${showText(id)}`),
+    ...after.members.filter(({ id }) => !previous.has(id)).map(({ id }) => `+ ${showText(id)}`),
     ...before.members.filter(({ id }) => !has.has(id)).map(({ id }) => `− ${showText(id)}`),
     ...after.members
-      .filter(({ id, weight }) => had.has(id) && had.get(id)!.weight !== weight)
-      .map(({ id, weight }) => `${showText(id)} ${had.get(id)!.weight} → ${weight}`),
+      .filter(({ id, weight }) => previous.has(id) && previous.get(id)!.weight !== weight)
+      .map(({ id, weight }) => `${showText(id)} ${previous.get(id)!.weight} → ${weight}`),
   ];
 
-  const shown = changes.slice(0, MOST_CHANGES);
+  const shown = changes.slice(0, MAX_CHANGES);
   return shown.join(', ') + (changes.length > shown.length ? `, and ${count(changes.length - shown.length)} more` : '');
 }
 
-const MOST_CHANGES = 12;
+const MAX_CHANGES = 12;
 
 function headline(context: Context, { moved, copied, leastCopied, movedByWeights, keys }: Summary): string {
   if (copied === 0 && moved === 0) return '  no key moves\n';
 
-  const ofWhat = movedByWeights === null ? ' of all keys, to or from at least one node' : ' of all keys';
-  const rows: [string, string][] = [['moves', context.bold(percent(moved)) + ofWhat]];
+  const basisText = movedByWeights === null ? ' of all keys, to or from at least one node' : ' of all keys';
+  const rows: [string, string][] = [['moves', context.bold(percent(moved)) + basisText]];
   if (movedByWeights === null) rows.push(['copies', `${percent(copied)} of one full set of keys`]);
 
   const ratio = leastCopied === 0 ? '' : `, so this is ${(copied / leastCopied).toFixed(2)} times the least`;
@@ -60,7 +60,10 @@ function headline(context: Context, { moved, copied, leastCopied, movedByWeights
   if (keys !== null) {
     const bytes = keys.bytes === undefined ? '' : `, ${byteSize(keys.bytesMoved!)} of ${byteSize(keys.bytes)}`;
     const share = percent(keys.moved / keys.count);
-    rows.push(['of your keys', `${count(keys.moved)} of ${count(keys.count)} (${share})${bytes}${passedOver(keys)}`]);
+    rows.push([
+      'of your keys',
+      `${count(keys.moved)} of ${count(keys.count)} (${share})${bytes}${skippedLinesText(keys)}`,
+    ]);
   }
 
   const width = Math.max(...rows.map(([label]) => label.length));
@@ -72,7 +75,7 @@ function flowTable(context: Context, { flows, keys }: Summary): string {
   if (keys !== null) columns.push({ title: 'keys', align: 'right' });
   if (keys?.bytes !== undefined) columns.push({ title: 'bytes', align: 'right' });
 
-  const shown = flows.slice(0, MOST_FLOWS);
+  const shown = flows.slice(0, MAX_FLOWS);
   const rows = shown.map((flow) => [
     showText(flow.from),
     showText(flow.to),
@@ -88,7 +91,7 @@ function flowTable(context: Context, { flows, keys }: Summary): string {
   );
 }
 
-const MOST_FLOWS = 40;
+const MAX_FLOWS = 40;
 
 /** Lists the nodes that gain or lose keys, with their shares before and after. */
 function nodeTable(context: Context, before: Placed, after: Placed, { flows }: Summary): string {
@@ -104,7 +107,7 @@ function nodeTable(context: Context, before: Placed, after: Placed, { flows }: S
   }
 
   const rows = [...shares].map(([id, [was, is]]) => [showText(id), percent(was), percent(is)]);
-  const shown = rows.slice(0, MOST_FLOWS);
+  const shown = rows.slice(0, MAX_FLOWS);
   const rest = rows.length - shown.length;
   const columns: Column[] = [
     { title: 'node' },

@@ -167,9 +167,9 @@ function keysOf(source: KeySource, read: KeysRead, all: Tally, moved: Tally, siz
 /** The sum of all gains, if each node had exactly its ideal share before and after. */
 function movedByWeights(before: Placed, after: Placed): number {
   const shares = expectedShares(before.members);
-  const had = new Map(before.members.map(({ id }, i) => [id, shares[i]!]));
+  const previous = new Map(before.members.map(({ id }, i) => [id, shares[i]!]));
   return expectedShares(after.members).reduce(
-    (sum, share, i) => sum + Math.max(0, share - (had.get(after.members[i]!.id) ?? 0)),
+    (sum, share, i) => sum + Math.max(0, share - (previous.get(after.members[i]!.id) ?? 0)),
     0,
   );
 }

@@ -5,7 +5,7 @@ import { inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { dialectOf } from './dialect-names.js';
 import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
-import { misspelt } from './misspelt.js';
+import { misspelt } from './misspellings.js';
 
 /** The nodes of a ring, and how it places keys. */
 export interface StoredRing {
@@ -59,9 +59,12 @@ const JSON_HINT = 'Write ["a", { "id": "b", "weight": 2, "zone": "z1" }], or the
 
 /** A server with a host and a port, as clients list it, gets the id that the client would use. */
 function identified(where: string, item: object, fail: Fail): ListedNode {
-  const wrong = misspelt(Object.keys(item));
-  if (wrong !== undefined) {
-    throw fail(`${where}: there is no field "${showText(wrong.written)}"`, `Did you mean "${wrong.meant}"?`);
+  const misspelling = misspelt(Object.keys(item));
+  if (misspelling !== undefined) {
+    throw fail(
+      `${where}: there is no field "${showText(misspelling.written)}"`,
+      `Did you mean "${misspelling.intended}"?`,
+    );
   }
   if ('id' in item && typeof item.id === 'string') return item as ListedNode;
 

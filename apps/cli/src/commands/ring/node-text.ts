@@ -13,7 +13,7 @@ import { type CsvError, parse } from 'csv-parse/sync';
 import { showText } from '../../shared/key.js';
 import { asPort, asTitle } from './ambiguity.js';
 import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.js';
-import { misspelt } from './misspelt.js';
+import { misspelt } from './misspellings.js';
 import { isJson } from './node-json.js';
 import { addServers } from './proxy/config.js';
 import { about, secondGroup } from './proxy/errors.js';
@@ -257,9 +257,12 @@ function headOf({ where, cells }: Row, fail: Fail): readonly (Column | undefined
     );
   }
 
-  const wrong = misspelt(names);
-  if (wrong === undefined) return withHostForPort(columns, names);
-  throw fail(`${where}: there is no column "${showText(wrong.written)}"`, `Did you mean ${wrong.meant}?`);
+  const misspelling = misspelt(names);
+  if (misspelling === undefined) return withHostForPort(columns, names);
+  throw fail(
+    `${where}: there is no column "${showText(misspelling.written)}"`,
+    `Did you mean ${misspelling.intended}?`,
+  );
 }
 
 /** If a port has no host column, the server, node or name is the host. A column called `id` is always the whole ID. */

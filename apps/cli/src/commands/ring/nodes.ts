@@ -55,7 +55,7 @@ export async function readNodes(context: Context, option: string, value: string,
   }
 
   for (const { message, hint } of list.reading.ambiguities) {
-    context.complain({ message, hint: `${hint} dsys ring nodes shows how a list is read.` });
+    context.printError({ message, hint: `${hint} dsys ring nodes shows how a list is read.` });
   }
 
   for (const [what, texts] of [
@@ -130,7 +130,7 @@ async function linesOf(context: Context, name: string, bytes: Uint8Array): Promi
   const budget = new HeapBudget(name, HEAP_BYTES_PER_VALUE);
   const lines: string[] = [];
   for await (const batch of reader.read(
-    textOf(Readable.from(chunksOf(bytes)), name, (remark) => context.note(remark)),
+    textOf(Readable.from(chunksOf(bytes)), name, (warning) => context.note(warning)),
   )) {
     for (const line of batch) {
       try {
@@ -167,8 +167,8 @@ export function checkKnown({ nodes, source }: NodeList, option: string, ids: rea
   const known = new Set(nodes.map(({ id }) => id));
   for (const id of ids) {
     if (known.has(id)) continue;
-    const meant = nearest(id, known);
-    const hint = meant === undefined ? `See the ids in ${source}.` : `Did you mean ${meant}?`;
+    const suggestion = nearest(id, known);
+    const hint = suggestion === undefined ? `See the ids in ${source}.` : `Did you mean ${suggestion}?`;
     throw usageError(`${option}: there is no node "${showText(id)}"`, hint);
   }
   return ids;

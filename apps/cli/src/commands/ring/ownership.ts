@@ -2,7 +2,7 @@ import { type CommandSpec, numberOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type KeyOptions, type KeySource, keyOptions, openKeys, passedOver } from '../../shared/keys.js';
+import { type KeyOptions, type KeySource, keyOptions, openKeys, skippedLinesText } from '../../shared/keys.js';
 import { byteSize, type Column, count, percent, plural, table } from '../../shared/table.js';
 import { nodesOption, readNodes } from './nodes.js';
 import { expectedShares, type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
@@ -197,7 +197,8 @@ function textOf(context: Context, placed: Placed, report: Report): string {
     text += `\n${table(context, [{ title: 'zone' }, ...partColumns(placed, report)], zoneRows)}`;
   }
 
-  if (keys !== null) text += `\n  ${plural(keys.count, 'key')} from ${showText(keys.source)}${passedOver(keys)}\n`;
+  if (keys !== null)
+    text += `\n  ${plural(keys.count, 'key')} from ${showText(keys.source)}${skippedLinesText(keys)}\n`;
   const basis = placed.sharesAre === 'exact' ? 'by its share' : 'by the share to be expected';
   const byKeys = keys === null ? '' : `, ${keys.maxOverMean.toFixed(3)} times by your keys`;
   return `${text}\n  the fullest node has ${report.maxOverMean.toFixed(3)} times its weighted target ${basis}${byKeys}\n`;

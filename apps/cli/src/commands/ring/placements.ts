@@ -214,12 +214,12 @@ function checkPointCount(
   const { min, max, default: usual } = dialect.pointsPerNode;
   const isChoice = min < max;
   const weights = nodes.reduce((sum, { weight = 1 }) => sum + weight, 0) / weightUnit;
-  const least = isChoice ? weights * (points ?? usual) : leastPoints(nodes, dialect);
-  if (least <= MOST_POINTS) return;
+  const least = isChoice ? weights * (points ?? usual) : minPointsOf(nodes, dialect);
+  if (least <= MAX_POINTS) return;
 
-  const fitting = Math.floor(MOST_POINTS / weights);
+  const fitting = Math.floor(MAX_POINTS / weights);
   throw inputError(
-    `${plural(nodes.length, 'node')} have ${count(Math.round(least))} points or more in the dialect ${dialect.name}, and a ring holds at most ${count(MOST_POINTS)}`,
+    `${plural(nodes.length, 'node')} have ${count(Math.round(least))} points or more in the dialect ${dialect.name}, and a ring holds at most ${count(MAX_POINTS)}`,
     isChoice && fitting >= min
       ? `Use fewer points per node: --points ${fitting}. --strategy rendezvous needs none.`
       : 'Use fewer nodes, or --strategy rendezvous, which needs no points.',
@@ -227,20 +227,20 @@ function checkPointCount(
 }
 
 /** The limit of `@dsys/hashring`. */
-const MOST_POINTS = 2 ** 23;
+const MAX_POINTS = 2 ** 23;
 
 /**
  * A lower bound on the points that these nodes need in a dialect with a fixed point count. It is estimated, up to
  * rounding, from a sample of nodes with weight 1.
  */
-function leastPoints(nodes: readonly ListedNode[], dialect: RingDialect): number {
+function minPointsOf(nodes: readonly ListedNode[], dialect: RingDialect): number {
   const some = nodes.slice(0, 1_000).map(({ id }) => ({ id }));
   if (some.length === nodes.length) return 0;
-  return (Ring.of(some, { dialect }).pointCount / some.length - MOST_ROUNDED) * nodes.length;
+  return (Ring.of(some, { dialect }).pointCount / some.length - MAX_ROUNDED_POINTS) * nodes.length;
 }
 
 /** Ketama rounds down to whole digests of four points. */
-const MOST_ROUNDED = 4;
+const MAX_ROUNDED_POINTS = 4;
 
 /** The share of a table that each node has. */
 function sharesIn(table: readonly ListedNode[], nodes: readonly ListedNode[]): number[] {

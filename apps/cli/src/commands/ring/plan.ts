@@ -59,14 +59,16 @@ export const planCommand: CommandSpec<Options> = {
         : source && (await sampledMoves(before, after, source));
     if (moves === undefined) {
       throw usageError(
-        `${whyNoRanges(before, after)}, so the moves can only be counted by keys`,
+        `${noRangesReason(before, after)}, so the moves can only be counted by keys`,
         'Add --keys FILE, or pipe keys in.',
       );
     }
 
     const { summary } = moves;
     if (!options.json) {
-      await context.write(movesText(context, before, after, { ...moves, how: howOf(after, options) }, options.top));
+      await context.write(
+        movesText(context, before, after, { ...moves, how: placementText(after, options) }, options.top),
+      );
     } else if (plan !== undefined) {
       await context.writeJson({ ...plan.toJSON(), summary });
     } else {
@@ -84,18 +86,21 @@ function planBetween(before: Placed, after: Placed, { replicas, spread }: Option
   }
   if (replicas === 1 && spread === undefined) return undefined;
   if (before.ring !== undefined) {
-    throw usageError(`--replicas and --spread need one dialect, but ${whyNoRanges(before, after)}`, 'Leave them out.');
+    throw usageError(
+      `--replicas and --spread need one dialect, but ${noRangesReason(before, after)}`,
+      'Leave them out.',
+    );
   }
   throw usageError('--replicas and --spread are for rings', 'Leave them out, or leave out --strategy.');
 }
 
-const whyNoRanges = ({ ring, strategy }: Placed, after: Placed): string =>
+const noRangesReason = ({ ring, strategy }: Placed, after: Placed): string =>
   ring === undefined
     ? `--strategy ${strategy} has no ranges`
     : `the dialect changes from ${ring.dialect.name} to ${after.ring?.dialect.name}`;
 
 /** Describes the placement, for the heading. */
-function howOf({ title }: Placed, { replicas, spread }: Options): string {
+function placementText({ title }: Placed, { replicas, spread }: Options): string {
   if (replicas === 1) return title;
   return `${title}, ${count(replicas)} replicas${spread === undefined ? '' : ' in distinct zones'}`;
 }

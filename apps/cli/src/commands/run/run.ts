@@ -19,7 +19,7 @@ interface Options {
 
 const MAX_BYTES = 256 * 2 ** 20;
 /** Maximum number of rows in a drawing. More would slow down the browser. */
-const MOST_DRAWN = 1_500;
+const MAX_DRAWN = 1_500;
 const WIDTH = 1_100;
 
 /** `dsys trace`: shows runs of `@dsys/sim`. */
@@ -40,7 +40,7 @@ const runCommand: CommandSpec<Options> = {
     new Option('--clocks', 'add vector clocks to the text'),
     integerOption(
       '--last <n>',
-      `only the last events (a drawing has at most ${count(MOST_DRAWN)})`,
+      `only the last events (a drawing has at most ${count(MAX_DRAWN)})`,
       1,
       Number.MAX_SAFE_INTEGER,
     ),
@@ -86,7 +86,7 @@ function titleOf({ system, seed }: SavedTrace, name: string): string {
 }
 
 function sectionOf(events: SavedTrace['events'], saved: SavedTrace, broken: string | null): Section {
-  const shown = events.slice(-MOST_DRAWN);
+  const shown = events.slice(-MAX_DRAWN);
   const { diagram, nodes, brokenAt } = diagramOfTrace(shown, [...new Set(saved.events.map(({ node }) => node))]);
   const all = saved.events.length;
   const extent =

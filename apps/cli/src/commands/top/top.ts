@@ -5,7 +5,7 @@ import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
 import { checkOutput } from '../../shared/file.js';
 import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.js';
-import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
+import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, skippedLinesText } from '../../shared/keys.js';
 import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
 import { count, percent, plural, table } from '../../shared/table.js';
 import { countLines, MAX_WATCHED_BYTES } from './count-lines.js';
@@ -159,5 +159,5 @@ function textOf(context: Context, report: Report, { out, sizes }: Options): stri
     longLines === 0
       ? ''
       : `  not counted: ${plural(longLines, 'line')} of more than ${count(MAX_WATCHED_BYTES)} bytes\n`;
-  return `${table(context, columns, rows)}\n  ${count(total)} ${unit} in all${passedOver(report)}${rest}\n${long}${written}`;
+  return `${table(context, columns, rows)}\n  ${count(total)} ${unit} in all${skippedLinesText(report)}${rest}\n${long}${written}`;
 }

@@ -1,6 +1,6 @@
 import { showText } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
-import type { LogSurvey } from './survey.js';
+import type { LogScan } from './scan.js';
 
 /** Corruption in a log, or a torn write left by a crash. */
 export interface Finding {
@@ -10,7 +10,7 @@ export interface Finding {
 }
 
 /** Lists the findings: those of the log in its order, then those of the snapshots. */
-export function findingsOf({ faults, end, snapshots }: LogSurvey): Finding[] {
+export function findingsOf({ faults, end, snapshots }: LogScan): Finding[] {
   const found: Finding[] = faults.map(({ segment, offset, endOffset, first, last, reason }) => ({
     isFault: true,
     text:
@@ -42,7 +42,7 @@ const recordsText = (first: number, last: number): string =>
   first === last ? `record ${count(first)} is lost` : `records ${count(first)}..${count(last)} are lost`;
 
 /** A fault in JSON. */
-export const faultJson = (fault: LogSurvey['faults'][number]): object => {
+export const faultJson = (fault: LogScan['faults'][number]): object => {
   const { segment, offset, endOffset, first, last, reason } = fault;
   return { segment, offset, endOffset, first, last, reason };
 };

@@ -5,7 +5,7 @@ import { EXIT, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { byteSize, count, plural, table } from '../../shared/table.js';
 import { faultJson, findingsOf } from './findings.js';
-import { type LogSurvey, type RecordEvent, surveyLog } from './survey.js';
+import { type LogScan, type RecordEvent, scanLog } from './scan.js';
 
 interface InspectOptions {
   readonly records?: true;
@@ -14,7 +14,7 @@ interface InspectOptions {
   readonly hex?: true;
 }
 
-const MOST = Number.MAX_SAFE_INTEGER;
+const MAX_NUMBER = Number.MAX_SAFE_INTEGER;
 /** Bytes of a record that are shown to a person. `--json` has all of them. */
 const SHOWN_BYTES = 32;
 
@@ -29,8 +29,8 @@ export const inspectCommand: CommandSpec<InspectOptions> = {
   operands: [['<folder>', 'the folder passed to openLog']],
   options: grouped('Records:', [
     new Option('--records', 'also list the records, one per line'),
-    integerOption('--from <position>', 'from this position on', 1, MOST),
-    integerOption('--to <position>', 'up to this position', 1, MOST),
+    integerOption('--from <position>', 'from this position on', 1, MAX_NUMBER),
+    integerOption('--to <position>', 'up to this position', 1, MAX_NUMBER),
     new Option('--hex', 'show their bytes in hexadecimal'),
   ]),
   json: 'one JSON object: kind "dsys-wal-log"; with --records, preceded by one per record: kind "dsys-wal-record"',
@@ -39,8 +39,8 @@ export const inspectCommand: CommandSpec<InspectOptions> = {
     ['dsys wal inspect data/log --records --from 1000 --to 1010 --hex', 'these records, with their bytes'],
     ['dsys wal inspect data/log --json', 'the overview as JSON'],
   ],
-  async run(context, { records = false, from = 1, to = MOST, hex = false, json = false }, [folder]) {
-    if (!records && (hex || from > 1 || to < MOST)) {
+  async run(context, { records = false, from = 1, to = MAX_NUMBER, hex = false, json = false }, [folder]) {
+    if (!records && (hex || from > 1 || to < MAX_NUMBER)) {
       throw usageError('--from, --to and --hex say which records to list, and how', 'Add --records.');
     }
 
@@ -49,14 +49,14 @@ export const inspectCommand: CommandSpec<InspectOptions> = {
       await (json ? context.writeJson(recordJson(record, hex)) : context.write(recordLine(record, hex)));
     };
 
-    const survey = await surveyLog(context, folder!, {
+    const scan = await scanLog(context, folder!, {
       verifySnapshots: false,
       ...(records ? { onRecord: show } : {}),
     });
     if (json) {
-      await context.writeJson(surveyJson(survey));
+      await context.writeJson(scanJson(scan));
     } else {
-      await context.write(`${records ? '\n' : ''}${overview(context, survey)}`);
+      await context.write(`${records ? '\n' : ''}${overview(context, scan)}`);
     }
 
     return EXIT.ok;
@@ -75,8 +75,8 @@ function recordJson({ position, segment, offset, boot, bytes }: RecordEvent, hex
   return { kind: 'dsys-wal-record', ...place, ...(hex ? { hex: Buffer.from(bytes).toString('hex') } : {}) };
 }
 
-function overview(context: Context, survey: LogSurvey): string {
-  const { log, segments, end, snapshots } = survey;
+function overview(context: Context, scan: LogScan): string {
+  const { log, segments, end, snapshots } = scan;
   const held = segments.reduce((sum, { records }) => sum + records, 0);
   const lines = [
     ['log', log.logId],
@@ -128,7 +128,7 @@ function overview(context: Context, survey: LogSurvey): string {
     );
   }
 
-  const findings = findingsOf(survey);
+  const findings = findingsOf(scan);
   if (findings.length > 0) parts.push(findings.map(({ text }) => context.wrapped(text)).join(''));
   return parts.join('\n');
 }
@@ -143,8 +143,8 @@ function bootsText(boots: ReadonlySet<number>): string {
   return sorted.length <= 1 ? sorted.join() : `${sorted[0]}..${sorted.at(-1)}`;
 }
 
-function surveyJson(survey: LogSurvey): object {
-  const { log, segments, faults, end, snapshots } = survey;
+function scanJson(scan: LogScan): object {
+  const { log, segments, faults, end, snapshots } = scan;
   return {
     kind: 'dsys-wal-log',
     version: 1,

@@ -1,8 +1,8 @@
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
 import { type ClosedRecords, readClosedLog } from './closed-log.js';
-import { notOf, PROTOCOLS, type ProtocolName } from './owner.js';
-import { cannotReadLog } from './survey.js';
+import { PROTOCOLS, type ProtocolName, wrongProtocolError } from './owner.js';
+import { cannotReadLog } from './scan.js';
 
 /**
  * Reads a stopped node's data folder with its protocol's reader, without modifying it. Throws an input error if the
@@ -29,7 +29,7 @@ export async function readNodeDisk<T>(
       );
     }
     if (code === 'raft-impossible-log' || String(code).startsWith('decode-')) {
-      throw await notOf(protocol, context, folder, { message });
+      throw await wrongProtocolError(protocol, context, folder, { message });
     }
     throw cannotReadLog(folder, error);
   }

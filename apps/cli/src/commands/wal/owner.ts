@@ -15,7 +15,7 @@ export type ProtocolName = keyof typeof PROTOCOLS;
 /**
  * Builds the error for a folder that this protocol cannot read. It rereads the folder to find the protocol that can.
  */
-export async function notOf(
+export async function wrongProtocolError(
   protocol: ProtocolName,
   context: Context,
   folder: string,

@@ -4,7 +4,7 @@ import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { count, plural } from '../../shared/table.js';
 import { faultJson, findingsOf } from './findings.js';
-import { type LogSurvey, surveyLog } from './survey.js';
+import { type LogScan, scanLog } from './scan.js';
 
 interface VerifyOptions {
   readonly strict?: true;
@@ -27,16 +27,16 @@ export const verifyCommand: CommandSpec<VerifyOptions> = {
   async run(context, { strict = false, json = false }, folders) {
     let isFound = false;
     for (const folder of folders) {
-      const survey = await surveyLog(context, folder, { verifySnapshots: true });
-      const findings = findingsOf(survey);
+      const scan = await scanLog(context, folder, { verifySnapshots: true });
+      const findings = findingsOf(scan);
       const isSound = !findings.some(({ isFault }) => isFault || strict);
       isFound ||= !isSound;
 
       if (json) {
-        await context.writeJson(verdictJson(survey, isSound));
+        await context.writeJson(verdictJson(scan, isSound));
       } else {
-        const verdict = findings.some(({ isFault }) => isFault) ? 'DAMAGED' : survey.end.torn ? 'torn tail' : 'sound';
-        await context.write(`${showText(folder, 200)}: ${context.bold(verdict)}, ${summary(survey)}\n`);
+        const verdict = findings.some(({ isFault }) => isFault) ? 'DAMAGED' : scan.end.torn ? 'torn tail' : 'sound';
+        await context.write(`${showText(folder, 200)}: ${context.bold(verdict)}, ${summary(scan)}\n`);
         for (const { text } of findings) await context.write(context.wrapped(text));
       }
     }
@@ -44,23 +44,23 @@ export const verifyCommand: CommandSpec<VerifyOptions> = {
   },
 };
 
-const recordsOf = ({ segments }: LogSurvey): number => segments.reduce((sum, { records }) => sum + records, 0);
+const recordsOf = ({ segments }: LogScan): number => segments.reduce((sum, { records }) => sum + records, 0);
 
-function summary(survey: LogSurvey): string {
-  const { end, snapshots } = survey;
-  const records = recordsOf(survey);
+function summary(scan: LogScan): string {
+  const { end, snapshots } = scan;
+  const records = recordsOf(scan);
   const where = records === 0 ? '' : ` at ${count(end.start)}..${count(end.nextPosition - 1)}`;
   return `${plural(records, 'record')}${where}, ${plural(snapshots.length, 'snapshot')}`;
 }
 
-function verdictJson(survey: LogSurvey, sound: boolean): object {
-  const { log, faults, end, snapshots } = survey;
+function verdictJson(scan: LogScan, sound: boolean): object {
+  const { log, faults, end, snapshots } = scan;
   return {
     kind: 'dsys-wal-verdict',
     version: 1,
     folder: log.folder,
     sound,
-    records: recordsOf(survey),
+    records: recordsOf(scan),
     firstPosition: end.start,
     nextPosition: end.nextPosition,
     torn: end.torn,

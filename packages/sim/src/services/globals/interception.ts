@@ -43,8 +43,8 @@ export function intercept(paths: readonly string[]): void {
     ...simulateThreadPool(),
     ...paths.map(redirect),
     redirectDates(),
-    ...Object.entries(REAL_IO).flatMap(([instead, forbidden]) =>
-      forbidden.map((path) => forbid(...locate(path), path, instead, currentProcess)),
+    ...Object.entries(REAL_IO).flatMap(([alternative, forbidden]) =>
+      forbidden.map((path) => forbid(...locate(path), path, alternative, currentProcess)),
     ),
   ]);
 }

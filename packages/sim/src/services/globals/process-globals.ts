@@ -80,8 +80,8 @@ export class ProcessGlobals {
     const node = peers.find((id) => id.toLowerCase() === hostname);
     if (node !== undefined) return node;
     if (LOOPBACK_NAMES.includes(hostname)) return this.#env.id;
-    const instead = `one of the hosts ${peers.join(', ')}, or add a node with that name`;
-    const error = new RealWorldError(`fetch to ${hostname}`, instead, this.#env.id, dispatch);
+    const alternative = `one of the hosts ${peers.join(', ')}, or add a node with that name`;
+    const error = new RealWorldError(`fetch to ${hostname}`, alternative, this.#env.id, dispatch);
     this.#host.escaped(error);
     throw error;
   }

@@ -36,8 +36,8 @@ function afterWork(context: ProcessContext, work: Promise<unknown> | null, deliv
   (context.implementations['setImmediate'] as Callable)(deliver);
 }
 
-function refuse(context: ProcessContext, called: string, instead: string, trap: unknown): never {
-  const error = new RealWorldError(called, instead, context.node, trap);
+function refuse(context: ProcessContext, called: string, alternative: string, trap: unknown): never {
+  const error = new RealWorldError(called, alternative, context.node, trap);
   context.caught(error);
   throw error;
 }

@@ -61,9 +61,9 @@ export class Cluster {
   }
 
   async close(): Promise<void> {
-    const gone = this.nodes.map((node) => (isRunning(node) ? once(node, 'exit') : null));
+    const exits = this.nodes.map((node) => (isRunning(node) ? once(node, 'exit') : null));
     for (const node of this.nodes) node.kill('SIGKILL');
-    await Promise.all(gone);
+    await Promise.all(exits);
   }
 
   private failure(problem: string, cause?: unknown): Error {

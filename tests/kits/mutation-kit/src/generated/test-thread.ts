@@ -62,7 +62,7 @@ export class TestThread {
     this.#worker ??= this.#start();
     const worker = this.#worker;
     const idleMs = (): number => worker.performance.eventLoopUtilization().idle;
-    const began = { cpuMs: cpuMs(), idleMs: idleMs() };
+    const startedAt = { cpuMs: cpuMs(), idleMs: idleMs() };
     return new Promise((resolve) => {
       const onExit = (): void => finish('crashed');
 
@@ -73,9 +73,9 @@ export class TestThread {
       };
 
       const watchdog = setInterval(() => {
-        if (cpuMs() - began.cpuMs > limits.cpuMs) {
+        if (cpuMs() - startedAt.cpuMs > limits.cpuMs) {
           finish('endless');
-        } else if (idleMs() - began.idleMs > limits.idleMs) {
+        } else if (idleMs() - startedAt.idleMs > limits.idleMs) {
           finish('stalled');
         }
       }, 200);

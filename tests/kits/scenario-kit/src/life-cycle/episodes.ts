@@ -90,7 +90,7 @@ const ABSENCES = ['down', 'paused', 'cut off'] as const;
 const missed = (absence: string): string => `a member that was ${absence} during a replacement follows the new member`;
 
 /** Takes a member away, and returns a function that brings it back. */
-async function takeAway(operator: Operator, id: string, absence: (typeof ABSENCES)[number]) {
+async function makeUnavailable(operator: Operator, id: string, absence: (typeof ABSENCES)[number]) {
   if (absence === 'down') {
     await operator.stop(id, 'kill');
     return () => operator.start(id);
@@ -111,11 +111,11 @@ async function takeAway(operator: Operator, id: string, absence: (typeof ABSENCE
 }
 
 /** Adds a member, and starts it with the configuration of another. */
-async function add(operator: Operator, id: string, like: string): Promise<void> {
+async function add(operator: Operator, id: string, templateId: string): Promise<void> {
   const { cluster } = operator;
   await operator.call(`members.add(${id})`, (member) => member.members.add(id, id));
   cluster.members = [...cluster.members, id];
-  await operator.start(id, { ...cluster.deployments.get(like), members: cluster.members });
+  await operator.start(id, { ...cluster.deployments.get(templateId), members: cluster.members });
 }
 
 async function remove(operator: Operator, id: string): Promise<void> {
@@ -133,14 +133,14 @@ const missedReplacement: Episode = {
     const { cluster, random } = operator;
     const [absent, replaced, third] = shuffle(random, [...cluster.members]) as [string, string, string];
     const absence = pick(random, ABSENCES);
-    const bringBack = await takeAway(operator, absent, absence);
+    const makeAvailable = await makeUnavailable(operator, absent, absence);
     await add(operator, SPARE, third);
     await operator.untilReady();
     await remove(operator, replaced);
     if (chance(random, 0.5)) await operator.stop(replaced, 'kill');
     if (chance(random, 0.5)) await operator.transferLeadership(SPARE);
     await operator.stop(third, 'kill');
-    await bringBack();
+    await makeAvailable();
     await operator.expectAvailable(`after ${absent} was ${absence} while ${SPARE} replaced ${replaced}`);
     operator.covered(missed(absence));
     await operator.start(third);

@@ -39,8 +39,8 @@ async function untilRecovered(operator: ServiceOperator): Promise<void> {
   const { cluster, random } = operator;
   const observer = observerOf(cluster.run);
   const { repairs } = observer;
-  const patienceMs = pick(random, [0, 1_000, 4_000]);
-  let nextRequestMs = cluster.nowMs() + patienceMs;
+  const timeoutMs = pick(random, [0, 1_000, 4_000]);
+  let nextRequestMs = cluster.nowMs() + timeoutMs;
   observer.remainingCrashes = Math.max(observer.remainingCrashes, 2);
 
   while (!repairs.hasRecovered(cluster.members)) {

@@ -2,7 +2,7 @@ import type { Context } from '../../shared/context.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
 
 /** Formats the problems found in a folder as paragraphs. `after` describes how a node recovers from corruption. */
-export function remarksText(context: Context, log: ClosedRecords['log'], after: string): string {
+export function warningsText(context: Context, log: ClosedRecords['log'], after: string): string {
   const damage = log.damage === null ? '' : context.wrapped(`damaged: ${log.damage.reason}. ${after}`);
   const torn = log.isTorn
     ? context.wrapped(

@@ -23,7 +23,11 @@ export interface Survey {
 const TIMEOUT_SHARE = 0.25;
 
 /** @param known - The members of the previous survey, for when no endpoint responds. */
-export async function survey(kv: EtcdClient, settings: ClientSettings, known: readonly EtcdMember[]): Promise<Survey> {
+export async function collectStatuses(
+  kv: EtcdClient,
+  settings: ClientSettings,
+  known: readonly EtcdMember[],
+): Promise<Survey> {
   const endpoints = await kv.status();
   const relay = endpoints.find(({ status }) => status !== undefined)?.endpoint;
   const members = relay === undefined ? known : await kv.members().catch(() => known);

@@ -21,7 +21,7 @@ export interface SegmentShare {
 }
 
 /** The contents of a log, without the records. */
-export interface LogSurvey {
+export interface LogScan {
   readonly log: Extract<InspectEvent, { type: 'log' }>;
   readonly segments: readonly SegmentShare[];
   readonly faults: readonly Extract<InspectEvent, { type: 'fault' }>['fault'][];
@@ -29,7 +29,7 @@ export interface LogSurvey {
   readonly snapshots: readonly Extract<InspectEvent, { type: 'snapshot' }>[];
 }
 
-export interface SurveyOptions {
+export interface ScanOptions {
   /** Whether to verify all bytes of the snapshots. */
   readonly verifySnapshots: boolean;
   readonly onRecord?: (record: RecordEvent) => void | Promise<void>;
@@ -39,12 +39,12 @@ export interface SurveyOptions {
  * Reads a whole log, with progress on stderr. Throws `Stopped` after Ctrl-C, and an input error for a folder
  * without a log.
  */
-export async function surveyLog(context: Context, folder: string, options: SurveyOptions): Promise<LogSurvey> {
+export async function scanLog(context: Context, folder: string, options: ScanOptions): Promise<LogScan> {
   const { verifySnapshots, onRecord } = options;
   const segments = new Map<string, SegmentShare>();
-  const faults: LogSurvey['faults'][number][] = [];
-  const snapshots: LogSurvey['snapshots'][number][] = [];
-  let log: LogSurvey['log'] | undefined;
+  const faults: LogScan['faults'][number][] = [];
+  const snapshots: LogScan['snapshots'][number][] = [];
+  let log: LogScan['log'] | undefined;
   let end: WalkEnd | undefined;
   let records = 0;
   let progress = startProgress(context.io, { name: folder, unit: 'records', totalBytes: undefined });

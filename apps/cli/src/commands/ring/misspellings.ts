@@ -10,14 +10,16 @@ const FIELDS = [
  * Finds the first misspelt field, such as `wieght`, with its right name. Otherwise it would be ignored silently, as all
  * unknown fields are.
  */
-export function misspelt(fields: readonly string[]): { readonly written: string; readonly meant: string } | undefined {
-  for (const [meant, mostWrong] of FIELDS) {
-    if (fields.includes(meant)) continue;
+export function misspelt(
+  fields: readonly string[],
+): { readonly written: string; readonly intended: string } | undefined {
+  for (const [intended, maxDistance] of FIELDS) {
+    if (fields.includes(intended)) continue;
     const written = fields.find((field) => {
       const low = field.toLowerCase();
-      return low[0] === meant[0] && distance(low, meant) <= mostWrong;
+      return low[0] === intended[0] && distance(low, intended) <= maxDistance;
     });
-    if (written !== undefined) return { written, meant };
+    if (written !== undefined) return { written, intended };
   }
   return undefined;
 }
