@@ -89,6 +89,10 @@ test('identifies an archive passed as a sketch', async () => {
   expect((await dsys(['explain', path])).err).toContain('xz -dc');
 });
 
-test.each(['raft', 'paxos', 'quorum', 'kv'])('dsys %s add accepts --yes, as remove does', async (family) => {
-  expect((await dsys([family, 'add', '--help'])).out).toContain('--yes');
-});
+test.each(['raft', 'paxos', 'quorum', 'kv'])(
+  'dsys %s add accepts --yes, as remove does',
+  { tags: 'extended' },
+  async (family) => {
+    expect((await dsys([family, 'add', '--help'])).out).toContain('--yes');
+  },
+);
