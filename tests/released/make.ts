@@ -103,6 +103,24 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     ],
     compiledSnippets: true,
   },
+  '0.7.0': {
+    parts: ['node', 'data', 'programs', 'exports'],
+    node: { module: 'service-api-0.7.0.ts' },
+    dataWriter: [
+      'write-data-0.7.0.ts',
+      'sqlite-example.ts',
+      'write-data-0.6.0.ts',
+      'writer-steps.ts',
+      'data-writer.ts',
+      'clusters-0.6.0.ts',
+      'clusters-0.5.0.ts',
+      'clusters-0.4.0.ts',
+      'clusters-0.1.0.ts',
+      'clusters-0.0.0-beta.ts',
+      'service-api-0.1.0.ts',
+    ],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));

@@ -38,6 +38,8 @@ const FIRST_PORTS = {
   // Since release 0.5.0:
   pbft: 7750,
   'pbft-unused': 7760,
+  // Since release 0.7.0:
+  sqlite: 7770,
 };
 export type ClusterName = keyof typeof FIRST_PORTS;
 

@@ -18,6 +18,7 @@ export const COMMITS = {
   '0.4.0': { commit: '64404c1f' },
   '0.5.0': { commit: '94422cc9', dataCommit: '2719a84a' },
   '0.6.0': { commit: '251002ed', dataCommit: '2a92511d' },
+  '0.7.0': { commit: '943de70d' },
 } as const satisfies Record<string, Commits>;
 
 export type Release = keyof typeof COMMITS;

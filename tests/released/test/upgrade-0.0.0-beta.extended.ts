@@ -1,7 +1,4 @@
-/**
- * Upgrades a cluster of release 0.0.0-beta node by node, under load, over TCP and on files. While one node is down, every
- * quorum needs all the others, so each mix of releases must make progress.
- */
+/** Upgrades clusters of release 0.0.0-beta node by node, under load, over TCP and on files. */
 import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
@@ -12,12 +9,11 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bytes, THREE, text, until } from './clusters-0.0.0-beta.js';
 import * as current from './node-api.js';
+import { checkNodes, THINK_MS } from './node-upgrade.js';
 import { unpack } from './packed.js';
 import { VECTORS } from './releases.js';
-import { type Api, type Node, PROTOCOLS, type Start } from './upgrade-protocols.js';
+import { type Api, PROTOCOLS, type Start } from './upgrade-protocols.js';
 
-/** Delay between a node's writes. It bounds the number of items that each stage verifies. */
-const THINK_MS = 25;
 const JOINER = 'newcomer';
 
 const folder = mkdtempSync(join(tmpdir(), 'released-upgrade-'));
@@ -29,71 +25,9 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test.each(PROTOCOLS)('a rolling upgrade of $name loses and repeats no write', async (protocol) => {
-  const members = await Promise.all(protocol.ids.map(async (id) => ({ id, address: `127.0.0.1:${await freePort()}` })));
-  const peers = new Map(members.map(({ id, address }) => [id, address]));
-  const nodes = new Map<string, Node>();
-  const writers = new Map<string, Promise<unknown>>();
-  const acknowledged: string[] = [];
-  let [stage, attempts] = [0, 0];
-
-  async function start(id: string, api: Api, how: Start['how']): Promise<void> {
-    const tcp = { clusterId: 'upgrade', incarnation: 1, boot: stage + 1, protocol: { min: 1, max: 1 } };
-    const transport = await api.openTcp({ ...tcp, self: id, listen: peers.get(id)!, peers });
-    const openStorage = (name = 'log') => api.openLog(join(folder, protocol.name, id, name), { segmentBytes: 4 << 20 });
-    const node = await protocol.start({ api, how, id, members, transport, openStorage });
-    nodes.set(id, node);
-    // Writes until the node is stopped, which may interrupt a write.
-    const write = async (): Promise<boolean> => {
-      const item = `${++attempts}`;
-      if (await node.write(item, stage)) acknowledged.push(item);
-      await setTimeout(THINK_MS);
-      return false;
-    };
-    const isStopped = (): boolean => nodes.get(id) !== node;
-    const unlessStopped = (error: unknown) => isStopped() || Promise.reject(error);
-    writers.set(
-      id,
-      until(() => isStopped() || write().catch(unlessStopped)),
-    );
-  }
-
-  async function stop(id: string): Promise<void> {
-    const node = nodes.get(id)!;
-    nodes.delete(id);
-    await Promise.all([node.close(), writers.get(id)]);
-  }
-
-  /** Waits for the stage's writes, then checks that every running node has each acknowledged item exactly once. */
-  async function finishStage(acknowledgedBefore: number): Promise<void> {
-    await until(() => acknowledged.length >= acknowledgedBefore + protocol.writesPerStage);
-    const expected = [...acknowledged];
-    for (const [id, node] of nodes) {
-      const items = await until(async () => (await node.read(expected, stage)) ?? false);
-      expect(items.filter((item) => expected.includes(item)).sort(), `${id} in stage ${stage}`).toEqual(
-        expected.sort(),
-      );
-    }
-  }
-
-  async function nextStage(change: () => Promise<unknown>): Promise<void> {
-    await change();
-    const acknowledgedBefore = acknowledged.length;
-    stage++;
-    await finishStage(acknowledgedBefore);
-  }
-
-  try {
-    await Promise.all(protocol.ids.map((id) => start(id, released, 'bootstrap')));
-    await finishStage(0);
-    for (const id of protocol.ids) {
-      await nextStage(() => stop(id));
-      await nextStage(() => start(id, current, 'restart'));
-    }
-  } finally {
-    for (const id of [...nodes.keys()]) await stop(id);
-  }
-});
+test.each(PROTOCOLS)('a rolling upgrade of $name loses and repeats no write', (protocol) =>
+  checkNodes({ released, current }, protocol, ['current']),
+);
 
 test.each([
   ['after the last upgrade', THREE],

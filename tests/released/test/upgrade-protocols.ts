@@ -13,6 +13,8 @@ export interface Start {
   readonly how: 'bootstrap' | 'restart';
   readonly id: string;
   readonly members: readonly { readonly id: string; readonly address: string }[];
+  /** Number of stages in the test. */
+  readonly stages: number;
   readonly transport: Transport;
   /** Opens one of the node's data directories. */
   readonly openStorage: (name?: string) => Promise<Storage>;
@@ -33,9 +35,6 @@ export interface Protocol {
   readonly writesPerStage: number;
   readonly start: (start: Start) => Promise<Node>;
 }
-
-/** Each node is down for one stage and upgraded in the next. */
-const STAGES_OF_THREE = 7;
 
 export function listMachine(items: string[]): StateMachine {
   return {
@@ -66,10 +65,10 @@ const log = (name: 'RaftNode' | 'MultiPaxosNode'): Protocol['start'] =>
   };
 
 /** Each stage decides one instance, for which all running nodes compete. */
-async function singleDecree({ api, how, id, transport, openStorage }: Start): Promise<Node> {
+async function singleDecree({ api, how, id, stages, transport, openStorage }: Start): Promise<Node> {
   const channels = api.multiplex(transport);
   const nodes = await Promise.all(
-    Array.from({ length: STAGES_OF_THREE }, async (_, stage) => {
+    Array.from({ length: stages }, async (_, stage) => {
       const name = `stage-${stage}`;
       const own = { id, transport: channels.channel(name), storage: await openStorage(name) };
       return api.PaxosNode[how]({ name, acceptors: THREE, ...own });

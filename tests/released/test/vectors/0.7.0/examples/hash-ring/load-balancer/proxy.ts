@@ -1,0 +1,122 @@
+/**
+ * A reverse proxy with sticky sessions. It routes by the `session` cookie, or by the URL if there is none. It streams
+ * responses, and forwards WebSockets.
+ */
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerOptions,
+  type ServerResponse,
+  STATUS_CODES,
+} from 'node:http';
+import { unescape as percentDecode } from 'node:querystring';
+import { type Duplex, finished } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { PoolError } from '@dsys/hashring/pool';
+import { headOf, requestHeaders, responseHeaders } from './headers.js';
+import type { openRouter } from './router.js';
+import { type Handshake, openWebSocket } from './websocket.js';
+
+type Router = ReturnType<typeof openRouter>;
+
+const MAX_REQUEST_BYTES = 2 ** 20;
+const disconnectSignals = new WeakMap<Duplex, AbortSignal>();
+
+export function createProxy(router: Router): Server {
+  // Node.js 26 consumes the body of an upgrade request, so only WebSockets may reach the `upgrade` event.
+  const options = { shouldUpgradeCallback: isWebSocket } as ServerOptions;
+  const server = createServer(options, (request, response) => {
+    forward(router, request, response).catch((error) => {
+      // After the headers, only a closed connection can show the browser that the response is incomplete.
+      if (response.headersSent) response.destroy();
+      else response.writeHead(statusOf(error)).end();
+    });
+  });
+  return server.on('upgrade', (request, socket, head) => {
+    socket.unshift(head);
+    if (isWebSocket(request)) {
+      void forwardWebSocket(router, request, socket);
+      return;
+    }
+    // Node.js 20 lacks that callback. It reads a request that offers HTTP/2, for example, again without the offer.
+    const { method, url, httpVersion, headers } = request;
+    socket.unshift(headOf(`${method} ${url} HTTP/${httpVersion}`, { ...headers, upgrade: undefined }));
+    server.emit('connection', socket);
+  });
+}
+
+async function forward({ route }: Router, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const { method = 'GET', url: path = '/' } = request;
+  const signal = disconnectSignal(request.socket);
+  const body = await readBody(request);
+  if (body === undefined) return void response.writeHead(413, { connection: 'close' }).end();
+  const reply = await route(keyOf(request), { method, path, headers: requestHeaders(request), body }, signal);
+  try {
+    response.writeHead(reply.status, responseHeaders(reply.headers));
+    // These have no body even if they state a length, which undici reports as a cut-off response.
+    if (reply.status === 204 || reply.status === 304) return void response.end();
+
+    // The first chunk of a stream, such as a server-sent event, can come much later. An empty write sends the headers
+    // unchanged, whereas `flushHeaders()` in Node.js 20 encodes them as UTF-8.
+    if (reply.headers['content-length'] === undefined) response.write(Buffer.alloc(0));
+    await pipeline(reply.body, response, { signal });
+  } finally {
+    reply.body.destroy();
+  }
+}
+
+async function forwardWebSocket({ pool }: Router, request: IncomingMessage, browser: Duplex): Promise<void> {
+  browser.on('error', () => browser.destroy());
+  const forwarded = { path: request.url ?? '/', headers: requestHeaders(request) };
+  const signal = disconnectSignal(browser);
+  const handshake: Handshake = await pool
+    .run(keyOf(request), (http, context) => openWebSocket(http, forwarded, context), { idempotent: true, signal })
+    .catch((error) => ({ status: statusOf(error), headers: {} }));
+  const { status, headers, socket: backend } = handshake;
+  const statusLine = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}`;
+  if (backend === undefined) {
+    const head = headOf(statusLine, { ...responseHeaders(headers), 'content-length': '0', connection: 'close' });
+    browser.end(head, () => browser.destroy());
+    return;
+  }
+  browser.write(headOf(statusLine, headers));
+  browser.pipe(backend).pipe(browser);
+  finished(browser, () => backend.destroy());
+  finished(backend, () => browser.end(() => browser.destroy()));
+}
+
+/** Returns a signal that aborts when the browser leaves, so that its requests are cancelled instead of retried. */
+function disconnectSignal(browser: Duplex): AbortSignal {
+  if (!disconnectSignals.has(browser)) {
+    const controller = new AbortController();
+    finished(browser, { writable: false }, () => controller.abort());
+    disconnectSignals.set(browser, controller.signal);
+  }
+  return disconnectSignals.get(browser)!;
+}
+
+function isWebSocket({ method, headers }: IncomingMessage): boolean {
+  return method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket';
+}
+
+function keyOf({ url = '/', headers }: IncomingMessage): string {
+  return percentDecode(/(?:^|;\s*)session=([^;]+)/.exec(headers.cookie ?? '')?.[1] ?? url);
+}
+
+function statusOf(error: unknown): number {
+  if (!(error instanceof PoolError)) return 502;
+  return error.code === 'timeout' ? 504 : 503;
+}
+
+/** Buffers the body, because a stream could not be sent to a second backend. Returns undefined if it is too large. */
+async function readBody(request: IncomingMessage): Promise<Buffer | undefined> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length;
+    if (bytes > MAX_REQUEST_BYTES) return undefined;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
