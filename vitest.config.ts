@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import { tests } from './vitest.base.js';
 
+const MACOS = { setupFiles: [join(import.meta.dirname, 'tests/released/test/imitate-macos.ts')] };
+
 export default tests({
   'apps/docs': {
     // The short tests are the last task of `npm test`, when the other cores are idle. Chromium already uses several.
@@ -10,6 +12,7 @@ export default tests({
   },
   // One cluster can saturate the machine.
   'tests/cluster': { short: { fileParallelism: false }, slow: { fileParallelism: false } },
+  'tests/released': process.env['DSYS_IMITATE_MACOS'] === '1' ? { short: MACOS, slow: MACOS } : {},
   // These spend most of their time waiting for other programs.
   'tests/packed': { short: { maxWorkers: 2 }, slow: { maxWorkers: 2 } },
   'tests/tooling': { short: { maxWorkers: 2 }, slow: { maxWorkers: 2 } },

@@ -26,7 +26,7 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'seeded tests',
       'twin table',
       expect.stringMatching(/^seeds of raft/),
-      expect.stringMatching(/^(extended|generated mutants of|known bugs|soak) /),
+      expect.stringMatching(/^(extended|generated mutants of|known bugs|soak|released data) /),
     ]);
   });
 
