@@ -356,8 +356,9 @@ export class Executor<V extends ProtocolTypes> {
   private install(index: number, name: string): void {
     const dropped = this.applies.install(index, name);
     for (const ref of dropped.refs) this.host.answer(ref, { outcome: 'unknown' });
-    for (const snapshot of dropped.snapshots)
+    for (const snapshot of dropped.snapshots) {
       this.pendingNotifications.push({ type: 'snapshotted', ...snapshot, info: null });
+    }
     for (const waiting of dropped.installs) this.unpin(waiting);
     this.pins.pin(name);
   }

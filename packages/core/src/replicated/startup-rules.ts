@@ -97,8 +97,9 @@ function create({ id, members, status, previousDisks }: StartingNode, round: Rou
   if (nonCreators !== '') return wait(`a running member, because create is 'never' on ${nonCreators}`);
 
   const creator = members[0]!.id;
-  if (id !== creator || names((peerStatus) => peerStatus!.stage !== 'empty') !== '')
+  if (id !== creator || names((peerStatus) => peerStatus!.stage !== 'empty') !== '') {
     return wait(`${creator} to create the cluster`);
+  }
 
   const initialMembers = members.map((member) => ({ ...member, diskId: statusOf(member)!.diskId }));
   const disks = initialMembers.map(({ diskId }) => diskId).join();
@@ -111,8 +112,9 @@ function create({ id, members, status, previousDisks }: StartingNode, round: Rou
 /** Rule 3. */
 function afterRecording({ id, status }: StartingNode, round: Round): StartupStep {
   const agrees = (peerStatus: StartupStatus): boolean => peerStatus.clusterId === status.clusterId;
-  if ([...round.values()].some((peerStatus) => peerStatus.stage === 'started' && agrees(peerStatus)))
+  if ([...round.values()].some((peerStatus) => peerStatus.stage === 'started' && agrees(peerStatus))) {
     return { type: 'bootstrap' };
+  }
   const pending = status.initialMembers.filter((member) => {
     const peerStatus = round.get(member.id);
     return (

@@ -64,8 +64,9 @@ export const PROPERTIES: readonly Property[] = [
       if (after !== before) broken(`a clone was stepped, and its original changed: ${difference(before, after)}`);
       const outputs = core.step(input, now);
       const laterFingerprint = kept.fingerprint(now);
-      if (laterFingerprint !== before)
+      if (laterFingerprint !== before) {
         broken(`a core was stepped, and its clone changed: ${difference(before, laterFingerprint)}`);
+      }
       return outputs;
     },
   })),

@@ -32,8 +32,9 @@ export function* recovering(
   const identity = identityOf(group, id, settings.incarnation);
   if (replayed.identity !== null) {
     if (!isSameIdentity(replayed.identity, identity)) throw new WrongDisk(replayed.identity, identity);
-    if (replayed.mark !== group.mark && replayed.mark !== 0 && group.mark !== 0)
+    if (replayed.mark !== group.mark && replayed.mark !== 0 && group.mark !== 0) {
       throw new QuorumConfigMismatch(identity);
+    }
   }
 
   const hasForgotten = replayed.hasForgotten || damage !== null;

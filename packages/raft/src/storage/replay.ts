@@ -146,8 +146,9 @@ export function* replaying(
         if (before === 'identity') replayed.settledIndex = replayed.entries.at(-1)?.index ?? 0;
         break;
       case 'hardState':
-        if (record.term < replayed.term)
+        if (record.term < replayed.term) {
           throw new ImpossibleLog(position, `term ${record.term} after ${replayed.term}`);
+        }
         replayed.term = record.term;
         replayed.votedFor = record.votedFor;
         break;

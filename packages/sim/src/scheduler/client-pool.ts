@@ -44,8 +44,9 @@ export class ClientPool {
 
   /** Schedules each client's first request within `withinUs`. */
   begin(withinUs: number): void {
-    for (const place of this.places.keys())
+    for (const place of this.places.keys()) {
       this.options.scheduleRequest(between(this.options.random, 0, withinUs), place);
+    }
   }
 
   makePeace(): void {

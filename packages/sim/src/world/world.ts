@@ -492,8 +492,9 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   private answered(node: SimNode<V>, ref: Ref, answer: Answer<V>): void {
     this.verdict.observe({ type: 'answered', node: node.id, answer });
     const asked = this.operationLog.answer(node.id, ref);
-    if (asked !== undefined)
+    if (asked !== undefined) {
       this.recordOutcome(asked, this.system.workload!.outcome(asked.op as Op, answer, node.machine));
+    }
   }
 
   private recordOutcome(

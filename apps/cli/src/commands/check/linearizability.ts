@@ -53,8 +53,9 @@ async function decide(
 
       const isHeapFull = isHeapNearlyFull();
       if (isHeapFull) context.note(`${name}: the search stopped because the heap is nearly full. ${largerHeapHint()}`);
-      if (isHeapFull || search.steps >= steps)
+      if (isHeapFull || search.steps >= steps) {
         return { verdict: 'unknown', steps: search.steps, undecided: search.undecided };
+      }
 
       progress.update(0, search.steps);
       await new Promise((resolve) => setImmediate(resolve)); // Lets the Ctrl-C handler run between slices.

@@ -197,8 +197,9 @@ function textOf(context: Context, placed: Placed, report: Report): string {
     text += `\n${table(context, [{ title: 'zone' }, ...partColumns(placed, report)], zoneRows)}`;
   }
 
-  if (keys !== null)
+  if (keys !== null) {
     text += `\n  ${plural(keys.count, 'key')} from ${showText(keys.source)}${skippedLinesText(keys)}\n`;
+  }
   const basis = placed.sharesAre === 'exact' ? 'by its share' : 'by the share to be expected';
   const byKeys = keys === null ? '' : `, ${keys.maxOverMean.toFixed(3)} times by your keys`;
   return `${text}\n  the fullest node has ${report.maxOverMean.toFixed(3)} times its weighted target ${basis}${byKeys}\n`;

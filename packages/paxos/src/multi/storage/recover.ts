@@ -77,8 +77,9 @@ export function* recovering(
   const replayed = yield* replaying(records, codec);
   const stored = damage === null ? replayed : salvage(replayed, snapshots, recovery.boot);
   const identity = identityOf(group, id, settings.incarnation);
-  if (stored.identity !== null && !isSameIdentity(stored.identity, identity))
+  if (stored.identity !== null && !isSameIdentity(stored.identity, identity)) {
     throw new WrongDisk(stored.identity, identity);
+  }
 
   const { promised, snapshot, since } = stored;
   // Fail without discarding anything, because the operator may be able to restore the file.
