@@ -435,6 +435,5 @@ export const mutants: readonly Mutant[] = [
     find: 'const atMs = Math.min(dueAtMs, now + MAX_SLEEP_MS);',
     replace: "const atMs = ((): number => { throw new Error('no timer'); })();",
     killedBy: ['../raft/test/service-seeds.extended.ts'],
-    regression: 'raft-service: the guarantees hold',
   },
 ];

@@ -8,6 +8,8 @@ interface Word {
   readonly todo: string;
   /** Restricts the rule to matching files. By default, it applies to all files. */
   readonly only?: RegExp;
+  /** Files to which the rule does not apply. */
+  readonly except?: readonly string[];
 }
 
 const RELATIVE = 'write it relative to the repository, or ask the system for it';
@@ -21,6 +23,8 @@ const WORDS: readonly Word[] = [
     what: 'a fixed temporary path',
     todo: 'use mkdtemp below os.tmpdir()',
     only: /\.[cm]?[jt]sx?$/,
+    // These need a path that fits into a socket's address, and `os.tmpdir()` can be too long for that.
+    except: ['packages/wal/src/file/owner-liveness.ts', 'packages/wal/test/lock-imitated.test.ts'],
   },
   {
     pattern: /https?:\/\/[^\s'"]*registry/i,
@@ -42,7 +46,7 @@ export function noMachinePaths(repository: Repository): Finding[] {
     const text = repository.text(file);
     if (text.length > LARGEST) continue;
 
-    const words = WORDS.filter((word) => word.only === undefined || word.only.test(file));
+    const words = WORDS.filter((word) => (word.only?.test(file) ?? true) && !word.except?.includes(file));
     const here = text.includes(repository.root);
     if (!here && !words.some((word) => word.pattern.test(text))) continue;
 

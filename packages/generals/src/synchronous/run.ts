@@ -116,8 +116,9 @@ export function run<State, Message, V extends Value = Value>(
         const isFromAdversary = traitors.includes(from) && !traitors.includes(to);
         const messages = isFromAdversary ? adversary.lie({ round, from, to }, honest) : honest;
         heard[to]![from] = messages;
-        if (isFromAdversary || !traitors.includes(from))
+        if (isFromAdversary || !traitors.includes(from)) {
           for (const message of messages) said.push({ round, from, to, message });
+        }
       }
     }
 

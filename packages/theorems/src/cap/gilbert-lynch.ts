@@ -202,8 +202,9 @@ function request<V extends ProtocolTypes, Op>(
   for (;;) {
     const response: ClientResponse | null = simulation.ask(node, op, clientTimeoutMs);
     if (response?.type === 'ok') return { op, node, outcome: 'answered', value: response.value };
-    if (response === null || (response.type === 'info' && !mayRepeat))
+    if (response === null || (response.type === 'info' && !mayRepeat)) {
       return { op, node, outcome: 'silent', value: null };
+    }
     if (simulation.world.now >= until) {
       return { op, node, outcome: response.type === 'info' ? 'silent' : 'refused', value: null };
     }

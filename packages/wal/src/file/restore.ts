@@ -38,8 +38,9 @@ export async function writeRestoredLog<T>(
   /** What to delete after a failure, the newest first. */
   const written: string[] = [];
   try {
-    for (const path of missing.toReversed())
+    for (const path of missing.toReversed()) {
       await mkdir(path, { recursive: true, mode: path === folder ? 0o700 : 0o777 });
+    }
 
     // Only one of two concurrent restores creates the draft. A node that has locked the directory first is seen next.
     await mkdir(draft);
