@@ -29,7 +29,8 @@ export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
   input(op, ref, diskOf) {
     if (op.f !== 'change') return casWorkload.input(op, ref, diskOf);
     const voters = op.voters.map((id) => ({ id, incarnation: diskOf(id) }));
-    return { type: 'changeMembers', ref, target: { voters } };
+    // A node's changes are `strict`, and those in saved simulations are not.
+    return { type: 'changeMembers', ref, target: { voters }, strict: ref % 2 === 0 };
   },
   outcome(op, answer, machine) {
     if (op.f !== 'change') return casWorkload.outcome(op, answer, machine);

@@ -23,12 +23,15 @@ interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
   readonly minVoters?: number;
+  /** Whether about half of the changes are `strict`, as a node's are. */
+  readonly mixesStrict?: boolean;
 }
 
 export const membersWorkload = ({
   changes = 8,
   transfers = 3,
   minVoters = 2,
+  mixesStrict = false,
 }: Unrest = {}): Workload<MultiPaxosTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
@@ -47,7 +50,8 @@ export const membersWorkload = ({
     if (op.f === 'transfer') return { type: 'transfer', ref, to: op.to };
     if (op.f !== 'change') return workload.input(op, ref, diskOf);
     const named = (ids: readonly string[]) => ids.map((id) => ({ id, incarnation: diskOf(id), address: id }));
-    return { type: 'changeMembers', ref, target: { voters: named(op.voters), learners: named(op.learners) } };
+    const target = { voters: named(op.voters), learners: named(op.learners) };
+    return { type: 'changeMembers', ref, target, ...(mixesStrict && { strict: ref % 2 === 0 }) };
   },
   outcome(op, answer, machine) {
     if (op.f !== 'change' && op.f !== 'transfer') return workload.outcome(op, answer, machine);

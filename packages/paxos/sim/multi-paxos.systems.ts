@@ -68,7 +68,7 @@ export const systems = systemTable(DEFAULTS, {
       },
     },
     system: membersSystem({
-      workload: membersWorkload({ changes: 15, minVoters: 3 }),
+      workload: membersWorkload({ changes: 15, minVoters: 3, mixesStrict: true }),
       more: [newDisks],
     }),
   },

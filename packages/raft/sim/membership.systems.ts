@@ -22,7 +22,7 @@ const FOUR = POOL.slice(0, 4);
 
 const churn = membersSystem({
   nodes: FOUR,
-  workload: membersWorkload({ changes: 40, transfers: 3, pool: FOUR }),
+  workload: membersWorkload({ changes: 40, transfers: 3, pool: FOUR, mixesStrict: true }),
   options: {
     electionTimeoutMs: { min: 50, max: 150 },
     heartbeatMs: 20,
@@ -105,7 +105,7 @@ export const systems = systemTable(DEFAULTS, {
     // Two voters cannot tolerate a lost disk. Snapshots are frequent and fast, and can reach a node that already has
     // its next disk.
     system: membersSystem({
-      workload: membersWorkload({ changes: 12, minVoters: 3 }),
+      workload: membersWorkload({ changes: 12, minVoters: 3, mixesStrict: true }),
       options: { snapshotAfterBytes: 300, chunkBytes: 4_000 },
       more: [newDisksAreNamed],
     }),

@@ -222,7 +222,7 @@ function handleInput(s: RaftState, input: Input<RaftTypes>, now: number, out: Ou
     case 'read':
       return onRead(s, input.ref, now, out);
     case 'changeMembers':
-      return changeMembers(s, input.ref, input.target, out);
+      return changeMembers(s, input, out);
     case 'cancelChange':
       return cancelChange(s, input.ref, out);
     case 'transfer':

@@ -69,6 +69,7 @@ const value: Print<unknown> = structural({
   to: node,
   target: configuration,
   catchUps: unordered((it, at) => value(it, at)),
+  probe: structural({ movedAt: time }),
   since: time,
   until: time,
   name: omit,
@@ -79,8 +80,8 @@ const value: Print<unknown> = structural({
 const progress = structural<Progress>(
   {
     heardAt(heardAt, at) {
-      const { checkQuorum, electionTimeoutMs } = stateIn(at).settings;
-      return checkQuorum ? clampedAge(heardAt, at, electionTimeoutMs.max) : '';
+      const { settings, change } = stateIn(at);
+      return settings.checkQuorum || change?.isStrict ? clampedAge(heardAt, at, settings.electionTimeoutMs.max) : '';
     },
   },
   value,

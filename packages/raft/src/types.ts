@@ -44,7 +44,10 @@ export type RaftAnswer =
   | { readonly outcome: 'transferring'; readonly to: NodeId }
   /** The target membership is committed. */
   | { readonly outcome: 'changed'; readonly index: number; readonly configuration: Configuration }
-  /** These members are unreachable or too slow to catch up, and remain learners. Retry, or leave them out. */
+  /**
+   * These members are unreachable, too slow or unable to write. New members remain learners, and no voter was removed in
+   * the failed step. Repair them and retry, or leave them out of the target.
+   */
   | { readonly outcome: 'not-caught-up'; readonly members: readonly NodeId[] }
   /** The change was cancelled. Learners that were being promoted remain learners. */
   | { readonly outcome: 'cancelled' }
@@ -132,7 +135,19 @@ export type RaftInput =
    * change is abandoned, or `unknown` if this node steps down. After `unknown`, it is safe to repeat the request on the
    * next leader.
    */
-  | { readonly type: 'changeMembers'; readonly ref: Ref; readonly target: Target }
+  | {
+      readonly type: 'changeMembers';
+      readonly ref: Ref;
+      readonly target: Target;
+      /**
+       * Whether the leader checks members before it relies on them. A voter is then removed only after a majority of the
+       * remaining voters has stored a new entry, and a removed member that returns is assumed to have an empty log.
+       * `RaftNode` always sets it. Without it, removing a voter while another is down can stop the cluster.
+       *
+       * @defaultValue `false`
+       */
+      readonly strict?: boolean;
+    }
   /** Cancels a membership change whose last step is not in the log yet. */
   | { readonly type: 'cancelChange'; readonly ref: Ref }
   /**

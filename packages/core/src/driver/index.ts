@@ -61,6 +61,7 @@ export {
   NODE_OPTION_NAMES,
 } from './configuration/option-names.js';
 export type { LogView } from './storage/log-view.js';
+export { notCommittingReason } from './telemetry/not-committing.js';
 
 // Deprecated exports.
 

@@ -6,6 +6,7 @@
  *     apply-changes.ts       applies change functions to the latest value
  *     acceptor.ts            promises and votes per key
  *     membership-change.ts   reconfiguration
+ *     write-probe.ts         checks that the remaining voters can write, before a removal
  *     key-migration.ts       copies all keys to the new members
  *     delete.ts              removes a deleted key from all acceptors
  *     tombstone-gc.ts        retries unfinished removals
@@ -36,6 +37,7 @@ import {
   onGreeting,
   onMembersDecided,
   onMembersDue,
+  onMembersVote,
 } from './membership-change.js';
 import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.js';
 import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.js';
@@ -190,6 +192,7 @@ function handlePart(s: CasState, t: Turn, from: NodeId, part: CasPart): void {
       onAccepted(s, t, from, part.key, part.ballot);
       if (t.members !== null) onMembersDecided(s, t, t.members);
       t.members = null;
+      if (part.key === MEMBERS_KEY) onMembersVote(s, t, from, part.ballot);
       return;
     case 'refused':
       return onRefused(s, t, from, part);

@@ -30,7 +30,9 @@ const members = cached(labeled({ voters, next: voters, floor: ballot }));
 const BALLOTS = { ballot, promised: ballot, floor: ballot, forgotten: ballot };
 const vote = cached(labeled(BALLOTS));
 
-const RULES = { ...BALLOTS, vote, members, id: node, from: node, target: voters, untilMs: time };
+const probe = structural({ voters: nodes, retryAtMs: time });
+
+const RULES = { ...BALLOTS, vote, members, probe, id: node, from: node, target: voters, untilMs: time };
 const value = structural(RULES);
 const message = labeled(RULES);
 const byNode = unordered(entry(node, value));

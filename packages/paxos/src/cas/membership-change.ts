@@ -3,7 +3,8 @@
  * If that node fails, any other member completes the change.
  *
  *     1. All added voters, and a majority of the target, answer a `greeting` message. This shows that they
- *        are running and have the current configuration on disk.
+ *        are running and have the current configuration on disk. A `strict` change that removes a voter also
+ *        checks that they can write (`write-probe.ts`).
  *     2. The membership register is changed to the joint configuration.
  *     3. The old voters migrate their keys (`key-migration.ts`).
  *     4. Once a majority of them has finished, the membership register is changed to the target.
@@ -13,7 +14,7 @@
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { compareBallots } from '../ballot.js';
+import { type Ballot, compareBallots } from '../ballot.js';
 import { messageOf } from './batch.js';
 import { decodeMembers, encodeMembers } from './codec/members.js';
 import { writeIdentity } from './durability.js';
@@ -33,6 +34,7 @@ import { begin } from './proposer.js';
 import { answerRequest, enqueue } from './requests.js';
 import { type CasState, hasChanged, sendTo, type Turn } from './state.js';
 import type { CasChangeAnswer, CasInput } from './types.js';
+import { recordProbeVote, removesVoter, votersWithoutProbe, type WriteProbe } from './write-probe.js';
 
 /** The fields of a node's state for membership. */
 export interface MembershipFields {
@@ -59,7 +61,7 @@ export interface MembershipFields {
   membershipPollAtMs: number | null;
 }
 
-export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): void {
+export function changeMembers(s: CasState, t: Turn, { ref, target, strict }: CasInput): void {
   const { members, settings } = s;
 
   const refuse = (reason: Extract<CasChangeAnswer, { outcome: 'refused' }>['reason'], message: string): void => {
@@ -110,6 +112,7 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     era: members.era,
     isDecided: false,
     untilMs: t.now + settings.requestTimeoutMs,
+    ...(strict && removesVoter(members, wanted) && { probe: null }),
   };
 
   s.epochReports.clear(); // Nodes that responded earlier may have failed since.
@@ -276,6 +279,13 @@ export function onAdopted(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   advance(s, t);
 }
 
+/** Handles a vote on the membership register, which may complete a probe. */
+export function onMembersVote(s: CasState, t: Turn, from: NodeId, ballot: Ballot): void {
+  if (s.change?.probe == null) return;
+  recordProbeVote(s, from, ballot);
+  advance(s, t);
+}
+
 /** Takes the next step of a change if its conditions are met. */
 function advance(s: CasState, t: Turn): void {
   const { change, members, settings } = s;
@@ -308,14 +318,38 @@ function advance(s: CasState, t: Turn): void {
   const isReady =
     missing.length * 2 < change.target.length &&
     missing.every((voter) => voterIn(members, voter.id, voter.incarnation));
-  if (isReady) propose(s, t, { ...members, era: members.era + 1, next: change.target });
+  const awaited = isReady ? runProbe(s, t, change) : missing;
+  if (awaited.length === 0) propose(s, t, { ...members, era: members.era + 1, next: change.target });
   if (t.now < change.untilMs) return;
 
-  answerChange(
-    s,
-    t,
-    isReady ? { outcome: 'unknown' } : { outcome: 'not-caught-up', members: missing.map(({ id }) => id) },
-  );
+  if (awaited.length === 0) return answerChange(s, t, { outcome: 'unknown' });
+
+  // Without a majority of the current voters, even the healthy ones get no probe to vote for.
+  const silent = members.voters.filter((voter) => !has(voter));
+  const atFault = isReady && silent.length * 2 >= members.voters.length ? silent : awaited;
+  answerChange(s, t, { outcome: 'not-caught-up', members: atFault.map(({ id }) => id) });
+}
+
+/** Starts, repeats or ends the probe, if the change needs one. Returns the voters that it still waits for. */
+function runProbe(s: CasState, t: Turn, change: CasMembersChange): readonly CasMember[] {
+  if (change.probe === undefined) return [];
+
+  const { members, settings } = s;
+  const probe = change.probe ?? { round: s.round, voters: [], retryAtMs: t.now };
+  const awaited = votersWithoutProbe(members, change.target, probe);
+  if (awaited.length * 2 < change.target.length) {
+    // The joint configuration gets the whole timeout, because the probe may have used most of it on slow disks.
+    change.probe = undefined;
+    change.untilMs = t.now + settings.requestTimeoutMs;
+    return [];
+  }
+
+  if (t.now >= probe.retryAtMs) {
+    change.probe = { ...probe, retryAtMs: t.now + settings.ballotTimeoutMs };
+    s.cachedVotes.delete(MEMBERS_KEY); // The cached ballot's successor may be below the probe's round.
+    propose(s, t, members);
+  }
+  return awaited;
 }
 
 /** Whether the target equals the current voters, including addresses. */
@@ -353,5 +387,10 @@ export interface CasMembersChange {
   readonly era: number;
   isDecided: boolean;
   /** The deadline for choosing the joint configuration. */
-  readonly untilMs: number;
+  untilMs: number;
+  /**
+   * The probe, or `null` before it starts. It is absent if the change needs none, so that the states in saved simulations
+   * keep their shape, and `undefined` once it has succeeded.
+   */
+  probe?: WriteProbe | null | undefined;
 }

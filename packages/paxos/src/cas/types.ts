@@ -27,7 +27,7 @@ export type CasAnswer =
 export type CasChangeAnswer =
   /** A majority of the new members has all keys and decides without the removed nodes, which can be stopped. */
   | { readonly outcome: 'changed'; readonly configuration: CasMembers }
-  /** These nodes did not respond in time, or their storage is corrupted. Check that they are running, then retry. */
+  /** These nodes did not respond in time, or their storage is full or corrupted. Repair them, then retry. */
   | { readonly outcome: 'not-caught-up'; readonly members: readonly NodeId[] }
   | {
       readonly outcome: 'refused';
@@ -40,6 +40,13 @@ export interface CasInput {
   readonly type: 'changeMembers';
   readonly ref: Ref;
   readonly target: CasTarget;
+  /**
+   * Whether a voter is removed only after the remaining voters have stored a new vote. `CasRegister` always sets it.
+   * Without it, removing a voter can stop the cluster if another cannot write.
+   *
+   * @defaultValue `false`
+   */
+  readonly strict?: boolean;
 }
 
 /** Events of CASPaxos. */

@@ -239,10 +239,13 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
    * The outcome is `changed` once a majority of the new members has all keys and decides without the old members, which
    * can then be stopped. Requests are served throughout, as long as majorities of both the old and the new members are
    * running. Aborting the call does not cancel the change.
+   *
+   * A voter is removed only after a majority of the target has shown that it can write. Otherwise the outcome is
+   * `not-caught-up`, which names the voters that are down or cannot write, and the cluster keeps running.
    */
   async changeMembers(target: CasTarget, options: CallOptions = {}): Promise<CasChangeResult> {
     const checked = checkTarget(target);
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked, strict: true }) as const;
     return (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult;
   }
 

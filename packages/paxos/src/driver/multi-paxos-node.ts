@@ -14,6 +14,7 @@ import {
   LogNode,
   type LogNodeOptions,
   type LogView,
+  notCommittingReason,
   type OpenResult,
   type ProposeResult,
   type ReadResult,
@@ -163,10 +164,16 @@ export interface MultiPaxosStatus extends DriverStatus {
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: number; readonly silentMs: number }[];
 }
 
-/** Health of a {@link MultiPaxosNode}. A node that knows no leader or is catching up is live but not ready. */
+/**
+ * Health of a {@link MultiPaxosNode}. A node is live but not ready while it knows no leader, is catching up, or leads
+ * without a quorum that can write.
+ */
 export interface MultiPaxosHealth extends Omit<Health, 'reasons'> {
   /** Reasons why the node is not live or not ready. */
-  readonly reasons: readonly { readonly code: HealthReason['code'] | 'no-leader'; readonly detail: string }[];
+  readonly reasons: readonly {
+    readonly code: HealthReason['code'] | 'no-leader' | 'not-committing';
+    readonly detail: string;
+  }[];
 }
 
 /**
@@ -303,10 +310,13 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    *
    * The outcome is `changed` once the new members decide without the old ones, which can then be stopped. Aborting the
    * call does not cancel the change.
+   *
+   * The change is proposed only after a quorum of the target has stored a new entry. Otherwise the outcome is
+   * `not-caught-up`, which names the voters that are down or cannot write, and the cluster keeps running.
    */
   async changeMembers(target: LogTarget, options: CallOptions = {}): Promise<MultiPaxosChangeResult> {
     const copy = copyTarget(target);
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy }) as const;
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy, strict: true }) as const;
     const answer = (await this.driver.ask(
       make,
       callOptions('MultiPaxosNode.changeMembers', options),
@@ -402,9 +412,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     const driver = this.driver.status();
     const s = this.core.state;
     const isRunning = driver.state === 'running';
-
-    // A running node always has a deadline.
-    const now = this.core.deadline() - (driver.timeoutInMs ?? 0);
+    const now = this.nowOf(driver);
     const peers = isRunning && s.leading !== null ? s.leading.peers : [];
     return {
       // On Node.js 20, a literal that starts with a spread takes about 2 µs for each property that it adds.
@@ -428,21 +436,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   /** Reports liveness and readiness, with reasons. */
   health(): MultiPaxosHealth {
     const health = this.driver.health();
-    const { state } = this.core;
-    const reason =
-      state.leader === null
-        ? ({
-            code: 'no-leader',
-            detail: 'no leader is known: an election is in progress, or no quorum is reachable',
-          } as const)
-        : isBehind(state)
-          ? ({ code: 'lagging', detail: 'this node is catching up from the leader' } as const)
-          : partsOf(state.diskGeneration).since > 0 && !mayLead(state)
-            ? ({
-                code: 'log-damaged',
-                detail: 'the log was corrupted; this node votes again after it catches up and the leader readmits it',
-              } as const)
-            : null;
+    const reason = this.unreadiness();
     if (!health.live || reason === null || health.reasons.some(({ code }) => code === reason.code)) return health;
     return { ...health, ready: false, reasons: [...health.reasons, reason] };
   }
@@ -462,6 +456,28 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   hintLeaderDown(id: NodeId, [round = 0, incarnation = 0, boot = 0]: readonly number[]): void {
     const leaseFreeBallot = { round, incarnation, boot, id };
     if (this.driver.status().state === 'running') this.driver.tell({ type: 'leaderDown', leaseFreeBallot });
+  }
+
+  /** Returns the protocol's reason why this node is not ready, or null. */
+  private unreadiness(): MultiPaxosHealth['reasons'][number] | null {
+    const { state } = this.core;
+    if (state.leader === null) {
+      return { code: 'no-leader', detail: 'no leader is known: an election is in progress, or no quorum is reachable' };
+    }
+    if (isBehind(state)) return { code: 'lagging', detail: 'this node is catching up from the leader' };
+    if (partsOf(state.diskGeneration).since > 0 && !mayLead(state)) {
+      const detail = 'the log was corrupted; this node votes again after it catches up and the leader readmits it';
+      return { code: 'log-damaged', detail };
+    }
+
+    if (state.leading === null) return null;
+    const now = this.nowOf(this.driver.status());
+    return notCommittingReason(state.leading.stuckSince, now, state.settings.electionTimeoutMs.max);
+  }
+
+  /** Derives the current time from the core's deadline, which a running node always has. */
+  private nowOf({ timeoutInMs }: DriverStatus): number {
+    return this.core.deadline() - (timeoutInMs ?? 0);
   }
 
   private get core(): MultiPaxosCore {

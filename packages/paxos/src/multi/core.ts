@@ -29,7 +29,7 @@ import type { NodeId } from '@dsys/transport';
 import { type LogStateInit, withLogAliases } from '../deprecated-state.js';
 import { admitCandidate, onAccept, onPrepare, sendDurable } from './acceptor.js';
 import { resetElectionTimer } from './election/follower.js';
-import { answerUnknown, onLeaderTimeout, propose } from './election/leader.js';
+import { answerUnknown, onLeaderTimeout, propose, trackPendingSlots } from './election/leader.js';
 import { onLeaderDown } from './election/leader-down.js';
 import { followTransfer, onLeadershipTransfer, transfer } from './election/leadership-transfer.js';
 import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepares } from './election/phase1.js';
@@ -147,7 +147,7 @@ function handleInput(s: LogState, input: Input<MultiPaxosTypes>, now: number, ou
       s.appliedIndex = Math.max(s.appliedIndex, input.index);
       return;
     case 'changeMembers':
-      return changeMembers(s, input.ref, input.target, now, out);
+      return changeMembers(s, input, now, out);
     case 'cancelChange':
       return cancelChange(s, input.ref, out);
     case 'transfer':
@@ -183,6 +183,7 @@ export function settle(s: LogState, now: number, out: Outputs): void {
   learnEpochs(s, out);
   if (s.leading !== null) settleMembers(s, now, out);
   if (s.transfer !== null) followTransfer(s, now, out);
+  if (s.leading !== null) trackPendingSlots(s, now);
   maybeInstall(s, out);
   applyChosen(s, now, out);
   maybeTakeSnapshot(s, now, out);

@@ -73,6 +73,7 @@ const WRITE = { id: omit, highestSlot: omit, snapshotName: omit, promised: ballo
 const LEADING: Rules<Leading> = {
   peers: byNode,
   questions: byNode,
+  stuckSince: omit, // Only the health check reads it.
   clock: ({ timeMs, at }, { now }) => `${timeMs - at + now}`,
 };
 const leading = structural<Leading>({ ...LEADING, rounds: omit, leaseSince: omit }, value);

@@ -100,7 +100,18 @@ export type MultiPaxosInput =
    * Changes the membership. The result is `changed` once the old members are no longer needed, or `unknown` if this
    * node loses leadership. It is safe to repeat the request on the next leader.
    */
-  | { readonly type: 'changeMembers'; readonly ref: Ref; readonly target: LogTarget }
+  | {
+      readonly type: 'changeMembers';
+      readonly ref: Ref;
+      readonly target: LogTarget;
+      /**
+       * Whether a quorum of the target must store a new entry before the change is proposed. `MultiPaxosNode` always sets
+       * it. Without it, removing a voter can stop the cluster if another has just crashed or cannot write.
+       *
+       * @defaultValue `false`
+       */
+      readonly strict?: boolean;
+    }
   /** Cancels a change that has not been proposed yet. */
   | { readonly type: 'cancelChange'; readonly ref: Ref }
   /**

@@ -218,4 +218,14 @@ export const casRows: readonly Row[] = [
     regression: 'P22: messages are split to fit the frame limit',
     unshowable: 'Frames of any size are delivered in these systems.',
   },
+  {
+    id: 'P25r',
+    sentence: 'A response to a greeting counts as evidence that a remaining voter can write.',
+    file: 'src/cas/membership-change.ts',
+    find: 'isReady ? runProbe(s, t, change) : missing',
+    replace: 'isReady ? [] : missing',
+    killedBy: ['test/cas/removal.test.ts'],
+    regression: 'P25: removing a healthy voter fails and names the voter with a full disk',
+    unshowable: 'These systems end all faults before they check for progress.',
+  },
 ];

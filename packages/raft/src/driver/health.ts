@@ -1,5 +1,11 @@
 /** A node's status and health, for operators and probes. */
-import type { DriverStatus, Health, HealthReason, HealthWarning } from '@dsys/core/driver';
+import {
+  type DriverStatus,
+  type Health,
+  type HealthReason,
+  type HealthWarning,
+  notCommittingReason,
+} from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { RaftCore } from '../core.js';
 import { checkAddresses } from '../membership/addresses.js';
@@ -134,9 +140,6 @@ export function withLeader(health: Health, driver: DriverStatus, core: RaftCore)
   return { live: true, ready: reasons.length === 0, reasons, warnings };
 }
 
-/** A leader that commits none of its pending entries for this many election timeouts is reported as not ready. */
-const STUCK_TIMEOUTS = 4;
-
 /** A foreign leader is no longer reported after this many election timeouts without a message from it. */
 const FOREIGN_LEADER_TIMEOUTS = 10;
 
@@ -161,13 +164,8 @@ function reasonsOf(s: RaftCore['state'], now: number): RaftHealthReason[] {
     );
   }
 
-  const { max } = s.settings.electionTimeoutMs;
-  if (s.role === 'leader' && s.stuckSince !== null && now - s.stuckSince >= STUCK_TIMEOUTS * max) {
-    add(
-      'not-committing',
-      `this leader has committed nothing for ${Math.round((now - s.stuckSince) / 1000)} s although entries are pending: a majority is not accepting them. Check the disks and frame size limits of the other nodes`,
-    );
-  }
+  const notCommitting = notCommittingReason(s.stuckSince, now, s.settings.electionTimeoutMs.max);
+  if (notCommitting !== null) reasons.push(notCommitting);
 
   const { foreignLeader } = s;
   if (foreignLeader !== null && now - foreignLeader.at < FOREIGN_LEADER_TIMEOUTS * s.settings.electionTimeoutMs.max) {

@@ -235,6 +235,9 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
    * Changes the membership. Call it on the leader. New voters first catch up as learners, and a change of several
    * voters uses joint consensus. Aborting the call does not cancel the change.
    *
+   * A voter is removed only after a majority of the remaining voters has stored a new entry. Otherwise the result is
+   * `not-caught-up`, which names the voters that are down or cannot write, and the cluster keeps running.
+   *
    * @param target - The complete new membership.
    * @returns `changed` once the target is committed, or the reason why it is not.
    * @example
@@ -249,7 +252,8 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
    * ```
    */
   async changeMembers(target: Target, options: CallOptions = {}): Promise<ChangeResult> {
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: advertisedTarget(target) }) as const;
+    const make = (ref: Ref) =>
+      ({ type: 'changeMembers', ref, target: advertisedTarget(target), strict: true }) as const;
     const answer = (await this.driver.ask(make, callOptions(options))) as ChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
     const known = this.driver.status().warnings.filter(({ peer }) => answer.members.includes(peer));

@@ -7,7 +7,8 @@
  *     request ─► add learners ─► learners catch up ─► joint consensus, if needed ─► target ─► committed: `changed`
  *
  * A learner has caught up if it received, in less than an election timeout, all entries that the leader had at the
- * start of a catch-up round (thesis §4.2.1).
+ * start of a catch-up round (thesis §4.2.1). In a `strict` change, a step that removes a voter first checks that the
+ * remaining voters can write (`write-probe.ts`). The exit from a joint configuration is never checked.
  */
 import { assert } from '@dsys/codec';
 import { electionTimeoutOf, type Ref } from '@dsys/core';
@@ -16,19 +17,23 @@ import { appendOwn } from '../election/leader.js';
 import { transferAfterRemoval } from '../election/leadership-transfer.js';
 import { dropRemovedPeers, fitProgress, replicate } from '../replication/replication.js';
 import type { Outputs, RaftState } from '../state.js';
-import type { RaftAnswer } from '../types.js';
+import type { RaftAnswer, RaftInput } from '../types.js';
 import type { Configuration, Member } from './configuration.js';
 import { isVoterHere } from './membership.js';
-import { checkTarget, leaveJoint, nextStep, refused, type Target } from './membership-plan.js';
+import { checkTarget, leaveJoint, nextStep, refused } from './membership-plan.js';
+import { hasQuorum } from './quorum.js';
 import type { CatchUp, Change } from './state.js';
+import { advanceProbe, hasStoredProbe, removesVoter, startProbe } from './write-probe.js';
+
+type ChangeRequest = Extract<RaftInput, { type: 'changeMembers' }>;
 
 /** Maximum number of catch-up rounds before the change fails (thesis §4.2.1). */
 const MAX_ROUNDS = 10;
-/** The change fails if a learner makes no progress for this many election timeouts. */
+/** The change fails if a member that it waits for makes no progress for this many election timeouts. */
 const STALLED_TIMEOUTS = 20;
 
 /** Handles a membership change request. An invalid request gets a `refused` response. */
-export function changeMembers(s: RaftState, ref: Ref, target: Target, out: Outputs): void {
+export function changeMembers(s: RaftState, { ref, target, strict }: ChangeRequest, out: Outputs): void {
   const answer = (of: RaftAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
@@ -43,7 +48,7 @@ export function changeMembers(s: RaftState, ref: Ref, target: Target, out: Outpu
   if ('outcome' in checked) return answer(checked);
 
   const leading = s.leading!;
-  leading.change = { ref, target: checked, catchUps: [], isLast: false };
+  leading.change = { ref, target: checked, catchUps: [], isLast: false, ...(strict && { isStrict: true }) };
   leading.isSettling = true;
 }
 
@@ -86,9 +91,42 @@ function proceed(s: RaftState, change: Change, index: number, now: number, out: 
     return false;
   }
   if (!haveCaughtUp(s, change, step.promoted, now, out)) return false;
+  if (change.isStrict) {
+    if (removesVoter(s, step.configuration) && !hasWritableQuorum(s, step.configuration, now, out)) return false;
+    forgetReturningMembers(s, step.configuration);
+  }
+
   if (step.isLast) s.leading!.change = { ...change, isLast: true };
   enter(s, step.configuration, now, out);
   return true;
+}
+
+/** Returns whether a quorum of `next` has stored a probe. Fails the change if its voters make no progress. */
+function hasWritableQuorum(s: RaftState, next: Configuration, now: number, out: Outputs): boolean {
+  const change = s.change!;
+  // A change can remove voters in two steps, and the first probe may be old by the second.
+  const isCurrent = change.probe !== undefined && change.probe.index > s.configurations.at(-1)!.index;
+  const probe = isCurrent ? advanceProbe(s, change.probe, next, now) : startProbe(s, now, out);
+  s.leading!.change = { ...change, probe };
+
+  const hasStored = (id: string): boolean => hasStoredProbe(s, probe, id, now);
+  if (hasQuorum(next, hasStored)) return true;
+
+  if (now - probe.movedAt >= STALLED_TIMEOUTS * electionTimeoutOf(s).max) {
+    const members = next.voters.map(({ id }) => id).filter((id) => !hasStored(id));
+    endChange(s, { outcome: 'not-caught-up', members }, out);
+  }
+  return false;
+}
+
+/**
+ * Discards the progress of removed members that `next` adds again. They may have lost their logs, and the leader would
+ * ignore their rejections as stale. Every new member starts as a learner.
+ */
+function forgetReturningMembers(s: RaftState, next: Configuration): void {
+  for (const { id } of next.learners) {
+    if (s.progress.get(id)?.leaving) s.leading!.progress.delete(id);
+  }
 }
 
 /** Appends a configuration, which takes effect immediately. */

@@ -32,6 +32,19 @@ export interface Change {
   readonly catchUps: readonly CatchUp[];
   /** Whether the last step, or the joint configuration before it, is in the log. */
   readonly isLast: boolean;
+  /** Absent unless the request was `strict`, so that the states in saved simulations keep their shape. */
+  readonly isStrict?: true;
+  /** The probe for the latest step that removes a voter. */
+  readonly probe?: WriteProbe;
+}
+
+/** @internal A no-op that the remaining voters must store before a voter is removed. See `write-probe.ts`. */
+export interface WriteProbe {
+  readonly index: number;
+  /** The sum of the remaining voters' match indices, each counted up to `index`. */
+  readonly matched: number;
+  /** When the probe was last uncommitted, or `matched` last rose, in ms. */
+  readonly movedAt: number;
 }
 
 /** @internal The catch-up progress of a learner that is being promoted (thesis §4.2.1). */

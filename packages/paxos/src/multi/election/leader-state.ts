@@ -33,6 +33,8 @@ export interface Leading {
   readonly electedBackoffMs: number;
   /** When to send a heartbeat that announces the chosen index, in ms, or `null` if none is needed. */
   announceAt: number | null;
+  /** Since when slots have been pending without one being chosen, in ms, or `null` if none are pending. */
+  stuckSince: number | null;
   /** The current heartbeat round. */
   round: number;
   /** The latest round that a quorum has acknowledged. */

@@ -53,6 +53,7 @@ export function startLeading(
     clock,
     electedBackoffMs: s.diskBackoffMs,
     announceAt: null,
+    stuckSince: null,
     round: 0,
     quorumRound: 0,
     rounds: [],
@@ -153,6 +154,11 @@ export function hasCapacity(s: Readonly<LogState>): boolean {
     log.bytesBetween(chosenIndex, log.lastIndex) * 2 <= settings.maxUnchosenBytes &&
     (log.lastIndex - chosenIndex) * 2 <= MAX_UNCHOSEN_SLOTS;
   return !isDiskFull && isHalfFree && !isStopped(s);
+}
+
+/** Starts or ends the wait for the next chosen slot, which the health check reports. `advanceChosen` restarts it. */
+export function trackPendingSlots({ leading, chosenIndex, acceptedIndex }: LogState, now: number): void {
+  leading!.stuckSince = chosenIndex < acceptedIndex ? (leading!.stuckSince ?? now) : null;
 }
 
 /** Steps down if necessary, and otherwise sends any heartbeats that are due. */

@@ -6,6 +6,10 @@
  *
  * Changes are serialized: the next is proposed only after the previous one takes effect. A request does not survive a
  * leader change, so the caller must repeat it on the next leader.
+ *
+ * A configuration whose voters cannot choose anything stops the cluster, and no later change can undo it. Recent
+ * heartbeats do not rule that out: a voter may have just crashed, or have a full disk. Before it proposes a `strict`
+ * change, the leader therefore proposes a no-op, the *probe*, and waits until a quorum of the target has stored it.
  */
 import type { Ref } from '@dsys/core';
 import { decodeChange, encodeChange } from '../codec/members.js';
@@ -14,7 +18,7 @@ import { newPeer, put } from '../election/leader.js';
 import { campaign } from '../election/phase1.js';
 import { replicate } from '../replication/replication.js';
 import type { LogState, Outputs } from '../state.js';
-import type { LogTarget, MultiPaxosAnswer, Refused } from '../types.js';
+import type { LogTarget, MultiPaxosAnswer, MultiPaxosInput, Refused } from '../types.js';
 import {
   type ConfigurationEpoch,
   checkMembers,
@@ -44,16 +48,23 @@ export interface Change {
   readonly movedAt: number;
   /** Whether the change has been proposed, after which it cannot be cancelled. */
   readonly isProposed: boolean;
+  /**
+   * The probe's slot, and the sum of the target's match indices up to it. It is `null` until the new voters have caught
+   * up. It is absent unless the request was `strict`, so that the states in saved simulations keep their shape.
+   */
+  readonly probe?: { readonly index: number; readonly matched: number } | null;
 }
 
+type ChangeRequest = Extract<MultiPaxosInput, { type: 'changeMembers' }>;
+
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** Number of election timeouts without progress after which a new voter is considered unreachable. */
+/** Number of election timeouts without progress after which a voter of the target is considered unavailable. */
 const STALLED_TIMEOUTS = 20;
 /** Number of election timeouts after which the leader stops notifying an unresponsive removed member. */
 const LEAVING_TIMEOUTS = 10;
 
 /** Starts a membership change, or returns the reason for rejecting it. */
-export function changeMembers(s: LogState, ref: Ref, target: LogTarget, now: number, out: Outputs): void {
+export function changeMembers(s: LogState, { ref, target, strict }: ChangeRequest, now: number, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const { leading } = s;
   if (leading === null) return answer({ outcome: 'not-leader', hint: s.leader });
@@ -68,7 +79,7 @@ export function changeMembers(s: LogState, ref: Ref, target: LogTarget, now: num
   const checked = checkTarget(s, target);
   if ('outcome' in checked) return answer(checked);
 
-  leading.change = newChange(s, ref, checked, now);
+  leading.change = { ...newChange(s, ref, checked, now), ...(strict && { probe: null }) };
   leading.isSettling = true;
 }
 
@@ -213,7 +224,7 @@ export function settleMembers(s: LogState, now: number, out: Outputs): void {
   } else if (JSON.stringify(change.target) === JSON.stringify(epoch.members)) {
     const { index, members: configuration } = epoch;
     endChange(s, change, { outcome: 'changed', index, configuration }, out);
-  } else if (haveCaughtUp(s, change, epoch, now, out)) {
+  } else if (haveCaughtUp(s, change, epoch, now, out) && hasWritableQuorum(s, change, now, out)) {
     proposeChange(s, change, now, out);
   }
 }
@@ -274,24 +285,56 @@ function haveCaughtUp(
   for (const { id } of late) progress += peers.get(id)!.matchIndex + (peers.get(id)!.sending?.offset ?? 0);
   if (progress !== change.progress) {
     s.leading!.change = { ...change, progress, movedAt: now };
-  } else if (now - change.movedAt >= STALLED_TIMEOUTS * settings.electionTimeoutMs.max) {
-    endChange(s, change, { outcome: 'not-caught-up', members: [...late, ...absent].map(({ id }) => id) }, out);
+  } else {
+    failIfStalled(s, change, [...late, ...absent], now, out);
   }
 
   return false;
 }
 
+/** Whether a quorum of the target has stored the probe, if the change needs one. Fails the change if they cannot. */
+function hasWritableQuorum(s: LogState, change: Change, now: number, out: Outputs): boolean {
+  const { probe, target } = change;
+  const leading = s.leading!;
+  if (probe === undefined) return true;
+  if (probe === null) {
+    fillWithNoops(s, s.log.lastIndex + 1, now, out);
+    leading.change = { ...change, probe: { index: s.log.lastIndex, matched: 0 }, movedAt: now };
+    return false;
+  }
+
+  const { index } = probe;
+  const missing = missingVoters(s, target, now, index);
+  if (missing.length === 0) return true;
+
+  // Disks may be slow, so the timeout is postponed while the probe is not chosen or the voters approach it.
+  let matched = 0;
+  for (const { id } of target.voters) matched += Math.min(leading.peers.get(id)?.matchIndex ?? 0, index);
+  if (matched > probe.matched || s.chosenIndex < index) {
+    leading.change = { ...change, probe: { index, matched }, movedAt: now };
+  } else {
+    failIfStalled(s, change, missing, now, out);
+  }
+
+  return false;
+}
+
+function failIfStalled(s: LogState, change: Change, awaited: readonly LogMember[], now: number, out: Outputs): void {
+  if (now - change.movedAt < STALLED_TIMEOUTS * s.settings.electionTimeoutMs.max) return;
+  endChange(s, change, { outcome: 'not-caught-up', members: awaited.map(({ id }) => id) }, out);
+}
+
 /**
- * Returns the target's voters that are unresponsive or have another disk generation, if the rest cannot form a quorum.
- * An unresponsive voter may have a corrupted log. Readmitting that voter requires another membership change, which
- * could never be chosen without a quorum.
+ * Returns the target's voters that are unresponsive, have another disk generation or have not stored the slots up to
+ * `index`, if the rest cannot form a quorum. An unresponsive voter may have a corrupted log. Readmitting that voter
+ * requires another membership change, which could never be chosen without a quorum.
  */
-function missingVoters(s: LogState, target: LogMembers, now: number): readonly LogMember[] {
+function missingVoters(s: LogState, target: LogMembers, now: number, index = 0): readonly LogMember[] {
   const since = now - s.settings.electionTimeoutMs.max;
   const isAvailable = (voter: LogMember): boolean => {
-    if (voter.id === s.id) return diskOf(voter) === s.diskGeneration;
-    const { disk, heardAt } = s.leading!.peers.get(voter.id)!;
-    return disk === diskOf(voter) && heardAt > since;
+    if (voter.id === s.id) return diskOf(voter) === s.diskGeneration && s.durableIndex >= index;
+    const { disk, heardAt, matchIndex } = s.leading!.peers.get(voter.id)!;
+    return disk === diskOf(voter) && heardAt > since && matchIndex >= index;
   };
   const canLead = isVoterIn(target, s.id, s.diskGeneration) || votersHave(target, target.phase1, isAvailable);
   return canLead && votersHave(target, target.phase2, isAvailable)

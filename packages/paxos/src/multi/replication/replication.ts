@@ -205,7 +205,9 @@ export function advanceChosen(s: LogState): void {
     const lastIndex = (epochs[i + 1]?.from ?? Number.POSITIVE_INFINITY) - 1;
     const index = (voter: LogMember): number =>
       Math.min(lastIndex, voter.id === id ? ownOf(s, voter, durableIndex) : (peerOf(s, voter)?.matchIndex ?? 0));
-    s.chosenIndex = highestWithQuorum(epochs[i]!.members, index, s.chosenIndex);
+    const chosenIndex = highestWithQuorum(epochs[i]!.members, index, s.chosenIndex);
+    if (chosenIndex > s.chosenIndex) s.leading.stuckSince = null;
+    s.chosenIndex = chosenIndex;
     if (s.chosenIndex < lastIndex) return;
   }
 }

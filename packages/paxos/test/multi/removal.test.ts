@@ -1,0 +1,102 @@
+/** Removals that could stop the cluster, and a leader that cannot commit. The election timeout is 50 to 150 ms. */
+import { MemoryDisk, openMemory } from '@dsys/wal';
+import { expect, onTestFinished, test } from 'vitest';
+import { bytesOf, Cluster } from './running.js';
+
+/** Starts three nodes, whose flushes take the time in `flushMs`. */
+async function start(options: object = {}) {
+  const cluster = new Cluster();
+  const flushMs = new Map<string, number>();
+  const disks = new Map(['n1', 'n2', 'n3'].map((id) => [id, new MemoryDisk()]));
+  for (const [id, disk] of disks) {
+    const flushTakes = () =>
+      new Promise<void>((resolve) =>
+        flushMs.get(id) ? cluster.clock.wakeAfter(flushMs.get(id)!, resolve) : resolve(),
+      );
+    const storage = openMemory(disk, { flushTakes });
+    await cluster.start('bootstrap', id, { storage, reconfigurationDelaySlots: 5, ...options });
+  }
+  onTestFinished(async () => {
+    flushMs.clear();
+    await run(Promise.all([...cluster.nodes.values()].map((node) => node.close())));
+  });
+
+  async function run<T>(work: Promise<T>, eachStep = (): unknown => null): Promise<T> {
+    let isDone = false;
+    const done = work.finally(() => (isDone = true));
+    for (let ms = 0; !isDone; ms += 20) {
+      if (ms > 120_000) throw new Error('still pending after two virtual minutes');
+      eachStep();
+      cluster.clock.advance(20);
+      await cluster.clock.settle();
+    }
+    return done;
+  }
+
+  const leader = await cluster.leader();
+  const write = async () => (await run(leader.propose(bytesOf('x')))).outcome;
+  await write();
+  const [healthy, faulty] = cluster.ids.filter((id) => id !== leader.id) as [string, string];
+  const change = (...ids: string[]) =>
+    leader.changeMembers({ voters: ids.map((id) => ({ id, incarnation: 1, address: id })), learners: [] });
+  const pause = (ms: number) => new Promise<void>((resolve) => cluster.clock.wakeAfter(ms, resolve));
+  return { cluster, disks, flushMs, run, pause, leader, healthy, faulty, write, change };
+}
+
+test('P25: removing a healthy voter fails and names the voter that has just crashed', async () => {
+  const { cluster, run, leader, faulty, write, change } = await start();
+  await cluster.stop(cluster.nodes.get(faulty)!);
+
+  expect(await run(change(leader.id, faulty))).toMatchObject({ outcome: 'not-caught-up', members: [faulty] });
+  expect(await write()).toBe('applied');
+});
+
+test('P25: removing a healthy voter fails and names the voter that has a full disk', async () => {
+  const { disks, run, leader, healthy, faulty, write, change } = await start();
+  disks.get(faulty)!.setFull(true);
+
+  expect(await run(change(leader.id, faulty))).toMatchObject({ outcome: 'not-caught-up', members: [faulty] });
+  expect(await write()).toBe('applied');
+  expect(await run(change(leader.id, healthy))).toMatchObject({ outcome: 'changed' });
+});
+
+test.each(['all voters', 'one remaining voter'])(
+  'a removal under load succeeds if the flushes of %s take 8 s',
+  { tags: 'extended' },
+  async (who) => {
+    const timeouts = { electionTimeoutMs: { min: 300, max: 600 }, heartbeatMs: 60, hungDiskMs: 60_000 };
+    const { cluster, flushMs, run, pause, leader, faulty, change } = await start(timeouts);
+    for (const id of who === 'all voters' ? cluster.ids : [faulty]) flushMs.set(id, 8_000);
+
+    // The probe has to wait for a flush that has just started.
+    const load = () => leader.propose(bytesOf('x')).catch(() => undefined);
+    await run(pause(100), load);
+    expect(await run(change(leader.id, faulty), load)).toMatchObject({ outcome: 'changed' });
+  },
+);
+
+test('P26: a leader without a quorum that can write reports not-committing until it commits', async () => {
+  const { disks, run, pause, leader, healthy, faulty } = await start();
+  for (const id of [healthy, faulty]) disks.get(id)!.setFull(true);
+  await run(pause(700));
+  expect(leader.health().ready).toBe(true);
+
+  const written = leader.propose(bytesOf('x'));
+  await run(pause(500));
+  expect(leader.health().ready).toBe(true);
+  await run(pause(200));
+  expect(leader.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'not-committing' }] });
+  expect(leader.status().role).toBe('leader');
+
+  disks.get(healthy)!.setFull(false);
+  expect(await run(written)).toMatchObject({ outcome: 'applied' });
+  expect(leader.health().ready).toBe(true);
+});
+
+test('a leader that always has pending slots is ready while it keeps choosing them', async () => {
+  const { flushMs, run, pause, leader, healthy, faulty } = await start();
+  for (const id of [healthy, faulty]) flushMs.set(id, 60);
+  await run(pause(1_000), () => leader.propose(bytesOf('x')).catch(() => undefined));
+  expect(leader.status().chosenIndex).toBeLessThan(leader.status().lastIndex);
+  expect(leader.health().ready).toBe(true);
+});
