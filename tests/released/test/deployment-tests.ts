@@ -14,7 +14,9 @@ import { freeAddresses } from './rolling-upgrade.js';
 export function testDeploymentExample(release: Release): void {
   test("the deployment example's member serves its client, and stops cleanly", async () => {
     const root = join(VECTORS[release], 'examples/services/deployment');
-    const bundles = new Bundles(root, ['member.mjs', 'client.mjs']);
+    const bundles = new Bundles(root, ['member.mjs']);
+    // Only 0.6.0 has the client, because a release's directory omits unchanged programs.
+    const clients = new Bundles(join(VECTORS['0.6.0'], 'examples/services/deployment'), ['client.mjs']);
     // The member hashes the source of its application.
     copyFileSync(join(root, 'guests.mjs'), join(bundles.folder, 'guests.mjs'));
     const { n1, ...listeners } = await freeAddresses(['n1', 'ADMIN', 'GATE']);
@@ -41,8 +43,8 @@ export function testDeploymentExample(release: Release): void {
       );
     await until(async () => member.exitCode !== null || (await isReady()));
 
-    const client = await program(process.execPath, [...bundles.argv('client.mjs'), 'ada', 'bob'], {
-      cwd: bundles.folder,
+    const client = await program(process.execPath, [...clients.argv('client.mjs'), 'ada', 'bob'], {
+      cwd: clients.folder,
       env,
     });
     member.kill('SIGTERM');
