@@ -32,6 +32,7 @@ export function testDeploymentExample(release: Release): void {
       DSYS_ADMIN_TOKEN: 'an-admin-token-that-only-this-test-knows',
       DSYS_METRICS_TOKEN: 'a-metrics-token-that-only-this-test-knows',
       TRIAL_SECONDS: '0',
+      RESTART_DELAY_SECONDS: '0',
     };
     const member = spawn(process.execPath, bundles.argv('member.mjs'), { env });
     onTestFinished(() => void member.kill('SIGKILL'));
