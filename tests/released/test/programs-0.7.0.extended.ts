@@ -11,7 +11,7 @@ testPrograms('0.7.0', {
     'sketches/heavy-hitters.ts': /\nany address can be queried: 10\.0\.1\.44 occurred \d+ times at most \(truth \d+\)$/,
   },
   spawned: ['hash-ring/rooms/node.ts'],
-  pages: 8,
+  pages: 9,
 });
 
 testCompilation('0.7.0');
