@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ChangeStream } from '../src/backend.js';
 import * as caller from '../src/etcd/client/caller.js';
+import { Connection } from '../src/etcd/client/connection.js';
 import { MAX_QUEUE_BYTES } from '../src/etcd/client/watch.js';
 import type { MessageInit } from '../src/etcd/proto/index.js';
 import { connectTo, type ScriptedCall, scriptedEtcd, until } from './scripted-etcd.js';
@@ -247,4 +248,21 @@ test('the backoff of an interrupted watch starts over after an event, or after 5
   }
   await subscription(4);
   expect(backoff.mock.calls.flat()).toEqual([0, 1, 0, 0]);
+});
+
+test('before its stream IDs run out, a connection is replaced without failing a call or interrupting a watch', async () => {
+  const request = vi.spyOn(Connection.prototype, 'request');
+  onTestFinished(() => request.mockRestore());
+  const { kv, subscription, subscriptions, server } = await setUp();
+  const watch = await kv.backend.watch({ key });
+
+  // Skip all but the last five stream IDs.
+  request.mock.contexts[0].session.setNextStreamID(2 ** 31 - 9);
+  const reads = Array.from({ length: 10 }, () => kv.get('k', { timeoutMs: 10_000 }));
+  expect(await Promise.all(reads)).toEqual(Array(10).fill(null));
+  expect(server.sessions.size).toBe(2);
+
+  (await subscription(0)).send({ header: { revision: 11 }, events: eventsAt([11]) });
+  expect(await read(watch, 1)).toEqual([11]);
+  expect(subscriptions).toHaveLength(1);
 });

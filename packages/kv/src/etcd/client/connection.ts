@@ -35,6 +35,11 @@ const DEAD_AFTER_TICKS = 20;
 const MAX_IDLE_MS = 30_000;
 /** nghttp2, and so Node.js, closes a connection after a burst of 1,000 stream resets, with all other calls on it. */
 const MAX_RESETS = 500;
+/**
+ * Stream IDs have 31 bits and cannot be reused, so a busy client needs a new connection (RFC 9113, section 5.1.1). It
+ * changes halfway, after about six days at 1,000 calls per second. Open watches stay on the old connection.
+ */
+const MAX_STREAM_ID = 2 ** 30;
 /** Time for running calls to finish on a server that is no longer trusted, which is normal at the end of a CA rotation. */
 const RETIRE_MS = 2_000;
 
@@ -125,6 +130,7 @@ export class Connection {
 
     if (this.calls.size === 0) this.silentTicks = 0;
     this.calls.add(call);
+    if ((stream.id ?? 0) > MAX_STREAM_ID) this.drain();
     this.cancelTick ??= this.clock.wakeAfter(TICK_MS, () => this.tick());
     return stream;
   }
