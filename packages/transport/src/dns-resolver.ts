@@ -2,16 +2,18 @@
  * Schedules DNS lookups, so that a name that fails slowly does not delay the application's own lookups.
  *
  * A lookup cannot be canceled, and libuv runs them on half of its four threads (https://github.com/libuv/libuv/pull/1845).
- * So all callers share one lookup per name, and the names take turns on one thread. Only the first lookup of a name may
- * use the second thread. Otherwise, one stopped member would hide all the others from a process that has just started.
+ * So all callers share one lookup per name, and names whose last lookup failed take turns on one thread. That leaves the
+ * other thread to the application and to the names that resolve. Names that die together occupy both, but only once.
  *
- * A caller whose lookup is slow, or waits for its turn, gets the name's previous addresses. The lookup still runs, and
- * replaces them, or discards them if it fails.
+ * A caller whose lookup is slow, or waits for its turn, gets the name's previous addresses, unless they are too old for
+ * it. The lookup still runs, and replaces them, or discards them if it fails.
  */
 import type { Machine } from './piped/machine.js';
 
 /** Time after which a caller gets the previous addresses. */
 const SLOW_LOOKUP_MS = 250;
+/** Number of threads on which libuv runs lookups by default. */
+const MAX_RUNNING = 2;
 /** Beyond this number, the name with the oldest result is forgotten. */
 const MAX_NAMES = 1_024;
 
@@ -36,7 +38,7 @@ export class DnsResolver {
   /**
    * Calls `done` once, asynchronously.
    *
-   * @param maxAgeMs - Previous addresses that are older are used only while another name delays the lookup.
+   * @param maxAgeMs - Maximum age of previous addresses. If they are older, the caller waits for the lookup.
    */
   lookup(host: string, done: OnAddresses, maxAgeMs: number = Infinity): void {
     const callers = this.pending.get(host) ?? new Set();
@@ -49,7 +51,7 @@ export class DnsResolver {
     const cancel = this.machine.after(SLOW_LOOKUP_MS, () => {
       const previous = this.results.get(host);
       if (previous === undefined || previous.addresses.length === 0) return;
-      if (this.machine.now() - previous.atMs <= maxAgeMs || !this.running.has(host)) answer(null, previous.addresses);
+      if (this.machine.now() - previous.atMs <= maxAgeMs) answer(null, previous.addresses);
     });
 
     this.pending.set(host, callers.add(answer));
@@ -65,11 +67,17 @@ export class DnsResolver {
 
   private startLookups(): void {
     for (const host of this.pending.keys()) {
-      const maxRunning = this.results.has(host) ? 1 : 2;
-      if (this.running.has(host) || this.running.size >= maxRunning) continue;
+      if (this.running.size >= MAX_RUNNING) return;
+      if (this.running.has(host)) continue;
+      if (this.hasFailed(host) && [...this.running].some((other) => this.hasFailed(other))) continue;
+
       this.running.add(host);
       this.systemLookup(host, (error, addresses) => this.finish(host, error, addresses));
     }
+  }
+
+  private hasFailed(host: string): boolean {
+    return this.results.get(host)?.addresses.length === 0;
   }
 
   private finish(host: string, error: Error | null, addresses: readonly string[]): void {

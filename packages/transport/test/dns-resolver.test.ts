@@ -35,12 +35,13 @@ test('callers share the lookup of a name', () => {
   expect(lookUp(['a', 'a'])).toEqual(['A at 900', 'A at 900']);
 });
 
-test('two names that stop resolving take turns on one thread, and resolve again when they return', () => {
+test('two names that have failed take turns on one thread, and resolve again when they return', () => {
   const alive = { a: { address: 'A', ms: 1 }, b: { address: 'B', ms: 1 } };
   const { machine, resolver, records, running, lookUp } = setUp({ ...alive });
   lookUp(['a', 'b']);
 
   records.a = records.b = undefined;
+  expect(lookUp(['a', 'b'], 0)).toEqual(['failed at 5000', 'failed at 5000']);
   const seen = new Set<string>();
   for (let i = 0; i < 100; i++, machine.pass(500)) {
     for (const host of ['a', 'b']) resolver.lookup(host, () => {});
@@ -53,10 +54,47 @@ test('two names that stop resolving take turns on one thread, and resolve again 
   expect(lookUp(['a', 'b'])).toEqual(['A at 1', 'B at 2']);
 });
 
-test('a dead name hides no other name, whether that is new or has old addresses', () => {
+test('a dead name delays no other name, whether that is new or has old addresses', () => {
   const { lookUp } = setUp({ a: { address: 'A', ms: 1 }, b: { address: 'B', ms: 1 } });
   expect(lookUp(['dead', 'a', 'b'])).toEqual(['A at 1', 'B at 2', 'failed at 5000']);
-  expect(lookUp(['dead', 'a', 'b'], 0)).toEqual(['A at 250', 'B at 250', 'failed at 5000']);
+  expect(lookUp(['dead', 'a', 'b'], 0)).toEqual(['A at 1', 'B at 2', 'failed at 5000']);
+});
+
+test('names that die together delay another name once', () => {
+  const { machine, records, lookUp } = setUp();
+  for (const host of ['a', 'b', 'c']) records[host] = { address: host.toUpperCase(), ms: 1 };
+  lookUp(['a', 'b', 'c']);
+  machine.pass(30_000);
+
+  records.a = records.b = undefined;
+  expect(lookUp(['a', 'b', 'c'], 30_000)).toEqual(['failed at 5000', 'failed at 5000', 'C at 5001']);
+  expect(lookUp(['a', 'b', 'c'], 30_000)).toEqual(['C at 1', 'failed at 5000', 'failed at 10000']);
+});
+
+test.each([
+  ['waits for the lookup if it limits their age', 30_000, 'new at 800'],
+  ['gets them if it accepts any age', undefined, 'old at 250'],
+])('while other names delay a name with old addresses, a caller %s', (_, maxAgeMs, answer) => {
+  const { machine, records, lookUp } = setUp({ a: { address: 'A', ms: 400 }, b: { address: 'B', ms: 400 } });
+  records.moved = { address: 'old', ms: 400 };
+  lookUp(['moved']);
+  machine.pass(30_000);
+
+  records.moved = { address: 'new', ms: 400 };
+  expect(lookUp(['a', 'b', 'moved'], maxAgeMs)).toContain(answer);
+});
+
+test('a name that has failed is retried while other names are looked up continuously', () => {
+  const { machine, resolver, records, lookUp } = setUp({ a: { address: 'A', ms: 300 }, b: { address: 'B', ms: 500 } });
+  lookUp(['c']);
+  records.c = { address: 'C', ms: 1 };
+
+  const found: string[] = [];
+  for (let i = 0; i < 10; i++, machine.pass(100)) {
+    for (const host of ['a', 'b']) resolver.lookup(host, () => {});
+    if (i === 0) resolver.lookup('c', (_, addresses) => found.push(...addresses));
+  }
+  expect(found).toEqual(['C']);
 });
 
 test('previous addresses are used while a lookup is slow, until a lookup changes them or fails', () => {
