@@ -15,6 +15,9 @@ import type { QuorumRecord } from './storage/disk-record.js';
  * - `size-limit`: the key's values or version metadata would be too large.
  * - `entry-limit`: the set or map is full. Remove an entry.
  * - `counter-limit`: the counter would overflow.
+ *
+ * For a counter, `size-limit` and `entry-limit` both mean that it has no room for the total of another disk, after many
+ * disks were replaced. Count under a new key, and add both counters when reading.
  */
 export type LimitReason = 'sibling-limit' | 'size-limit' | 'entry-limit' | 'counter-limit';
 

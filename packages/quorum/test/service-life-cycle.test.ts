@@ -207,3 +207,38 @@ describe('a cluster that grew from one member', () => {
     expect([await s.run(s.db('n2').get('k')), s.db('n1').health().ready]).toEqual([1, true]);
   });
 });
+
+describe('a counter that outlives its disks', () => {
+  /** Replaces the disks in turn until an addition fails. Returns the number of disks that have counted, and the error. */
+  async function countUntilFull(s: ReturnType<typeof scenario>, ids: string[]) {
+    await s.startAll(ids);
+    for (let disks = 0; ; disks++) {
+      const id = ids[disks % ids.length]!;
+      await s.wipe(id);
+      const db = await s.run(s.start(id, ids));
+      const error = await s.run(db.getCounter('c/old').add(1)).catch((error) => error);
+      if (error !== undefined) return { db, disks, error };
+    }
+  }
+
+  async function expectLimit(idBytes: number, options: object, limit: number, code: string) {
+    const s = scenario({ prefixes: { 'c/': 'counter' }, ...options });
+    const ids = THREE.map((id) => id.padEnd(idBytes, 'x'));
+    const { db, disks, error } = await countUntilFull(s, ids);
+    expect([disks, error.name, error.code]).toEqual([limit, 'NotApplied', code]);
+    expect(error.message).toMatch(/replaced disks.*Count under a new key, and add both/);
+
+    await s.run(db.getCounter('c/new').add(1));
+    expect(await s.run(Promise.all(['c/old', 'c/new'].map((key) => db.getCounter(key).get())))).toEqual([limit, 1]);
+  }
+
+  test('names the cause and a remedy that keeps the count', () =>
+    expectLimit(2, { nodeOptions: { maxValueBytes: 16 } }, 2, 'size-limit'));
+
+  test.for([
+    [2, 256, 'entry-limit'],
+    [36, 146, 'size-limit'],
+  ])('with IDs of %i bytes, has room for %i disks', { tags: 'extended' }, ([idBytes, limit, code]) =>
+    expectLimit(idBytes, {}, limit, code),
+  );
+});

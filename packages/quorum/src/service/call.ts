@@ -26,10 +26,15 @@ const EXPLANATIONS: Readonly<Record<StoreFailureCode | shared.Interruption, stri
   'node-full': "a replica's disk is full. Free space on it, or add nodes",
   'upgrade-required': 'a member runs version 0.0.0. Upgrade all members first',
   'sibling-limit': 'the key has maxSiblings concurrent values. Merge them with update',
-  'size-limit': "the key's values would exceed maxValueBytes. Merge its siblings, or store less under one key",
+  'size-limit':
+    "the key's values would exceed maxValueBytes, or replaced disks have filled its version vector. Merge its siblings, or store less under one key. If the values are small, use a new key",
   'entry-limit': 'the set or map is full. Remove an entry, or use several keys',
   'counter-limit': 'the counter would overflow. Use a new key',
 };
+
+/** Additions do not enlarge a counter. Only a disk that has not counted before does, so both limits have this cause. */
+const FULL_COUNTER =
+  'the counter keeps a total for every disk that has ever counted, including replaced disks, and has no room for another. Count under a new key, and add both counters when reading';
 
 /** The outcomes that no caller of {@link Call.run} sees. */
 type Failure = 'busy' | 'unavailable' | 'unknown' | 'too-many-siblings' | 'other-change' | 'prefix-in-use';
@@ -186,7 +191,9 @@ export class Call {
   }
 
   private explain(code: keyof typeof EXPLANATIONS, obstacle = ''): string {
-    const sentences = [`${this.description} failed, because ${EXPLANATIONS[code]}`, obstacle];
+    const isFullCounter = this.method === 'counter.add' && (code === 'entry-limit' || code === 'size-limit');
+    const explanation = isFullCounter ? FULL_COUNTER : EXPLANATIONS[code];
+    const sentences = [`${this.description} failed, because ${explanation}`, obstacle];
     if (code === 'timeout' || code === 'unavailable') {
       const { down, ring } = this.member.node.status();
       if (down.length > 0) sentences.push(`Nodes that are down: ${down.join(', ')}`);
