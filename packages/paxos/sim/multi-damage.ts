@@ -1,7 +1,7 @@
 /** Checks that a node with a corrupted log does not vote until it is readmitted. */
 import type { Monitor } from '@dsys/sim';
 import type { MultiPaxosTypes } from '../src/index.js';
-import { partsOf } from '../src/multi/membership/configuration.js';
+import { partsOf } from '../src/multi/membership/disk-generation.js';
 import { mayLead } from '../src/multi/state.js';
 import { stateOf } from './multi-disks.js';
 

@@ -11,7 +11,7 @@ import {
   type MultiPaxosTypes,
   type SlotEntry,
 } from '../src/index.js';
-import { partsOf } from '../src/multi/membership/configuration.js';
+import { partsOf } from '../src/multi/membership/disk-generation.js';
 import { isQuorum } from './quorums.js';
 
 export const stateOf = (core: unknown): Readonly<LogState> =>

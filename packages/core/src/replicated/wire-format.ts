@@ -1,8 +1,8 @@
 /**
  * Requests and replies: `version │ kind │ fields`. Version 2 adds `level`, `describe`, `introduce` and `view`, and a
- * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, version 4 `limits`, version 5 `prefixes`, and
- * version 6 `repair`. A request has the lowest version that can express it, and its reply has the same. A release refuses
- * a later version with `bad-request`.
+ * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, version 4 `limits`, version 5 `prefixes`,
+ * version 6 `repair`, and version 7 `largeIncarnations`. A request has the lowest version that can express it, and its
+ * reply has the same. A release refuses a later version with `bad-request`.
  */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
@@ -13,7 +13,7 @@ import type { InitialMember, StartupStatus } from './startup-rules.js';
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */
 export const MAX_PAYLOAD_BYTES: number = 16 * 2 ** 20;
-const VERSION = 6;
+const VERSION = 7;
 
 export const NAME: f.Plain<string> = f.string(MAX_ID_BYTES);
 export const ADDRESS: f.Plain<string> = f.string(1024);
@@ -82,6 +82,8 @@ export type RequestBody =
   | { readonly type: 'prefixes' }
   /** Asks whether a repair waits for the sender. */
   | { readonly type: 'repair'; readonly id: NodeId }
+  /** Asks whether the node reads large incarnations. See `large-incarnations.ts`. */
+  | { readonly type: 'largeIncarnations' }
   | Introduction
   | { readonly type: 'ping' }
   | { readonly type: 'describe' }
@@ -150,6 +152,7 @@ export type ServiceReply =
   | RingReply
   | { readonly type: 'prefixes'; readonly added: readonly AddedPrefix[] }
   | { readonly type: 'repair'; readonly isAwaited: boolean }
+  | { readonly type: 'largeIncarnations'; readonly hasStarted: boolean }
   | LevelReply
   | ViewReply
   | ({ readonly type: 'status'; readonly peers: readonly Peer[] } & StartupStatus)
@@ -212,6 +215,7 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
   limits: { kind: 40, since: 4, fields: TARGET },
   prefixes: { kind: 70, since: 5, fields: TARGET },
   repair: { kind: 80, since: 6, fields: { ...TARGET, id: NAME } },
+  largeIncarnations: { kind: 90, since: 7, fields: TARGET },
 });
 
 const REPLIES = f.kinds<ServiceReply>('reply', {
@@ -249,11 +253,13 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
   limits: { kind: 40, since: 4, fields: { maxBatchBytes: f.varint } },
   prefixes: { kind: 70, since: 5, fields: { added: f.list(ADDED_PREFIX, { maxCount: 64, minItemBytes: 3 }) } },
   repair: { kind: 80, since: 6, fields: { isAwaited: f.bool } },
+  largeIncarnations: { kind: 90, since: 7, fields: { hasStarted: f.bool } },
 });
 
 const inVersion = <T>(message: T, version: number): T => ({ ...message, version });
 
 function lowestVersionOf(request: ServiceRequest): number {
+  if (request.type === 'largeIncarnations') return 7;
   if (request.type === 'repair') return 6;
   if (request.type === 'prefixes') return 5;
   if (request.type === 'limits') return 4;

@@ -56,6 +56,10 @@ export interface ServiceNode {
   read(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Resolves with `changed` once the configuration is committed. */
   changeMembers(target: Configuration, options: CallOptions): Promise<{ readonly outcome: string }>;
+  /** @internal Replaces `changeMembers` for the changes in the registry, if the protocol limits those of other callers. */
+  changeRegisteredMembers?: ServiceNode['changeMembers'];
+  /** @internal The lowest incarnation that releases up to 0.7 cannot read, if there is one. */
+  readonly firstLargeIncarnation?: number;
   /** Makes another voter the leader. */
   transferLeadership(to: NodeId, options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Requests a snapshot of the applied state. A `snapshot` event reports the result. */

@@ -28,7 +28,8 @@ import type { MultiPaxosCore } from '../multi/core.js';
 import { isBehind } from '../multi/election/follower.js';
 import { hasCapacity } from '../multi/election/leader.js';
 import { leaseFreeBallotOf } from '../multi/election/leader-down.js';
-import { type LogMembers, partsOf } from '../multi/membership/configuration.js';
+import type { LogMembers } from '../multi/membership/configuration.js';
+import { FIRST_LARGE_INCARNATION, partsOf } from '../multi/membership/disk-generation.js';
 import { type InitialMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/membership/group.js';
 import { newestEpoch } from '../multi/membership/membership.js';
 import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
@@ -214,6 +215,8 @@ export interface MultiPaxosHealth extends Omit<Health, 'reasons'> {
 export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, MultiPaxosNodeEvents> {
   /** @internal The CLI's command family, which a service names in its remedies. */
   static readonly family: string = 'paxos';
+  /** @internal The lowest incarnation that releases up to 0.7 cannot read. */
+  readonly firstLargeIncarnation: number = FIRST_LARGE_INCARNATION;
   private readonly snapshots: Storage['snapshots'];
 
   /**
@@ -259,7 +262,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    *
    * @throws `NotInitialized` if the storage is empty.
    * @throws `WrongDisk` if the storage belongs to another node or cluster.
-   * @throws `AcceptorStateLost` if the state machine is ahead of an intact log, or a snapshot file is missing.
+   * @throws `AcceptorStateLost` if the state machine is ahead of an intact log, or a snapshot file is missing, or
+   * the log is corrupted after too many starts for a repair.
    * @throws `RangeError` or `TypeError` if an option is invalid.
    */
   static async restart(options: MultiPaxosRestartOptions): Promise<MultiPaxosNode> {
@@ -314,9 +318,22 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    * The change is proposed only after a quorum of the target has stored a new entry. Otherwise the outcome is
    * `not-caught-up`, which names the voters that are down or cannot write, and the cluster keeps running.
    */
-  async changeMembers(target: LogTarget, options: CallOptions = {}): Promise<MultiPaxosChangeResult> {
+  changeMembers(target: LogTarget, options: CallOptions = {}): Promise<MultiPaxosChangeResult> {
+    return this.requestChange(target, options, false);
+  }
+
+  /** @internal Carries out a change in a service's registry. Only such a change can list the first large incarnation. */
+  changeRegisteredMembers(target: LogTarget, options: CallOptions): Promise<MultiPaxosChangeResult> {
+    return this.requestChange(target, options, true);
+  }
+
+  private async requestChange(
+    target: LogTarget,
+    options: CallOptions,
+    isRegistered: boolean,
+  ): Promise<MultiPaxosChangeResult> {
     const copy = copyTarget(target);
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy, strict: true }) as const;
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy, strict: true, isRegistered }) as const;
     const answer = (await this.driver.ask(
       make,
       callOptions('MultiPaxosNode.changeMembers', options),

@@ -35,7 +35,7 @@ import { followTransfer, onLeadershipTransfer, transfer } from './election/leade
 import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepares } from './election/phase1.js';
 import { onSlowLink } from './election/slow-link.js';
 import { fingerprintState } from './fingerprint.js';
-import { partsOf } from './membership/configuration.js';
+import { partsOf } from './membership/disk-generation.js';
 import { learnEpochs, updateTransportPeers } from './membership/membership.js';
 import { cancelChange, changeMembers, settleMembers } from './membership/membership-change.js';
 import type { LogMessage } from './message.js';

@@ -2,7 +2,7 @@ import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/c
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
-import { MAX_BOOTS } from './membership/configuration.js';
+import { MAX_INCARNATION } from './membership/disk-generation.js';
 
 /** Per-node settings of Multi-Paxos. */
 export interface MultiPaxosOptions {
@@ -182,7 +182,7 @@ export function withDefaults(given: MultiPaxosOptions): LogSettings {
   const max = integer('electionTimeoutMs.max', electionTimeoutMs.max, min, MAX_MS);
   const { heartbeatMs = 60 } = options;
   const settings = {
-    incarnation: integer('incarnation', options.incarnation ?? 1, 1, MAX_BOOTS - 1),
+    incarnation: integer('incarnation', options.incarnation ?? 1, 1, MAX_INCARNATION),
     seed: integer('seed', options.seed ?? 0, 0),
     electionTimeoutMs: { min, max },
     heartbeatMs: integer('heartbeatMs', heartbeatMs, 1),

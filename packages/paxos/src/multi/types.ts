@@ -111,6 +111,8 @@ export type MultiPaxosInput =
        * @defaultValue `false`
        */
       readonly strict?: boolean;
+      /** @internal Whether the change is from a service's registry, whose leader has checked that all members can read it. */
+      readonly isRegistered?: boolean;
     }
   /** Cancels a change that has not been proposed yet. */
   | { readonly type: 'cancelChange'; readonly ref: Ref }

@@ -8,7 +8,7 @@ import { assert, type ByteReader, type ByteWriter, readVarint, writeVarint } fro
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
 import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import { MAX_BOOTS } from '../membership/configuration.js';
+import { maxSinceOf } from '../membership/disk-generation.js';
 import type { SlotEntry } from '../replication/entry.js';
 import type { LogRecord } from '../storage/record.js';
 import { readEntries, writeEntries } from './entries.js';
@@ -28,10 +28,16 @@ const maxEncodedBytes = ({ bytes, ballot, origin }: SlotEntry): number =>
 
 type Votes = Extract<LogRecord, { type: 'votes' }>;
 
+const SINCE = f.checked(
+  f.varint,
+  (since, { identity }: Extract<LogRecord, { type: 'identity' }>) => since <= maxSinceOf(identity.incarnation),
+  ({ identity }) => `0..${maxSinceOf(identity.incarnation)}`,
+);
+
 const RECORDS = f.kinds<LogRecord>('record', {
   identity: {
     kind: 1,
-    fields: { identity: IDENTITY, since: f.upTo(MAX_BOOTS - 1), mark: f.u32, founders: f.nullable(MEMBERS) },
+    fields: { identity: IDENTITY, since: SINCE, mark: f.u32, founders: f.nullable(MEMBERS) },
   },
   promise: { kind: 2, fields: { ballot: BALLOT } },
   votes: { kind: 3, write: writeVotes, read: readVotes },

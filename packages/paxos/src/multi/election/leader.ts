@@ -2,7 +2,8 @@
 import { assert } from '@dsys/codec';
 import { type Command, lastContactAt, maxTransferMs, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { diskOf, epochsAfter, type LogMember, votersHave } from '../membership/configuration.js';
+import { epochsAfter, type LogMember, votersHave } from '../membership/configuration.js';
+import { diskOf } from '../membership/disk-generation.js';
 import { possibleMembers } from '../membership/membership.js';
 import { SLOT_OVERHEAD_BYTES, type SlotEntry } from '../replication/entry.js';
 import { nextHeartbeatAt, replicate, sendHeartbeats } from '../replication/replication.js';

@@ -9,7 +9,8 @@
 import { electionTimeoutOf, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { learnChosen } from '../acceptor.js';
-import { diskOf, memberIn } from '../membership/configuration.js';
+import { memberIn } from '../membership/configuration.js';
+import { diskOf } from '../membership/disk-generation.js';
 import { newestEpoch, possibleMembers } from '../membership/membership.js';
 import type { LogMessage } from '../message.js';
 import { send } from '../send.js';

@@ -13,6 +13,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkInstance } from '../../instance.js';
 import { hasQuorum, type QuorumSystem } from '../../quorums.js';
+import { diskOf, FIRST_LARGE_INCARNATION, MAX_INCARNATION, maxSinceOf } from './disk-generation.js';
 
 /** A Multi-Paxos member. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface LogMember {
@@ -100,13 +101,13 @@ function listed(option: string, members: readonly MemberInput[]): LogMember[] {
 
     const { id, incarnation = 1, since = 0, address = '' } = member;
     checkNodeId(`${at}.id`, id as NodeId);
-    for (const [name, value, least] of [
-      ['incarnation', incarnation, 1],
-      ['since', since, 0],
+    for (const [name, value, least, most] of [
+      ['incarnation', incarnation, 1, MAX_INCARNATION],
+      ['since', since, 0, maxSinceOf(incarnation)],
     ] as const) {
       if (typeof value !== 'number') throw wrongType(`${at}.${name}`, 'a number', value);
-      if (!Number.isSafeInteger(value) || value < least || value >= MAX_BOOTS) {
-        throw outOfRange(`${at}.${name}`, `an integer from ${least}, below 2^26`, value);
+      if (!Number.isSafeInteger(value) || value < least || value > most) {
+        throw outOfRange(`${at}.${name}`, `an integer from ${least} to ${most}`, value);
       }
     }
 
@@ -130,20 +131,9 @@ export function memberIn(members: readonly LogMember[], id: NodeId): LogMember |
   return null;
 }
 
-/** Exclusive upper bound on boot numbers and incarnations. */
-export const MAX_BOOTS: number = 2 ** 26;
-
-/**
- * Combines `incarnation` and `since` into one *disk generation*, which is 1 for a first, intact disk. A higher
- * generation has lost the promises and votes of all lower ones.
- */
-export const diskOf = ({ incarnation, since }: Pick<LogMember, 'incarnation' | 'since'>): number =>
-  (incarnation - 1) * MAX_BOOTS + since + 1;
-
-export const partsOf = (disk: number): Pick<LogMember, 'incarnation' | 'since'> => ({
-  incarnation: Math.floor((disk - 1) / MAX_BOOTS) + 1,
-  since: (disk - 1) % MAX_BOOTS,
-});
+/** Whether releases up to 0.7 cannot decode the configuration. */
+export const hasLargeIncarnation = ({ voters, learners }: LogMembers): boolean =>
+  [...voters, ...learners].some(({ incarnation }) => incarnation >= FIRST_LARGE_INCARNATION);
 
 /** Whether this node is a voter with this disk generation. */
 export function isVoterIn({ voters }: LogMembers, id: NodeId, disk: number): boolean {

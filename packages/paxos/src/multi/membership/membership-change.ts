@@ -22,14 +22,14 @@ import type { LogTarget, MultiPaxosAnswer, MultiPaxosInput, Refused } from '../t
 import {
   type ConfigurationEpoch,
   checkMembers,
-  diskOf,
   epochsAfter,
+  hasLargeIncarnation,
   isVoterIn,
   type LogMember,
   type LogMembers,
-  partsOf,
   votersHave,
 } from './configuration.js';
+import { diskOf, partsOf } from './disk-generation.js';
 import { newestEpoch, possibleMembers } from './membership.js';
 
 /**
@@ -64,7 +64,8 @@ const STALLED_TIMEOUTS = 20;
 const LEAVING_TIMEOUTS = 10;
 
 /** Starts a membership change, or returns the reason for rejecting it. */
-export function changeMembers(s: LogState, { ref, target, strict }: ChangeRequest, now: number, out: Outputs): void {
+export function changeMembers(s: LogState, request: ChangeRequest, now: number, out: Outputs): void {
+  const { ref, strict } = request;
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const { leading } = s;
   if (leading === null) return answer({ outcome: 'not-leader', hint: s.leader });
@@ -76,7 +77,7 @@ export function changeMembers(s: LogState, { ref, target, strict }: ChangeReques
   }
   if (s.isDiskFull || leading.stopIndex !== null) return answer({ outcome: 'busy' });
 
-  const checked = checkTarget(s, target);
+  const checked = checkTarget(s, request);
   if ('outcome' in checked) return answer(checked);
 
   leading.change = { ...newChange(s, ref, checked, now), ...(strict && { probe: null }) };
@@ -118,7 +119,7 @@ export function cancelChange({ leading, leader }: LogState, ref: Ref, out: Outpu
 const refused = (reason: Refused['reason'], message: string): Refused => ({ outcome: 'refused', reason, message });
 
 /** Validates the target, and fills in known addresses that it omits. */
-function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
+function checkTarget(s: LogState, { target, isRegistered }: ChangeRequest): LogMembers | Refused {
   const from = newestEpoch(s)!.members;
   const known = possibleMembers(s);
   let members: LogMembers;
@@ -145,9 +146,18 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
     throw error;
   }
 
+  if (!isRegistered && hasLargeIncarnation(members) && !hasLargeIncarnation(from)) {
+    return refused(
+      'bad-member',
+      'An incarnation of 2^26 or more would stop the members that run release 0.7 or older: count incarnations from 1.',
+    );
+  }
+
   const all = [...members.voters, ...members.learners];
   for (const { id, incarnation } of all) {
-    const latest = Math.max(known.get(id)?.incarnation ?? 0, partsOf(s.leading!.peers.get(id)?.disk || 1).incarnation);
+    // A service changes one member at a time, so its target can still list a disk whose replacement is next in line.
+    const heard = isRegistered ? 1 : partsOf(s.leading!.peers.get(id)?.disk || 1).incarnation;
+    const latest = Math.max(known.get(id)?.incarnation ?? 0, heard);
     if (incarnation < latest) {
       return refused(
         'former-incarnation',

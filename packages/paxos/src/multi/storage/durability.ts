@@ -8,7 +8,8 @@ import { hungDiskMsOf, recordFlush } from '@dsys/core';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { Position } from '@dsys/wal';
 import type { Ballot } from '../../ballot.js';
-import { activeEpochStart, partsOf } from '../membership/configuration.js';
+import { activeEpochStart } from '../membership/configuration.js';
+import { partsOf } from '../membership/disk-generation.js';
 import { isSameBallot, type LogState, type Outputs, snapshotIndexOf } from '../state.js';
 import type { LogRecord } from './record.js';
 

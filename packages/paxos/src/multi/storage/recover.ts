@@ -17,7 +17,8 @@ import { advanceAccepted } from '../acceptor.js';
 import type { LogCodec } from '../codec/versioned-codec.js';
 import { MultiPaxosCore, settle } from '../core.js';
 import { resetElectionTimer } from '../election/follower.js';
-import { activeEpochStart, diskOf, isVoterIn } from '../membership/configuration.js';
+import { activeEpochStart, isVoterIn } from '../membership/configuration.js';
+import { diskOf, maxSinceOf } from '../membership/disk-generation.js';
 import { type Group, identityOf } from '../membership/group.js';
 import { learnEpochs } from '../membership/membership.js';
 import { type MultiPaxosOptions, withDefaults } from '../options.js';
@@ -28,8 +29,9 @@ import type { MultiPaxosTypes } from '../types.js';
 import { type ReplayedState, replaying } from './replay.js';
 
 /**
- * The log is intact, but other durable state is missing. Either the state machine is ahead of the log, which is then an
- * old copy or belongs to another node, or the snapshot that precedes the log is missing.
+ * Durable state is missing, and the node cannot regain it on this storage. The state machine is ahead of the log, which is
+ * then an old copy or belongs to another node; or the snapshot that precedes the log is missing; or the log is corrupted,
+ * and the storage has been started too often for a repair in place.
  *
  * @example
  * ```ts
@@ -56,7 +58,7 @@ export class AcceptorStateLost extends BrandedError {
 
   constructor(id: string, what: string) {
     super(
-      `Node ${id} has lost durable state: ${what}. Start the node with empty storage, an empty state machine and a higher incarnation. Then list that incarnation in changeMembers, and the node votes again.`,
+      `Node ${id} has lost durable state: ${what}. Start the node with empty storage, an empty state machine and a higher incarnation. Then list that incarnation in changeMembers, and the node votes again. A member of a service needs only an empty directory.`,
     );
   }
 }
@@ -82,6 +84,11 @@ export function* recovering(
   }
 
   const { promised, snapshot, since } = stored;
+  if (since > maxSinceOf(identity.incarnation)) {
+    const limit = `only the first ${maxSinceOf(identity.incarnation)} starts on this disk can repair that`;
+    throw new AcceptorStateLost(id, `its log is corrupted, and ${limit} (this is start ${since})`);
+  }
+
   // Fail without discarding anything, because the operator may be able to restore the file.
   if (snapshot !== null && snapshot.index > appliedIndex && !snapshots.includes(snapshot.name)) {
     throw new AcceptorStateLost(

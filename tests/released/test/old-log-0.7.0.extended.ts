@@ -1,0 +1,159 @@
+/**
+ * Release 0.7.0 cannot add a disk to a Multi-Paxos service after slot 2^26, and the failed join stays registered. An upgrade
+ * must complete it, but not before the last member is upgraded, because 0.7.0 stops at the new configuration.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { openLogBackup } from '@dsys/paxos';
+import { restoreLog } from '@dsys/paxos/driver';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { apis } from './apis-0.7.0.js';
+import { THREE } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, type Version } from './rolling-upgrade.js';
+
+const { MemoryDisk, memoryNetwork, openMemory } = apis.current;
+type Disks = Map<string, InstanceType<typeof MemoryDisk>>;
+
+const FIRST_LARGE_SLOT = 2 ** 26;
+const list = {
+  state: { items: [] as number[] },
+  commands: { push: (state: { items: number[] }, item: number) => state.items.push(item) },
+};
+const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
+
+async function until(condition: () => boolean | Promise<boolean>) {
+  while (!(await condition())) await setTimeout(20);
+}
+
+function clusterOn(disks: Disks, name = 'old') {
+  const network = memoryNetwork();
+  const members = new Map<string, Awaited<ReturnType<typeof start>>>();
+  const stopping = new AbortController();
+  /** The errors with which members have stopped by themselves. */
+  const failures: unknown[] = [];
+
+  async function start(id: string, version: Version, listed = [...new Set([...THREE, id])]) {
+    await stop(id);
+    if (!disks.has(id)) disks.set(id, new MemoryDisk());
+    const member = await apis[version].replicateOnPaxos({
+      ...list,
+      name,
+      id,
+      members: listed,
+      transport: network.join(id),
+      storage: openMemory(disks.get(id)),
+      create: 'if-all-empty',
+      replaceDisk: true,
+      timeoutMs: NO_TIMEOUT_MS,
+      signal: stopping.signal,
+      log: () => undefined,
+    });
+    member.on('closed', ({ error }) => error && failures.push(error));
+    members.set(id, member);
+    return member;
+  }
+
+  async function stop(id: string) {
+    await members.get(id)?.close();
+    members.delete(id);
+  }
+
+  async function close() {
+    await Promise.all([...members.keys()].map(stop));
+    stopping.abort();
+  }
+
+  return { members, failures, start, stop, close };
+}
+
+/** Returns the disk of n1, restored from a backup of the release whose index is moved to just below the limit. */
+async function oldDisk() {
+  const young = clusterOn(new Map(), 'young');
+  const { bytes } = await (await young.start('n1', 'released', ['n1'])).node.backup();
+  const backup = await openLogBackup(bytes);
+  const disk = new MemoryDisk();
+  const storage = openMemory(disk);
+  const snapshot = { ...backup.snapshot, index: FIRST_LARGE_SLOT - 2_200 }; // Each join takes 1,000 slots.
+  await restoreLog(storage, { cluster: 'old', member: { id: 'n1', address: 'n1' } }, { ...backup, snapshot });
+  await Promise.all([storage.close(), young.close()]);
+  return disk;
+}
+
+/** Lets the release pass the limit with three voters, and then fail to start `joiner` on an empty disk. */
+async function stuckCluster(joiner: string) {
+  const disks: Disks = new Map([['n1', await oldDisk()]]);
+  const cluster = clusterOn(disks);
+  const n1 = await cluster.start('n1', 'released', ['n1']);
+  for (const id of ['n2', 'n3']) {
+    await n1.members.add(id, id);
+    await cluster.start(id, 'released');
+  }
+
+  let count = 0;
+  while (n1.node.status().appliedIndex < FIRST_LARGE_SLOT) count = await n1.call.push(count);
+
+  await cluster.stop(joiner);
+  disks.delete(joiner);
+  if (!THREE.includes(joiner)) await n1.members.add(joiner, joiner, { learner: true });
+  await expect(cluster.start(joiner, 'released')).rejects.toThrow(/incarnation/);
+  expect(await n1.members.list()).toContainEqual(expect.objectContaining({ id: joiner, state: 'joining' }));
+  await cluster.close();
+  return { disks, count };
+}
+
+const permutations = (ids: readonly string[]): string[][] =>
+  ids.length === 0
+    ? [[]]
+    : ids.flatMap((first) => permutations(ids.filter((id) => id !== first)).map((rest) => [first, ...rest]));
+
+describe.each([
+  ['replace a disk', 'n3', 'voter'],
+  ['add a learner', 'n4', 'learner'],
+])('a cluster in which 0.7.0 failed to %s', (_, joiner, finalState) => {
+  const survivors = THREE.filter((id) => id !== joiner);
+  let stuck: Awaited<ReturnType<typeof stuckCluster>>;
+  beforeAll(async () => {
+    stuck = await stuckCluster(joiner);
+  });
+
+  const orders = permutations([...survivors, joiner]).map((order) => [order]);
+  test.concurrent.for(orders)(
+    'regains the member after upgrades in the order %j',
+    async ([order], { onTestFinished }) => {
+      const cluster = clusterOn(new Map(Array.from(stuck.disks, ([id, disk]) => [id, disk.clone()])));
+      onTestFinished(cluster.close);
+      const { members, failures } = cluster;
+      await Promise.all(survivors.map((id) => cluster.start(id, 'released')));
+      let { count } = stuck;
+      let joined: ReturnType<typeof cluster.start> | undefined;
+
+      /** Makes this member lead, and waits until its health names exactly the members that are not upgraded. */
+      async function expectWaitingFor(id: string, older: readonly string[]) {
+        const member = members.get(id)!;
+        await until(async () => {
+          expect(failures).toEqual([]);
+          if (member.leader !== id) await members.get(member.leader!)?.node.transferLeadership(id);
+          const detail = member.health().warnings.find(({ code }) => code === 'join-needs-upgrade')?.detail ?? '';
+          return String(detail.match(/n\d(?= runs an older| does not respond)/g)?.sort()) === String(older.toSorted());
+        });
+      }
+
+      for (const [i, id] of order.entries()) {
+        if (id === joiner) joined = cluster.start(id, 'current');
+        else await cluster.start(id, 'current');
+
+        const older = order.slice(i + 1);
+        const upgraded = survivors.findLast((each) => !older.includes(each));
+        if (older.length > 0 && upgraded !== undefined) await expectWaitingFor(upgraded, older);
+        for (const each of survivors) count = await members.get(each)!.call.push(count);
+      }
+
+      const member = await joined!;
+      expect(await member.members.list()).toContainEqual(expect.objectContaining({ id: joiner, state: finalState }));
+      await cluster.stop('n1');
+      count = await member.call.push(count);
+      expect(await member.read(({ items }) => items)).toEqual(upTo(count));
+      expect(count).toBe(stuck.count + order.length * survivors.length + 1);
+      expect(failures).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,77 @@
+/** Makes new clusters start where old ones are: from a snapshot at a high log index, with their initial members. */
+import type { StateMachine } from '@dsys/core';
+import { MultiPaxosNode } from '@dsys/paxos/driver';
+import { RaftNode } from '@dsys/raft/driver';
+import type { Storage } from '@dsys/wal';
+import { vi } from 'vitest';
+import { StateSerializer } from '../../../packages/core/src/replicated/state-serializer.js';
+import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.js';
+import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.js';
+import { firstConfiguration } from '../../../packages/raft/src/driver/options.js';
+import { encodeRecords as encodeRaftRecords } from '../../../packages/raft/src/index.js';
+
+interface Founder {
+  readonly cluster: string;
+  readonly id: string;
+  readonly storage: Storage;
+  readonly stateMachine: StateMachine;
+}
+
+const identityOf = ({ cluster, id }: Founder) => ({ cluster, group: 0, id, incarnation: 1 });
+
+/** Until the returned function is called, every Raft or Multi-Paxos cluster that is created starts after `index`. */
+export function startClustersAt(index: number): () => void {
+  // A member refuses snapshots until it has verified its replay. The empty state of a founder needs no verification.
+  let writers = 0;
+  const { attach } = StateSerializer.prototype;
+  const serializer = vi.spyOn(StateSerializer.prototype, 'attach').mockImplementation(function (host) {
+    attach.call(this, { ...host, isUnverified: () => writers === 0 && host.isUnverified() });
+  });
+
+  async function writeSnapshot({ storage, stateMachine }: Founder) {
+    const name = `founding-${index}`;
+    for (const leftover of await storage.snapshots.list()) await storage.snapshots.remove(leftover.name);
+    const writer = await storage.snapshots.create(name);
+    const chunks: Uint8Array[] = [];
+    writers++;
+    for await (const chunk of stateMachine.snapshot()) chunks.push(chunk.slice());
+    writers--;
+    await writer.write(Buffer.concat(chunks));
+    const { bytes, checksum } = await writer.finish();
+    return { name, index, timeMs: 0, bytes, checksum };
+  }
+
+  const raft = vi.spyOn(RaftNode, 'bootstrap').mockImplementation(async (options) => {
+    const snapshot = {
+      ...(await writeSnapshot(options)),
+      term: 1,
+      configuration: firstConfiguration(options),
+      configurationIndex: 1,
+      version: { spoken: 1, readable: 1 },
+    };
+    await options.storage.append(
+      encodeRaftRecords([
+        { type: 'identity', identity: identityOf(options) },
+        { type: 'hardState', term: 1, votedFor: null },
+        { type: 'snapshot', snapshot },
+      ]),
+    );
+    return RaftNode.restart(options);
+  });
+
+  const paxos = vi.spyOn(MultiPaxosNode, 'bootstrap').mockImplementation(async (options) => {
+    const { founders, mark } = checkGroup(options);
+    const snapshot = { ...(await writeSnapshot(options)), eras: [{ from: 1, index: 0, members: founders! }] };
+    await options.storage.append(
+      encodePaxosRecords([
+        { type: 'snapshot', snapshot },
+        { type: 'identity', identity: identityOf(options), since: 0, mark, founders: null },
+      ]),
+    );
+    return MultiPaxosNode.restart(options);
+  });
+
+  return () => {
+    for (const spy of [serializer, raft, paxos]) spy.mockRestore();
+  };
+}
