@@ -58,7 +58,7 @@ describe.each([
     await s.until(() => s.member('n1').leader === null);
     const { clusterId, unlistedPeers } = s.replica('n1');
     const members = ['n1', 'n7'].map((id) => ({ id, address: id }));
-    await send(s, { type: 'introduce', clusterId, lastIndex: 1_000, members });
+    await send(s, { type: 'introduce', clusterId, lastIndex: 2 ** 40, members });
     expect(unlistedPeers.list().map(({ id }) => id)).toEqual(isMember ? ['n7'] : []);
   });
 

@@ -10,7 +10,7 @@ describe.each(PROTOCOL_NAMES)('this.index after a restore on %s', (protocol) => 
     const backup = await s.backUp('n1');
     const tokens: number[] = [];
     for (let i = 0; i < 20; i++) tokens.push(await tokenFrom(s));
-    expect(tokens.at(-1)).toBeLessThan(100);
+    expect(tokens.at(-1)).toBe(s.member('n1').node.status().appliedIndex);
     for (const name of ['second', 'third']) {
       await s.run(s.start('n1', { ...(await s.restore(backup, name)), maxFormatLevel: 2 }));
       for (let i = 0; i < 3; i++) tokens.push(await tokenFrom(s));

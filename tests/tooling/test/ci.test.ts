@@ -25,6 +25,7 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'upgrades from the latest release',
       'seeded tests',
       'twin table',
+      'old clusters',
       expect.stringMatching(/^seeds of raft/),
       expect.stringMatching(/^(extended|generated mutants of|known bugs|soak|released data) /),
     ]);
