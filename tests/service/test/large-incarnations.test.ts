@@ -59,7 +59,7 @@ test.each([
   ['a voter', 'n3', 'n2'],
   ['a learner', 'n4', 'n2'],
   ['a learner', 'n4', 'n4'],
-])('P31: %s %s joins only once %s is upgraded', async (_, joiner, older) => {
+])('P31: a node joins only once all are upgraded (%s %s, and %s is older)', async (_, joiner, older) => {
   const s = await clusterAt(2 ** 26);
   s.older.add(older);
   if (joiner === 'n3') await s.wipe('n3');

@@ -25,9 +25,11 @@ const SUITES = [
 
 beforeAll(() => startClustersAt(FIRST_INDEX));
 
-test.each(PROTOCOL_NAMES)('a new cluster on %s has an old log', async (protocol) => {
+test.each(PROTOCOL_NAMES)('P30: a cluster starts with an old log, and replaces a disk, on %s', async (protocol) => {
   const s = await scenario(protocol);
-  expect(s.member('n1').node.status().appliedIndex).toBeGreaterThan(FIRST_INDEX);
+  await s.wipe('n3');
+  await s.run(s.start('n3'));
+  expect(s.member('n3').node.status().incarnation).toBeGreaterThan(FIRST_INDEX);
 });
 
 // The query loads a file again, even if this worker has run it on new clusters.

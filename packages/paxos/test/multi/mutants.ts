@@ -318,7 +318,7 @@ export const logRows: readonly Row[] = [
     find: 'FIRST_LARGE_INCARNATION + 2 ** 40 - 1',
     replace: 'FIRST_LARGE_INCARNATION - 1',
     killedBy: ['../../tests/service/test/old-clusters.extended.ts'],
-    regression: 'each disk can be emptied in turn without losing a write',
+    regression: 'P30: a cluster starts with an old log, and replaces a disk',
     unshowable: 'These systems count incarnations from 1.',
   },
   {
@@ -328,7 +328,7 @@ export const logRows: readonly Row[] = [
     find: 'firstLargeIncarnation: number = FIRST_LARGE_INCARNATION',
     replace: 'firstLargeIncarnation: number = 2 ** 53',
     killedBy: ['../../tests/service/test/large-incarnations.test.ts'],
-    regression: 'P31: a voter n3 joins only once n2 is upgraded',
+    regression: 'P31: a node joins only once all are upgraded',
     unshowable: 'These systems run the core without a service.',
   },
   {
