@@ -159,6 +159,20 @@ test('prints the reason from the leader when a node cannot catch up', async () =
   ]);
 });
 
+test('a refused removal names the remaining voter that is at fault, and does not call it a learner', async () => {
+  const voters = ['n1', 'n2', 'n3'].map((id) => ({ id, incarnation: 1, address: `${id}:7000` }));
+  const reasons = { n3: "n3 can't be reached at n3:7000" };
+  const url = await nodeThat(
+    (_, response) => response.end(JSON.stringify({ outcome: 'not-caught-up', members: ['n3'], reasons })),
+    () => ({ members: { voters, outgoing: null, learners: [] } }),
+  );
+  const { code, err } = await dsys(`raft remove n2 --yes --url ${url}`);
+  expect([code, err]).toEqual([
+    1,
+    `dsys: the voters were not changed, because they would have no majority without n3, which is down or can't write (${reasons.n3}). Repair or replace n3 first. Then repeat the command\n`,
+  ]);
+});
+
 test('status: prints each warning once with its nodes, and accepts first-release nodes', async () => {
   const warnings = [
     { code: 'claimed-twice', detail: 'Two processes say that they are n3: from 10.0.0.3 and 10.0.0.9' },

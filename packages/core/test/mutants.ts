@@ -436,4 +436,22 @@ export const mutants: readonly Mutant[] = [
     replace: "const atMs = ((): number => { throw new Error('no timer'); })();",
     killedBy: ['../raft/test/service-seeds.extended.ts'],
   },
+  {
+    id: 'C50',
+    sentence: 'Removing a dead voter unblocks an abandoned removal, and leaves one voter.',
+    file: 'src/service/member/membership.ts',
+    find: '      await awaitEarlierRemovals(id, deadline);\n',
+    replace: '',
+    killedBy: ['../../tests/service/test/removal.test.ts'],
+    regression: 'C50: the dead voter can be removed only after the pending removal is cancelled',
+  },
+  {
+    id: 'C51',
+    sentence: 'A pending removal delays the addition that would unblock it.',
+    file: 'src/service/member/pending-removals.ts',
+    find: '    if (this.attemptEpoch !== registry().epoch) this.interrupt();\n',
+    replace: '',
+    killedBy: ['../../tests/service/test/removal.test.ts'],
+    regression: 'C51: a replacement joins without waiting for the pending removal, and unblocks it',
+  },
 ];

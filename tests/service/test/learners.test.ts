@@ -103,19 +103,4 @@ describe.each(PROTOCOLS)('learners, invitations and addresses on %s', (_, testCl
     await expect(run(members.update('n9', 'x'))).rejects.toThrow('not a member');
     expect(await list()).toBe(`${VOTERS}, n4 learner`);
   });
-
-  test('a removal that would leave no responsive majority waits, and the cluster stays available', async () => {
-    const { cluster, run, advance, member, leader, followers } = await virtualCluster(testCluster);
-    const [dead, healthy] = followers() as [string, string];
-    const via = member(leader());
-    await run(cluster.crash(dead));
-    await advance(3_000);
-    await expect(run(via.members.remove(healthy, { timeoutMs: 2_000 }))).rejects.toMatchObject({
-      name: 'OutcomeUnknown',
-    });
-    expect(await run(via.call.add(1))).toBe(1);
-    await run(via.members.remove(dead));
-    await advance(1_000);
-    expect(states(await run(via.members.list()))).toBe(`${via.id} voter`);
-  });
 });

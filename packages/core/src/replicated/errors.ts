@@ -115,8 +115,8 @@ export type OutcomeUnknownCode =
    */
   | 'timeout'
   /**
-   * The caller's `signal` aborted after the command was sent, which does not cancel it, or a repair was cancelled. Read
-   * the state before you repeat the command.
+   * The caller's `signal` aborted after the command was sent, which does not cancel it, or a repair or removal was
+   * cancelled. Read the state before you repeat the command.
    */
   | 'aborted'
   /**

@@ -9,6 +9,7 @@
  *     active ──promote──► promoting ──approve──► joining   the leader approves if the learner has caught up,
  *                             └──────activate──► active    and otherwise leaves it a learner
  *     active ──move─────► moving ────activate──► active    the member gets a new address
+ *     active ──leave────► leaving ───activate──► active    the removal is cancelled
  */
 
 import { assert } from '@dsys/codec';

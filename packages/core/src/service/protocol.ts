@@ -54,12 +54,14 @@ export interface ServiceNode {
   propose(command: Uint8Array, options?: object): Promise<{ readonly outcome: string; readonly commandBytes?: number }>;
   /** Resolves with `readable` once the local state machine is up to date. */
   read(options: CallOptions): Promise<{ readonly outcome: string }>;
-  /** Resolves with `changed` once the configuration is committed. */
+  /** Resolves with `changed` once the configuration is committed. It must not remove a voter that a quorum needs. */
   changeMembers(target: Configuration, options: CallOptions): Promise<{ readonly outcome: string }>;
   /** @internal Replaces `changeMembers` for the changes in the registry, if the protocol limits those of other callers. */
   changeRegisteredMembers?: ServiceNode['changeMembers'];
   /** @internal The lowest incarnation that releases up to 0.7 cannot read, if there is one. */
   readonly firstLargeIncarnation?: number;
+  /** Cancels the membership change in progress, unless it can no longer be undone. */
+  cancelChange?(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Makes another voter the leader. */
   transferLeadership(to: NodeId, options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Requests a snapshot of the applied state. A `snapshot` event reports the result. */

@@ -79,7 +79,8 @@ export const removeCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> =
   summary: 'remove running or failed nodes from the cluster',
   description:
     `Prompts for confirmation, because a removed node can rejoin only with an empty disk. The command returns when the removal is ${family.decided}; ` +
-    'the nodes can then be shut down. A leader transfers leadership before it is removed.',
+    'the nodes can then be shut down. A leader transfers leadership before it is removed. ' +
+    'If too many of the remaining voters are down or can’t write, the command removes nothing and names them (exit code 1).',
   operands: [['<ids...>', 'the nodes to remove']],
   options: [yesOption(), ...connectionOptionsFor(family.name)],
   json: jsonHelp(family),
@@ -170,11 +171,19 @@ async function change(
     const place = answer.index === 0 ? '' : ` as ${family.place} ${count(answer.index!)}`;
     await context.write(`  done, and ${family.decided}${place}\n`);
   } else {
-    context.note(refusalText(family, answer, again));
+    context.note(refusalText(family, answer, again, keptVoters(from, target)));
   }
 
   return isDone ? EXIT.ok : EXIT.finding;
 }
+
+/** Returns the IDs of the voters that the change leaves as they are. */
+const keptVoters = (from: Members, target: Members): string[] =>
+  from.voters
+    .filter(({ id, incarnation }) =>
+      target.voters.some((voter) => voter.id === id && voter.incarnation === incarnation),
+    )
+    .map(({ id }) => id);
 
 /** Requests the part of the change that invitations have not made. If nothing is left, the leader confirms the members. */
 async function commit(

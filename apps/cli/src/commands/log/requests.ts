@@ -33,11 +33,16 @@ export async function askOrThrow(
   }
 }
 
-/** Explains why the cluster refused a change, and what to do. */
+/**
+ * Explains why the cluster refused a change, and what to do.
+ *
+ * @param keptVoters - The current voters that the change keeps. If it waited for them, they are not new nodes.
+ */
 export function refusalText(
   { name, late }: LogFamily,
   { outcome, message, members, reasons = {}, hint, to }: Answered,
   again: string = REPEAT_COMMAND,
+  keptVoters: readonly string[] = [],
 ): string {
   switch (outcome) {
     case 'refused':
@@ -47,8 +52,16 @@ export function refusalText(
       return `another operator has changed the members concurrently: see dsys ${name} members, and retry`;
     case 'not-caught-up': {
       const why = Object.values(reasons).join('; ');
+      const ids = members as readonly string[];
+      if (ids.every((id) => keptVoters.includes(id))) {
+        return (
+          `the voters were not changed, because they would have no majority without ${ids.join(', ')}, ` +
+          `which ${ids.length === 1 ? 'is' : 'are'} down or can't write${why === '' ? '' : ` (${why})`}. ` +
+          `Repair or replace ${ids.join(', ')} first. Then ${again}`
+        );
+      }
       return (
-        `${(members as readonly string[]).join(', ')} can't catch up, and ${late}: ` +
+        `${ids.join(', ')} can't catch up, and ${late}: ` +
         `${why === '' ? 'is the node started, and can the others reach that address?' : `${why}.`} Then ${again}`
       );
     }

@@ -3,7 +3,7 @@
  * Client URLs are in the store's metadata.
  */
 import { isError } from '@dsys/codec';
-import { type MemberInfo, NotApplied } from '@dsys/core/service';
+import { type MemberInfo, NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import type { KvMember } from '../../driver/kv-member.js';
 import { etcdError, GrpcError, Status } from '../grpc/index.js';
 import type { MessageInit } from '../proto/index.js';
@@ -36,6 +36,18 @@ const isLearner = ({ state, asLearner }: MemberInfo): boolean => state === 'lear
 export function clusterHandlers(context: ServerContext): Handlers {
   const { member } = context;
   const { members } = member;
+
+  /** A removal that times out stays pending. The wait ends before the client's deadline, so that the client learns why. */
+  async function remove(id: string, { timeoutMs, signal }: Call): Promise<void> {
+    try {
+      await members.remove(id, { signal, ...(timeoutMs !== undefined && { timeoutMs: Math.ceil(0.9 * timeoutMs) }) });
+    } catch (error) {
+      if (!(error instanceof OutcomeUnknown) || error.code !== 'timeout') throw error;
+      if (!(await localList()).some((each) => each.id === id && each.state === 'leaving')) throw error;
+      const { status, message } = etcdError('timeout');
+      throw new GrpcError(status, `${message}. ${error.message}`);
+    }
+  }
 
   function describe(info: MemberInfo): MessageInit<'Member'> {
     const ID = member.memberIdOf(info);
@@ -92,7 +104,7 @@ export function clusterHandlers(context: ServerContext): Handlers {
     async MemberRemove({ ID }, call) {
       const { target, others } = await find(ID, call);
       if (!others.some(({ state }) => state === 'voter')) throw etcdError('not-enough-started');
-      await members.remove(target.id, optionsOf(call)).catch(rethrow);
+      await remove(target.id, call).catch(rethrow);
       // This member may have removed itself, and then has no newer list.
       return listed(others);
     },
