@@ -94,6 +94,17 @@ test.each(FAMILIES)('dsys %s status prints warnings, and exits with 1 for a dupl
 });
 
 test.each([
+  [100, 1],
+  [850, 2],
+])('dsys raft status shows a reason of %i characters %i times, and keeps the table narrow', async (length, times) => {
+  const detail = 'the problem'.padEnd(length, '.');
+  const url = await serve('raft', { health: { ...healthy, ready: false, reasons: [{ code: 'failed', detail }] } });
+  const { out } = await dsys(['raft', 'status', '--url', url]);
+  expect(/NOT READY: (.*)/.exec(out)[1]).toHaveLength(100);
+  expect([out.includes(detail), out.match(/the problem/g).length]).toEqual([true, times]);
+});
+
+test.each([
   ['warnings', 'n3', null, 1, 'n3 is unreachable from n1\n'],
   ['troubles', 'n3', null, 1, 'n3 is unreachable from n1\n'],
   ['warnings', 'n4', ['n1', 'n3', 'n4'], 1, 'n4 is unreachable from n1\nn4 is down. Start it'],

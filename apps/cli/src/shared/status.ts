@@ -5,12 +5,19 @@ import { showText } from './key.js';
 import type { Found, StatusAtLeast } from './operators.js';
 import { type Column, table } from './table.js';
 
+/** Longer reasons, which usually include a remedy, are cut short in the table, and follow it in full. */
+const MAX_CELL_LENGTH = 100;
+
+interface Issue {
+  readonly detail: string;
+}
+
 export interface Health {
   readonly live: boolean;
   readonly ready: boolean;
-  readonly reasons: readonly { readonly detail: string }[];
+  readonly reasons: readonly Issue[];
   /** Nodes of the first release have no warnings. */
-  readonly warnings?: readonly { readonly code: string; readonly detail: string }[];
+  readonly warnings?: readonly (Issue & { readonly code: string })[];
 }
 
 type Status = StatusAtLeast & { readonly health: Health };
@@ -28,7 +35,7 @@ export interface View<S> {
   readonly foot?: string;
 }
 
-/** Prints the nodes as JSON, or as a table followed by their warnings. Returns the exit code. */
+/** Prints the nodes as JSON, or as a table followed by their long reasons and their warnings. Returns the exit code. */
 export async function reportStatus<S extends Status>(
   context: Context,
   { family, json }: { readonly family: string; readonly json: boolean },
@@ -50,29 +57,39 @@ export async function reportStatus<S extends Status>(
         : [...view.row(each.status), healthText(each.status.health)],
     );
     const nodes = table(context, [...view.columns, { title: 'health' }], rows);
-    await context.write(`${view.head}\n\n${nodes}${view.foot ?? ''}${warningsOf(found)}`);
+    const reasons = listIssues(found, 'reported', ({ reasons }) => (fitsInCell(reasons) ? [] : reasons));
+    const warnings = listIssues(found, 'warning', ({ warnings = [] }) => warnings);
+    await context.write(`${view.head}\n\n${nodes}${view.foot ?? ''}${reasons}${warnings}`);
   }
 
   const isHealthy = view.isAgreed && !hasDuplicateId(found) && found.every(({ status }) => status?.health.ready);
   return isHealthy ? EXIT.ok : EXIT.finding;
 }
 
+const detailsOf = (issues: readonly Issue[]): string => issues.map(({ detail }) => detail).join('; ');
+
+const fitsInCell = (reasons: readonly Issue[]): boolean => detailsOf(reasons).length <= MAX_CELL_LENGTH;
+
 function healthText({ live, reasons }: Health): string {
   if (reasons.length === 0) return 'ready';
-  return `${live ? 'NOT READY' : 'DEAD'}: ${reasons.map(({ detail }) => detail).join('; ')}`;
+  return `${live ? 'NOT READY' : 'DEAD'}: ${showText(detailsOf(reasons), MAX_CELL_LENGTH)}`;
 }
 
-/** Lists each distinct warning with the nodes that report it. */
-function warningsOf(found: readonly Found<Status>[]): string {
+/** Lists each distinct issue with the nodes that report it. */
+function listIssues(
+  found: readonly Found<Status>[],
+  label: string,
+  issuesOf: (health: Health) => readonly Issue[],
+): string {
   const reportersOf = new Map<string, string[]>();
   for (const { status } of found) {
-    for (const { detail } of status?.health.warnings ?? []) {
+    for (const { detail } of status === null ? [] : issuesOf(status.health)) {
       reportersOf.set(detail, [...(reportersOf.get(detail) ?? []), showText(status!.id)]);
     }
   }
   const lines = Array.from(
     reportersOf,
-    ([detail, ids]) => `  warning by ${ids.join(', ')}: ${showText(detail, 2_000)}\n`,
+    ([detail, ids]) => `  ${label} by ${ids.join(', ')}: ${showText(detail, 2_000)}\n`,
   );
   return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
