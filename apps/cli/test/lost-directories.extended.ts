@@ -192,16 +192,21 @@ describeWith([POSIX], 'no acknowledged write is lost', () => {
     await Promise.all(IDS.map((id) => start(id).expectAllWrites()));
   });
 
-  test('all members lose only their folders of snapshots, rewrite them, and restart', async () => {
-    const { all, at, start } = await deploy('raft');
-    for (const member of all) await member.ask({ takesSnapshot: true });
-    for (const id of IDS) remove(join(at(id), 'snapshots'));
-    for (const member of all) await member.printed('the folder of snapshots is restored');
+  test.each(['folders', 'files'])(
+    'all members lose only their snapshot %s, rewrite them, and restart',
+    async (lost) => {
+      const { all, at, start } = await deploy('raft');
+      for (const member of all) await member.ask({ takesSnapshot: true });
+      for (const folder of IDS.map((id) => join(at(id), 'snapshots'))) {
+        for (const name of lost === 'files' ? readdirSync(folder) : ['']) remove(join(folder, name));
+      }
+      for (const member of all) await member.printed('the folder of snapshots is restored');
 
-    await Promise.all(all.map((member) => member.writesMore()));
-    await Promise.all(all.map((member) => member.stop('SIGKILL')));
-    await Promise.all(IDS.map((id) => start(id).expectAllWrites()));
-  });
+      await Promise.all(all.map((member) => member.writesMore()));
+      await Promise.all(all.map((member) => member.stop('SIGKILL')));
+      await Promise.all(IDS.map((id) => start(id).expectAllWrites()));
+    },
+  );
 
   test('a single member without an admin API has only a copy left', async () => {
     const { all, at, follow, stopAll, startRestored, replaceWithCopy } = await deploy('raft', ['n1'], {

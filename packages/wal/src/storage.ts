@@ -168,8 +168,8 @@ export interface StorageStatus {
    */
   readonly missingDirectory?: string;
   /**
-   * Number of times that the open log has recreated its deleted folder of snapshots, if it ever has. When the number
-   * rises, write the snapshots that the next start needs again.
+   * Number of times that the open log has found snapshots or their folder deleted, if it ever has. When the number
+   * rises, the folder exists again. Write the snapshots that the next start needs again.
    */
   readonly snapshotLosses?: number;
   /** `true` while the log waits for a free file descriptor (`EMFILE` or `ENFILE`). */

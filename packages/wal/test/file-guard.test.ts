@@ -190,6 +190,44 @@ test('a deleted folder of snapshots is recreated durably, but never in a copy of
   expect(await snapshot(log)).toMatchObject({ name: 'state' });
 });
 
+test.each(['written', 'found at the start'])('a deleted snapshot that was %s counts as one loss', async (how) => {
+  let { machine, files, log } = await opened();
+  await snapshot(log);
+  if (how !== 'written') {
+    await log.close();
+    log = await open(files, machine);
+  }
+  const onChange = vi.fn();
+  log.onDirectoryChange(onChange);
+
+  await files.remove('/log/snapshots/state.snap');
+  const losses = [];
+  for (let i = 0; i < 5; i++) {
+    await tick(machine);
+    losses.push(log.status().snapshotLosses);
+  }
+  expect([losses, onChange.mock.calls.length]).toEqual([[undefined, 1, 1, 1, 1], 1]);
+  expect(await snapshot(log)).toMatchObject({ name: 'state' });
+});
+
+test('snapshots that the owner replaces during every check count as no loss', async () => {
+  const { machine, files, log } = await opened();
+  let latest = 0;
+  await (await log.snapshots.create('state-0')).finish();
+
+  const identityOf = files.identityOf.bind(files);
+  files.identityOf = async (path) => {
+    if (path.endsWith('.snap')) {
+      await (await log.snapshots.create(`state-${++latest}`)).finish();
+      await log.snapshots.remove(`state-${latest - 1}`);
+    }
+    return identityOf(path);
+  };
+  await tick(machine, 10);
+  expect(latest).toBeGreaterThan(3);
+  expect(log.status()).not.toHaveProperty('snapshotLosses');
+});
+
 test('the error for a damaged snapshot leaves the remedy to the owner of the log', async () => {
   const { files, log } = await opened();
   await files.open('/log/snapshots/empty.snap', 'create');

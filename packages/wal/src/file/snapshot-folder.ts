@@ -1,16 +1,19 @@
 /**
- * Recreates the folder of snapshots if only it was deleted, so that the log's owner can write its files again.
+ * Detects that snapshots were deleted behind the log's back, so that the log's owner can write them again. If their
+ * folder is gone too, it recreates the folder.
  *
  * It acts after two consecutive misses, because a recursive deletion of the log's directory may start with this folder.
  * It never creates the log's directory, whose path may now be on another volume.
  */
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { MISSES_REQUIRED } from './directory-monitor.js';
 import { errorCode, type FileSystem } from './filesystem.js';
 
 export class SnapshotFolder {
-  /** Number of times that the folder was lost and recreated. */
+  /** Number of times that the folder, or files in it, were lost. */
   losses = 0;
+  /** The files that must exist. Add a file once it is in place, and delete it from this set before removing it. */
+  readonly expected: Set<string> = new Set();
   private readonly files: FileSystem;
   private readonly path: string;
   private misses = 0;
@@ -21,23 +24,25 @@ export class SnapshotFolder {
     this.path = path;
   }
 
-  /** Whether the folder is gone, or its replacement is not durable yet. */
+  /** Whether a loss was found, and the folder is not known to be durable again. */
   get isLost(): boolean {
     return this.misses >= MISSES_REQUIRED;
   }
 
-  /** Resolves to whether it has recreated the folder. Call it only if the log's directory is the open one. */
+  /** Resolves to whether `losses` has risen. Call it only if the log's directory is the open one. */
   async check(): Promise<boolean> {
     if (this.isChecking) return false;
 
     this.isChecking = true;
     try {
-      const exists = await this.exists();
-      if (!this.isLost) this.misses = exists ? 0 : this.misses + 1;
+      const hasFolder = await this.exists(this.path);
+      const vanished = await this.vanishedFiles();
+      if (!this.isLost) this.misses = hasFolder && vanished.length === 0 ? 0 : this.misses + 1;
       if (!this.isLost) return false;
 
-      if (!exists) await this.files.makeFolder(this.path, { recursive: false });
+      if (!hasFolder) await this.files.makeFolder(this.path, { recursive: false });
       await this.files.syncFolder(dirname(this.path));
+      for (const name of vanished) this.expected.delete(name);
       this.misses = 0;
       this.losses++;
       return true;
@@ -48,8 +53,19 @@ export class SnapshotFolder {
     }
   }
 
-  private exists(): Promise<boolean> {
-    return this.files.identityOf(this.path).then(
+  /** Checks each file, because listing the folder would need a file descriptor. */
+  private async vanishedFiles(): Promise<string[]> {
+    const vanished: string[] = [];
+    for (const name of [...this.expected]) {
+      const exists = await this.exists(join(this.path, name));
+      // The owner may have removed the file meanwhile.
+      if (!exists && this.expected.has(name)) vanished.push(name);
+    }
+    return vanished;
+  }
+
+  private exists(path: string): Promise<boolean> {
+    return this.files.identityOf(path).then(
       () => true,
       (error: unknown) => (errorCode(error) === 'ENOENT' ? false : Promise.reject(error)),
     );

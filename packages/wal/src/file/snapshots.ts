@@ -49,9 +49,12 @@ export class FileSnapshots implements SnapshotStore {
 
   /** Opens a folder of snapshots, and removes unfinished ones. */
   static async open(files: FileSystem, folder: string): Promise<FileSnapshots> {
-    const unfinished = (await files.list(folder)).filter((name) => name.endsWith(UNFINISHED));
-    for (const name of unfinished) await removeIfExists(files, join(folder, name));
-    return new FileSnapshots(files, folder);
+    const snapshots = new FileSnapshots(files, folder);
+    for (const name of await files.list(folder)) {
+      if (name.endsWith(UNFINISHED)) await removeIfExists(files, join(folder, name));
+      if (name.endsWith(SUFFIX)) snapshots.directory.expected.add(name);
+    }
+    return snapshots;
   }
 
   /** Opens a folder of snapshots, and changes nothing. */
@@ -62,19 +65,19 @@ export class FileSnapshots implements SnapshotStore {
   async create(name: string): Promise<SnapshotWriter> {
     checkSnapshotName(name);
     this.throwIfEnded();
-    const { files, folder, writing } = this;
+    const { files, folder, directory, writing } = this;
     if (writing.has(name) || (await files.list(folder)).includes(`${name}${SUFFIX}`) || writing.has(name)) {
       throw new WalError('snapshot-exists', `snapshot "${name}" already exists`);
     }
 
     this.throwIfEnded();
-    if (this.directory.isLost) throw failed(name, 'its folder is being recreated');
+    if (directory.isLost) throw failed(name, 'its folder is being recreated');
 
     const path = join(folder, `${name}${UNFINISHED}`);
     const release = (): void => void writing.delete(name);
     const created = files
       .open(path, 'create')
-      .then((file) => new FileSnapshotWriter({ files, folder, name, file, path, release }));
+      .then((file) => new FileSnapshotWriter({ files, folder, directory, name, file, path, release }));
     writing.set(
       name,
       created.catch(() => null),
@@ -154,6 +157,7 @@ export class FileSnapshots implements SnapshotStore {
   async remove(name: string): Promise<void> {
     checkSnapshotName(name);
     this.throwIfEnded();
+    this.directory.expected.delete(`${name}${SUFFIX}`);
     try {
       await this.files.remove(join(this.folder, `${name}${SUFFIX}`));
     } catch (error) {
@@ -178,6 +182,7 @@ export class FileSnapshots implements SnapshotStore {
 interface WriterParts {
   readonly files: FileSystem;
   readonly folder: string;
+  readonly directory: SnapshotFolder;
   readonly name: string;
   readonly file: DiskFile;
   readonly path: string;
@@ -215,7 +220,7 @@ class FileSnapshotWriter implements SnapshotWriter {
   finish(): Promise<SnapshotInfo> {
     this.isComplete = true;
     return this.enqueue(async () => {
-      const { files, folder, name, file, path, release } = this.parts;
+      const { files, folder, directory, name, file, path, release } = this.parts;
       const pieces: Uint8Array[] = [];
       const checksum = this.digest.finish((sealed) => pieces.push(sealed.slice()));
       await this.put([...pieces, encodeSnapshotTrailer(this.bytes, checksum)]);
@@ -231,6 +236,7 @@ class FileSnapshotWriter implements SnapshotWriter {
       }
 
       this.state = 'finished';
+      directory.expected.add(`${name}${SUFFIX}`);
       release();
       return { name, bytes: this.bytes, checksum, damaged: false };
     });
