@@ -145,6 +145,7 @@ const state = structural<RaftState>(
     electionAt: onlyIf(isFollowing, time),
     heardAt: (heardAt, at, s) =>
       isFollowing(s) && s.settings.checkQuorum ? clampedAge(heardAt, at, s.settings.electionTimeoutMs.min) : '',
+    logGap: omit, // Only the health check reads it.
     sizeLimitReportAt: onlyIf((s) => isFollowing(s) && s.settings.entryBytes !== null, deadline),
     matchedIndex: onlyIf(isFollowing, value),
     ackedIndex: onlyIf(isFollowing, value),

@@ -10,6 +10,7 @@ import type { NodeId } from '@dsys/transport';
 import type { RaftCore } from '../core.js';
 import { checkAddresses } from '../membership/addresses.js';
 import type { Configuration } from '../membership/configuration.js';
+import { describeLogGap } from '../replication/log-gap.js';
 import type { Role } from '../types.js';
 import type { Version } from '../upgrades/version.js';
 
@@ -179,5 +180,8 @@ function reasonsOf(s: RaftCore['state'], now: number): RaftHealthReason[] {
   if (isReceiving || s.appliedIndex < (s.snapshot?.index ?? 0)) {
     add('lagging', 'a snapshot is being received or installed, and the state machine cannot serve requests until then');
   }
+
+  const gap = describeLogGap(s);
+  if (gap !== null) add('lagging', gap);
   return reasons;
 }

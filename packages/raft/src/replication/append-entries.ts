@@ -17,12 +17,14 @@ import { truncateLog } from '../storage/durability.js';
 import { isTooNew } from '../upgrades/version.js';
 import { learnCommit } from './commit.js';
 import { reportSizeLimit } from './entry-size-limit.js';
+import { noteLogGap } from './log-gap.js';
 
 /** Handles AppendEntries, including heartbeats, on a follower. `receive` has rejected earlier terms (rule 1). */
 export function onAppendEntries(s: RaftState, from: NodeId, message: AppendEntries, now: number, out: Outputs): void {
   assert(message.term === s.term, 'the term was checked on arrival');
   onLeaderContact(s, from, message.round, now, out);
   truncateForeignUid(s, out);
+  noteLogGap(s, message.prevLogIndex, now);
 
   // Rule 2: the logs must match just before the new entries.
   if (!hasPreviousEntry(s, message)) return rejectWithHint(s, from, message, out);

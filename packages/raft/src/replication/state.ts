@@ -14,6 +14,8 @@ export interface ReplicationFields {
   ackedRound: number;
   /** @internal On a follower, when to report the entry size limit next, in ms. */
   sizeLimitReportAt: number;
+  /** @internal On a follower, set while the leader's messages start beyond the end of the log. Only for health checks. */
+  logGap: LogGap | null;
 
   /**
    * The last index passed to the state machine. It is between `appliedIndex` and `commitIndex`, and is durable on this
@@ -35,6 +37,16 @@ export interface ReplicationFields {
   requestedReadNumber: number;
   /** @internal When that request was sent, in ms. */
   readRequestedAt: number;
+}
+
+/** @internal Consecutive rejections of the same `prevLogIndex` in one term. */
+export interface LogGap {
+  readonly term: number;
+  readonly prevLogIndex: number;
+  /** The time of the latest rejection, in ms. */
+  readonly rejectedAt: number;
+  /** The time since the first rejection, without pauses. */
+  readonly durationMs: number;
 }
 
 /** @internal A pending proposal. */

@@ -232,6 +232,7 @@ function stateFrom(
     ackedRound: 0,
     receiving: null,
     sizeLimitReportAt: now,
+    logGap: null,
     leading: null,
     chunkReads: [],
     transfer: null,
