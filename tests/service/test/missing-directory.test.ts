@@ -1,7 +1,13 @@
 /** Members whose data directories disappear while they run. `apps/cli/test/lost-directories.extended.ts` uses real files. */
 import { describe, expect, test, vi } from 'vitest';
+import { readRecord } from '../../../packages/core/src/service/cluster/disk-record.js';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
+
+async function removeFiles(s: Awaited<ReturnType<typeof scenario>>, id: string, pattern: RegExp) {
+  const { snapshots } = s.storage(id);
+  for (const { name } of await s.run(snapshots.list())) if (pattern.test(name)) await s.run(snapshots.remove(name));
+}
 
 describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   const family = protocol === 'Raft' ? 'raft' : 'paxos';
@@ -118,6 +124,46 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(await s.run((await s.run(s.start('n1'))).query.count())).toBe(7);
   });
 
+  test('after losing only its identity file, a member rewrites it and keeps its snapshot', async () => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    await s.run(s.member('n1').snapshot());
+    const { disk, snapshots, reportSnapshotLoss } = s.storage('n1');
+    const names = () => disk.snapshots.list().flatMap(({ name }) => (name.startsWith('service-') ? [] : name));
+    const before = names();
+    await removeFiles(s, 'n1', /^service-identity/);
+
+    reportSnapshotLoss();
+    await s.advance(2_100);
+    expect([names(), await s.run(readRecord(snapshots))]).toMatchObject([before, { id: 'n1', stage: 'started' }]);
+    expect(s.logs.join()).not.toContain('were deleted');
+  });
+
+  test.each([
+    ['its identity file', /^service-identity/],
+    ['all snapshot files', /./],
+  ])('a start without %s names the identity file, and the member rejoins on an empty disk', async (_, pattern) => {
+    const s = await scenario(protocol, { nodeOptions: { keepBytes: 0 } });
+    await s.run(s.member('n3').call.add(7));
+    await s.run(s.member('n3').snapshot());
+
+    // The second time, the disk has a later incarnation.
+    for (let round = 0; round < 2; round++) {
+      await removeFiles(s, 'n3', pattern);
+      await expect(s.run(s.start('n3'))).rejects.toThrow(/snapshots\/service-identity\.N\.snap.*empty directory/);
+      await s.wipe('n3');
+      expect(await s.run((await s.run(s.start('n3'))).query.count())).toBe(7);
+    }
+  });
+
+  test('a call on a member without its directory times out with that cause', async () => {
+    const s = await scenario(protocol, { ids: ['n1'] });
+    s.storage('n1').setMissing(true);
+    const { call, query } = s.member('n1').with({ timeoutMs: 200 });
+    for (const use of [() => call.add(1), () => query.count()]) {
+      await expect(s.run(use())).rejects.toThrow(/timed out: this member's data directory is missing/);
+    }
+  });
+
   test.each(['before', 'during'])('close() does not wait for a directory that is lost %s it', async (when) => {
     const s = await scenario(protocol, { ids: ['n1'] });
     await s.run(s.member('n1').call.add(1));
@@ -146,4 +192,21 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     const command = protocol === 'Raft' ? 'dsys raft recover-from-survivor' : 'dsys paxos restore';
     for (const report of [s.health('n1'), s.health('n2'), s.logs]) expect(JSON.stringify(report)).toContain(command);
   });
+});
+
+test('a Raft follower on a disk that was rolled back names the remedy, and rejoins on an empty disk', async () => {
+  const s = await scenario('Raft');
+  const id = s.followers()[0]!;
+  await s.run(s.crash(id));
+  const rollBack = s.copyDisk(id);
+  await s.run((await s.run(s.start(id))).call.add(7));
+  await s.advance(200);
+
+  await rollBack();
+  s.startInBackground(id);
+  await s.until(() => /rolled back to an older copy.*replace it with an empty one/.test(s.logs.join()));
+  expect(s.health(id).reasons.map(({ code }) => code)).toContain('lagging');
+
+  await s.wipe(id);
+  expect(await s.run((await s.run(s.start(id))).query.count())).toBe(7);
 });

@@ -346,9 +346,13 @@ export class Driver<V extends ProtocolTypes> {
 
   /** @internal Makes the core replace its latest snapshot whenever the storage has lost it. */
   replaceLostSnapshots(latestName: () => string | undefined, unreadable: (name: string) => V['input']): void {
-    const unsubscribe = onSnapshotLoss(this.storage, () => {
+    const unsubscribe = onSnapshotLoss(this.storage, async () => {
       const lost = latestName();
-      this.observer.log('warn', 'the folder of snapshots was deleted; keep the node running while it rewrites them');
+      // An operator may have deleted a file that is no longer needed.
+      const stored = await this.storage.snapshots.list().catch(() => []);
+      if (stored.some(({ name }) => name === lost)) return;
+
+      this.observer.log('warn', 'snapshots were deleted; keep the node running while it rewrites them');
       void retryUntilDone(this.clock, async () => {
         if (this.state !== 'running') return true;
         if (lost === undefined || latestName() !== lost) {

@@ -79,7 +79,10 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
 export interface ConnectOptions extends SecurityOptions, ClientTelemetryOptions {
   /** The cluster name. */
   readonly name: string;
-  /** Addresses by node ID. The client prefers these members, and learns the others and later changes from them. */
+  /**
+   * Addresses by node ID. The client prefers these members, and learns the others and later changes from them every 10
+   * seconds. If all members are replaced in less time, it loses the cluster, and must be opened again with the new ones.
+   */
   readonly members: Readonly<Record<string, string>>;
   /**
    * Timeout for connecting, and the default timeout of calls, in milliseconds.

@@ -1,4 +1,4 @@
-/** Writes files again from memory after the storage has recreated its deleted folder of snapshots. */
+/** Writes files again from memory after the storage has reported that snapshots were deleted. */
 import type { Storage } from '@dsys/wal';
 import type { Clock } from '../time/clock.js';
 

@@ -37,8 +37,8 @@ function defaultBudget(clock: Clock): Budget {
 
 export class Admission {
   readonly clock: Clock;
-  /** Returns what the members answered, if none of them serves the client. It explains why waiting calls expire. */
-  readonly outage: () => string | null;
+  /** Returns why waiting calls expire, if that is known. */
+  readonly timeoutCause: () => string | null;
   private readonly budget: Budget;
   private readonly refusalMessage: string;
   /** The calls of one synchronous run share it. */
@@ -47,9 +47,9 @@ export class Admission {
   private readonly shedCalls = { refused: 0, expired: 0 };
   private warnUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock, maxQueuedBytes?: number, outage: () => string | null = () => null) {
+  constructor(clock: Clock, maxQueuedBytes?: number, timeoutCause: () => string | null = () => null) {
     this.clock = clock;
-    this.outage = outage;
+    this.timeoutCause = timeoutCause;
     this.budget = maxQueuedBytes === undefined ? defaultBudget(clock) : { maxBytes: maxQueuedBytes, usedBytes: 0 };
     this.refusalMessage = `The service is overloaded or unreachable: the waiting calls have reached the limit of ${this.budget.maxBytes} bytes. Retry later, make fewer calls at once, or raise maxQueuedBytes.`;
   }

@@ -230,7 +230,7 @@ export class CallQueue {
   private drop(call: Waiting, reason: Interruption): void {
     const calls = Math.ceil(call.calls);
     if (reason === 'timeout') this.admission.recordShed('expired', calls);
-    call.reject(withoutStack(() => interrupted(reason, false, this.admission.outage())));
+    call.reject(withoutStack(() => interrupted(reason, false, this.admission.timeoutCause())));
     this.drops += calls;
     if (this.drops < MAX_DROPS_PER_TURN) return;
     this.cancelSweep?.();

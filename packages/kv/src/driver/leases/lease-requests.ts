@@ -58,7 +58,7 @@ export class LeaseRequests {
     try {
       for (let resendMs = FIRST_RESEND_MS; ; ) {
         const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
-        if (reason !== null) throw shared.interrupted(reason);
+        if (reason !== null) throw shared.interrupted(reason, false, this.replica.admission.timeoutCause());
 
         const scope = new LightScope(this.leadership.signal);
         const attempt = this.attempt({ type: 'lease', id, renews }, scope.signal).then((answer) => {
