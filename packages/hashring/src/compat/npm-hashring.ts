@@ -60,8 +60,9 @@ export class NpmHashring extends Printable {
   #pointCache: ReadonlyMap<string, Uint32Array> = new Map();
 
   /** Creates a ring. Throws `TypeError` or `RangeError` for invalid servers or options, or too many points. */
-  constructor(servers?: NpmServers, algorithm?: NpmAlgorithm | null, options: NpmHashringOptions = {}) {
+  constructor(servers?: NpmServers, algorithm?: NpmAlgorithm | null, options?: NpmHashringOptions | null) {
     super();
+    options ||= {};
     this.vnode = countOption('vnode count', options['vnode count'] ?? 40, 2 ** 24);
     this.algorithm = algorithm || 'md5';
     this.defaultport = options['default port'] || null;
@@ -292,7 +293,7 @@ export class NpmHashring extends Printable {
 export function npmHashring(
   servers?: NpmServers,
   algorithm?: NpmAlgorithm | null,
-  options?: NpmHashringOptions,
+  options?: NpmHashringOptions | null,
 ): NpmHashring {
   return new NpmHashring(servers, algorithm, options);
 }

@@ -180,6 +180,10 @@ describe('matches npm hashring 3.2.0', () => {
     expectSame(ours.add('c'), original.add('c'), ['k1', 'k2', 'k3', 'k4', 'k5']);
   });
 
+  test.each([null, false, 0, ''])('for the options %j, which mean the defaults', (options) => {
+    expectSame(...both(['a', 'b', 'c'], 'md5', options as never), ['user:1', 'user:2', 'user:3']);
+  });
+
   test('for non-string keys, which are converted to strings', () => {
     const [ours, original] = both(['a', 'b', 'c']);
     for (const key of [1, 0, -5.5, true, null, undefined, [1, 2]] as unknown as string[]) {
