@@ -152,9 +152,8 @@ describe('shareSketch', () => {
   ] as const) {
     testWith([REDIS], `transfers no unchanged ${kind}, but restores it if Redis loses the hash`, async () => {
       const clients = await Promise.all([1, 2, 3, 4].map(() => connect()));
-      const instances = clients.map((redis, i) =>
-        shareSketch(redis, name, filled(create(), idsOf(`${i}`, 2_000)), decode),
-      );
+      const instances = clients.map((redis) => shareSketch(redis, name, create(), decode));
+      for (const [i, instance] of instances.entries()) for (const id of idsOf(`${i}`, 2_000)) instance.add(id);
       for (let round = 0; round < 3; round++) await syncAll(instances);
       expect(await bytesMovedBy(() => syncAll(instances))).toBeLessThan(MAX_IDLE_BYTES);
 

@@ -50,6 +50,12 @@ export function shareSketch<S extends Sketch<S>>(redis: Redis, name: string, own
   const probe = own.clone();
   probe.add('probe');
   const isIdempotent = includes(probe, probe);
+  if (!isIdempotent && !includes(own, own)) {
+    throw new TypeError(
+      `${name}: a count-min sketch must start empty, or every start would add its counts again; ` +
+        "publish saved counts under a fixed field, as in redis.hset(name, 'saved-by-a', Buffer.from(saved.toBytes()))",
+    );
+  }
 
   // A restarted process needs a new ID, or it would overwrite what it counted before.
   const processId = randomUUID();
