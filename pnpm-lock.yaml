@@ -606,6 +606,9 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
     devDependencies:
+      '@dsys/check':
+        specifier: workspace:^
+        version: link:../packages/check
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../tests/kits/machine-kit

@@ -12,7 +12,7 @@ const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 const PROGRAMS = ['hash-ring', 'sketches', 'services', 'key-value', 'testing', 'advanced'].flatMap((group) =>
   readdirSync(join(folder, group)).flatMap((entry) => {
     if (entry.endsWith('.ts')) return [join(group, entry)];
-    const names = ['main', 'node', 'worker', 'migrate'].map((name) => join(group, entry, `${name}.ts`));
+    const names = ['main', 'node', 'worker', 'admin', 'bench'].map((name) => join(group, entry, `${name}.ts`));
     return names.filter((name) => existsSync(join(folder, name)));
   }),
 );

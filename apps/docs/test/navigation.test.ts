@@ -80,7 +80,7 @@ describe('links from a guide', () => {
     ['../../../tests/cluster/', { href: '../source/tests/cluster/index.md' }],
     ['../../../tests/cluster/README.md#limits', { href: '../source/tests/cluster/index.md#limits' }],
     ['../../../examples/key-value/live-config.ts', { href: '../examples/live-config.md' }],
-    ['../../../examples/hash-ring/migrate/run-plan.ts', { href: '../examples/migrate.md#run-plan-ts' }],
+    ['../../../examples/hash-ring/migrate/redis-store.ts', { href: '../examples/migrate.md#redis-store-ts' }],
     ['../../../docs/failover.gif', { path: 'docs/failover.gif' }],
     ['../../../examples/hash-ring/migrate', { href: '../examples/migrate.md' }],
   ])('%s resolves to %o', (href, expected) => {

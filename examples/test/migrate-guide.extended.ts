@@ -1,0 +1,147 @@
+/** Runs the programs of the guide "Add or remove a server" as printed, apart from their ports. */
+import { execFile } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { libketama } from '@dsys/hashring/compat';
+import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
+import { build } from 'esbuild';
+import { expect, test } from 'vitest';
+import { writeGuideFiles } from './guide-project.js';
+import { type Fleet, POLLING, startFleet } from './migrate-fleet.js';
+
+const EXAMPLES = join(import.meta.dirname, '..');
+const GUIDE = readFileSync(join(EXAMPLES, '../apps/docs/guide/add-or-remove-a-server.md'), 'utf8');
+const KEYS = Array.from({ length: 1_500 }, (_, i) => `key:${i}`);
+const EXPIRES_AT_MS = 4e12;
+
+/** Bundles one file of a project, after `edit` has changed the text of each. Returns a function that runs it. */
+async function compile(fleet: Fleet, project: string, file: string, edit = (code: string) => code) {
+  for (const name of readdirSync(project)) {
+    const code = edit(readFileSync(join(project, name), 'utf8'));
+    const addressOf = (_: string, number: string) => fleet.servers['abcd'[Number(number) - 1]!]!.address;
+    writeFileSync(join(project, name), code.replace(/127\.0\.0\.1:700(\d)/g, addressOf));
+  }
+
+  const outfile = join(project, 'bundle.mjs');
+  await build({
+    entryPoints: [join(project, file)],
+    outfile,
+    nodePaths: [join(EXAMPLES, 'node_modules')],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    conditions: ['@dsys/source'],
+    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+  });
+  return (...args: string[]) => promisify(execFile)(process.execPath, [outfile, ...args], { cwd: project });
+}
+
+/** Fills the servers a, b and c with hashes, of which every second one has an expiry. */
+async function prepare(edit?: (code: string) => string) {
+  const [fleet, project] = [await startFleet(), newFolder('guide-')];
+  writeGuideFiles(project, 'add-or-remove-a-server');
+  const move = await compile(fleet, project, 'move.mjs', edit);
+
+  const redisOf = (ring, key: string) => fleet.servers[ring.owner(key).id]!.redis;
+  const [before, after] = [fleet.ringOf('abc'), fleet.ringOf('abcd')];
+  const expected = new Map(KEYS.map((key, i) => [key, [key, i % 2 ? EXPIRES_AT_MS : -1]]));
+  await Promise.all(KEYS.map((key) => redisOf(before, key).hset(key, 'field', key)));
+  await Promise.all(KEYS.map((key, i) => i % 2 && redisOf(before, key).pexpireat(key, EXPIRES_AT_MS)));
+
+  async function expectMovedTo(ring): Promise<void> {
+    const keys = [...expected.keys()];
+    const read = (key: string) =>
+      Promise.all([redisOf(ring, key).hget(key, 'field'), redisOf(ring, key).pexpiretime(key)]);
+    expect(await Promise.all(keys.map(read))).toEqual([...expected.values()]);
+    expect((await Promise.all([...'abcd'].map(fleet.keysOn))).flat().sort()).toEqual(keys.sort());
+  }
+
+  /** Kills a step once it is blocked on its first write to a server. */
+  async function interrupt(step: string, id: string): Promise<void> {
+    const { redis } = fleet.servers[id]!;
+    await redis.client('PAUSE', 600_000, 'WRITE');
+    const running = move(step);
+    await expect.poll(() => redis.info('clients'), POLLING).toContain('blocked_clients:1');
+    running.child.kill('SIGKILL');
+    await expect(running).rejects.toThrow();
+    await redis.client('KILL', 'TYPE', 'normal');
+    await redis.client('UNPAUSE');
+  }
+
+  return { fleet, project, move, interrupt, before, after, redisOf, expected, expectMovedTo };
+}
+
+describeWith([REDIS], 'the program for stopped writers', () => {
+  test('both steps can be interrupted and repeated, and neither runs out of order', async () => {
+    const replaceA = (code: string) => code.replace('before.with(', "before.without('a').with(");
+    const { fleet, move, interrupt, before, redisOf, expected, expectMovedTo } = await prepare(replaceA);
+    const after = fleet.ringOf('bcd');
+    await expect(move('clean')).rejects.toThrow('no finished copy');
+
+    await interrupt('copy', 'c');
+    await expect(move('clean')).rejects.toThrow('no finished copy');
+
+    // The operator gives up, and a writer deletes a key that has already been copied.
+    await expect.poll(() => fleet.keysOn('d'), POLLING).not.toEqual([]);
+    const [deleted] = await fleet.keysOn('d');
+    await redisOf(before, deleted!).del(deleted!);
+    expected.delete(deleted!);
+    await move('copy');
+
+    const written = (await fleet.keysOn('d'))[0]!;
+    await redisOf(after, written).hset(written, 'field', 'after the switch');
+    expected.get(written)![0] = 'after the switch';
+    await expect(move('copy')).rejects.toThrow('already copied');
+
+    await interrupt('clean', 'b');
+    await move('clean');
+    await expect(move('copy')).rejects.toThrow('does not belong');
+    await expectMovedTo(after);
+  });
+
+  test('a misplaced key is refused, and a finished copy can be given up and started afresh', async () => {
+    const { fleet, project, move, before, after, redisOf, expected, expectMovedTo } = await prepare();
+    await fleet.servers.d.redis.set('foreign', 1);
+    await expect(move('copy')).rejects.toThrow('foreign does not belong on d');
+    expect(await fleet.servers.d.redis.del('foreign')).toBe(1);
+
+    await move('copy');
+    const [deleted] = await fleet.keysOn('d');
+    await redisOf(before, deleted!).del(deleted!);
+    expected.delete(deleted!);
+    writeFileSync(join(project, readdirSync(project).find((name) => name.endsWith('.txt'))!), 'copying\n');
+
+    await move('copy');
+    await move('clean');
+    await expectMovedTo(after);
+  });
+
+  test('with the edit that the guide describes, it changes the dialect', async () => {
+    const [, isMoving] = /define `isMoving` as\s+`(.+?)`/.exec(GUIDE)!;
+    const edit = (code: string) =>
+      code
+        .replace(/const plan = .*\nconst isMoving = .*/, `const isMoving = ${isMoving};`)
+        .replace(/export const after = .*/, 'export const after = Ring.of(before.nodes, { dialect: libketama() });')
+        .replace('import { Ring }', "import { libketama } from '@dsys/hashring/compat';\n$&");
+    const { fleet, move, expectMovedTo } = await prepare(edit);
+    await move('copy');
+    await move('clean');
+    await expectMovedTo(fleet.ringOf('abc', { dialect: libketama() }));
+  });
+});
+
+describeWith([REDIS], 'the client in the guide', () => {
+  test('it prints the same replies before and after a move', async () => {
+    const [fleet, project] = [await startFleet(), newFolder('guide-')];
+    const [, code] = /imports the example's files\n(.*?)^```/ms.exec(GUIDE)!;
+    const folder = join(EXAMPLES, 'hash-ring/migrate').replaceAll('\\', '/');
+    writeFileSync(join(project, 'app.ts'), code!.replaceAll('./migrate', folder));
+    const app = await compile(fleet, project, 'app.ts');
+
+    await fleet.init('abc');
+    expect((await app()).stdout).toBe("1\nAda\n[ 'name', 'Ada' ]\n");
+    await fleet.move('cd');
+    expect((await app()).stdout).toBe("2\nAda\n[ 'name', 'Ada' ]\n");
+  });
+});
