@@ -23,7 +23,7 @@ interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
   readonly minVoters?: number;
-  /** Whether about half of the changes are `strict`, as a node's are. */
+  /** Whether about half of the changes are `strict`, and half of the transfers set `allowDistant`, as a node's do. */
   readonly mixesStrict?: boolean;
 }
 
@@ -47,7 +47,9 @@ export const membersWorkload = ({
       : workload.describe(op);
   },
   input(op, ref, diskOf) {
-    if (op.f === 'transfer') return { type: 'transfer', ref, to: op.to };
+    if (op.f === 'transfer') {
+      return { type: 'transfer', ref, to: op.to, ...(mixesStrict && { allowDistant: ref % 2 === 0 }) };
+    }
     if (op.f !== 'change') return workload.input(op, ref, diskOf);
     const named = (ids: readonly string[]) => ids.map((id) => ({ id, incarnation: diskOf(id), address: id }));
     const target = { voters: named(op.voters), learners: named(op.learners) };

@@ -64,6 +64,8 @@ export interface ServiceNode {
   cancelChange?(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Makes another voter the leader. */
   transferLeadership(to: NodeId, options: CallOptions): Promise<{ readonly outcome: string }>;
+  /** @internal On the leader, returns the latest heartbeat round that a member has acknowledged. */
+  ackedRoundOf?(id: NodeId): number;
   /** Requests a snapshot of the applied state. A `snapshot` event reports the result. */
   takeSnapshot?(): void;
   /** @internal Without it, a member can neither verify its replay nor wait for a snapshot. */

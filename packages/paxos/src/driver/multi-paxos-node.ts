@@ -353,7 +353,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
 
   /**
    * Makes this leader step down, and hands leadership over to the voter `to` once that has every chosen slot. During
-   * the transfer, proposals return `transferring`. The transfer times out after `electionTimeoutMs.max`.
+   * the transfer, proposals return `transferring`. The target has `electionTimeoutMs.max` to catch up, and as long again
+   * to win its election.
    *
    * @example
    * ```ts
@@ -369,7 +370,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
     // A transfer can be the remedy for overload.
     const urgent = { ...callOptions('MultiPaxosNode.transferLeadership', options), isUrgent: true };
-    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to: id }), urgent)) as MultiPaxosTransferResult;
+    const make = (ref: Ref) => ({ type: 'transfer', ref, to: id, allowDistant: true }) as const;
+    return (await this.driver.ask(make, urgent)) as MultiPaxosTransferResult;
   }
 
   /**
@@ -461,6 +463,11 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   /** @internal Lets a service read the log. */
   logView(): LogView {
     return this.core.state;
+  }
+
+  /** @internal On the leader, returns the latest heartbeat round that a member has acknowledged. */
+  ackedRoundOf(id: NodeId): number {
+    return this.core.state.leading?.peers.get(id)?.ackedRound ?? 0;
   }
 
   /** @internal Returns the ballot without its ID, if this node leads it without lease reads. */

@@ -151,7 +151,7 @@ function handleInput(s: LogState, input: Input<MultiPaxosTypes>, now: number, ou
     case 'cancelChange':
       return cancelChange(s, input.ref, out);
     case 'transfer':
-      return transfer(s, input.ref, input.to, now, out);
+      return transfer(s, input, now, out);
     case 'leaderDown':
       return onLeaderDown(s, input.leaseFreeBallot, now);
     case 'slowLink':

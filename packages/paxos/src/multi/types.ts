@@ -120,7 +120,18 @@ export type MultiPaxosInput =
    * Transfers leadership to a voter. The result is `transferred` once it leads. Until then, proposals return
    * `transferring`.
    */
-  | { readonly type: 'transfer'; readonly ref: Ref; readonly to: NodeId }
+  | {
+      readonly type: 'transfer';
+      readonly ref: Ref;
+      readonly to: NodeId;
+      /**
+       * Whether the target may respond later than a quorum does. `MultiPaxosNode` always sets it. Without it, a transfer
+       * times out if the target's round trip is more than a heartbeat interval longer than the quorum's.
+       *
+       * @defaultValue `false`
+       */
+      readonly allowDistant?: boolean;
+    }
   /**
    * Revokes the lease after a system suspend, during which the clock stopped. The next acknowledged heartbeat round
    * renews it.

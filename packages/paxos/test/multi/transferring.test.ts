@@ -93,3 +93,36 @@ test('only a leader can transfer leadership, and only to another voter', () => {
     reason: 'unknown-member',
   });
 });
+
+/** n3 has every slot. Its responses to n1 arrive after n2 has acknowledged the next heartbeat. */
+function transferToDistant(allowDistant: boolean) {
+  const harness = begun();
+  harness.settle();
+  harness.wake('n1');
+  harness.settle();
+  const heartbeat = () => {
+    harness.wake('n1');
+    for (const to of ['n2', 'n3']) harness.deliver({ to, type: 'accept' });
+    harness.deliver({ from: 'n2', type: 'accepted' });
+  };
+
+  heartbeat();
+  const ref = harness.request('n1', { type: 'transfer', to: 'n3', allowDistant });
+  expect(harness.waiting({ type: 'handOver' })).toEqual([]); // n3 may be down.
+  heartbeat();
+  harness.deliver(harness.waiting({ from: 'n3', type: 'accepted' })[0]!);
+  return { harness, ref };
+}
+
+test.each([true, false])('a target that is a heartbeat late takes over only with allowDistant (%s)', (allowDistant) => {
+  const { harness } = transferToDistant(allowDistant);
+  expect(harness.waiting({ type: 'handOver', to: 'n3' })).toHaveLength(allowDistant ? 1 : 0);
+});
+
+test('with allowDistant, the target has a whole election timeout to win after the handover', () => {
+  const { harness, ref } = transferToDistant(true);
+  harness.pass(299, 1, ['n1']);
+  expect(harness.outcome(ref)).toBeNull();
+  harness.pass(2, 1, ['n1']);
+  expect(harness.outcome(ref)).toBe('not-transferred');
+});

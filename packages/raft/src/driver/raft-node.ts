@@ -357,6 +357,11 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
     return term === null ? null : [term];
   }
 
+  /** @internal On the leader, returns the latest heartbeat round that a member has acknowledged. */
+  ackedRoundOf(id: NodeId): number {
+    return this.core.state.progress.get(id)?.ackedRound ?? 0;
+  }
+
   /** @internal Reports the loss of a leader whose `leaseFreeEpoch` returned this term. */
   hintLeaderDown(leader: NodeId, [leaseFreeTerm = 0]: readonly number[]): void {
     if (this.driver.status().state === 'running') this.driver.tell({ type: 'leaderDown', leader, leaseFreeTerm });

@@ -6,7 +6,7 @@
  * The leader steps down when it sends `handOver`, because acceptors ignore candidates while they have a leader. This
  * also ends its lease. If the target then fails, a normal election follows.
  */
-import { electionTimeoutOf, type Ref } from '@dsys/core';
+import { electionTimeoutOf } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { learnChosen } from '../acceptor.js';
 import { memberIn } from '../membership/configuration.js';
@@ -16,12 +16,14 @@ import type { LogMessage } from '../message.js';
 import { send } from '../send.js';
 import { isSameBallot, type LogState, mayLead, type Outputs } from '../state.js';
 import { isDiskHung } from '../storage/durability.js';
-import type { MultiPaxosAnswer, Refused } from '../types.js';
+import type { MultiPaxosAnswer, MultiPaxosInput, Refused } from '../types.js';
 import { becomeFollower, resetElectionTimer } from './follower.js';
 import { campaign } from './phase1.js';
 
+type TransferRequest = Extract<MultiPaxosInput, { type: 'transfer' }>;
+
 /** Starts a transfer, or returns the reason for rejecting it. */
-export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Outputs): void {
+export function transfer(s: LogState, { ref, to, allowDistant }: TransferRequest, now: number, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const refuse = (reason: Refused['reason'], message: string): void => answer({ outcome: 'refused', reason, message });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
@@ -34,19 +36,23 @@ export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Ou
     return refuse('not-a-voter', `${to} is not a voter and cannot lead: choose one of the voters.`);
   }
 
-  s.transfer = { ref, to, until: now + electionTimeoutOf(s).max };
+  const until = now + electionTimeoutOf(s).max;
+  s.transfer = allowDistant ? { ref, to, until, round: s.leading!.quorumRound } : { ref, to, until };
   out.push({ type: 'event', event: { type: 'transfer', what: 'begun', to } });
 }
 
 /** Called at the end of each step. Sends `handOver` when the target is ready, and reports the result to the caller. */
 export function followTransfer(s: LogState, now: number, out: Outputs): void {
-  const { to, until } = s.transfer!;
+  const { to, until, round } = s.transfer!;
   if (s.role === 'leader' && now < until) {
-    if (!isCaughtUp(s, to)) return;
+    if (!isCaughtUp(s, to, round ?? s.leading!.quorumRound)) return;
     const all = [...s.leading!.peers.keys()];
     send(s, all, { type: 'handOver', ballot: s.promised!, chosenIndex: s.chosenIndex, to }, out);
     out.push({ type: 'event', event: { type: 'transfer', what: 'asked', to } });
     becomeFollower(s, null, 'handed over', now, out);
+
+    // A distant target needs two more round trips before this node hears that it leads.
+    if (round !== undefined) s.transfer = { ...s.transfer!, until: now + electionTimeoutOf(s).max };
   } else if (s.leader === to) {
     end(s, { outcome: 'transferred', to }, out);
   } else if (s.leader !== null || now >= until) {
@@ -56,15 +62,15 @@ export function followTransfer(s: LogState, now: number, out: Outputs): void {
 }
 
 /**
- * Whether all slots are chosen and durable on the target, and the target has acknowledged the latest heartbeat round
- * that a quorum has acknowledged.
+ * Whether all slots are chosen and durable on the target, and the target has acknowledged the heartbeat round `round`.
+ * The round keeps a leader from stepping down for a target that has been down since the last command.
  */
-function isCaughtUp(s: LogState, to: NodeId): boolean {
+function isCaughtUp(s: LogState, to: NodeId, round: number): boolean {
   const { log, chosenIndex, leading } = s;
   const voter = memberIn(newestEpoch(s)!.members.voters, to);
   const peer = leading!.peers.get(to);
   if (chosenIndex < log.lastIndex || voter === null || peer === undefined) return false;
-  return peer.disk === diskOf(voter) && peer.matchIndex === log.lastIndex && peer.ackedRound >= leading!.quorumRound;
+  return peer.disk === diskOf(voter) && peer.matchIndex === log.lastIndex && peer.ackedRound >= round;
 }
 
 function end(s: LogState, answer: MultiPaxosAnswer, out: Outputs): void {
