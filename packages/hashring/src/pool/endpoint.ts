@@ -9,7 +9,7 @@
  * fault, probes cannot show that it is over either, so a *trial call* or a `reset` must succeed too.
  *
  * If the probes of all nodes fail, the probe itself may be broken. Ejected nodes then get trial calls too, and a node
- * whose trial succeeds is judged by its calls alone, until it passes a probe or, with failover, most nodes do.
+ * whose trial succeeds is judged by its calls alone, until it passes a probe or, with failover, any node does.
  *
  * Each change of state starts a new epoch, and results from an earlier epoch do not affect the node's health. Within an
  * epoch, at most one check is scheduled or running: an `open`, a `probe`, a `reset` or a trial call. Only probes that
@@ -38,8 +38,8 @@ export interface Host<N extends RingNode, C> {
   canSpare(endpoint: Endpoint<N, C>): boolean;
   owns(endpoint: Endpoint<N, C>, key: Key): boolean;
   doAllProbesFail(): boolean;
-  /** Returns whether more than half of the nodes that are up pass their probes. */
-  doMostProbesPass(): boolean;
+  /** Returns whether any node is up and passes its probes. */
+  hasHealthyNode(): boolean;
 }
 
 /** The end of an attempt. After `retry` the call must avoid this node. After `reroute` it has only waited. */
@@ -148,7 +148,7 @@ export class Endpoint<N extends RingNode, C> {
     clients.send(call, options, (attemptOutcome, result) => {
       const outcome = this.classify(attemptOutcome, result, options.idempotent);
       if (outcome.isFailure) this.totals.failures++;
-      this.recordLoad(attemptOutcome, outcome.isFailure && key !== undefined && isTimeout(result));
+      this.recordLoad(attemptOutcome, outcome.isFailure && isTimeout(result) ? key : undefined);
       done(outcome);
       if (epoch !== this.epoch) return;
 
@@ -215,10 +215,12 @@ export class Endpoint<N extends RingNode, C> {
   }
 
   /** Calls from an earlier epoch count too, because an ejection does not empty the server's queue. */
-  private recordLoad(attemptOutcome: AttemptOutcome, hasTimedOut: boolean): void {
+  private recordLoad(attemptOutcome: AttemptOutcome, timedOutKey: Key | undefined): void {
     this.load.pending--;
     if (attemptOutcome === 'returned') this.load.recordSuccess();
-    if (hasTimedOut && this.state !== 'draining') this.host.throttle.recordTimeout(this.load);
+    if (timedOutKey !== undefined && this.state !== 'draining') {
+      this.host.throttle.recordTimeout(this.load, timedOutKey);
+    }
   }
 
   private recordSuccess(): void {
@@ -440,12 +442,12 @@ export class Endpoint<N extends RingNode, C> {
   }
 
   /**
-   * A node that is up without a good probe was admitted by a trial call. A fix of the probe may reach it last, so failed
-   * probes eject it only once enough fixed nodes can take its keys.
+   * A node that is up without a good probe was admitted by a trial call. Its calls may return error responses, which
+   * the pool cannot see, so failed probes eject it again as soon as a healthy node can take its keys.
    */
   private isHealthFromCalls(): boolean {
     if (this.state !== 'up' || this.passesProbes) return false;
-    return !(this.settings.failover && this.host.doMostProbesPass());
+    return !(this.settings.failover && this.host.hasHealthyNode());
   }
 
   /** A reset replaces the trial call, which could otherwise read a stale value. */

@@ -69,7 +69,7 @@ export interface PoolOptions<N extends RingNode, C> {
   readonly hashTag?: string | undefined;
   /**
    * Whether the next node in a key's preference list serves when the owner fails. While calls time out on many nodes,
-   * they fail over only to nodes with short queues, so that failover does not prolong an overload.
+   * those nodes take other nodes' keys only if their queues are short, so that failover does not prolong an overload.
    *
    * @defaultValue `false`, or `true` with `bounded`
    */

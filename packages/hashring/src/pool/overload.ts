@@ -2,15 +2,19 @@
  * Keeps failover from prolonging an overload. Servers often finish a call after its timeout, so retries and the keys of
  * ejected nodes can keep their queues full long after the cause has gone (a retry storm).
  *
- * A node is *slow* if its latest calls have all timed out. When many nodes are slow, failover is *throttled*: a node
- * takes another node's key only if it has no more pending calls than it has just answered in one *period*, which is half
- * of the timeout. By Little's law, failover then adds to no queue that takes longer than a period. A longer queue gets
- * only its own node's keys, so it drains whenever it would without failover.
+ * A node is *slow* if its latest calls have all timed out. When many nodes are slow, failover is *throttled*: a node that
+ * has been slow takes another node's key only if it has no more pending calls than it has just answered in one *period*,
+ * which is half of the timeout. By Little's law, failover then adds to no such queue that takes longer than a period. A
+ * longer queue gets only its own node's keys, so it drains whenever it would without failover.
+ *
+ * The other nodes are exempt from that test, because a healthy server fails it if each call takes longer than a period.
  *
  * Calls that bypass the queue, such as cache hits, hide it from that test. A node is *congested* if it answers some calls
  * while others time out. When many nodes are congested, calls that time out are not retried. Failover itself continues,
  * because a URL that hangs on every node looks the same.
  */
+import { copyString } from '@dsys/hash';
+import type { Key } from '../ring/dialect.js';
 import type { PoolClock } from './options.js';
 import type { NodeState } from './types.js';
 
@@ -28,6 +32,10 @@ export class Load {
   /** A success clears this, and so do `EXPIRY_PERIODS` without a timeout. */
   private consecutiveTimeouts = 0;
   private periodsSinceTimeout = EXPIRY_PERIODS;
+  /** The key of the latest timeout, while that is recent. */
+  private lastKey: string | undefined;
+  /** True from becoming slow until the node has no recent timeout, and failover is not throttled. */
+  private hasBeenSlow = false;
   private current = { successes: 0, timeouts: 0 };
   private previous = { successes: 0, timeouts: 0 };
 
@@ -45,6 +53,7 @@ export class Load {
   }
 
   get hasRoom(): boolean {
+    if (!this.hasBeenSlow) return true;
     return !this.isSlow && this.pending <= Math.max(this.current.successes, this.previous.successes);
   }
 
@@ -53,10 +62,16 @@ export class Load {
     this.consecutiveTimeouts = 0;
   }
 
-  recordTimeout(): void {
+  /** Repeated timeouts of one key count once, because a key that hangs says nothing about the node's queue. */
+  recordTimeout(key: Key): void {
+    const text = String(key);
+    if (text === this.lastKey) return;
+
+    this.lastKey = copyString(text);
     this.current.timeouts++;
     this.consecutiveTimeouts++;
     this.periodsSinceTimeout = 0;
+    this.hasBeenSlow ||= this.isSlow;
   }
 
   clearSuccesses(): void {
@@ -64,11 +79,15 @@ export class Load {
     this.previous.successes = 0;
   }
 
-  endPeriod(): void {
+  endPeriod(isThrottled: boolean): void {
     this.previous = this.current;
     this.current = { successes: 0, timeouts: 0 };
     this.periodsSinceTimeout++;
-    if (!this.hasRecentTimeout) this.consecutiveTimeouts = 0;
+    if (this.hasRecentTimeout) return;
+
+    this.consecutiveTimeouts = 0;
+    this.lastKey = undefined;
+    if (!isThrottled) this.hasBeenSlow = false;
   }
 }
 
@@ -106,14 +125,14 @@ export class FailoverThrottle {
     return this.periodsSinceCongestion >= EXPIRY_PERIODS;
   }
 
-  recordTimeout(load: Load): void {
+  recordTimeout(load: Load, key: Key): void {
     if (this.cancelTimer === undefined) {
       // The successes so far belong to no period.
       for (const node of this.nodes()) node.load.clearSuccesses();
       this.startPeriod();
     }
 
-    load.recordTimeout();
+    load.recordTimeout(key);
     if (this.isWidespread(({ isCongested }) => isCongested)) this.periodsSinceCongestion = 0;
     if (this.isWidespread(({ isSlow }) => isSlow)) {
       this.isActive = true;
@@ -147,15 +166,15 @@ export class FailoverThrottle {
   }
 
   private endPeriod(): void {
-    const nodes = this.nodes();
-    for (const { load } of nodes) load.endPeriod();
-
     this.quietPeriods++;
     this.periodsSinceCongestion++;
     this.periodsSinceOverload++;
     if (this.quietPeriods >= EXPIRY_PERIODS || this.periodsSinceOverload >= MAX_THROTTLED_PERIODS) {
       this.isActive = false;
     }
+
+    const nodes = this.nodes();
+    for (const { load } of nodes) load.endPeriod(this.isActive);
 
     this.cancelTimer = undefined;
     if (this.isActive || !this.retriesTimeouts || nodes.some(({ load }) => load.hasRecentTimeout)) this.startPeriod();

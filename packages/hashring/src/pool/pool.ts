@@ -122,10 +122,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       defer: this.defer,
       throttle: new FailoverThrottle(settings, () => [...this.endpoints.values()]),
       doAllProbesFail: () => ![...this.endpoints.values()].some(({ passesProbes }) => passesProbes),
-      doMostProbesPass: () => {
-        const up = [...this.endpoints.values()].filter(({ state }) => state === 'up');
-        return 2 * up.filter(({ passesProbes }) => passesProbes).length > up.length;
-      },
+      hasHealthyNode: () => [...this.endpoints.values()].some((each) => each.state === 'up' && each.passesProbes),
       canSpare: (endpoint) => this.router?.canSpare(endpoint) ?? true,
       owns: (endpoint, key) => this.router?.owner(key) === endpoint,
     };

@@ -30,7 +30,7 @@ test('a successful trial call readmits its node, which stays up although its pro
 
 test.each([
   { failover: false, serving: ['abc', 'abc', 'abc'] },
-  { failover: true, serving: ['abc', 'ab', 'abc'] },
+  { failover: true, serving: ['a', 'ab', 'abc'] },
 ])('a rolling fix of the probe fails no call: %o', async ({ failover, serving }) => {
   const { pool, clock, down } = await allReadmitted({ failover });
   for (const [step, id] of IDS.entries()) {
@@ -50,17 +50,12 @@ test.each([false, true])('a node that drains after its probe was fixed is ejecte
   expect(log).toEqual(['eject a']);
 });
 
-test('failed probes eject a readmitted node once more than half of the serving nodes pass theirs', async () => {
-  const open = (id: string) => (IDS.includes(id) ? id : fail());
-  const { pool, clock, down, call } = await allEjected({ nodes: [...IDS, 'd', 'e'], open, failover: true });
+test('failed probes eject a readmitted node only once a node that passes its probes is up', async () => {
+  const { clock, down, log, call } = await allEjected({ failover: true, healthyThreshold: 5 });
   expect(await call()).toBe('a');
-  const states: string[] = [];
-  for (const id of ['b', 'c']) {
-    down.delete(id);
-    await clock.advance(5_000);
-    states.push(pool.status().nodes[0]!.state);
-  }
-  expect(states).toEqual(['up', 'ejected']);
+  down.delete('b');
+  await clock.advance(6_000);
+  expect(log).toEqual(['readmit a', 'readmit b', 'eject a']);
 });
 
 test('a pool whose probe has never passed serves calls, and reports the probe', async () => {

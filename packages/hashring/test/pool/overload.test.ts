@@ -1,7 +1,18 @@
 import { describe, expect, test } from 'vitest';
+import type { RingNode } from '../../src/index.js';
+import type { Pool } from '../../src/pool/index.js';
 import { FailoverThrottle, Load } from '../../src/pool/overload.js';
 import { never } from './clock.js';
 import { codeOf, fail, KEY, KEYS, setUp } from './harness.js';
+
+/** Returns a function that gives a node's keys in turn. */
+function rotatingKeys(pool: Pool<RingNode, string>): (id: string) => string {
+  let count = 0;
+  return (id) => {
+    while (pool.owner(`key-${++count}`) !== id);
+    return `key-${count}`;
+  };
+}
 
 /** Opens a pool with failover whose node a is down. A period lasts 1 s. */
 async function setUpFailover(ids = 'abc', options = {}) {
@@ -13,9 +24,10 @@ async function setUpFailover(ids = 'abc', options = {}) {
   down.add('a');
   await clock.advance(3_000);
 
-  /** Makes one call time out for each letter. */
-  async function timeOut(owners: string): Promise<void> {
-    for (const id of owners) void pool.run(keyOf(id), never, { timeoutMs: 1, failover: false }).catch(codeOf);
+  const nextKeyOf = rotatingKeys(pool);
+  /** Makes one call time out for each letter, by default each with another key. */
+  async function timeOut(owners: string, keyFor = nextKeyOf): Promise<void> {
+    for (const id of owners) void pool.run(keyFor(id), never, { timeoutMs: 1, failover: false }).catch(codeOf);
     await clock.advance(1);
   }
   /** Returns how many of 20 concurrent calls for a key of node a are served. */
@@ -23,7 +35,13 @@ async function setUpFailover(ids = 'abc', options = {}) {
     const results = await Promise.allSettled(Array.from({ length: 20 }, () => pool.run(keyOf('a'), String)));
     return results.filter(({ status }) => status === 'fulfilled').length;
   }
-  return { ...setup, keyOf, succeed, timeOut, failOver };
+  /** Returns the nodes that serve the keys of node a. */
+  async function servers(): Promise<string> {
+    const ids = new Set<string>();
+    for (let i = 0; i < 50; i++) ids.add(await pool.run(nextKeyOf('a'), String));
+    return [...ids].sort().join('');
+  }
+  return { ...setup, keyOf, succeed, timeOut, failOver, servers };
 }
 
 describe('evidence of overload', () => {
@@ -32,12 +50,20 @@ describe('evidence of overload', () => {
     ['ab', 'bbb', 0],
     ['abc', 'bbb', 20],
     ['abc', 'bbbccc', 0],
-    ['abcde', 'bbbccc', 2],
-    ['abcdef', 'bbbccc', 20],
+    ['abcde', 'bbbccc', 20],
   ])('with the nodes %s, after timeouts on %s, %d of 20 calls fail over', async (ids, timeouts, served) => {
     const { timeOut, failOver } = await setUpFailover(ids);
     await timeOut(timeouts);
     expect(await failOver()).toBe(served);
+  });
+
+  test.each([
+    ['abcde', 'de'],
+    ['abcdef', 'bcdef'],
+  ])('with the nodes %s, of which b and c are slow, calls fail over to %s', async (ids, expected) => {
+    const { timeOut, servers } = await setUpFailover(ids);
+    await timeOut('bbbccc');
+    expect(await servers()).toBe(expected);
   });
 
   test.each([
@@ -52,12 +78,27 @@ describe('evidence of overload', () => {
   });
 
   test('a slow node still counts after its ejection', async () => {
-    const { clock, down, timeOut, failOver } = await setUpFailover('abcde');
+    const { clock, down, timeOut, servers } = await setUpFailover('abcde');
     await timeOut('bbb');
     down.add('b');
     await clock.advance(3_000);
     await timeOut('ccc');
-    expect(await failOver()).toBe(2);
+    expect(await servers()).toBe('de');
+  });
+
+  test('repeated timeouts of one key are no evidence', async () => {
+    const { keyOf, timeOut, failOver } = await setUpFailover('ab');
+    await timeOut('bbb', keyOf);
+    expect(await failOver()).toBe(20);
+  });
+
+  test('a key counts again once its timeout has expired', async () => {
+    const { clock, keyOf, timeOut, failOver } = await setUpFailover('ab');
+    await timeOut('b', keyOf);
+    await clock.advance(5_000);
+    await timeOut('b', keyOf);
+    await timeOut('bb');
+    expect(await failOver()).toBe(0);
   });
 
   test('connection errors, and timeouts with a success between them, are no evidence', async () => {
@@ -69,9 +110,10 @@ describe('evidence of overload', () => {
     expect(await failOver()).toBe(20);
   });
 
-  test('the retries of a key that hangs everywhere are no evidence', async () => {
-    const { pool, clock, keyOf, failOver } = await setUpFailover();
-    for (let i = 0; i < 3; i++) void pool.run(keyOf('b'), never, { idempotent: true, timeoutMs: 1 }).catch(codeOf);
+  test('the retries of keys that hang everywhere are no evidence', async () => {
+    const { pool, clock, failOver } = await setUpFailover();
+    const nextKeyOf = rotatingKeys(pool);
+    for (let i = 0; i < 3; i++) void pool.run(nextKeyOf('b'), never, { idempotent: true, timeoutMs: 1 }).catch(codeOf);
     await clock.advance(2);
     expect(await failOver()).toBe(20);
   });
@@ -151,6 +193,14 @@ describe('throttled failover', () => {
     expect(await failOver()).toBe(1);
   });
 
+  test('a node that was slow in an earlier overload takes any number of calls', async () => {
+    const { clock, timeOut, failOver } = await setUpFailover('abcd');
+    await timeOut('bbb');
+    await clock.advance(5_000);
+    await timeOut('cccddd');
+    expect(await failOver()).toBe(20);
+  });
+
   test('with bounded loads, calls stay on their owner if no other node has room', async () => {
     const { succeed, timeOut } = await setUpFailover('abc', { bounded: { epsilon: 0.25 } });
     await timeOut('bbbccc');
@@ -165,7 +215,8 @@ describe('throttled failover', () => {
   ])('with failover %s and timeouts on %s, bad rounds give the events %j', async (failover, timeouts, events) => {
     const { pool, clock, log, failCall } = await setUp({ failover, nodes: [...'abcd'] });
     const ownedBy = (id: string) => KEYS.filter((key) => pool.owner(key) === id);
-    for (const id of timeouts) void pool.run(ownedBy(id)[0]!, never, { timeoutMs: 1 }).catch(codeOf);
+    const nextKeyOf = rotatingKeys(pool);
+    for (const id of timeouts) void pool.run(nextKeyOf(id), never, { timeoutMs: 1 }).catch(codeOf);
     for (const key of ownedBy('a').slice(0, 3)) await failCall(key).then(() => clock.advance(200));
     expect(log).toEqual(events);
   });
@@ -212,7 +263,7 @@ describe('throttled failover', () => {
 
   test.each(['idle', 'closed'])('it leaves no timer in a pool that is %s', async (state) => {
     const { pool, clock } = await setUp({ nodes: ['a'], probe: undefined });
-    for (const timeoutMs of [1, 1, 1, 5]) void pool.run(KEY, never, { timeoutMs }).catch(codeOf);
+    for (const [i, timeoutMs] of [1, 1, 1, 5].entries()) void pool.run(KEYS[i]!, never, { timeoutMs }).catch(codeOf);
     await clock.advance(1);
     if (state === 'closed') void pool.close();
     await clock.advance(state === 'closed' ? 10 : 5_000);
@@ -226,6 +277,7 @@ test('successes before the first timeout give no node room', () => {
   for (let i = 0; i < 100; i++) nodes[1].load.recordSuccess();
   nodes[1].load.pending = 50;
 
-  throttle.recordTimeout(nodes[0].load);
+  for (const key of 'xyz') throttle.recordTimeout(nodes[1].load, key);
+  nodes[1].load.recordSuccess();
   expect(nodes[1].load.hasRoom).toBe(false);
 });

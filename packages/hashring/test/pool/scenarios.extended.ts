@@ -8,7 +8,7 @@
  *
  * `recovery.extended.ts` has the scenarios in which servers run out of capacity.
  *
- * `DSYS_SEED` selects the traffic. The bounds leave a margin above the worst of the first ten seeds.
+ * `DSYS_SEED` selects the traffic. The bounds leave a margin above the worst of at least five seeds.
  */
 import { describe, expect, test } from 'vitest';
 import { openPool } from '../../src/pool/index.js';
@@ -25,8 +25,8 @@ const MODES = [
   { hasProbe: false, failover: false },
 ];
 
-/** A server's delay in milliseconds, or a failure. */
-type Reply = number | 'reset' | 'hang';
+/** A server's delay in milliseconds, or a failure. An error response fails a probe, but is a call's result. */
+type Reply = number | 'reset' | 'hang' | 'error response';
 type Random = (below: number) => number;
 /** One number for each of the modes, in their order. */
 type Bounds = readonly [number, number, number, number];
@@ -79,6 +79,24 @@ const busyBadKeys = (count: number): Scenario => ({
   callGapMs: 100,
   extraKeys: (nowMs, random) => (nowMs % 50 === 0 ? [`bad-${random(count)}`] : []),
 });
+/** Each server is away for 5 s in turn. */
+const rollingRestart = (reply: Reply): Scenario =>
+  faultOf('abc', ({ id, nowMs }) =>
+    Math.floor((nowMs - FAULT_START_MS) / 5_000) === 2 * 'abc'.indexOf(id) ? reply : undefined,
+  );
+/** Adds 20 calls a second that hang on every server. */
+const withHangingKeys = (count: number, scenario: Scenario): Scenario => ({
+  ...scenario,
+  reply: (request) => scenario.reply(request) ?? (request.key?.startsWith('bad') ? 'hang' : undefined),
+  extraKeys: (nowMs, random) => (nowMs % 50 === 0 ? [`bad-${random(count)}`] : []),
+});
+/** Server a is killed, and the others stall for 3 s. They answer in `delayMs` otherwise. */
+const stallAfterKill = (delayMs: number): Scenario =>
+  faultOf('abc', ({ id, key, nowMs }) => {
+    if (id === 'a') return 'reset';
+    if (nowMs >= 15_000 && nowMs < 18_000) return 'hang';
+    return key ? delayMs : undefined;
+  });
 
 const SCENARIOS = {
   'a server is killed': killed,
@@ -105,6 +123,33 @@ const SCENARIOS = {
   'all servers hang': faultOf('abc', () => 'hang'),
   'two servers are killed': faultOf('ab', () => 'reset'),
   'two servers hang': faultOf('ab', () => 'hang'),
+  'the servers restart in turn': rollingRestart('reset'),
+  'the servers hang in turn': rollingRestart('hang'),
+  'two servers hang, and the third takes 1.4 s': {
+    faulty: 'ab',
+    reply: ({ id, key, nowMs }) => (isFaultTime(nowMs) && id !== 'c' ? 'hang' : key ? 1_400 : undefined),
+  },
+  'a server is killed, and the others stall': stallAfterKill(5),
+  'a server is killed, and the others stall and take 1.4 s': stallAfterKill(1_400),
+  'all servers lose their database, and only one reconnects': faultOf('abc', ({ id, nowMs }) =>
+    id !== 'c' || nowMs < 20_000 ? 'error response' : undefined,
+  ),
+  'the servers warm up one after another': {
+    faulty: 'abc',
+    reply: ({ id, nowMs }) => (nowMs < 10_000 * (1 + 'abc'.indexOf(id)) ? 'error response' : undefined),
+  },
+  'one key hangs, and two servers are killed': {
+    ...withHangingKeys(
+      1,
+      faultOf('ab', () => 'reset'),
+    ),
+    callGapMs: 200,
+  },
+  'one key hangs, and the servers restart in turn': withHangingKeys(1, rollingRestart('reset')),
+  'many keys hang, and a server hangs': withHangingKeys(
+    1_000,
+    faultOf('a', () => 'hang'),
+  ),
   'one key fails': badKeys(1, 'reset'),
   'ten keys fail': badKeys(10, 'reset'),
   'ten keys hang': badKeys(10, 'hang'),
@@ -142,6 +187,21 @@ const BOUNDS: Record<keyof typeof SCENARIOS, { lost?: Bounds; wrong?: Bounds; sl
   'all servers hang': { lost: [230, 230, 1400, 1400], slow: [330, 330, 330, 330] },
   'two servers are killed': { lost: [40, 160, 50, 160] },
   'two servers hang': { lost: [120, 160, 120, 950], slow: [230, 230, 230, 230] },
+  'the servers restart in turn': { lost: [70, 240, 70, 370] },
+  'the servers hang in turn': { lost: [190, 380, 190, 390], slow: [320, 320, 330, 330] },
+  'two servers hang, and the third takes 1.4 s': { lost: [190, 300, 200, 1210], slow: [6190, 4240, 6190, 3440] },
+  'a server is killed, and the others stall': { lost: [250, 220, 160, 140], slow: [290, 220, 290, 220] },
+  // Calls that take over half of the timeout look like a long queue, so the throttle outlasts the stall.
+  'a server is killed, and the others stall and take 1.4 s': {
+    lost: [860, 90, 1010, 80],
+    slow: [2380, 2130, 2340, 2130],
+  },
+  // Without a probe, the pool cannot see error responses.
+  'all servers lose their database, and only one reconnects': { lost: [90, 0, 1560, 0] },
+  'the servers warm up one after another': { lost: [130, 0, 1200, 0] },
+  'one key hangs, and two servers are killed': { lost: [10, 20, 20, 30], slow: [630, 0, 630, 0] },
+  'one key hangs, and the servers restart in turn': { lost: [60, 220, 70, 340], slow: [630, 490, 630, 470] },
+  'many keys hang, and a server hangs': { lost: [120, 80, 120, 460], slow: [740, 550, 740, 550] },
   'one key fails': {},
   'ten keys fail': {},
   'ten keys hang': { slow: [480, 480, 480, 480] },
@@ -149,7 +209,8 @@ const BOUNDS: Record<keyof typeof SCENARIOS, { lost?: Bounds; wrong?: Bounds; sl
   'one key fails in most calls': { lost: [0, 0, 0, 130], wrong: [0, 0, 4, 4] },
   // A round without a good call looks the same as on a node that fails every call.
   '30 keys fail in most calls': { lost: [0, 80, 350, 250], wrong: [6, 10, 12, 12] },
-  'a burst queues 4 s of work': { lost: [60, 0, 60, 0], slow: [2600, 2280, 2600, 2280] },
+  // The last server to become slow takes the others' retries until then.
+  'a burst queues 4 s of work': { lost: [110, 0, 110, 0], slow: [2600, 2280, 2600, 2280] },
   'a server is killed at one call a second': { lost: [4, 3, 8, 10] },
   'one key fails at one call a second': { lost: [0, 0, 6, 10], wrong: [0, 0, 7, 6] },
   'the owner of the only key is killed': { lost: [60, 210, 50, 180] },
@@ -172,8 +233,9 @@ async function simulate(scenario: Scenario, { hasProbe, failover }: (typeof MODE
       scenario.reply({ id, openedMs, nowMs, key, isUnlucky }) ?? 5 + Math.max(0, (busyUntilMs.get(id) ?? 0) - nowMs)
     );
   }
-  function serve(client: Client, key?: string, isUnlucky = false): Promise<void> {
+  function serve(client: Client, key?: string, isUnlucky = false): Promise<unknown> {
     const reply = replyOf(client, key, isUnlucky);
+    if (reply === 'error response') return Promise.resolve(false);
     if (reply === 'hang') return never();
     if (reply === 'reset') return new Promise((_, reject) => clock.wakeAfter(5, () => reject(reset)));
     if (scenario.hasQueue) busyUntilMs.set(client.id, clock.nowMs + reply);
@@ -198,18 +260,15 @@ async function simulate(scenario: Scenario, { hasProbe, failover }: (typeof MODE
     const caller = deadlineMs === undefined ? undefined : new AbortController();
     const cancel = caller && clock.wakeAfter(deadlineMs!, () => caller.abort(new DOMException('late', 'TimeoutError')));
     let sends = 0;
-    function send(client: Client): Promise<void> {
+    function send(client: Client): Promise<unknown> {
       sends++;
       if (sends > 1 && !idempotent) violations.add('a call that is not idempotent was sent twice');
       if (!failover && client.id !== pool.owner(key)) violations.add('a call left its owner');
       return serve(client, key, isUnlucky);
     }
     unsettled++;
-    try {
-      await pool.run(key, send, { idempotent, signal: caller?.signal });
-    } catch {
-      if (couldBeServed) counts.lost++;
-    }
+    const result = await pool.run(key, send, { idempotent, signal: caller?.signal }).catch(() => false);
+    if (result === false && couldBeServed) counts.lost++;
     unsettled--;
     cancel?.();
     if (clock.nowMs - startMs > 1_000) counts.slow++;
