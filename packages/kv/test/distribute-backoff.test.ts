@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
 import { Alarm } from '../src/distribute/alarm.js';
-import { Failures } from '../src/distribute/failures.js';
+import { Failures, failingClaimMs } from '../src/distribute/failures.js';
 import { Holds } from '../src/distribute/holds.js';
 
 const TTL_MS = 10_000;
@@ -26,24 +26,51 @@ function setUp() {
     return (clock.now() - startMs) / 1000;
   }
 
-  return { clock, state, view, alarm, failures, holds: new Holds(view, alarm, TTL_MS), secondsWhile };
+  /** Fails an attempt of an item after some time. */
+  function failAfter(attemptMs: number, item = 'x') {
+    const startMs = clock.now();
+    clock.advance(attemptMs);
+    return failures.onFailed(item, startMs);
+  }
+
+  /** Fails attempts on their schedule, and returns the restart delays. */
+  function delaysUntilRelease(attemptMs = 0) {
+    const delays: number[] = [];
+    for (let delay = failAfter(attemptMs); delay !== 'release'; delay = failAfter(attemptMs)) {
+      delays.push(delay);
+      clock.advance(delay);
+    }
+    return delays;
+  }
+
+  /** Shows that another instance has had the claims of the items x and y for some time. */
+  function claimElsewhereFor(ms: number) {
+    state.claimedMs = clock.now();
+    clock.advance(ms);
+    alarm.reset();
+    failures.review(view, new Map(['x', 'y'].map((item) => [item, 'a'])), 'a', alarm);
+  }
+
+  const holds = new Holds(view, alarm, TTL_MS);
+  return { clock, state, view, alarm, failures, holds, secondsWhile, failAfter, delaysUntilRelease, claimElsewhereFor };
 }
 
 describe('a failure streak', () => {
   test('avoids its item for at least a TTL, and at most 30 s longer', () => {
-    const { clock, alarm, failures, secondsWhile } = setUp();
+    const { clock, alarm, failures, secondsWhile, delaysUntilRelease } = setUp();
     const fail = () => failures.onFailed('x', clock.now());
-    expect([fail(), fail(), failures.isAvoided('x', alarm)]).toEqual([250, 500, false]);
-    const avoided = Array.from({ length: 6 }, () => {
+    expect([delaysUntilRelease(), failures.isAvoided('x', alarm)]).toEqual([[250, 500, 1_000, 2_000, 4_000], true]);
+    expect(secondsWhile(() => failures.isAvoided('x', alarm))).toBe(18);
+    const avoided = Array.from({ length: 4 }, () => {
       expect(fail()).toBe('release');
       return secondsWhile(() => failures.isAvoided('x', alarm));
     });
-    expect(avoided).toEqual([11, 14, 16, 30, 30, 30]);
+    expect(avoided).toEqual([16, 30, 30, 30]);
   });
 
   test.each([
     ['the item is removed', undefined, undefined, 0],
-    ['the item runs on the instance where it is placed', 'b', 0, 11],
+    ['the item runs on the instance where it is placed', 'b', 0, 19],
     ['the item has not come back for an hour', 'a', 0, 3_600],
     ['the item has not been tried for an hour', 'b', undefined, 3_600],
   ])('ends when %s', (_, owner, claimedMs, seconds) => {
@@ -68,21 +95,76 @@ describe('a failure streak', () => {
   });
 
   test('starts over after an attempt of 30 s, which does not count as a failure', () => {
-    const { clock, failures } = setUp();
-    for (let i = 0; i < 3; i++) failures.onFailed('x', 0);
-    clock.advance(30_000);
-    const delays = [0, 30_000, 30_000, 30_000].map((startMs) => failures.onFailed('x', startMs));
-    expect(delays).toEqual([250, 500, 1_000, 'release']);
+    const { failAfter, delaysUntilRelease } = setUp();
+    delaysUntilRelease();
+    expect([failAfter(30_000), ...delaysUntilRelease(5_000)]).toEqual([250, 500, 1_000]);
   });
 
-  test('stops blaming this instance once the item no longer runs elsewhere', () => {
-    const { state, view, alarm, failures } = setUp();
-    failures.onFailed('x', 0);
-    state.claimedMs = -60_000;
-    failures.review(view, new Map([['x', 'a']]), 'a', alarm);
-    failures.onFailed('x', 0);
-    expect(failures.failsOnlyHere('x')).toBe(true);
-    failures.onFailed('x', 0);
+  test.each([
+    [0, 6],
+    [600, 5],
+    [2_124, 4],
+    [2_125, 3],
+    [29_999, 3],
+  ])('of attempts that last %i ms releases its item after %i of them, within failingClaimMs', (attemptMs, attempts) => {
+    const { clock, delaysUntilRelease } = setUp();
+    expect(delaysUntilRelease(attemptMs).length + 1).toBe(attempts);
+    expect(clock.now()).toBeLessThanOrEqual(failingClaimMs(attemptMs));
+  });
+
+  test('does not take two short faults for a lasting one', () => {
+    const { failAfter } = setUp();
+    expect([0, 0, 0, 20_000].map((ms) => failAfter(ms))).toEqual([250, 500, 1_000, 2_000]);
+  });
+
+  test('releases a released item again at its next failure', () => {
+    const { failAfter, delaysUntilRelease } = setUp();
+    delaysUntilRelease();
+    expect(failAfter(20_000)).toBe('release');
+  });
+
+  test.each([
+    [[30_000], 0, false],
+    [[30_000, 30_000], 60_999, true],
+    [[30_000, 30_000], 61_000, false],
+    [[30_000, 30_000, 0], 60_999, true],
+    [[0, 600_000], 0, true],
+    [[0, 600_001], 0, false],
+  ])('after failed attempts of %j ms, fails slowly at an age of %i ms: %s', (attempts, ageMs, expected) => {
+    const { clock, failures, failAfter } = setUp();
+    for (const ms of attempts) failAfter(ms);
+    expect(failures.failsSlowly('x', clock.now() - ageMs)).toBe(expected);
+  });
+
+  test('blames this instance only for a failure that follows a run elsewhere', () => {
+    const { failures, failAfter, claimElsewhereFor } = setUp();
+    const fail = () => failAfter(0);
+    const runElsewhere = () => claimElsewhereFor(19_000);
+    const blamed = [fail, runElsewhere, fail, runElsewhere, fail, fail].map((step) => {
+      step();
+      return failures.failsOnlyHere('x');
+    });
+    expect(blamed).toEqual([false, false, true, true, true, false]);
+  });
+
+  test.each([
+    [40_999, false],
+    [41_000, true],
+  ])('if another item took 10 s to fail, a claim of %i ms counts as a run elsewhere: %s', (claimMs, expected) => {
+    const { failures, failAfter, claimElsewhereFor } = setUp();
+    failAfter(10_000, 'y');
+    failAfter(0);
+    claimElsewhereFor(claimMs);
+    failAfter(0);
+    expect(failures.failsOnlyHere('x')).toBe(expected);
+  });
+
+  test.each(['onStopped', 'onFailed'])('does not blame an instance that has run other work until %s', (end) => {
+    const { failures, failAfter, claimElsewhereFor } = setUp();
+    failAfter(0);
+    claimElsewhereFor(30_000);
+    failures[end]('y', 0);
+    failAfter(0);
     expect(failures.failsOnlyHere('x')).toBe(false);
   });
 });

@@ -8,20 +8,22 @@ const [OF_A, OF_B] = [shareOf('a', ['a', 'b']), shareOf('b', ['a', 'b'])];
 const normal = (running: string[]) => ({ ready: true, running, failing: [], adopted: [], unclaimed: [] });
 
 describe('failing work', () => {
-  test('a broken instance loses its items after three failures, and gets them back once it works', async () => {
+  test('a broken instance loses its items after failing for 5 s, and gets them back once it works', async () => {
     const { join, elapse, until } = await virtualGroup();
     let isBroken = true;
     const [a, b] = [await join('a'), await join('b', { work: failing(() => isBroken) })];
+    await elapse(7_000);
+    expect(a.status().unclaimed).toEqual([]);
     await elapse(2_500);
-    expect([a.status().unclaimed, b.runs.length, b.status().ready]).toEqual([OF_B, 3 * OF_B.length, true]);
+    expect([a.status().unclaimed, b.runs.length]).toEqual([OF_B, 6 * OF_B.length]);
     await elapse(4_000);
     expect(a.status()).toEqual({ ...normal(ITEMS), adopted: OF_B });
-    expect(b.status()).toEqual({ ...normal([]), ready: false, failing: OF_B });
+    expect(b.status()).toEqual({ ...normal([]), failing: OF_B });
     expect([a.codes(), new Set(b.codes())]).toEqual([['unclaimed'], new Set(['work-failed'])]);
 
-    await until(() => b.runs.length === 4 * OF_B.length);
+    await until(() => !b.status().ready);
     await elapse(1_200);
-    expect([a.held(), b.runs.length, b.status().ready]).toEqual([ITEMS, 4 * OF_B.length, false]);
+    expect([a.held(), b.runs.length, b.status().ready]).toEqual([ITEMS, 7 * OF_B.length, false]);
 
     isBroken = false;
     await until(() => b.held().length > 0);
@@ -34,7 +36,7 @@ describe('failing work', () => {
     const { join, elapse } = await virtualGroup();
     for (const id of ['b', 'c', 'd']) await join(id, { work: failing(), ttlSeconds: 1 });
     const a = await join('a', { ttlSeconds: 1 });
-    await elapse(10_000);
+    await elapse(30_000);
     expect(new Set(a.runs.map(({ item }) => item)).size).toBe(8);
   });
 
@@ -42,11 +44,25 @@ describe('failing work', () => {
     const { join, elapse, sleep } = await virtualGroup();
     const options = { items: ['poison'], work: () => sleep(afterMs) };
     const all = [await join('a', options), await join('b', options)];
-    for (let i = 0; i < 30; i++) {
+    for (let i = 0; i < 60; i++) {
       await elapse(500);
       expect(all.map((each) => each.status().ready)).toEqual([true, true]);
     }
     expect(all.map((each) => each.status().failing)).toEqual([['poison'], ['poison']]);
+  });
+
+  test('work that keeps failing after 30 s stays in failing until an attempt has lasted twice as long', async () => {
+    const { join, elapse, sleep } = await virtualGroup();
+    let attempts = 0;
+    const a = await join('a', {
+      items: ['x'],
+      ttlSeconds: 60,
+      work: ({ stopped }) => (++attempts > 2 ? stopped : sleep(30_000)),
+    });
+    await elapse(100_000);
+    expect(a.status()).toEqual({ ...normal(['x']), failing: ['x'] });
+    await elapse(22_000);
+    expect(a.status()).toEqual(normal(['x']));
   });
 
   test.each([1, 3, 5, 10, 20, 40, 70, 110])(

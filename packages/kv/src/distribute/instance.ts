@@ -73,7 +73,7 @@ export class Instance {
       if (worker.isOverdue) failing.add(item);
       if (!worker.isHealthy) continue;
       running.push(item);
-      failing.delete(item);
+      if (!worker.failsSlowly) failing.delete(item);
     }
     running.sort();
 

@@ -48,13 +48,16 @@ export interface Assignment extends Ownership {
 export interface GroupStatus {
   /**
    * Whether this instance can do work. It is `false` without a lease, after `close()`, and while a newer instance has
-   * its ID. It is also `false` if nothing runs here, and another instance runs an item that failed here. An item that
-   * fails everywhere does not affect it.
+   * its ID. It is also `false` if nothing runs here, and an item has failed here again after it ran on another
+   * instance. An outage that all instances share does not affect it.
    */
   readonly ready: boolean;
   /** The items whose work runs here. Restarted work counts once it has clearly outlasted its failed attempts. */
   readonly running: readonly string[];
-  /** The items whose work last failed here, even if they have been adopted, or has ignored its signal for a TTL. */
+  /**
+   * The items whose work last failed here, even if they have been adopted, or has ignored its signal for a TTL. Work that
+   * keeps failing after 30 s to ten minutes is both `running` and `failing`.
+   */
   readonly failing: readonly string[];
   /** The running items that are placed on another instance, which did not take or keep them. */
   readonly adopted: readonly string[];

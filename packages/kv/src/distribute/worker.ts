@@ -56,6 +56,11 @@ export class Worker {
     return this.failures.isHealthy(this.claim.item, this.attemptStartMs);
   }
 
+  /** Whether the running work may be about to fail, as its earlier long attempts did. */
+  get failsSlowly(): boolean {
+    return this.attemptStartMs !== undefined && this.failures.failsSlowly(this.claim.item, this.attemptStartMs);
+  }
+
   get isStopped(): boolean {
     return this.stopping.signal.aborted;
   }
