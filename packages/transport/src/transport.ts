@@ -140,8 +140,8 @@ export interface Transport {
   setPeers?(peers: ReadonlyMap<NodeId, string>): void;
 
   /**
-   * Returns the current peers and addresses, from the latest `setPeers` call or the options. Transports without
-   * addresses omit this method.
+   * Returns the current peers and addresses, from the latest `setPeers` call or the options. An address is empty if the
+   * transport needs none. Without this method, a restarted node knows only the peers in its log.
    */
   peerAddresses?(): ReadonlyMap<NodeId, string>;
 

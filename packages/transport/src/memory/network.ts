@@ -220,7 +220,7 @@ export class MemoryNetwork {
   }
 
   private peersChanged(node: MemoryTransport): void {
-    for (const id of [...node.links.keys(), ...node.peers!]) {
+    for (const id of [...node.links.keys(), ...node.peers!.keys()]) {
       this.refresh(node, id, 'removed');
       const other = this.nodes.get(id);
       if (other !== undefined) this.refresh(other, node.self, 'down');

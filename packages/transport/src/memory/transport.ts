@@ -60,7 +60,7 @@ export class MemoryTransport implements WatchedTransport {
   /** One link for each peer, connected or not. */
   readonly links: Map<NodeId, Link> = new Map();
   /** The peers passed to `setPeers`. `null` until `setPeers` is called, in which case all nodes are peers. */
-  peers: ReadonlySet<NodeId> | null = null;
+  peers: ReadonlyMap<NodeId, string> | null = null;
   private readonly host: Host;
   private readonly limits: Limits;
   private readonly receiver = new Receiver();
@@ -121,8 +121,12 @@ export class MemoryTransport implements WatchedTransport {
     checkPeers(peers);
     for (const id of peers.keys()) checkNodeId('peers', id);
     if (this.isClosed) return;
-    this.peers = new Set(peers.keys());
+    this.peers = new Map(peers);
     this.host.peersChanged(this);
+  }
+
+  peerAddresses(): ReadonlyMap<NodeId, string> {
+    return new Map(this.peers);
   }
 
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {

@@ -285,6 +285,10 @@ class Nats extends OverHub implements NatsTransport {
     if (this.isConnected) this.callAll();
   }
 
+  peerAddresses(): Map<NodeId, string> {
+    return new Map(Array.from(this.callers.keys(), (id) => [id, '']));
+  }
+
   setPeers(peers: ReadonlyMap<NodeId, string>): void {
     checkPeers(peers);
     this.hub.setNamed(peers.keys());
