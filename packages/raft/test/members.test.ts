@@ -627,6 +627,18 @@ describe('a removed member', () => {
     expect(harness.state('n1')).toMatchObject({ role: 'follower', term: term + 5 });
   });
 
+  test('R49b: is no longer a peer of a leader that steps down before it has notified that member', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    harness.change('n1', 'n1 n2');
+    harness.settle(['n1', 'n2']);
+    const updatesOf = (id: string) => harness.node(id).outputs.filter(({ type }) => type === 'peers');
+    expect(updatesOf('n1').at(-1)).toMatchObject({ peers: [{ id: 'n2' }, { id: 'n3' }] });
+
+    inject(harness, 'n2', 'n1', vote(harness.state('n1').term + 1, false));
+    expect(updatesOf('n1').at(-1)).toMatchObject({ peers: [{ id: 'n2' }] });
+  });
+
   test('remains a peer until the change is committed and it has been notified', () => {
     const harness = new Harness();
     harness.elect('n1');

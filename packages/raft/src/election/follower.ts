@@ -2,6 +2,7 @@
 import { assert } from '@dsys/codec';
 import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
+import { updatePeers } from '../membership/membership.js';
 import { emitRole } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
 
@@ -89,7 +90,11 @@ function stopLeading(s: RaftState, successor: NodeId | null, now: number, out: O
   // This node will not learn the outcome of the membership change.
   if (s.change !== null) out.push({ type: 'answer', ref: s.change.ref, answer: { outcome: 'unknown' } });
 
+  // Only a leader keeps removed members as peers, in order to notify them.
+  const hasRemovedPeers = [...s.progress.values()].some(({ leaving }) => leaving !== null);
   s.leading = null;
+  if (hasRemovedPeers) updatePeers(s, out);
+
   s.heardAt = now - s.settings.electionTimeoutMs.min; // It had no contact with another leader, so it may vote immediately.
   resetElectionTimer(s, now);
 }
