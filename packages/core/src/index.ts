@@ -72,7 +72,8 @@ export {
   nextBackoffMs,
   recordFlush,
 } from './algorithms/timeout-backoff.js';
-export type { SlowLinkHooks } from './protocol/core.js';
+export { PeerExchange, type PeerExchangeHost } from './peer-exchange/peer-exchange.js';
+export type { LoggedMember, LogPosition, MembershipView, SlowLinkHooks } from './protocol/core.js';
 export { suspendResumeHooks, suspendResumeInput } from './protocol/suspend-resume.js';
 
 // Deprecated exports.

@@ -232,8 +232,8 @@ export const driverMutants: readonly Mutant[] = [
     id: 'D27',
     sentence: 'A broadcast is encoded for each receiver.',
     file: 'src/driver/network/sender.ts',
-    find: 'else {\n      for (const id of to) this.sendOne(id, bytes, lane);',
-    replace: 'else {\n      for (const id of to) this.sendOne(id, this.options.encode(message), lane);',
+    find: 'else {\n      for (const id of to) this.sendFrame(id, bytes, lane);',
+    replace: 'else {\n      for (const id of to) this.sendFrame(id, this.options.encode(message), lane);',
     killedBy: FRAMES,
   },
   {

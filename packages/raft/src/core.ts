@@ -27,7 +27,15 @@
  */
 
 import { unreachable } from '@dsys/codec';
-import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename, type SlowLinkHooks } from '@dsys/core';
+import {
+  type CoreOf,
+  hungDiskMsOf,
+  type Input,
+  type MembershipView,
+  type Output,
+  type Rename,
+  type SlowLinkHooks,
+} from '@dsys/core';
 import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { RaftStateInit } from './deprecated-state.js';
@@ -51,6 +59,7 @@ import { onStarting } from './election/startup-hint.js';
 import { fingerprintState } from './fingerprint.js';
 import { isFromOtherCluster } from './membership/cluster-uid.js';
 import { cancelChange, changeMembers, settleMembership } from './membership/membership-change.js';
+import { membershipViewOf } from './membership/membership-view.js';
 import { memberOf } from './membership/quorum.js';
 import type {
   AppendEntries,
@@ -182,6 +191,11 @@ export class RaftCore implements CoreOf<RaftTypes> {
       timeoutMs: s.settings.electionTimeoutMs.min,
       expectsFrames: (peer) => s.role === 'leader' || s.leader === null || s.leader === peer,
     };
+  }
+
+  /** @internal */
+  membershipView(): MembershipView {
+    return membershipViewOf(this.s);
   }
 
   /** The complete state, for invariant checks and visualizations. Do not modify it. */

@@ -34,6 +34,14 @@ export interface System<V extends Vocabulary, Op = unknown> {
    * @defaultValue `false`
    */
   readonly isMachineDurable?: boolean;
+  /**
+   * Whether two nodes exchange frames only while each lists the other as a peer, as on a real transport. A node that has
+   * listed no peers since its start accepts all nodes. Raft and Multi-Paxos nodes then also run the peer exchange, which
+   * reconnects them after a missed membership change. A recording replays only with the value that it was made with.
+   *
+   * @defaultValue `false`
+   */
+  readonly enforcesPeers?: boolean;
   /** Client workload. Without it, there are no clients. */
   readonly workload?: Workload<V, Op>;
   /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */

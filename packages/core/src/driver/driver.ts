@@ -21,6 +21,7 @@ import { FrameGate } from './network/frames.js';
 import { LinkMonitor } from './network/link-monitor.js';
 import { Peers } from './network/peers.js';
 import { Sender } from './network/sender.js';
+import { StalePeers, usesPeerList } from './network/stale-peers.js';
 import { WarningWatcher } from './network/transport-warnings.js';
 import {
   Admission,
@@ -43,6 +44,7 @@ import { codeOf, loadStorage, recoveryOf } from './storage/load.js';
 import { NO_STATE_MACHINE, NO_STORAGE } from './storage/null-storage.js';
 import type { DriverEvents } from './telemetry/events.js';
 import { type Health, healthOf } from './telemetry/health.js';
+import type { Trace } from './telemetry/hooks.js';
 import type { Gauges } from './telemetry/metrics.js';
 import { Observer } from './telemetry/observer.js';
 import type { DriverStatus } from './telemetry/status.js';
@@ -88,11 +90,13 @@ export class Driver<V extends ProtocolTypes> {
   private readonly work: ApplyWorker<V>;
   private readonly shutdown: Shutdown;
   private readonly peers: Peers;
+  private readonly sender: Sender<V['message']>;
   private readonly warnings: WarningWatcher;
   private readonly suspension: Suspension;
   private readonly host: Host<V>;
   private executor: Executor<V> | null = null;
   private links: LinkMonitor | null = null;
+  private stalePeers: StalePeers | null = null;
   private stopReceiving: () => void = () => undefined;
   private state: DriverStatus['state'] = 'running';
   private failure: NodeFailed | null = null;
@@ -169,6 +173,7 @@ export class Driver<V extends ProtocolTypes> {
     const post: Loop<V>['post'] = (item) => this.loop.post(item);
     this.gate = new FrameGate<V['message']>({
       decode: (bytes) => protocol.decodeMessage(bytes),
+      intercept: (from, bytes) => this.stalePeers?.receive(from, bytes) ?? false,
       guard,
       maxFrames: this.limits.inboxFrames,
       maxBytes: this.limits.inboxBytes,
@@ -207,7 +212,7 @@ export class Driver<V extends ProtocolTypes> {
     });
 
     const chunks = new SnapshotChunks<V>({ snapshots, post, onFailed: onSnapshotFailed });
-    const sender = new Sender<V['message']>({
+    this.sender = new Sender<V['message']>({
       id,
       transport,
       isMuted: () => this.suspension.isActive,
@@ -226,8 +231,9 @@ export class Driver<V extends ProtocolTypes> {
     const onWarning = (warning: TransportWarning) => observer.warning(warning);
     this.warnings = new WarningWatcher({ transport, clock, peers: this.peers, onWarning });
 
-    const { flushes, work, outstanding, peers } = this;
-    this.host = hostOf({ id, peers, sender, flushes, work, chunks, outstanding, observer });
+    const { flushes, work, outstanding, peers, sender } = this;
+    const stalePeers = () => this.stalePeers;
+    this.host = hostOf({ id, peers, stalePeers, sender, flushes, work, chunks, outstanding, observer });
     this.shutdown = new Shutdown({
       transport,
       storage,
@@ -344,6 +350,16 @@ export class Driver<V extends ProtocolTypes> {
     this.suspension.remedies.push(remedy);
   }
 
+  /** @internal Sets the node class's listener for each step. It runs before the step's outputs are performed. */
+  onStep(listener: Trace<V>): void {
+    this.observer.onStep = listener;
+  }
+
+  /** @internal Returns the time on the clock that the core sees, in ms. */
+  now(): number {
+    return this.loop.now();
+  }
+
   /** @internal Makes the core replace its latest snapshot whenever the storage has lost it. */
   replaceLostSnapshots(latestName: () => string | undefined, unreadable: (name: string) => V['input']): void {
     const unsubscribe = onSnapshotLoss(this.storage, async () => {
@@ -411,7 +427,7 @@ export class Driver<V extends ProtocolTypes> {
 
   /** Returns whether the node is live and ready, with the reasons if it is not. */
   health(): Health {
-    return healthOf({
+    const health = healthOf({
       state: this.state,
       failure: this.failure?.message ?? null,
       suspension: this.suspension.detail(),
@@ -425,6 +441,10 @@ export class Driver<V extends ProtocolTypes> {
       warnings: this.warnings.list(),
       limits: this.limits,
     });
+
+    // A suspended node has no leader either, but has another remedy.
+    if (this.stalePeers === null || this.suspension.isActive) return health;
+    return { ...health, warnings: [...health.warnings, ...this.stalePeers.warnings()] };
   }
 
   /**
@@ -494,6 +514,12 @@ export class Driver<V extends ProtocolTypes> {
       });
     }
 
+    const view = usesPeerList(transport) ? core.membershipView?.() : undefined;
+    if (view !== undefined) {
+      const send = (to: NodeId, frame: Uint8Array) => this.sender.sendFrame(to, frame, 'control');
+      this.stalePeers = new StalePeers({ id, clock: this.clock, view, peers: this.peers, send });
+    }
+
     this.suspension.begin(
       (level, message) => observer.log(level, message),
       () => this.onSuspensionChange(),
@@ -556,6 +582,7 @@ export class Driver<V extends ProtocolTypes> {
     this.stopReceiving();
     this.warnings.stop();
     this.links?.stop();
+    this.stalePeers?.stop();
     this.gate.close();
     this.loop.stop();
     this.work.stop();

@@ -3,6 +3,7 @@ import type { Host } from '../executor/host.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { Peers } from './network/peers.js';
 import type { Sender } from './network/sender.js';
+import type { StalePeers } from './network/stale-peers.js';
 import type { Outstanding } from './requests/outstanding.js';
 import type { SnapshotChunks } from './snapshots/snapshot-chunks.js';
 import type { ApplyWorker } from './state-machine/apply-worker.js';
@@ -13,6 +14,8 @@ import type { Observer } from './telemetry/observer.js';
 export interface HostParts<V extends ProtocolTypes> {
   readonly id: NodeId;
   readonly peers: Peers;
+  /** Returns null if the node takes no part in the peer exchange. */
+  readonly stalePeers: () => StalePeers | null;
   readonly sender: Sender<V['message']>;
   readonly flushes: Flushes<V>;
   readonly work: ApplyWorker<V>;
@@ -23,7 +26,7 @@ export interface HostParts<V extends ProtocolTypes> {
 
 /** Combines the driver's components into the executor's `Host`. */
 export function hostOf<V extends ProtocolTypes>(parts: HostParts<V>): Host<V> {
-  const { id, peers, sender, flushes, work, chunks, outstanding, observer } = parts;
+  const { id, peers, stalePeers, sender, flushes, work, chunks, outstanding, observer } = parts;
   return {
     send: (to, message, lane) => sender.send(to, message, lane),
     flush: (flush) => flushes.begin(flush),
@@ -32,8 +35,11 @@ export function hostOf<V extends ProtocolTypes>(parts: HostParts<V>): Host<V> {
     readSnapshot: (request) => chunks.read(request),
     writeSnapshot: (chunk) => chunks.write(chunk),
     removeSnapshot: (name) => chunks.remove(name),
-    setPeers: (all) => peers.set(all.filter((peer) => peer.id !== id)),
+    setPeers: (all) => (stalePeers() ?? peers).set(all.filter((peer) => peer.id !== id)),
     emit: (event) => observer.emit(event),
-    stepped: (input, outputs, now) => observer.stepped(input, outputs, now),
+    stepped: (input, outputs, now) => {
+      observer.stepped(input, outputs, now);
+      stalePeers()?.stepped(now);
+    },
   };
 }

@@ -60,6 +60,7 @@ export {
   LOG_NODE_OPTION_NAMES,
   NODE_OPTION_NAMES,
 } from './configuration/option-names.js';
+export { stalePeersWarning } from './network/stale-peers.js';
 export type { LogView } from './storage/log-view.js';
 export { notCommittingReason } from './telemetry/not-committing.js';
 

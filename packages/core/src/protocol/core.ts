@@ -1,6 +1,6 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from './input.js';
-import type { Output } from './output.js';
+import type { Output, Peer } from './output.js';
 import type { ProtocolTypes } from './protocol-types.js';
 
 /**
@@ -45,6 +45,14 @@ export interface Core<In, Out> {
    */
   slowLinkHooks?(): SlowLinkHooks;
 
+  /**
+   * Defined by a core that follows a leader which its configuration does not list, and whose peers do not lie. Its node
+   * then takes part in the peer exchange. The view always shows the core's current state.
+   *
+   * @internal
+   */
+  membershipView?(): MembershipView | undefined;
+
   /** Returns an independent copy. Entries and messages are immutable, so copies can share them. */
   clone(): this;
 
@@ -68,6 +76,38 @@ export interface SlowLinkHooks {
   readonly timeoutMs: number;
   /** Returns whether the core is waiting for this peer. Two followers, for example, exchange no messages. */
   expectsFrames(peer: NodeId): boolean;
+}
+
+/**
+ * The information about a core that the peer exchange needs.
+ *
+ * @internal
+ */
+export interface MembershipView {
+  leader(): NodeId | null;
+  /** Returns the last entry that this node knows to be committed. */
+  committed(): LogPosition;
+  /** Returns the members of the configurations that follow a committed entry, oldest configuration first. */
+  membersAfter(committed: LogPosition): readonly LoggedMember[];
+}
+
+/**
+ * Identifies a log entry. `term` is 0 in a protocol that uses only committed configurations.
+ *
+ * @internal
+ */
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+/**
+ * A member, with the log index of a configuration that lists it.
+ *
+ * @internal
+ */
+export interface LoggedMember extends Peer {
+  readonly index: number;
 }
 
 /** A permutation of node IDs. A model checker uses it for symmetry reduction. */

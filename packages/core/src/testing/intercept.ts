@@ -1,5 +1,5 @@
 import { requireOptions, wrongType } from '@dsys/codec';
-import type { CoreOf, Rename } from '../protocol/core.js';
+import type { CoreOf, MembershipView, Rename } from '../protocol/core.js';
 import type { Input } from '../protocol/input.js';
 import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { Output } from '../protocol/output.js';
@@ -34,6 +34,11 @@ export class Intercepted<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V
 
   deadline(): number | null {
     return this.by.deadline === undefined ? this.inner.deadline() : this.by.deadline(this.inner);
+  }
+
+  /** @internal */
+  membershipView(): MembershipView | undefined {
+    return this.inner.membershipView?.();
   }
 
   clone(): this {

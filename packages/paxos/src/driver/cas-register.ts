@@ -8,6 +8,7 @@ import { checkGroup } from '../cas/group.js';
 import type { CasTarget } from '../cas/members.js';
 import { encodeRequest } from '../cas/request.js';
 import type { CasAnswer, CasEvent, CasTypes } from '../cas/types.js';
+import { QuorumContact } from './cas-contact.js';
 import {
   type CasChangeResult,
   type CasResult,
@@ -60,6 +61,8 @@ export interface CasRegisterEvents extends Omit<DriverEvents<CasTypes>, 'event'>
  * ```
  */
 export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
+  private readonly contact = new QuorumContact();
+
   /**
    * Starts one of the initial members on empty storage. If the storage replaces a lost disk, `incarnation` must be
    * higher than before.
@@ -109,6 +112,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
       hasRoom: () => this.core.state.pendingRequestCount * 2 <= this.core.state.settings.maxPendingRequests,
     });
     this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
+    driver.onStep((step) => this.contact.stepped(step, this.core.state));
   }
 
   /**
@@ -268,7 +272,13 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
 
   /** Reports liveness and readiness, with reasons. A node that is not a member is live but not ready. */
   health(): CasRegisterHealth {
-    return healthOf(this.driver.health(), this.core.state);
+    const { driver } = this;
+    const health = healthOf(driver.health(), this.core.state);
+    // A stopped or suspended node has no quorum either, but has another remedy.
+    if (!health.live || health.reasons.some(({ code }) => code === 'directory-missing')) return health;
+
+    const warnings = this.contact.warnings(this.core.state, driver.status().warnings, driver.now());
+    return { ...health, warnings: [...health.warnings, ...warnings] };
   }
 
   private get core(): CasPaxosCore {

@@ -23,7 +23,15 @@
  */
 
 import { unreachable } from '@dsys/codec';
-import { type CoreOf, hungDiskMsOf, type Input, type Output, type Rename, type SlowLinkHooks } from '@dsys/core';
+import {
+  type CoreOf,
+  hungDiskMsOf,
+  type Input,
+  type MembershipView,
+  type Output,
+  type Rename,
+  type SlowLinkHooks,
+} from '@dsys/core';
 import { isFailedRead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { type LogStateInit, withLogAliases } from '../deprecated-state.js';
@@ -36,7 +44,7 @@ import { maybeLead, onBehind, onElectionTimeout, onPromise, onRefused, sendPrepa
 import { onSlowLink } from './election/slow-link.js';
 import { fingerprintState } from './fingerprint.js';
 import { partsOf } from './membership/disk-generation.js';
-import { learnEpochs, updateTransportPeers } from './membership/membership.js';
+import { learnEpochs, membershipViewOf, updateTransportPeers } from './membership/membership.js';
 import { cancelChange, changeMembers, settleMembers } from './membership/membership-change.js';
 import type { LogMessage } from './message.js';
 import { applyChosen } from './replication/apply.js';
@@ -110,6 +118,11 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
       timeoutMs: s.settings.electionTimeoutMs.min,
       expectsFrames: (peer) => s.role === 'leader' || s.leader === null || s.leader === peer,
     };
+  }
+
+  /** @internal */
+  membershipView(): MembershipView {
+    return membershipViewOf(this.s);
   }
 
   clone(): this {

@@ -203,7 +203,7 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
         break;
       }
       case 'answer': // Recorded by `answered`.
-      case 'peers': // Ignored by the simulated network.
+      case 'peers': // It affects only which frames are delivered.
         break;
       default:
         this.note(node, { type: output.type, text: output.name });

@@ -11,7 +11,7 @@ import type { RequestData, ResponseData } from './globals/http-messages.js';
 import { type GlobalsHost, ProcessGlobals } from './globals/process-globals.js';
 import { type ObservedProcess, SharedService } from './shared-state.js';
 import type { ServiceEnv, ServiceSystem } from './system.js';
-import { LifeTransport } from './transport.js';
+import { LifeTransport, PeerListTransport } from './transport.js';
 
 /** The callbacks through which a process reaches its node. */
 export interface LifeHost extends GlobalsHost {
@@ -52,7 +52,11 @@ export class Life<S> {
       () => host.localMs(),
       () => host.suspendedMs(),
     );
-    this.transport = new LifeTransport(id, host.carrier, system.limits);
+    this.transport = new (system.enforcesPeers === true ? PeerListTransport : LifeTransport)(
+      id,
+      host.carrier,
+      system.limits,
+    );
     this.storage = openMemory(disk, { flushTakes: () => this.flush() });
 
     const life = host.disks === 1 ? `${disk.boot}` : `${host.disks}.${disk.boot}`;

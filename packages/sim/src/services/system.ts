@@ -39,6 +39,14 @@ export interface ServiceSystem<S, Op = unknown> {
    * @defaultValue none
    */
   prepare?(run: ServiceRun<S>): unknown;
+  /**
+   * Whether `env.transport` has `setPeers`, and connects two nodes only while each lists the other, as a real transport
+   * does. A process that has not called `setPeers` accepts all nodes. Set it if your cluster changes its members. A
+   * recording replays only with the value that it was made with.
+   *
+   * @defaultValue `false`
+   */
+  readonly enforcesPeers?: boolean;
   /** Client workload. Without it, there are no clients. */
   readonly workload?: ServiceWorkload<S, Op>;
   /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */

@@ -1,6 +1,7 @@
-import { isUint8Array } from '@dsys/codec';
+import { isUint8Array, wrongType } from '@dsys/codec';
 import {
   checkedLimits,
+  checkNodeId,
   FrameQueue,
   type Lane,
   type Limits,
@@ -44,7 +45,7 @@ export class LifeTransport implements Transport {
   send(to: NodeId, frame: Uint8Array, lane: Lane = 'control'): SendResult {
     if (this.isClosed) return 'closed';
     if (!isUint8Array(frame)) return sendOtherType(this, to, frame, lane);
-    if (to === this.self || !this.carrier.peers.includes(to)) return 'unknown-peer';
+    if (to === this.self || !this.isPeer(to)) return 'unknown-peer';
     if (frame.length > this.maxFrameBytes) return 'too-large';
     const queue = this.queue(to, lane);
     if (!queue.push(frame)) return 'full';
@@ -65,7 +66,7 @@ export class LifeTransport implements Transport {
   }
 
   async writable(to: NodeId, lane: Lane = 'control'): Promise<void> {
-    if (this.isClosed || !this.carrier.peers.includes(to)) return;
+    if (this.isClosed || !this.isPeer(to)) return;
     await this.queue(to, lane).writable();
   }
 
@@ -74,15 +75,19 @@ export class LifeTransport implements Transport {
     for (const queue of this.queues.values()) queue.clear();
   }
 
-  /** Delivers a frame, or drops it if no receiver is registered. */
+  /** Delivers a frame, or drops it if its sender is not a peer or no receiver is registered. */
   arrive(from: NodeId, frame: Uint8Array): void {
-    this.onFrame?.(from, frame);
+    if (this.isPeer(from)) this.onFrame?.(from, frame);
   }
 
   /** Stops sending and receiving. */
   end(): void {
     this.isClosed = true;
     this.onFrame = null;
+  }
+
+  protected isPeer(id: NodeId): boolean {
+    return this.carrier.peers.includes(id);
   }
 
   private queue(to: NodeId, lane: Lane): FrameQueue {
@@ -93,5 +98,25 @@ export class LifeTransport implements Transport {
       this.queues.set(name, queue);
     }
     return queue;
+  }
+}
+
+/** The transport of a system with `enforcesPeers`. It routes by ID, and only stores the addresses. */
+export class PeerListTransport extends LifeTransport {
+  /** Null until `setPeers` is called, in which case all nodes are peers. */
+  private peers: ReadonlyMap<NodeId, string> | null = null;
+
+  setPeers(peers: ReadonlyMap<NodeId, string>): void {
+    if (typeof peers?.keys !== 'function') throw wrongType('peers', 'a Map from node IDs to addresses', peers);
+    for (const id of peers.keys()) checkNodeId('peers', id);
+    this.peers = new Map(peers);
+  }
+
+  peerAddresses(): ReadonlyMap<NodeId, string> {
+    return new Map(this.peers);
+  }
+
+  protected override isPeer(id: NodeId): boolean {
+    return super.isPeer(id) && (this.peers?.has(id) ?? true);
   }
 }

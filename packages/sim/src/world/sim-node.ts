@@ -9,7 +9,6 @@ import {
   type Host,
   type Input,
   type Output,
-  type Peer,
   type Protocol,
   type Recovered,
   type Ref,
@@ -26,6 +25,7 @@ import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.js';
 import type { System } from '../system.js';
 import type { WorldGuard } from './guard.js';
 import { type Machine, noMachine } from './machine.js';
+import { PeerList, type PeerListOwner } from './peer-list.js';
 import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.js';
 
 /** The synchronous callbacks through which a node reaches its {@link World}. */
@@ -70,6 +70,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   work: ApplyWork | null = null;
   jobs: readonly SnapshotJob[] = [];
   nextRef: Ref = 1;
+  /** Null unless the system enforces peer lists. */
+  private peers: PeerList | null = null;
   private isFull = false;
   private willFail = false;
   /** Number of disks that the node has had, including the current one. */
@@ -153,6 +155,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     );
 
     this.executor = new Executor<V>({ protocol, core, host: this.host(), nextPosition, appliedIndex });
+    if (system.enforcesPeers === true) this.peers = new PeerList(this.peerListOwner()).begin(now);
     this.executor.start(outputs, now);
   }
 
@@ -175,6 +178,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.disk.crash({ survivors, snapshotsSurvive });
     if (this.system.isMachineDurable !== true) this.appliedIndex = 0;
     this.executor = null;
+    this.peers = null;
     this.flush = null;
     this.work = null;
     this.jobs = [];
@@ -194,6 +198,11 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.isFull = false;
   }
 
+  /** Returns whether this node's transport exchanges frames with the other node. */
+  hasPeer(other: NodeId): boolean {
+    return this.peers?.has(other) ?? true;
+  }
+
   /** Authenticates an outgoing frame. */
   seal(to: NodeId, bytes: Uint8Array): Uint8Array {
     return this.guard === null ? bytes : this.guard.seal(to, bytes);
@@ -211,8 +220,9 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   receive(from: NodeId, bytes: Uint8Array, nowUs: number): boolean {
     this.changed();
     try {
-      const message = this.read(from, bytes);
+      const message = this.read(from, bytes, nowUs);
       if (message === null) return false;
+      if (message === 'exchanged') return true;
       this.executor!.step({ type: 'receive', from, message: message.said }, this.nowMs(nowUs));
       this.executor!.pump();
     } catch (error) {
@@ -221,10 +231,12 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return true;
   }
 
-  private read(from: NodeId, bytes: Uint8Array): { readonly said: V['message'] } | null {
+  private read(from: NodeId, bytes: Uint8Array, nowUs: number): { readonly said: V['message'] } | 'exchanged' | null {
     try {
       const opened = this.open(from, bytes);
-      return opened === null ? null : { said: this.protocol.decodeMessage(opened) };
+      if (opened === null) return null;
+      if (this.peers?.exchange?.receive(from, opened, this.nowMs(nowUs))) return 'exchanged';
+      return { said: this.protocol.decodeMessage(opened) };
     } catch (error) {
       if (this.system.tamper !== undefined && isDecodeError(error)) return null;
       throw error;
@@ -264,6 +276,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.changed();
     let fired = false;
     try {
+      this.peers?.exchange?.tick(this.nowMs(nowUs));
       fired = this.executor!.timeout(this.nowMs(nowUs));
       this.executor!.pump();
     } catch (error) {
@@ -346,9 +359,12 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return this.isUp;
   }
 
-  /** Returns the core's deadline, or null if it has none or it is infinite. */
+  /** Returns the next deadline of the core or the peer exchange, or null if there is none or it is infinite. */
   deadline(): number | null {
-    const deadline = this.executor === null ? null : this.executor.deadline();
+    const deadline = Math.min(
+      this.executor?.deadline() ?? Number.POSITIVE_INFINITY,
+      this.peers?.exchange?.deadline() ?? Number.POSITIVE_INFINITY,
+    );
     return deadline === Number.POSITIVE_INFINITY ? null : deadline;
   }
 
@@ -374,6 +390,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     copy.jobs = this.jobs;
     copy.nextRef = this.nextRef;
     copy.appliedIndex = this.appliedIndex;
+    copy.peers = this.peers?.clone(copy.peerListOwner()) ?? null;
     copy.isFull = this.isFull;
     copy.willFail = this.willFail;
     copy.disks = this.disks;
@@ -439,7 +456,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     const inFlightText = this.flush === null ? '' : `f${this.flush.appended === null ? '!' : this.disk.inFlight}`;
     const work = this.work === null ? '' : `w${this.work.type}${this.work.index}`;
     const jobs = this.jobs.map(jobText).join();
-    return `${this.state[0]}${core}|${disk}|${inFlightText}${work}${jobs}|${this.startedAs}${this.machine.fingerprint()}`;
+    const peers = this.peers?.fingerprint(this.nowMs(nowUs), rename) ?? '';
+    return `${this.state[0]}${core}${peers}|${disk}|${inFlightText}${work}${jobs}|${this.startedAs}${this.machine.fingerprint()}`;
   }
 
   /** An exception stops the node, as it would stop a process. */
@@ -475,9 +493,20 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
       removeSnapshot: (name) => {
         if (this.disk.snapshots.list().some((each) => each.name === name)) this.disk.snapshots.remove(name);
       },
-      setPeers: (_peers: readonly Peer[]) => undefined, // All nodes are reachable; the network models partitions.
+      setPeers: (peers) => this.peers?.set(peers),
       emit: () => undefined,
-      stepped: (input, outputs, now) => around.stepped(this, input, outputs, now),
+      stepped: (input, outputs, now) => {
+        around.stepped(this, input, outputs, now);
+        this.peers?.exchange?.stepped(now);
+      },
+    };
+  }
+
+  private peerListOwner(): PeerListOwner {
+    return {
+      id: this.id,
+      view: () => this.executor!.core.membershipView?.(),
+      send: (to, frame) => this.around.sent(this, to, frame, 'control'),
     };
   }
 

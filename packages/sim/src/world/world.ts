@@ -232,6 +232,7 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   /** Passes the frame to its receiver without removing it from the network. */
   deliver({ from, to, bytes }: Frame): void {
     const node = this.own(to);
+    if (!node.hasPeer(from)) return;
     if (!node.receive(from, bytes, this.now)) this.verdict.meet('a frame is refused');
     this.settle(node);
   }
@@ -484,7 +485,9 @@ export class World<V extends ProtocolTypes, Op = unknown> implements WorldFace<S
   }
 
   private put(from: NodeId, to: NodeId, bytes: Uint8Array, lane: Lane): void {
-    const sealed = this.nodes.get(from)!.seal(to, bytes);
+    const sender = this.nodes.get(from)!;
+    if (!sender.hasPeer(to)) return;
+    const sealed = sender.seal(to, bytes);
     const frame = this.nodes.has(to) ? this.network.send(from, to, sealed, lane) : null;
     if (frame !== null) this.watcher?.sent(frame);
   }

@@ -20,6 +20,8 @@ export type FrameFault = 'full' | 'unverified' | 'malformed';
 /** The decoder, limits and callbacks of a `FrameGate`. */
 export interface FrameGateOptions<Message> {
   readonly decode: (bytes: Uint8Array) => Message;
+  /** Handles a verified frame that is not for the core, and returns whether it was one. It throws like `decode`. */
+  readonly intercept: (from: NodeId, bytes: Uint8Array) => boolean;
   readonly guard: FrameAuthenticator | null;
   readonly maxFrames: number;
   readonly maxBytes: number;
@@ -171,6 +173,7 @@ export class FrameGate<Message> {
   private decode(from: NodeId, bytes: Uint8Array, size: number): void {
     let message: Message;
     try {
+      if (this.options.intercept(from, bytes)) return;
       message = this.options.decode(bytes);
     } catch (error) {
       return this.options.onFault(from, 'malformed', error);

@@ -19,7 +19,8 @@ export interface PeersHooks {
  *     start                  configured: n2 is at B
  *     dialed                 B ──────────────────────── C
  *
- * Configured peers that the log does not contain remain peers until the membership in the log changes.
+ * Configured peers that the log does not contain remain peers until the membership in the log changes. The peer
+ * exchange can admit further ones.
  *
  * The configuration can also be stale, so the driver alternates between both addresses of an unreachable peer.
  *
@@ -31,7 +32,7 @@ export class Peers {
   private readonly hooks: PeersHooks;
   /** The addresses that the transport is using. */
   private taken: ReadonlyMap<NodeId, string> = new Map();
-  /** The addresses configured at startup, unless the log has a newer one. */
+  /** The addresses configured at startup, unless the log has a newer one. They are empty if the transport needs none. */
   private readonly configured = new Map<NodeId, string>();
   /** The addresses in the log at startup. Null until the protocol has reported its peers. */
   private outdated: ReadonlyMap<NodeId, string> | null = null;
@@ -39,6 +40,7 @@ export class Peers {
   private readonly asLogged = new Set<NodeId>();
   /** The peers that the protocol last reported. */
   private named: readonly Peer[] = [];
+  private admitted: readonly Peer[] = [];
 
   constructor(transport: Transport, hooks: PeersHooks) {
     this.transport = transport;
@@ -48,15 +50,18 @@ export class Peers {
   /** Gives the transport's configured addresses precedence over those that are currently in the log. */
   preferConfigured(): void {
     for (const [id, address] of this.transport.peerAddresses?.() ?? []) {
-      if (address !== '' && id !== this.transport.self) this.configured.set(id, address);
+      if (id !== this.transport.self) this.configured.set(id, address);
     }
   }
 
-  set(peers: readonly Peer[]): void {
+  /** Sets the protocol's peers, and those that the peer exchange has admitted. */
+  set(peers: readonly Peer[], admitted: readonly Peer[] = []): void {
     this.named = peers;
+    this.admitted = admitted;
     const before = this.taken;
     this.outdated ??= this.compare(peers);
     const wanted = new Map([
+      ...admitted.map(({ id, address }) => [id, address] as const),
       ...this.addedPeers(peers),
       ...peers.map((peer) => [peer.id, this.newestOf(peer)] as const),
     ]);
@@ -73,10 +78,10 @@ export class Peers {
       ({ id, address }) =>
         unreachable.includes(id) &&
         this.outdated?.get(id) === address &&
-        (this.configured.get(id) ?? address) !== address,
+        (this.configured.get(id) || address) !== address,
     );
     for (const { id } of switchable) if (!this.asLogged.delete(id)) this.asLogged.add(id);
-    if (switchable.length > 0) this.set(this.named);
+    if (switchable.length > 0) this.set(this.named, this.admitted);
     return switchable.map(({ id }) => id);
   }
 
@@ -93,7 +98,7 @@ export class Peers {
   private compare(peers: readonly Peer[]): ReadonlyMap<NodeId, string> {
     for (const { id, address } of peers) {
       const configured = this.configured.get(id);
-      if (configured !== undefined && configured !== address) this.hooks.onConfigured(id, configured, address);
+      if (configured && configured !== address) this.hooks.onConfigured(id, configured, address);
     }
     return new Map(peers.map(({ id, address }) => [id, address]));
   }
@@ -110,7 +115,7 @@ export class Peers {
 
   private newestOf({ id, address }: Peer): string {
     const configured = this.configured.get(id);
-    if (configured === undefined) return address;
+    if (!configured) return address;
     if (this.outdated?.get(id) === address) return this.asLogged.has(id) ? address : configured;
     this.configured.delete(id);
     return address;

@@ -31,13 +31,14 @@ export class Sender<Message> {
   send(to: NodeId | readonly NodeId[], message: Message, lane: Lane): void {
     const bytes = this.options.encode(message);
     if (typeof to === 'string') {
-      this.sendOne(to, bytes, lane);
+      this.sendFrame(to, bytes, lane);
     } else {
-      for (const id of to) this.sendOne(id, bytes, lane);
+      for (const id of to) this.sendFrame(id, bytes, lane);
     }
   }
 
-  private sendOne(to: NodeId, bytes: Uint8Array, lane: Lane): void {
+  /** Seals and sends encoded bytes. */
+  sendFrame(to: NodeId, bytes: Uint8Array, lane: Lane): void {
     const { id, transport, guard, counts, toSelf, onRefused } = this.options;
     const frame = guard === null ? bytes : guard.seal(to, bytes);
     if (to === id) return toSelf(frame);

@@ -41,15 +41,16 @@ export interface HealthReason {
 export interface HealthWarning {
   /**
    * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more,
-   * `out-of-descriptors` if the log waits for a file descriptor, or `shared-volume`
-   * if the log is on a network or FUSE file system. The quorum store also reports `node-down`, `under-replicated`
-   * and `quota`, and PBFT reports `equivocation`.
+   * `out-of-descriptors` if the log waits for a file descriptor, `shared-volume` if the log is on a network or FUSE
+   * file system, or `stale-peers` if the node may have missed a membership change. The quorum store also reports
+   * `node-down`, `under-replicated` and `quota`, and PBFT reports `equivocation`.
    */
   readonly code:
     | TransportWarning['kind']
     | 'disk-slow'
     | 'shared-volume'
     | 'out-of-descriptors'
+    | 'stale-peers'
     | 'node-down'
     | 'under-replicated'
     | 'quota'

@@ -6,7 +6,7 @@ import type { DriverOptions } from '../configuration/options.js';
 import { type FrameFault, faultDetail } from '../network/frames.js';
 import type { PeersHooks } from '../network/peers.js';
 import { EventListeners } from './events.js';
-import { callSafely, type LogField, type LogLevel } from './hooks.js';
+import { callSafely, type LogField, type LogLevel, type Trace } from './hooks.js';
 import { Counts, countOne, type Gauges, Metrics } from './metrics.js';
 
 /**
@@ -19,6 +19,8 @@ const LINE_MS = 1000;
 export class Observer<V extends ProtocolTypes> {
   readonly counts: Counts = new Counts();
   readonly listening: EventListeners<V> = new EventListeners();
+  /** Receives each step, like the `trace` option, for the node class. */
+  onStep: Trace<V> | null = null;
   private readonly given: DriverOptions<V>;
   private readonly metrics: Metrics | null;
   private readonly now: () => number;
@@ -44,7 +46,11 @@ export class Observer<V extends ProtocolTypes> {
   stepped(input: Input<V> | null, outputs: readonly Output<V>[], now: number): void {
     if (input !== null) countOne(this.counts.steps, input.type);
     const { trace, id } = this.given;
-    if (trace !== undefined) callSafely(() => trace({ node: id, boot: this.boot, now, input, outputs }));
+    if (trace === undefined && this.onStep === null) return;
+
+    const step = { node: id, boot: this.boot, now, input, outputs };
+    this.onStep?.(step);
+    if (trace !== undefined) callSafely(() => trace(step));
   }
 
   emit(event: V['event']): void {

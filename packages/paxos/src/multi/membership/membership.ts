@@ -1,4 +1,5 @@
 /** Learns configurations from chosen slots, from snapshots and, on a joining node, from the leader. */
+import type { MembershipView } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { decodeChange } from '../codec/members.js';
 import type { Accept } from '../message.js';
@@ -111,6 +112,18 @@ export function updateTransportPeers(s: LogState, out: Outputs): void {
   const list = Array.from(peers, ([id, address]) => ({ id, address })).sort((a, b) => (a.id < b.id ? -1 : 1));
   if (list.every(({ address }) => address !== '')) out.push({ type: 'peers', peers: list });
 }
+
+/** Returns the view for the peer exchange. All its configurations are chosen, so an index alone identifies an entry. */
+export const membershipViewOf = (s: Readonly<LogState>): MembershipView => ({
+  leader: () => s.leader,
+  committed: () => ({ index: s.chosenIndex, term: 0 }),
+  membersAfter: (committed) =>
+    s.epochs
+      .filter(({ index }) => index > committed.index)
+      .flatMap(({ index, members }) =>
+        [...members.voters, ...members.learners].map(({ id, address }) => ({ id, address, index })),
+      ),
+});
 
 /** Returns a node's latest known address. */
 function addressOf({ epochs }: LogState, id: NodeId): string {
