@@ -3,9 +3,11 @@ import type { HistoryEvent } from '@dsys/sim';
 import { expect, test } from 'vitest';
 import * as deploy from '../sim/paxos-deploy.system.js';
 import * as service from '../sim/paxos-service.system.js';
+import { systems as peers } from '../sim/peers.systems.js';
 
 testLifeCycle(service);
 testLifeCycle(deploy);
+for (const each of Object.values(peers)) testLifeCycle(each);
 
 test.each([
   ['ok', '0 1 2 ', 'ok'],

@@ -3,11 +3,13 @@ import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
 import { judge, options, system } from '../sim/raft-bootstrap.system.js';
 import * as deploy from '../sim/raft-deploy.system.js';
+import * as peers from '../sim/raft-peers.system.js';
 import * as service from '../sim/raft-service.system.js';
 import * as startup from '../sim/raft-startup.system.js';
 
 testLifeCycle(service);
 testLifeCycle(deploy);
+testLifeCycle(peers);
 
 test.each([1, 2, 3, 4, 5, 6])(
   'replicate() is linearizable and converges: npm run sim -- raft-bootstrap --seed %i',

@@ -226,6 +226,16 @@ export const casRows: readonly Row[] = [
     replace: 'isReady ? [] : missing',
     killedBy: ['test/cas/removal.test.ts'],
     regression: 'P25: removing a healthy voter fails and names the voter with a full disk',
-    unshowable: 'These systems end all faults before they check for progress.',
+    systems: ['cas-peers'],
+  },
+  {
+    id: 'P28r',
+    sentence: 'A node whose known members have all gone names no remedy.',
+    file: 'src/driver/cas-contact.ts',
+    find: 'if (hasQuorum(s.members, reachable)) return [];',
+    replace: 'if (reachable.length > 0) return [];',
+    killedBy: ['../../tests/cluster/test/missed-members.test.ts'],
+    regression: 'R50, P28: if all known members have gone, health names a remedy that works',
+    systems: ['cas-peers'],
   },
 ];

@@ -190,6 +190,8 @@ export function narrowed(transport: Transport, clock: Clock, shape: LinkShape): 
         await new Promise<void>((resolve) => clock.wakeAfter(PART_INTERVAL_MS, resolve));
       }
     },
+    ...(transport.setPeers && { setPeers: transport.setPeers.bind(transport) }),
+    ...(transport.peerAddresses && { peerAddresses: transport.peerAddresses.bind(transport) }),
     ...(shape.reportsActivity && { onLinkActivity, reportsEveryRead: true }),
     close() {
       isClosed = true;
