@@ -13,8 +13,8 @@ const BACKUPS = ['n2', 'n3', 'n4'];
 /** The primary n1 receives no requests from other replicas, so it orders only those that the test gives it. */
 const censoring: Loss = ({ to, message }) => to === 'n1' && 'requests' in message;
 
-function askBackups(harness: Harness, count: number): void {
-  for (let timestamp = 1; timestamp <= count; timestamp++)
+function askBackups(harness: Harness, count: number, first = 1): void {
+  for (let timestamp = first; timestamp < first + count; timestamp++)
     for (const id of BACKUPS) harness.ask(id, `${timestamp}`, { timestamp });
 }
 
@@ -108,10 +108,10 @@ test('a client’s retry of a request that was executed long ago is answered by 
 });
 
 /** Each request has its own slot, and each hop and write takes 100 ms, so 40 requests take 16 s. */
-function overloaded(): Harness {
-  const harness = new Harness({ batchRequests: 1 }, { pipeline: 1 });
-  askBackups(harness, 40);
-  while (harness.applied('n4').length < 40 && harness.now < 60_000) {
+function overloaded(harness = new Harness({ batchRequests: 1 }, { pipeline: 1 }), firstTimestamp = 1): Harness {
+  const [last, endMs] = [firstTimestamp + 39, harness.now + 60_000];
+  askBackups(harness, 40, firstTimestamp);
+  while (!harness.applied('n4').includes(`${last}`) && harness.now < endMs) {
     harness.now += 100;
     harness.deliver();
     for (const id of harness.cluster.ids) {
@@ -134,6 +134,20 @@ test('overload doubles the timeout instead of causing a view change every two se
     return viewChangeTimeout(harness.state('n4'));
   });
   expect(timeouts).toEqual([4_000, 2_000]);
+});
+
+test('the backoff outlasts 20 s of prompt commits, so a repeated burst causes fewer view changes', {
+  tags: 'extended',
+}, () => {
+  const harness = overloaded();
+  for (let timestamp = 41; timestamp <= 60; timestamp++) {
+    askBackups(harness, 1, timestamp);
+    runFor(harness, 1_000);
+  }
+  expect([viewsOf(harness), viewChangeTimeout(harness.state('n4'))]).toEqual(['2 2 2 2', 8_000]);
+
+  overloaded(harness, 61);
+  expect([viewsOf(harness), harness.applied('n4').includes('100')]).toEqual(['3 3 3 3', true]);
 });
 
 test('replacing a crashed primary does not extend the timeout', () => {
