@@ -24,8 +24,11 @@ function guardOf(n: number, clients: ConstructorParameters<typeof ClientKeys>[0]
       return signed.every(({ key, message, signature }) => key.verify(message, signature));
     },
   };
-  const signatureCache = new SignatureCache(cluster, new ClientKeys(clients), verifiers);
-  return { guard: new PbftAuthenticator({ cluster, id: `n${n}`, key: keyOf(n), signatureCache }), verified };
+  const signatureCache = new SignatureCache(cluster, new ClientKeys(clients), verifiers, () => 0);
+  return {
+    guard: new PbftAuthenticator({ cluster, id: `n${n}`, key: keyOf(n), signatureCache, lowWatermark: () => 0 }),
+    verified,
+  };
 }
 
 const vote = (replica: number) => ({ view: 0, sequence: 1, digest, replica, signature: UNSIGNED });

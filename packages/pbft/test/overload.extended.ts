@@ -1,5 +1,6 @@
 /** Overload in virtual time. The cluster executes about 1,000 requests per second, and the seed is fixed. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SignatureCache } from '../src/driver/signature-cache.js';
 import { LoadedCluster } from './overload.js';
 
 const OPTIONS = { timeout: 600_000 };
@@ -56,4 +57,25 @@ test('a primary that censors one client under overload is replaced, and the clie
   await cluster.run(8_000);
   expect(cluster.applied.get('c0')).toBeGreaterThan(before);
   expect(cluster.failures).toBe(0);
+});
+
+test('replicas forget old signatures, but verify none twice at full load or in a view change', OPTIONS, async () => {
+  const cluster = await LoadedCluster.start(1);
+  const verify = vi.spyOn(SignatureCache.prototype, 'verify');
+  onTestFinished(() => verify.mockRestore());
+
+  // Each request has its own signature.
+  cluster.addClients(64, 1);
+  while (cluster.nodes[1]!.core.state.lastExecuted < 300) await cluster.run(200);
+  cluster.isLost = (from, to) => from === 'n1' || to === 'n1';
+  await cluster.run(3_000);
+  expect(cluster.views.slice(1)).toEqual([1, 1, 1]);
+
+  const caches = new Set(verify.mock.contexts);
+  expect(caches.size).toBe(4);
+  for (const cache of caches) {
+    const verified = verify.mock.calls.flatMap(([open], i) => (verify.mock.contexts[i] === cache ? open : []));
+    expect(new Set(verified.map(({ name }) => name)).size).toBe(verified.length);
+    expect(cache.known.get(verified[0].name, verified[0].payload.text)).toBeUndefined();
+  }
 });

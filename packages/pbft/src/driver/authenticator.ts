@@ -21,6 +21,8 @@ interface Parts {
   readonly id: NodeId;
   readonly key: SigningKey;
   readonly signatureCache: SignatureCache;
+  /** Returns the sequence number of the stable checkpoint. */
+  readonly lowWatermark: () => number;
   /** Without it, all votes are verified. */
   readonly lateVotes?: LateVotes;
 }
@@ -37,14 +39,15 @@ export class PbftAuthenticator implements FrameAuthenticator {
   /** Caches signed frames, so that a broadcast is signed once. */
   private readonly sealed = new WeakMap<Uint8Array, Uint8Array>();
   /** Caches signatures, because a statement is sent again in retransmissions and certificates. */
-  private readonly signed = new Recent<Uint8Array>();
+  private readonly signed: Recent<Uint8Array>;
 
-  constructor({ cluster, id, key, signatureCache, lateVotes }: Parts) {
+  constructor({ cluster, id, key, signatureCache, lowWatermark, lateVotes }: Parts) {
     this.cluster = cluster;
     this.id = id;
     this.key = key;
     this.signatureCache = signatureCache;
     this.lateVotes = lateVotes;
+    this.signed = new Recent(lowWatermark);
     this.noOp = encodeMessage(cluster, { type: 'fetchBatch', sequence: 0, digest: EMPTY_DIGEST }).slice();
   }
 

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster.js';
 import { decodeMessage } from '../codec/messages.js';
 import type { SigningKey } from '../keys/index.js';
 import type { PbftMessage } from '../message.js';
-import type { PbftState } from '../state.js';
+import { lowWatermark, type PbftState } from '../state.js';
 import { PbftAuthenticator } from './authenticator.js';
 import type { ClientKeys } from './client-keys.js';
 import { LateVotes } from './late-votes.js';
@@ -51,9 +51,17 @@ export class EpochAuthenticator implements FrameAuthenticator {
     if (this.epoch?.cluster === cluster) return this.epoch;
     const publicKey = cluster.replicas.find((each) => each.id === id)?.publicKey;
     const key = keys.find((each) => `${each.publicKey}` === publicKey) ?? keys[0]!;
-    const signatureCache = new SignatureCache(cluster, clients, verifiers);
+    const watermark = (): number => lowWatermark(state());
+    const signatureCache = new SignatureCache(cluster, clients, verifiers, watermark);
     const lateVotes = new LateVotes({ state, nextTurn: () => verifiers.nextTurn() });
-    const authenticator = new PbftAuthenticator({ cluster, id, key, signatureCache, lateVotes });
+    const authenticator = new PbftAuthenticator({
+      cluster,
+      id,
+      key,
+      signatureCache,
+      lowWatermark: watermark,
+      lateVotes,
+    });
     this.epoch = { cluster, key, signatureCache, authenticator };
     return this.epoch;
   }

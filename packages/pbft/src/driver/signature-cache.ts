@@ -24,16 +24,17 @@ export class SignatureCache {
   private readonly replicas: ReadonlyMap<NodeId, PublicKey>;
   private readonly clients: ClientKeys;
   private readonly verifiers: Pick<Verifiers, 'verify'>;
-  private readonly known = new Recent<true>();
+  private readonly known: Recent<true>;
   /** Signatures that are being verified for another frame. */
   private readonly inFlight = new Map<string, Promise<boolean>>();
 
   /** Throws `BadKey` if a replica's public key is invalid. */
-  constructor(cluster: Cluster, clients: ClientKeys, verifiers: Pick<Verifiers, 'verify'>) {
+  constructor(cluster: Cluster, clients: ClientKeys, verifiers: Pick<Verifiers, 'verify'>, lowWatermark: () => number) {
     this.cluster = cluster;
     this.replicas = new Map(cluster.replicas.map(({ id, publicKey }) => [id, PublicKey.from(publicKey)]));
     this.clients = clients;
     this.verifiers = verifiers;
+    this.known = new Recent(lowWatermark);
   }
 
   /** Whether all signatures are valid. The result is synchronous if all are cached. */
