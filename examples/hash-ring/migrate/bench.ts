@@ -15,7 +15,7 @@ import { initRing } from './setup.js';
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [20_000, 200_000];
 const VALUE = 'x'.repeat(100);
-const CALLS = 40_000;
+const CALLS = 2 * sizes[0]!;
 const CALLERS = 32;
 
 setFlagsFromString('--expose-gc');
@@ -100,7 +100,7 @@ async function measureMove(count: number): Promise<string> {
 }
 
 await measureCalls();
-await measureMove(10_000); // Warms up the compiler.
+await measureMove(Math.ceil(sizes[0]! / 2)); // Warms up the compiler.
 for (const count of sizes) console.log(await measureMove(count));
 
 for (const { redis } of servers) redis.disconnect();
