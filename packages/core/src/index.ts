@@ -63,6 +63,7 @@ export { WrongProtocolLog } from './protocol/wrong-protocol-log.js';
 // Internal exports, which are not a stable API.
 
 export { campaignDelayMs } from './algorithms/campaign-delay.js';
+export { overlappingRoundAt, READ_OVERLAP_MS } from './algorithms/overlapping-rounds.js';
 export { type Contact, extendContact, lastContactAt, maxTransferMs } from './algorithms/slow-links.js';
 export {
   type DiskBackoffState,

@@ -1,7 +1,7 @@
 /** A Multi-Paxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
-import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
+import { type MultiPaxosCoreOptions, type MultiPaxosGroup, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
 import { disksHold, stateOf } from './multi-disks.js';
 import { coverage, logsConverged, slotsAgree } from './multi-logs.js';
 import {
@@ -19,7 +19,7 @@ export interface LogOptions {
   readonly name?: string;
   readonly nodes?: readonly string[];
   readonly quorums?: MultiPaxosGroup['quorums'];
-  readonly options?: MultiPaxosOptions;
+  readonly options?: MultiPaxosCoreOptions;
   readonly isMachineDurable?: boolean;
   // biome-ignore lint/suspicious/noExplicitAny: monitor state types differ.
   readonly more?: readonly Monitor<MultiPaxosTypes, any>[];
@@ -28,7 +28,7 @@ export interface LogOptions {
 }
 
 /** Small limits that force paged promises, compaction and full windows. */
-const SMALL: MultiPaxosOptions = {
+const SMALL: MultiPaxosCoreOptions = {
   electionTimeoutMs: { min: 150, max: 300 },
   heartbeatMs: 40,
   snapshotAfterBytes: 800,

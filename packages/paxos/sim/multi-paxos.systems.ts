@@ -1,8 +1,9 @@
 /**
  * Multi-Paxos scenarios: `npm run sim -- multi-paxos`, with the suffixes `-flexible`, `-members`, `-wiped`, `-damage`,
- * `-durable`, `-leases`, `-suspended`, `-hints`, `-hints-leases` and `-upgrades`.
+ * `-durable`, `-overlap`, `-leases`, `-overlap-leases`, `-suspended`, `-hints`, `-hints-leases` and `-upgrades`.
  */
-import { hintCoverage, ms, randomRelease, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
+import { hintCoverage, ms, overlapCoverage, randomRelease, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
+import type { MultiPaxosTypes } from '../src/index.js';
 import { mockLogUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { GROUP, logSystem, membersSystem, RUN, SHOW } from './multi-cluster.js';
 import { damageIsKept } from './multi-damage.js';
@@ -36,6 +37,8 @@ const damage = {
     ],
   },
 };
+
+const overlaps = overlapCoverage<MultiPaxosTypes>((core) => stateOf(core).leading?.rounds ?? []);
 
 const RELEASES = mockLogUpgrade(GROUP);
 const HINTED = { options: HINTED_RUN, minimumActivity: { acknowledged: 100, faultKinds: 1 } };
@@ -89,6 +92,11 @@ export const systems = systemTable(DEFAULTS, {
       more: [damageIsKept],
     }),
   },
+  /** Overlapping rounds and requests, as `MultiPaxosNode` has them, with frequent reads on all nodes. */
+  'multi-paxos-overlap': {
+    options: { ...RUN, thinkUs: 20_000, stay: false },
+    system: logSystem({ options: { readOverlapMs: 4 }, more: [overlaps] }),
+  },
   /** Lease reads during reconfigurations, with clock drift within the bound. */
   'multi-paxos-leases': {
     judge: judgeMembers,
@@ -97,6 +105,15 @@ export const systems = systemTable(DEFAULTS, {
     system: membersSystem({
       options: { leaseReads: { maxDriftPpm: 200_000 } },
       more: [leaseCoverage],
+    }),
+  },
+  /** As above, with overlapping rounds while the leader has no lease. */
+  'multi-paxos-overlap-leases': {
+    judge: judgeMembers,
+    options: { ...RUN, tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000 } },
+    system: membersSystem({
+      options: { leaseReads: { maxDriftPpm: 200_000 }, readOverlapMs: 4 },
+      more: [leaseCoverage, overlaps],
     }),
   },
   /** Lease reads with system suspends: a leader's clock stops while the other nodes elect a successor. */

@@ -64,6 +64,7 @@ export {
   type MessageHead,
   type MultiPaxosAnswer,
   MultiPaxosCore,
+  type MultiPaxosCoreOptions,
   type MultiPaxosEvent,
   type MultiPaxosGroup,
   type MultiPaxosInput,

@@ -18,6 +18,7 @@ const multiRun = { ...MULTI_RUN, judge };
 export const MULTI = [
   ['three nodes', multi['multi-paxos']!.system, multiRun],
   ['five nodes of which two choose and four elect', multi['multi-paxos-flexible']!.system, multiRun],
+  ['three nodes with overlapping reads', multi['multi-paxos-overlap']!.system, multiRun],
 ] as const;
 
 const casRun = { ...CAS_RUN, judge: casMembersJudge };

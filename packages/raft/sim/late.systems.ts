@@ -1,6 +1,6 @@
 /** Clusters with long message delays, for reads, leases and snapshots. `npm run sim -- NAME` runs one of them. */
 
-import { CUT_OFF, ms, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
+import { CUT_OFF, ms, overlapCoverage, SUSPENDS, systemTable } from '@dsys/scenario-kit/systems';
 import type { Workload } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
 import { RUN, raftSystem, runOf, SHOW } from './cluster.js';
@@ -25,6 +25,37 @@ const long: Workload<RaftTypes, Op> = {
   },
 };
 
+/** A deposed leader keeps its role until a peer rejects its heartbeat. */
+const SLOW_TO_NOTICE = {
+  preVote: false,
+  checkQuorum: false,
+  electionTimeoutMs: { min: 220, max: 400 },
+  heartbeatMs: 100,
+};
+
+const LATE_RESPONSES = runOf(
+  [
+    {},
+    // A follower campaigns as soon as its clock jumps, and wins between two heartbeats of a leader that it is slow
+    // to reach.
+    {
+      ...QUICK,
+      crash: null,
+      jump: { everyUs: ms(100, 400), forUs: ms(1, 1), ms: [200, 400] },
+      slowLink: { everyUs: ms(100, 400), forUs: ms(200, 1_000), byUs: ms(50, 200) },
+    },
+    // A follower receives the response to a request from before its restart.
+    {
+      ...QUICK,
+      crash: { everyUs: ms(20, 100), forUs: ms(1, 3) },
+      slowLink: { everyUs: ms(100, 300), forUs: ms(200, 1_000), byUs: ms(20, 100) },
+    },
+  ],
+  { stay: false, thinkUs: 40_000 },
+);
+
+const overlaps = overlapCoverage<RaftTypes>((core) => stateOf(core).rounds);
+
 const DEFAULTS = { options: RUN, judge, show: SHOW };
 
 export const systems = systemTable(DEFAULTS, {
@@ -33,30 +64,14 @@ export const systems = systemTable(DEFAULTS, {
    * yet.
    */
   'raft-reads': {
-    system: raftSystem({
-      workload: readers,
-      options: { preVote: false, checkQuorum: false, electionTimeoutMs: { min: 220, max: 400 }, heartbeatMs: 100 },
-    }),
-    options: runOf(
-      [
-        {},
-        // A follower campaigns as soon as its clock jumps, and wins between two heartbeats of a leader that it is slow
-        // to reach.
-        {
-          ...QUICK,
-          crash: null,
-          jump: { everyUs: ms(100, 400), forUs: ms(1, 1), ms: [200, 400] },
-          slowLink: { everyUs: ms(100, 400), forUs: ms(200, 1_000), byUs: ms(50, 200) },
-        },
-        // A follower receives the response to a request from before its restart.
-        {
-          ...QUICK,
-          crash: { everyUs: ms(20, 100), forUs: ms(1, 3) },
-          slowLink: { everyUs: ms(100, 300), forUs: ms(200, 1_000), byUs: ms(20, 100) },
-        },
-      ],
-      { stay: false, thinkUs: 40_000 },
-    ),
+    system: raftSystem({ workload: readers, options: SLOW_TO_NOTICE }),
+    options: LATE_RESPONSES,
+  },
+
+  /** The same, with overlapping rounds and requests, as `RaftNode` has them. */
+  'raft-overlap': {
+    system: raftSystem({ workload: readers, options: { ...SLOW_TO_NOTICE, readOverlapMs: 4 }, more: [overlaps] }),
+    options: LATE_RESPONSES,
   },
 
   /** Lease reads, with clocks that drift within their bound and never jump. */
@@ -67,6 +82,12 @@ export const systems = systemTable(DEFAULTS, {
       ...RUN,
       tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000 },
     },
+  },
+
+  /** The same, with overlapping rounds while the leader has no lease. */
+  'raft-overlap-leases': {
+    system: raftSystem({ options: { leaseReads: { maxDriftPpm: 200_000 }, readOverlapMs: 4 }, more: [overlaps] }),
+    options: { ...RUN, tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000 } },
   },
 
   /** Lease reads without pre-vote, where a new leader is elected long before the old one steps down. */

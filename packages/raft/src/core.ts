@@ -447,7 +447,7 @@ function predatesCorruption(progress: Progress, { boot }: AppendEntriesResult): 
 /** On the leader, completes the reads that a quorum has confirmed, and starts a round for the remaining reads. */
 function serveReads(s: RaftState, now: number, out: Outputs): void {
   confirmReads(s, out);
-  if (!wantsRound(s)) return;
+  if (!wantsRound(s, now)) return;
   sendHeartbeats(s, now, out);
   settleVersion(s, now, out);
   confirmReads(s, out); // Needed if this node alone is a quorum.

@@ -97,7 +97,7 @@ const LEADING: Rules<Leading> = {
   stuckSince: omit, // Only the health check reads it.
 };
 const leading = structural<Leading>({ ...LEADING, rounds: omit, quorumSince: omit, hasHandedOver: omit }, value);
-const leadingWithLease = structural<Leading>(
+const leadingWithRounds = structural<Leading>(
   {
     ...LEADING,
     quorumSince: (since, at) =>
@@ -106,6 +106,8 @@ const leadingWithLease = structural<Leading>(
   value,
 );
 
+const usesRoundTimes = ({ settings }: RaftState): boolean =>
+  settings.leaseReads !== null || settings.readOverlapMs !== null;
 const isFollowing = ({ role }: RaftState): boolean => role !== 'leader';
 const hasReadRequests = (s: RaftState): boolean => isFollowing(s) && s.pendingReads.length > 0;
 const isRandom = ({ settings }: RaftState): boolean =>
@@ -141,7 +143,7 @@ const state = structural<RaftState>(
     snapshotNumber: omit,
     outdated: ({ length }) => `${length}`,
     snapshotRetryAt: deadline,
-    leading: (it, at, { settings }) => (settings.leaseReads === null ? leading : leadingWithLease)(it, at),
+    leading: (it, at, s) => (usesRoundTimes(s) ? leadingWithRounds : leading)(it, at),
     electionAt: onlyIf(isFollowing, time),
     heardAt: (heardAt, at, s) =>
       isFollowing(s) && s.settings.checkQuorum ? clampedAge(heardAt, at, s.settings.electionTimeoutMs.min) : '',

@@ -84,6 +84,13 @@ export interface RaftOptions {
    */
   readonly leaseReads?: { readonly maxDriftPpm: number } | null;
   /**
+   * Time in ms after which a heartbeat round or ReadIndex request in flight no longer delays the next one. With `null`,
+   * one is in flight at a time, which costs a read up to one more round trip for each. `RaftNode` sets it to 4.
+   *
+   * @defaultValue `null`
+   */
+  readonly readOverlapMs?: number | null;
+  /**
    * Maximum entry bytes per AppendEntries message. A single entry may exceed it.
    *
    * @defaultValue 128 KiB
@@ -193,7 +200,10 @@ export interface RaftOptions {
 export const GROUP_OPTION_NAMES: OptionNames<RaftGroup> = { cluster: true, group: true };
 
 /** The options that users of `RaftNode` can set. The node computes the others. */
-export type TuningOptions = Omit<RaftOptions, 'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes'>;
+export type TuningOptions = Omit<
+  RaftOptions,
+  'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes' | 'readOverlapMs'
+>;
 
 /** The names in {@link TuningOptions}. */
 export const TUNING_OPTION_NAMES: OptionNames<TuningOptions> = {
@@ -224,6 +234,7 @@ const RAFT_OPTION_NAMES: OptionNames<RaftOptions> = {
   ...TUNING_OPTION_NAMES,
   bootstrap: true,
   entryBytes: true,
+  readOverlapMs: true,
   initialClusterUid: true,
   drawnNumber: 'initialClusterUid',
 };
@@ -258,6 +269,7 @@ export function withDefaults(given: RaftOptions): Settings {
     preVote: flag('preVote', options.preVote),
     checkQuorum: flag('checkQuorum', options.checkQuorum),
     leaseReads: leaseOf(options.leaseReads ?? null),
+    readOverlapMs: options.readOverlapMs == null ? null : integer('readOverlapMs', options.readOverlapMs, 1, 1),
     appendBytes: integer('appendBytes', options.appendBytes, 128 << 10, 1, MAX_ENTRY_BYTES),
     windowBytes: integer('windowBytes', options.windowBytes, 4 << 20, 1),
     uncommittedBytes: integer('uncommittedBytes', options.uncommittedBytes, 32 << 20, 1),

@@ -9,9 +9,9 @@
  * - Only leaders receive proposals. Commands come in a fixed order, because no core inspects them.
  * - State machines apply instantly. A core waits for them only for reads and snapshots, which are not used here.
  *
- * The model has fixed timeouts and no reads, sessions or snapshots. It has no pre-vote or check-quorum, which are
- * meaningless without a shared clock. A node that is waiting for its term to become durable does not time out, because
- * it would only reset its timer.
+ * The model has fixed timeouts and no reads (see `explore-reads.extended.ts`), sessions or snapshots. It has no pre-vote
+ * or check-quorum, which are meaningless without a shared clock. A node that is waiting for its term to become durable
+ * does not time out, because it would only reset its timer.
  */
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';

@@ -120,6 +120,7 @@ describe('defaults', () => {
       commitAnnounceMs: 2,
       checkQuorum: true,
       leaseReads: null,
+      readOverlapMs: null,
       appendBytes: 131_072,
       windowBytes: 4_194_304,
       uncommittedBytes: 33_554_432,

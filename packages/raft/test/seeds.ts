@@ -31,6 +31,8 @@ const NAMES = [
   ['three nodes with slow snapshot transfers', 'raft-feeding'],
   ['three nodes whose partitioned leaders do not step down', 'raft-tails'],
   ['three nodes with reads on every node and long message delays', 'raft-reads'],
+  ['three nodes with overlapping reads', 'raft-overlap'],
+  ['three nodes with overlapping reads and leases', 'raft-overlap-leases'],
   ['three nodes whose leases outlast leaders', 'raft-leases-wide'],
   ['three nodes with leases whose machines are suspended', 'raft-suspended'],
   ['three nodes with constant leadership transfers', 'raft-handover'],

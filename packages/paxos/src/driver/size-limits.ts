@@ -2,7 +2,7 @@
 import { ByteReader, outOfRange } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { RECORD_BYTES } from '../multi/codec/records.js';
-import type { MultiPaxosOptions } from '../multi/options.js';
+import type { LogSettings } from '../multi/options.js';
 import type { MultiPaxosTypes } from '../multi/types.js';
 import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
 
@@ -17,10 +17,7 @@ const MAX_ENCODING_RATIO = 20;
  * Lowers the size options to fit this node's frame and record limits. If a promise exceeded the frame limit, no leader
  * could ever be elected again.
  */
-export function clampSizes(
-  { transport, storage }: MultiPaxosRestartOptions,
-  options: Required<MultiPaxosOptions>,
-): Required<MultiPaxosOptions> {
+export function clampSizes({ transport, storage }: MultiPaxosRestartOptions, options: LogSettings): LogSettings {
   const frameBytes = transport?.maxFrameBytes ?? Number.POSITIVE_INFINITY;
   const recordBytes = storage?.maxRecordBytes ?? Number.POSITIVE_INFINITY;
   if (recordBytes < RECORD_BYTES + OVERHEAD_BYTES) {

@@ -99,7 +99,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
     if (s.writeRetryAt !== null) at = Math.min(at, s.writeRetryAt);
     if (s.proposalTimeoutAt !== null) at = Math.min(at, s.proposalTimeoutAt);
     if (s.transfer !== null) at = Math.min(at, s.transfer.until);
-    return Math.min(at, readDeadline(s) ?? at);
+    return Math.min(at, readDeadline(s));
   }
 
   /**

@@ -31,6 +31,7 @@ import type { Attempt } from './election/phase1.js';
 import type { LogMembers } from './membership/configuration.js';
 import type { LogMessage } from './message.js';
 import type { SlotEntry } from './replication/entry.js';
+import type { Question } from './replication/reads.js';
 import type { LogState } from './state.js';
 import { type ReplayedState, replay } from './storage/replay.js';
 
@@ -72,13 +73,15 @@ const WRITE = { id: omit, highestSlot: omit, snapshotName: omit, promised: ballo
 
 const LEADING: Rules<Leading> = {
   peers: byNode,
-  questions: byNode,
+  questions: unordered(entry(node, (requests: readonly Question[], at) => requests.map((it) => value(it, at)).join())),
   stuckSince: omit, // Only the health check reads it.
   clock: ({ timeMs, at }, { now }) => `${timeMs - at + now}`,
 };
 const leading = structural<Leading>({ ...LEADING, rounds: omit, leaseSince: omit }, value);
-const leadingWithLease = structural<Leading>({ ...LEADING, leaseSince: time }, value);
+const leadingWithRounds = structural<Leading>({ ...LEADING, leaseSince: time }, value);
 
+const usesRoundTimes = ({ settings }: LogState): boolean =>
+  settings.leaseReads !== null || settings.readOverlapMs !== null;
 const isRandom = ({ settings }: LogState): boolean => settings.electionTimeoutMs.min !== settings.electionTimeoutMs.max;
 
 const state = structural<LogState>(
@@ -109,7 +112,7 @@ const state = structural<LogState>(
       { ballot, asked: byNode, disks: byNode, chosen: byNode, votes: unordered(entry(value, vote)) },
       value,
     ),
-    leading: (it, at, { settings }) => (settings.leaseReads === null ? leading : leadingWithLease)(it, at),
+    leading: (it, at, s) => (usesRoundTimes(s) ? leadingWithRounds : leading)(it, at),
   },
   value,
 );

@@ -13,7 +13,7 @@ export type {
 export type { Group, InitialMember, MultiPaxosGroup } from './membership/group.js';
 export type { Change } from './membership/membership-change.js';
 export type { LogMessage, LogMessageBody, MessageHead } from './message.js';
-export type { LogSettings, MultiPaxosOptions } from './options.js';
+export type { LogSettings, MultiPaxosCoreOptions, MultiPaxosOptions } from './options.js';
 export { multiPaxos } from './protocol.js';
 export type { LogSnapshot, SlotEntry } from './replication/entry.js';
 export type { PendingRead, Question } from './replication/reads.js';

@@ -130,6 +130,17 @@ export interface MultiPaxosOptions {
   readonly changeSlots?: number;
 }
 
+/** Settings of a bare Multi-Paxos core. `MultiPaxosNode` sets the additional ones itself. */
+export interface MultiPaxosCoreOptions extends MultiPaxosOptions {
+  /**
+   * Time in ms after which a heartbeat round or read-index request in flight no longer delays the next one. With `null`,
+   * one is in flight at a time, which costs a read up to one more round trip for each. `MultiPaxosNode` sets it to 4.
+   *
+   * @defaultValue `null`
+   */
+  readonly readOverlapMs?: number | null;
+}
+
 export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
   incarnation: true,
   seed: true,
@@ -153,6 +164,8 @@ export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
   changeSlots: 'reconfigurationDelaySlots',
 };
 
+const CORE_OPTION_NAMES: OptionNames<MultiPaxosCoreOptions> = { ...LOG_OPTION_NAMES, readOverlapMs: true };
+
 /** Corrections for likely mistakes that do not resemble the right name. */
 export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
   alpha: 'reconfigurationDelaySlots',
@@ -164,14 +177,14 @@ export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
  *
  * @internal
  */
-export type LogSettings = Required<MultiPaxosOptions>;
+export type LogSettings = Required<MultiPaxosCoreOptions>;
 
 /** One day, which keeps sums of times far below 2^53. */
 const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
-export function withDefaults(given: MultiPaxosOptions): LogSettings {
-  const options = resolveOptions('multiPaxos', given, LOG_OPTION_NAMES, { suggestions: LOG_SUGGESTIONS });
+export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
+  const options = resolveOptions('multiPaxos', given, CORE_OPTION_NAMES, { suggestions: LOG_SUGGESTIONS });
   const renamed = renamedInteger(given, LOG_OPTION_NAMES);
   const { electionTimeoutMs = { min: 300, max: 600 }, snapshotAfterBytes = 64 << 20 } = options;
   if (typeof electionTimeoutMs !== 'object' || electionTimeoutMs === null) {
@@ -201,6 +214,7 @@ export function withDefaults(given: MultiPaxosOptions): LogSettings {
     keepBytes: integer('keepBytes', options.keepBytes ?? 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes ?? 256 << 10, 1, MAX_ENTRY_BYTES),
     leaseReads: leaseOf(options.leaseReads ?? null),
+    readOverlapMs: options.readOverlapMs == null ? null : integer('readOverlapMs', options.readOverlapMs, 1),
     reconfigurationDelaySlots: renamed(
       'reconfigurationDelaySlots',
       options.reconfigurationDelaySlots ?? 1_000,

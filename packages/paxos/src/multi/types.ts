@@ -3,7 +3,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
 import type { LogMembers, MembersInput } from './membership/configuration.js';
 import type { LogMessage } from './message.js';
-import type { MultiPaxosOptions } from './options.js';
+import type { MultiPaxosCoreOptions } from './options.js';
 import type { LogRecord } from './storage/record.js';
 
 /** The target of a Multi-Paxos membership change. */
@@ -151,7 +151,7 @@ export type MultiPaxosInput =
 
 /** The protocol types of Multi-Paxos. */
 export type MultiPaxosTypes = {
-  options: MultiPaxosOptions;
+  options: MultiPaxosCoreOptions;
   message: LogMessage;
   writes: readonly LogRecord[];
   answer: MultiPaxosAnswer;

@@ -36,7 +36,7 @@ export interface Space {
   readonly isInProgress?: boolean;
 }
 
-const BOUNDED = {
+export const BOUNDED = {
   electionTimeoutMs: { min: 200, max: 200 },
   heartbeatMs: 50,
   commitAnnounceMs: 50,

@@ -8,7 +8,6 @@ import {
   GROUP_OPTION_NAMES,
   RAFT_SUGGESTIONS,
   type RaftGroup,
-  type RaftOptions,
   TUNING_OPTION_NAMES,
   type TuningOptions,
 } from '../options.js';
@@ -18,10 +17,7 @@ import type { RaftTypes } from '../types.js';
  * Options of {@link RaftNode.restart} and {@link RaftNode.join}. The membership comes from the storage or from the
  * leader.
  */
-export interface RestartOptions
-  extends RaftGroup,
-    Omit<RaftOptions, 'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes'>,
-    LogNodeOptions<RaftTypes> {}
+export interface RestartOptions extends RaftGroup, TuningOptions, LogNodeOptions<RaftTypes> {}
 
 /** An initial member of a new cluster. */
 export interface InitialMember {

@@ -1,5 +1,5 @@
 import { resolveOptions } from '@dsys/codec';
-import type { CoreOf, Ref } from '@dsys/core';
+import { type CoreOf, READ_OVERLAP_MS, type Ref } from '@dsys/core';
 import {
   CALL_OPTION_NAMES,
   type CallOptions,
@@ -194,6 +194,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
       bootstrap,
       initialClusterUid: randomClusterUid(options),
       entryBytes: entryBytesOf(options),
+      readOverlapMs: READ_OVERLAP_MS,
     };
 
     const errors = { AlreadyInitialized, NotInitialized };

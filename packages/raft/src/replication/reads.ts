@@ -7,9 +7,10 @@
  *     request ─► round starts ─► a quorum acknowledges it ─► read index is applied ─► readable
  *
  * The round must start after the request, and concurrent reads share one round. A follower gets the read index from the
- * leader and then serves the read itself.
+ * leader and then serves the read itself. With `readOverlapMs`, several rounds and requests can be in flight (core's
+ * `overlapping-rounds.ts`).
  */
-import { electionTimeoutOf, type Ref } from '@dsys/core';
+import { electionTimeoutOf, overlappingRoundAt, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { isVoterHere } from '../membership/membership.js';
 import type { ReadIndex, ReadIndexResult } from '../message.js';
@@ -103,9 +104,12 @@ export function endLease(s: RaftState): void {
   s.leading.rounds = [];
 }
 
-/** Returns whether reads are waiting for a new round and no round is in flight. */
-export const wantsRound = (s: RaftState): boolean =>
-  s.reads.length > 0 && s.reads[s.reads.length - 1]!.round > s.round && s.quorumRound === s.round;
+/** Returns whether reads are waiting for a new round, and no round in flight delays it. */
+export const wantsRound = (s: RaftState, now: number): boolean =>
+  needsNewRound(s) && (s.quorumRound === s.round || now >= overlappingRoundAt(s.rounds, s.settings.readOverlapMs));
+
+const needsNewRound = ({ reads, round }: RaftState): boolean =>
+  reads.length > 0 && reads[reads.length - 1]!.round > round;
 
 /** On the leader, confirms the reads whose round a quorum has acknowledged. */
 export function confirmReads(s: RaftState, out: Outputs): void {
@@ -150,12 +154,21 @@ export function answerReady(s: RaftState, out: Outputs): void {
  * one.
  */
 export function requestReadIndex(s: RaftState, now: number, out: Outputs): void {
-  if (s.leader === null || s.requestedReadNumber !== 0) return;
+  if (s.leader === null || (s.requestedReadNumber !== 0 && now < overlappingRequestAt(s))) return;
   const { number } = s.pendingReads[s.pendingReads.length - 1]!;
   s.requestedReadNumber = number;
   s.readRequestedAt = now;
   const { term, boot } = s;
   send(out, s.leader, { type: 'readIndex', term, incarnation: s.identity.incarnation, boot, number });
+}
+
+/** Returns when a follower may send another request for the reads that the latest one does not cover, in ms. */
+function overlappingRequestAt(s: RaftState): number {
+  const { readOverlapMs } = s.settings;
+  const isCovered = s.pendingReads[s.pendingReads.length - 1]!.number === s.requestedReadNumber;
+  return readOverlapMs === null || s.leader === null || isCovered
+    ? Number.POSITIVE_INFINITY
+    : s.readRequestedAt + readOverlapMs;
 }
 
 /**
@@ -202,16 +215,17 @@ export function onReadTimeout(s: RaftState, now: number, out: Outputs): void {
   s.readRequestedAt = now;
 }
 
-/** Returns when `onReadTimeout` is next due. At least one read must be pending. */
+/** Returns when a read next times out, or a round or request is due. At least one read must be pending. */
 export function readDeadline(s: RaftState): number {
   const { reads, confirmedReads, pendingReads } = s;
-  const { heartbeatMs } = s.settings;
+  const { heartbeatMs, readOverlapMs } = s.settings;
   const { max } = electionTimeoutOf(s);
   let { since } = (reads[0] ?? confirmedReads[0] ?? pendingReads[0])!;
   if (confirmedReads.length > 0) since = Math.min(since, confirmedReads[0]!.since);
+  if (needsNewRound(s)) return Math.min(since + max, overlappingRoundAt(s.rounds, readOverlapMs));
   if (pendingReads.length === 0) return since + max;
   since = Math.min(since, pendingReads[0]!.since);
-  return Math.min(since + max, s.readRequestedAt + heartbeatMs);
+  return Math.min(since + max, s.readRequestedAt + heartbeatMs, overlappingRequestAt(s));
 }
 
 function sendReadIndex(s: RaftState, request: Question, index: number | null, out: Outputs): void {

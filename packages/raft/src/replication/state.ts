@@ -33,7 +33,7 @@ export interface ReplicationFields {
   confirmedReads: { readonly ref: Ref; readonly index: number; readonly since: number }[];
   /** @internal The number of the latest read on this follower. */
   readNumber: number;
-  /** @internal The last read that the ReadIndex request in flight covers, or 0 if there is no such request. */
+  /** @internal The last read that the latest ReadIndex request covers, or 0 if that request is not in flight. */
   requestedReadNumber: number;
   /** @internal When that request was sent, in ms. */
   readRequestedAt: number;

@@ -34,6 +34,16 @@ export const reads: readonly Row[] = [
     regression: 'on a follower ignore a response for an earlier boot (R8)',
   },
   {
+    id: 'R8c',
+    sentence: 'With several rounds in flight, the acknowledgement of the earliest confirms the reads of all.',
+    file: 'src/replication/replication.ts',
+    find: 'leading.quorumRound = newest;',
+    replace: 'leading.quorumRound = round;',
+    killedBy: ['test/overlapping-reads.test.ts'],
+    regression: 'R8c: each round confirms only the reads that arrived before it started',
+    systems: ['raft-overlap'],
+  },
+  {
     id: 'R9',
     sentence: 'A single voter reads at once after a restart.',
     file: 'src/replication/reads.ts',

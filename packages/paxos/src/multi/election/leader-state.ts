@@ -43,8 +43,8 @@ export interface Leading {
   rounds: readonly { readonly round: number; readonly since: number }[];
   /** Start time of the round that granted the lease, or `null` if there is no lease. */
   leaseSince: number | null;
-  /** Pending read-index requests, at most one per node. */
-  questions: ReadonlyMap<NodeId, Question>;
+  /** Pending read-index requests, oldest first. A node's requests are from one boot, and its list is never empty. */
+  questions: ReadonlyMap<NodeId, readonly Question[]>;
   /**
    * The slot of a reconfiguration recovered from an earlier leader. That leader may have continued with the new
    * members, which have not promised this ballot. This leader therefore proposes nothing after the slot, and reruns

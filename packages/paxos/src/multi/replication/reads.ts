@@ -5,12 +5,13 @@
  *
  *     request ─► a round starts ─► a quorum acknowledges the ballot ─► applied up to the index ─► readable
  *
- * Each node has one read-index request in flight, which covers all its reads up to a number. The leader handles its own
- * reads in the same way.
+ * A node's read-index request covers all its reads up to a number. The leader handles its own reads in the same way.
+ * With `readOverlapMs`, several rounds and requests can be in flight (core's `overlapping-rounds.ts`).
  */
-import { electionTimeoutOf, type Ref } from '@dsys/core';
+import { electionTimeoutOf, overlappingRoundAt, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { learnChosen } from '../acceptor.js';
+import type { Leading } from '../election/leader-state.js';
 import type { LogMessage } from '../message.js';
 import { send } from '../send.js';
 import { isSameBallot, type LogState, type Outputs } from '../state.js';
@@ -23,7 +24,7 @@ export interface ReadFields {
   pendingReads: PendingRead[];
   /** Number of reads requested since the start. */
   readNumber: number;
-  /** The number in the in-flight read-index request, or 0 if there is none. */
+  /** The number in the latest read-index request, or 0 if that request is not in flight. */
   requestedReadNumber: number;
   readRequestedAt: number;
   /** This acceptor makes no promises before this time (see `leases.ts`). */
@@ -55,6 +56,9 @@ export interface Question {
   readonly index: number;
 }
 
+/** Limits a leader's memory while it can confirm nothing. It drops further requests, which their sender repeats. */
+const MAX_REQUESTS_PER_NODE = 32;
+
 /** Queues a local read. */
 export function onRead(s: LogState, ref: Ref, now: number, out: Outputs): void {
   if (s.leader === null) {
@@ -75,7 +79,8 @@ export function serveReads(s: LogState, now: number, out: Outputs): void {
 function requestReadIndex(s: LogState, now: number, out: Outputs): void {
   const { pendingReads, leader, boot, settings } = s;
   const last = pendingReads[pendingReads.length - 1]!;
-  if (leader === null || s.requestedReadNumber !== 0 || last.index !== null) return;
+  if (leader === null || last.index !== null) return;
+  if (s.requestedReadNumber !== 0 && now < overlappingRequestAt(s)) return;
 
   s.requestedReadNumber = last.number;
   s.readRequestedAt = now;
@@ -86,6 +91,15 @@ function requestReadIndex(s: LogState, now: number, out: Outputs): void {
     onReadIndex(s, s.id, request, now);
     answerReadIndexes(s, now, out);
   }
+}
+
+/** Returns when a node may send another request for the reads that the latest one does not cover, in ms. */
+function overlappingRequestAt({ pendingReads, requestedReadNumber, readRequestedAt, settings }: LogState): number {
+  const last = pendingReads[pendingReads.length - 1]!;
+  const isCovered = last.number === requestedReadNumber || last.index !== null;
+  return settings.readOverlapMs === null || isCovered
+    ? Number.POSITIVE_INFINITY
+    : readRequestedAt + settings.readOverlapMs;
 }
 
 /** Leader: queues a read-index request. Without a lease, it waits for a round that starts later. */
@@ -99,48 +113,52 @@ export function onReadIndex(
   // A leader that must rerun phase 1 cannot rule out another leader in the new configuration.
   if (leading === null || leading.stopIndex !== null) return;
 
-  const known = leading.questions.get(from);
-  // Keep an earlier request whose round has started. Otherwise a node that reads continuously would starve.
-  if (
-    known?.incarnation === incarnation &&
-    known.boot === boot &&
-    (known.number === number || known.round <= leading.round)
-  ) {
-    return;
-  }
+  const known = (leading.questions.get(from) ?? []).filter((it) => it.incarnation === incarnation && it.boot === boot);
+  if (known.some((it) => it.number === number)) return;
+
+  // Keep the earlier requests whose round has started. Otherwise a node that reads continuously would starve.
+  const started = known.filter((it) => it.round <= leading.round);
+  if (started.length >= (s.settings.readOverlapMs === null ? 1 : MAX_REQUESTS_PER_NODE)) return;
 
   // Earlier leaders may have chosen any slot up to `recoveredIndex`.
   const index = Math.max(chosenIndex, leading.recoveredIndex);
-  leading.questions = new Map(leading.questions).set(from, {
-    incarnation,
-    boot,
-    number,
-    round: hasLease(s, now) ? 0 : leading.round + 1,
-    index,
-  });
+  const round = hasLease(s, now) ? 0 : leading.round + 1;
+  const request = { incarnation, boot, number, round, index };
+  leading.questions = new Map(leading.questions).set(from, [...started, request]);
+}
+
+/** Returns whether a request waits for a round that has not started. Only a node's latest request can. */
+function needsNewRound({ questions, round }: Leading): boolean {
+  for (const requests of questions.values()) if (requests.at(-1)!.round > round) return true;
+  return false;
 }
 
 function answerReadIndexes(s: LogState, now: number, out: Outputs): void {
   const leading = s.leading!;
   if (leading.questions.size === 0) return;
 
-  const isWaiting = ({ round }: Question) => round > leading.round;
-  if (leading.quorumRound === leading.round && [...leading.questions.values()].some(isWaiting)) {
-    sendHeartbeats(s, now, out);
-  }
+  const isDue =
+    leading.quorumRound === leading.round || now >= overlappingRoundAt(leading.rounds, s.settings.readOverlapMs);
+  if (isDue && needsNewRound(leading)) sendHeartbeats(s, now, out);
 
-  const left = new Map(leading.questions);
-  for (const [from, { round, index, ...question }] of left) {
-    if (round > leading.quorumRound || index > s.chosenIndex) continue;
-    left.delete(from);
-    if (from === s.id) {
-      settleReads(s, question.number, index);
-    } else {
-      send(s, from, { type: 'readable', ballot: s.promised!, ...question, index }, out);
-    }
-  }
+  const isConfirmed = ({ round, index }: Question) => round <= leading.quorumRound && index <= s.chosenIndex;
+  for (const [from, requests] of leading.questions) {
+    if (!requests.some(isConfirmed)) continue;
+    for (const request of requests.filter(isConfirmed)) answerReadIndex(s, from, request, out);
 
-  if (left.size < leading.questions.size) leading.questions = left;
+    const left = requests.filter((request) => !isConfirmed(request));
+    const questions = new Map(leading.questions).set(from, left);
+    if (left.length === 0) questions.delete(from);
+    leading.questions = questions;
+  }
+}
+
+function answerReadIndex(s: LogState, to: NodeId, { incarnation, boot, number, index }: Question, out: Outputs): void {
+  if (to === s.id) {
+    settleReads(s, number, index);
+  } else {
+    send(s, to, { type: 'readable', ballot: s.promised!, incarnation, boot, number, index }, out);
+  }
 }
 
 /** Handles the leader's read index for all reads of this boot up to `number`. */
@@ -172,7 +190,10 @@ function answerReads({ pendingReads, appliedIndex }: LogState, out: Outputs): vo
   if (count > 0) pendingReads.splice(0, count);
 }
 
-/** Resends the request after one heartbeat interval, and fails reads older than the maximum election timeout. */
+/**
+ * Resends the request after one heartbeat interval, and fails reads older than the maximum election timeout. A request
+ * can be lost, and a leader without `readOverlapMs`, as in release 0.7, drops one that overlaps an earlier one.
+ */
 export function onReadTimeout(s: LogState, now: number, out: Outputs): void {
   const since = now - electionTimeoutOf(s).max;
   for (const read of s.pendingReads) {
@@ -182,10 +203,14 @@ export function onReadTimeout(s: LogState, now: number, out: Outputs): void {
   if (now - s.readRequestedAt >= s.settings.heartbeatMs) s.requestedReadNumber = 0;
 }
 
-/** Returns when `onReadTimeout` is next due, or `null` if no reads are pending. */
-export function readDeadline(s: LogState): number | null {
-  const { pendingReads, requestedReadNumber, readRequestedAt, settings } = s;
-  if (pendingReads.length === 0) return null;
-  const giveUpAt = pendingReads[0]!.since + electionTimeoutOf(s).max;
-  return requestedReadNumber === 0 ? giveUpAt : Math.min(giveUpAt, readRequestedAt + settings.heartbeatMs);
+/** Returns when a read next times out, or a round or request is due. It is infinite if none of these is pending. */
+export function readDeadline(s: LogState): number {
+  const { leading, pendingReads, requestedReadNumber, readRequestedAt, settings } = s;
+  let at = Number.POSITIVE_INFINITY;
+  if (leading !== null && needsNewRound(leading)) at = overlappingRoundAt(leading.rounds, settings.readOverlapMs);
+  if (pendingReads.length === 0) return at;
+
+  at = Math.min(at, pendingReads[0]!.since + electionTimeoutOf(s).max);
+  if (requestedReadNumber === 0) return at;
+  return Math.min(at, readRequestedAt + settings.heartbeatMs, overlappingRequestAt(s));
 }

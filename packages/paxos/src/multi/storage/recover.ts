@@ -21,7 +21,7 @@ import { activeEpochStart, isVoterIn } from '../membership/configuration.js';
 import { diskOf, maxSinceOf } from '../membership/disk-generation.js';
 import { type Group, identityOf } from '../membership/group.js';
 import { learnEpochs } from '../membership/membership.js';
-import { type MultiPaxosOptions, withDefaults } from '../options.js';
+import { type MultiPaxosCoreOptions, withDefaults } from '../options.js';
 import { noPromisesUntil } from '../replication/leases.js';
 import { SlotLog } from '../replication/slot-log.js';
 import type { LogState, Outputs } from '../state.js';
@@ -69,7 +69,7 @@ const SLOTS_PER_YIELD = 16_384;
 /** Recovers a node from its records incrementally. */
 export function* recovering(
   group: Group,
-  options: MultiPaxosOptions,
+  options: MultiPaxosCoreOptions,
   recovery: Recovery,
   records: readonly StoredRecord[],
   codec: LogCodec,
