@@ -76,6 +76,7 @@ export {
 export { PeerExchange, type PeerExchangeHost } from './peer-exchange/peer-exchange.js';
 export type { LoggedMember, LogPosition, MembershipView, SlowLinkHooks } from './protocol/core.js';
 export { suspendResumeHooks, suspendResumeInput } from './protocol/suspend-resume.js';
+export { MAX_GROWN_CHUNK_BYTES } from './snapshots/chunk-size.js';
 
 // Deprecated exports.
 

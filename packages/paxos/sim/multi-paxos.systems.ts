@@ -92,10 +92,10 @@ export const systems = systemTable(DEFAULTS, {
       more: [damageIsKept],
     }),
   },
-  /** Overlapping rounds and requests, as `MultiPaxosNode` has them, with frequent reads on all nodes. */
+  /** Overlapping reads and growing snapshot chunks, as `MultiPaxosNode` has them, with frequent reads on all nodes. */
   'multi-paxos-overlap': {
     options: { ...RUN, thinkUs: 20_000, stay: false },
-    system: logSystem({ options: { readOverlapMs: 4 }, more: [overlaps] }),
+    system: logSystem({ options: { readOverlapMs: 4, chunkBytes: 4, maxChunkBytes: 128 }, more: [overlaps] }),
   },
   /** Lease reads during reconfigurations, with clock drift within the bound. */
   'multi-paxos-leases': {

@@ -163,6 +163,13 @@ export const systems = systemTable(DEFAULTS, {
     ]),
   },
 
+  /** Snapshots whose chunks grow, and no throttle at a low commit rate, as `RaftNode` has them. */
+  'raft-growing-chunks': {
+    system: raftSystem({
+      options: { snapshotAfterBytes: 100, chunkBytes: 4, maxChunkBytes: 64, idleBytesPerSecond: 2_000 },
+    }),
+  },
+
   /**
    * Three nodes whose snapshot transfers take longer than the snapshot interval. A node that was down must still catch
    * up.

@@ -153,9 +153,23 @@ export interface RaftOptions {
   /**
    * Maximum size of a snapshot chunk, in bytes, up to 16 MiB. A transport frame must hold the chunk and its header.
    *
-   * @defaultValue 256 KiB
+   * @defaultValue 256 KiB, which nodes and services raise up to 4 MiB on a fast link to a distant member
    */
   readonly chunkBytes?: number;
+  /**
+   * Size up to which chunks grow beyond `chunkBytes` while the round trip limits a transfer, in bytes, up to 16 MiB.
+   * `RaftNode` sets it to 4 MiB, or less to fit its frames, unless `chunkBytes` is given.
+   *
+   * @defaultValue 0 (chunks do not grow)
+   */
+  readonly maxChunkBytes?: number;
+  /**
+   * Commit rate up to which the leader does not throttle a follower that is catching up, in entry bytes per second.
+   * `RaftNode` sets it to 16 KiB.
+   *
+   * @defaultValue 0
+   */
+  readonly idleBytesPerSecond?: number;
   /**
    * Duration of a disk write, in ms, after which a leader steps down.
    *
@@ -202,7 +216,13 @@ export const GROUP_OPTION_NAMES: OptionNames<RaftGroup> = { cluster: true, group
 /** The options that users of `RaftNode` can set. The node computes the others. */
 export type TuningOptions = Omit<
   RaftOptions,
-  'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes' | 'readOverlapMs'
+  | 'bootstrap'
+  | 'initialClusterUid'
+  | 'drawnNumber'
+  | 'entryBytes'
+  | 'readOverlapMs'
+  | 'maxChunkBytes'
+  | 'idleBytesPerSecond'
 >;
 
 /** The names in {@link TuningOptions}. */
@@ -235,6 +255,8 @@ const RAFT_OPTION_NAMES: OptionNames<RaftOptions> = {
   bootstrap: true,
   entryBytes: true,
   readOverlapMs: true,
+  maxChunkBytes: true,
+  idleBytesPerSecond: true,
   initialClusterUid: true,
   drawnNumber: 'initialClusterUid',
 };
@@ -288,6 +310,8 @@ export function withDefaults(given: RaftOptions): Settings {
     snapshotAfterPercent: integer('snapshotAfterPercent', options.snapshotAfterPercent, 100, 0, 100),
     keepBytes: integer('keepBytes', options.keepBytes, 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes, 256 << 10, 1, MAX_ENTRY_BYTES),
+    maxChunkBytes: integer('maxChunkBytes', options.maxChunkBytes, 0, 0, MAX_ENTRY_BYTES),
+    idleBytesPerSecond: integer('idleBytesPerSecond', options.idleBytesPerSecond, 0, 0),
     hungDiskMs: integer('hungDiskMs', options.hungDiskMs, min, 1),
     maxDiskBackoffMs: integer('maxDiskBackoffMs', options.maxDiskBackoffMs, 10_000, 0),
     acceptLoss: flag('acceptLoss', options.acceptLoss ?? false),

@@ -7,8 +7,8 @@ const EACH = 40;
 const WINDOW = 100 * EACH;
 
 /** Returns a cluster in which only `n3` is missing this many commands. */
-function away(lacks: number): Harness {
-  const harness = new Harness(3, { windowBytes: WINDOW, appendBytes: 5 * EACH });
+function away(lacks: number, options = {}): Harness {
+  const harness = new Harness(3, { windowBytes: WINDOW, appendBytes: 5 * EACH, ...options });
   harness.elect('n1');
   for (let left = lacks; left > 0; left -= 40) {
     heartbeat(harness, ['n1', 'n2']);
@@ -59,6 +59,14 @@ describe('a lagging follower', () => {
     const harness = away(600);
     stretch(harness, 1);
     expect(stretch(harness, 1)).toBeGreaterThanOrEqual(6);
+  });
+
+  test('is not throttled once the commit rate falls to idleBytesPerSecond', () => {
+    const harness = away(600, { idleBytesPerSecond: (2 * EACH * 1_000) / 20 });
+    for (const commands of [3, 3, 2]) stretch(harness, commands);
+    expect(lacks(harness)).toBeGreaterThan(300);
+    stretch(harness, 2);
+    expect(lacks(harness)).toBe(0);
   });
 
   test('is not throttled if the cluster is idle or waiting for it (R28)', () => {

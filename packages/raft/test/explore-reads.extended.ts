@@ -19,7 +19,7 @@ function exploreReads(reader: 'n1' | 'n2', readOverlapMs: number | null, protoco
     inspect: (core) => ({ isLeader: stateOf(core).role === 'leader', commitIndex: stateOf(core).commitIndex }),
   });
   // Any renaming makes the fingerprint ignore the order in which the frames were sent.
-  return explore(worldSystem(...space), { maxStates: 1_500, symmetry: canonicalUnder([(id) => id]) });
+  return explore(worldSystem(...space), { maxStates: 4_000, symmetry: canonicalUnder([(id) => id]) });
 }
 
 /** Bug: every acknowledgement counts for the latest round, and every read index for the latest request. */
@@ -37,8 +37,7 @@ describe.each([
   ['a follower that misses a write', 'n2'],
 ] as const)('two reads on %s', (_, reader) => {
   test.each([null, 4])('see all earlier commits in every state, with readOverlapMs %s', (readOverlapMs) => {
-    const { violation, isComplete, sometimes, states } = exploreReads(reader, readOverlapMs);
-    console.log(states);
+    const { violation, isComplete, sometimes } = exploreReads(reader, readOverlapMs);
     expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
     expect(sometimes['a read is answered']).toBeGreaterThan(0);
   });

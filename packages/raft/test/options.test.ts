@@ -130,6 +130,8 @@ describe('defaults', () => {
       snapshotAfterPercent: 100,
       keepBytes: 4_194_304,
       chunkBytes: 262_144,
+      maxChunkBytes: 0,
+      idleBytesPerSecond: 0,
       hungDiskMs: 300,
       maxDiskBackoffMs: 10_000,
       acceptLoss: false,

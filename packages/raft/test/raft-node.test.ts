@@ -309,9 +309,15 @@ describe('startup', () => {
 
   test('every core option is passed to the core and validated there', async () => {
     cluster = new Cluster(one);
-    const names = Object.keys(withDefaults({ bootstrap: null })).filter(
-      (name) => !['bootstrap', 'drawnNumber', 'entryBytes'].includes(name), // RaftNode sets these itself.
-    );
+    const setByNode = [
+      'bootstrap',
+      'drawnNumber',
+      'entryBytes',
+      'readOverlapMs',
+      'maxChunkBytes',
+      'idleBytesPerSecond',
+    ];
+    const names = Object.keys(withDefaults({ bootstrap: null })).filter((name) => !setByNode.includes(name));
     expect(names.length).toBeGreaterThan(10);
     const parts = cluster.parts('n1');
     for (const option of names)

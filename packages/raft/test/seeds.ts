@@ -28,6 +28,7 @@ const NAMES = [
   ['three nodes that crash as often as they elect', 'raft-few'],
   ['three nodes, of which one stays down at the end', 'raft-last'],
   ['three nodes with aggressive log compaction', 'raft-snapshots'],
+  ['three nodes with growing snapshot chunks', 'raft-growing-chunks'],
   ['three nodes with slow snapshot transfers', 'raft-feeding'],
   ['three nodes whose partitioned leaders do not step down', 'raft-tails'],
   ['three nodes with reads on every node and long message delays', 'raft-reads'],

@@ -8,6 +8,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { maxTransferMs } from '../algorithms/slow-links.js';
+import { type ChunkSize, firstSize, sizeAfterAck, sizeAfterLoss } from './chunk-size.js';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 
 /** An outgoing snapshot transfer. It is replaced, never mutated. */
@@ -28,6 +29,8 @@ export interface Sending<S extends SnapshotHead = SnapshotHead> {
    * @internal
    */
   readonly backoff?: { readonly ms: number; readonly round: number | null };
+  /** @internal Set if the chunks of this transfer may grow. */
+  readonly size?: ChunkSize;
 }
 
 /** The replication state of one peer. */
@@ -48,8 +51,14 @@ export interface Sender {
 
 /** Options for sending a snapshot. */
 export interface SendingOptions {
-  /** Maximum size of a chunk, in bytes. */
+  /** Size of a chunk, in bytes. Only `maxChunkBytes` allows larger ones. */
   readonly chunkBytes: number;
+  /**
+   * Size up to which chunks grow while the round trip, and not the bandwidth, limits the transfer, in bytes.
+   *
+   * @defaultValue `chunkBytes`
+   */
+  readonly maxChunkBytes?: number;
   /**
    * Timeout after which an unacknowledged chunk is resent, in milliseconds. After 20 times as long without progress,
    * the transfer restarts. Both times grow on a narrow link.
@@ -103,7 +112,11 @@ export function startSending<S extends SnapshotHead>(
   out: SnapshotOutputs,
 ): void {
   peer.sending = newest && { point: newest, offset: 0, stage: 'reading', since: now, movedAt: now };
-  if (newest !== null) readChunk(sender, newest.name, 0, options, out);
+  if (peer.sending === null) return;
+
+  const size = firstSize(peer.sending.point.bytes, options);
+  if (size !== undefined) peer.sending = { ...peer.sending, size };
+  readChunk(sender, peer.sending, options, out);
 }
 
 /** Resends a lost chunk, and restarts a stalled transfer with the newest snapshot. Call it on each heartbeat. */
@@ -123,20 +136,22 @@ export function retrySending<S extends SnapshotHead>(
   }
   if (sending.stage === 'reading' || now - sending.since < retryMs + backoffMs) return;
   if (round !== null && peer.ackedRound! <= round) return;
+
   peer.sending = { ...withBackoff(sending, 2 * backoffMs + retryMs, options), stage: 'reading', since: now };
-  readChunk(sender, sending.point.name, sending.offset, options, out);
+  if (sending.size !== undefined) peer.sending = { ...peer.sending, size: sizeAfterLoss(sending.size, options) };
+  readChunk(sender, peer.sending, options, out);
 }
 
 function readChunk(
   sender: Sender,
-  name: string,
-  offset: number,
-  { chunkBytes: maxBytes }: SendingOptions,
+  { point, offset, size }: Sending,
+  options: SendingOptions,
   out: SnapshotOutputs,
 ): void {
+  const { name } = point;
   if (sender.chunkReads.some((read) => read.name === name && read.offset === offset)) return;
   sender.chunkReads = [...sender.chunkReads, { name, offset }];
-  out.push({ type: 'readSnapshot', name, offset, maxBytes });
+  out.push({ type: 'readSnapshot', name, offset, maxBytes: size?.bytes ?? options.chunkBytes });
 }
 
 /**
@@ -203,6 +218,9 @@ export function continueSending<S extends SnapshotHead>(
 
   peer.sending = { ...sending, offset, stage: 'reading', since: now, movedAt: now };
   peer.sending = withBackoff(peer.sending, 2 * (now - sending.movedAt), options);
-  readChunk(sender, sending.point.name, offset, options, out);
+  if (sending.size !== undefined) {
+    peer.sending = { ...peer.sending, size: sizeAfterAck(sending.size, now - sending.since, options) };
+  }
+  readChunk(sender, peer.sending, options, out);
   return false;
 }

@@ -1,5 +1,5 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { type CoreOf, READ_OVERLAP_MS, type Ref } from '@dsys/core';
+import { type CoreOf, MAX_GROWN_CHUNK_BYTES, READ_OVERLAP_MS, type Ref } from '@dsys/core';
 import {
   backUpLog,
   type CallOptions,
@@ -277,7 +277,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   ): Promise<MultiPaxosNode> {
     const protocol = multiPaxos(group);
     const { snapshotAfterEntries = defaultSnapshotAfterEntries(given.clock) } = given;
-    const computed = { snapshotAfterEntries, readOverlapMs: READ_OVERLAP_MS };
+    const maxChunkBytes = given.chunkBytes === undefined ? MAX_GROWN_CHUNK_BYTES : 0;
+    const computed = { snapshotAfterEntries, maxChunkBytes, readOverlapMs: READ_OVERLAP_MS };
     const options = clampSizes(given, withDefaults({ ...pickOptions(given, LOG_OPTION_NAMES), ...computed }));
 
     // Pass the same limit to the driver, which names it when it rejects a command.

@@ -33,6 +33,8 @@ export function clampSizes({ transport, storage }: MultiPaxosRestartOptions, opt
     commandBytes: Math.min(options.commandBytes, maxBytes),
     appendBytes: Math.min(options.appendBytes, Math.ceil(frameBytes / MAX_ENCODING_RATIO)),
     chunkBytes: Math.min(options.chunkBytes, frameBytes - OVERHEAD_BYTES),
+    // Half of a frame is left for the snapshot's metadata.
+    maxChunkBytes: Math.min(options.maxChunkBytes, Math.floor(frameBytes / 2)),
   };
 }
 

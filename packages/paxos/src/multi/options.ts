@@ -94,7 +94,7 @@ export interface MultiPaxosOptions {
   /**
    * Maximum size of a snapshot chunk in bytes, up to 16 MiB.
    *
-   * @defaultValue 256 KiB
+   * @defaultValue 256 KiB, which nodes and services raise up to 4 MiB on a fast link to a distant member
    */
   readonly chunkBytes?: number;
   /**
@@ -139,6 +139,13 @@ export interface MultiPaxosCoreOptions extends MultiPaxosOptions {
    * @defaultValue `null`
    */
   readonly readOverlapMs?: number | null;
+  /**
+   * Size up to which chunks grow beyond `chunkBytes` while the round trip limits a transfer, in bytes, up to 16 MiB.
+   * `MultiPaxosNode` sets it to 4 MiB, or less to fit its frames, unless `chunkBytes` is given.
+   *
+   * @defaultValue 0 (chunks do not grow)
+   */
+  readonly maxChunkBytes?: number;
 }
 
 export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
@@ -164,7 +171,11 @@ export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
   changeSlots: 'reconfigurationDelaySlots',
 };
 
-const CORE_OPTION_NAMES: OptionNames<MultiPaxosCoreOptions> = { ...LOG_OPTION_NAMES, readOverlapMs: true };
+const CORE_OPTION_NAMES: OptionNames<MultiPaxosCoreOptions> = {
+  ...LOG_OPTION_NAMES,
+  readOverlapMs: true,
+  maxChunkBytes: true,
+};
 
 /** Corrections for likely mistakes that do not resemble the right name. */
 export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -213,6 +224,7 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     snapshotAfterPercent: integer('snapshotAfterPercent', options.snapshotAfterPercent ?? 100, 0, 100),
     keepBytes: integer('keepBytes', options.keepBytes ?? 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes ?? 256 << 10, 1, MAX_ENTRY_BYTES),
+    maxChunkBytes: integer('maxChunkBytes', options.maxChunkBytes ?? 0, 0, MAX_ENTRY_BYTES),
     leaseReads: leaseOf(options.leaseReads ?? null),
     readOverlapMs: options.readOverlapMs == null ? null : integer('readOverlapMs', options.readOverlapMs, 1),
     reconfigurationDelaySlots: renamed(

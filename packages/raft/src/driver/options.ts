@@ -1,4 +1,5 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { MAX_GROWN_CHUNK_BYTES } from '@dsys/core';
 import { LOG_NODE_OPTION_NAMES, type LogNodeOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import { advertisedAddress } from '../membership/addresses.js';
@@ -87,6 +88,12 @@ const OVERHEAD_BYTES = 100;
 export function entryBytesOf({ storage, transport }: RestartOptions): number | null {
   const maxBytes = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
   return Number.isSafeInteger(maxBytes) && maxBytes > 0 ? maxBytes : null;
+}
+
+/** Returns the size up to which snapshot chunks grow. Half of a frame is left for the snapshot's metadata. */
+export function maxChunkBytesOf(options: RestartOptions): number {
+  if (options.chunkBytes !== undefined) return 0;
+  return Math.min(MAX_GROWN_CHUNK_BYTES, Math.floor((entryBytesOf(options) ?? Number.POSITIVE_INFINITY) / 2));
 }
 
 const NODE_OPTION_NAMES: OptionNames<BootstrapOptions> = {

@@ -22,6 +22,7 @@ import { leaseFreeTermOf } from '../election/leader-down.js';
 import type { Target } from '../membership/membership-plan.js';
 import type { RaftOptions } from '../options.js';
 import { raftOf } from '../protocol.js';
+import { IDLE_BYTES_PER_SECOND } from '../replication/catch-up-throttle.js';
 import { encodeBackupHead } from '../snapshots/backup.js';
 import { applyingPoint } from '../snapshots/compaction.js';
 import type { RaftAnswer, RaftEvent, RaftTypes } from '../types.js';
@@ -36,6 +37,7 @@ import {
   checkOptionNames,
   entryBytesOf,
   firstConfiguration,
+  maxChunkBytesOf,
   type RestartOptions,
   tuningOf,
 } from './options.js';
@@ -195,6 +197,8 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
       initialClusterUid: randomClusterUid(options),
       entryBytes: entryBytesOf(options),
       readOverlapMs: READ_OVERLAP_MS,
+      maxChunkBytes: maxChunkBytesOf(options),
+      idleBytesPerSecond: IDLE_BYTES_PER_SECOND,
     };
 
     const errors = { AlreadyInitialized, NotInitialized };

@@ -5,8 +5,8 @@
  *     committed   ├── heartbeat interval ──┤├── next interval ──┤
  *     sent        ├── 25 % more, or a share of the window ──────┤        so the follower always gains
  *
- * If nothing was committed in the last interval, either the cluster is idle or it is waiting for this follower. In both
- * cases only the flow-control window limits the rate.
+ * If little or nothing was committed in the last interval, either the cluster is almost idle or it is waiting for this
+ * follower. In both cases only the flow-control window limits the rate.
  */
 
 import type { RaftState } from '../state.js';
@@ -24,6 +24,11 @@ const PROMOTION_FACTOR = 2;
  * catch-up takes half the time.
  */
 const MIN_SHARE = 0.0625;
+/**
+ * The `idleBytesPerSecond` of `RaftNode`. It lies between a trickle of writes, which has no throughput to lose, and one
+ * caller that writes back to back (`docs/decisions/0141-catch-up-speed.md` has both rates).
+ */
+export const IDLE_BYTES_PER_SECOND: number = 16 << 10;
 
 /**
  * The current throttle interval: its start time, the commit index at that time, and the bytes that a lagging follower
@@ -53,10 +58,10 @@ export function maybeSetPace(s: RaftState, now: number): void {
   const { log, commitIndex, settings } = s;
   if (now - s.pace.since < settings.heartbeatMs) return;
   const committed = log.bytesBetween(s.pace.commitIndex, commitIndex);
-  const bytes =
-    committed === 0
-      ? Number.POSITIVE_INFINITY
-      : Math.max(BEYOND_COMMITTED * committed, MIN_SHARE * settings.windowBytes);
+  const isIdle = committed * 1_000 <= settings.idleBytesPerSecond * settings.heartbeatMs;
+  const bytes = isIdle
+    ? Number.POSITIVE_INFINITY
+    : Math.max(BEYOND_COMMITTED * committed, MIN_SHARE * settings.windowBytes);
   s.leading!.pace = { since: now, commitIndex, bytes };
   for (const progress of s.progress.values()) updatePace(s, progress);
 }

@@ -22,9 +22,10 @@ export function retrySending(s: RaftState, progress: Progress, now: number, out:
 }
 
 function optionsOf(s: RaftState): chunks.SendingOptions {
-  const { chunkBytes, electionTimeoutMs } = s.settings;
+  const { chunkBytes, maxChunkBytes, electionTimeoutMs } = s.settings;
   // Use at most half of the smallest entry size limit for the chunk, and leave the rest for the snapshot metadata.
-  return { chunkBytes: Math.ceil(withinSizeLimits(s, 2 * chunkBytes) / 2), retryMs: electionTimeoutMs.max };
+  const fitted = (bytes: number): number => Math.ceil(withinSizeLimits(s, 2 * bytes) / 2);
+  return { chunkBytes: fitted(chunkBytes), maxChunkBytes: fitted(maxChunkBytes), retryMs: electionTimeoutMs.max };
 }
 
 /** Sends a chunk that has been read from the storage. */

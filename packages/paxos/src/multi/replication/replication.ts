@@ -175,6 +175,7 @@ function followSnapshot(
 
 const sendingOptions = ({ settings }: LogState): snapshots.SendingOptions => ({
   chunkBytes: settings.chunkBytes,
+  maxChunkBytes: settings.maxChunkBytes,
   retryMs: settings.electionTimeoutMs.max,
 });
 
