@@ -4,6 +4,8 @@ import { openKvIn } from '@dsys/kv/testing';
 import { replicateIn as replicateOnPaxos } from '@dsys/paxos/service-testing';
 import { replicateIn as replicateOnRaft } from '@dsys/raft/service-testing';
 import type { WideArea, WideAreaMachine } from '@dsys/scenario-kit/wide-area';
+import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages/pbft/sim/service/deployment.js';
+import { startStore } from '../../../../packages/quorum/sim/start-store.js';
 
 export const MEMBERS = ['n1', 'n2', 'n3'];
 
@@ -54,4 +56,24 @@ export function connect(area: WideArea, id: string, listed: readonly string[], c
   const members = listed.map((member) => ({ id: member, address: member }));
   const network = networkOver(transport, 1);
   return startClient({ name: 'test', members, network, clock, log, random: () => choice, timeoutMs: 30_000 });
+}
+
+/** Starts four members of PBFT's service, and a client. */
+export async function startPbft(area: WideArea, limits: object = {}) {
+  const deployment = new Deployment(limits);
+  function start(id: string) {
+    const { storage, clock, ...machine } = area.machine(id);
+    const [transport, clientTransport] = split(machine.transport);
+    return deployment.start({ transport, clientTransport, storage, clock }, BLOBS);
+  }
+
+  await Promise.all(PBFT_MEMBERS.map(start));
+  return { client: deployment.connect(area.machine('c1').transport, area.clock), start };
+}
+
+/** Starts three nodes of the quorum store. */
+export async function startQuorum(area: WideArea) {
+  const prefixes = { 'latest/': 'last-write-wins', 'atomic/': 'linearizable' } as const;
+  const start = (id: string) => startStore(area.machine(id), MEMBERS, { prefixes, log });
+  return { stores: await Promise.all(MEMBERS.map(start)), start };
 }
