@@ -67,6 +67,7 @@ export { overlappingRoundAt, READ_OVERLAP_MS } from './algorithms/overlapping-ro
 export { type Contact, extendContact, lastContactAt, maxTransferMs } from './algorithms/slow-links.js';
 export {
   type DiskBackoffState,
+  electionRangeOf,
   electionTimeoutOf,
   expireDiskBackoff,
   hungDiskMsOf,

@@ -1,5 +1,6 @@
 import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
+import { electionRangeOf } from '@dsys/core';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { checkNodeId } from '@dsys/transport';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';
@@ -42,11 +43,11 @@ export interface RaftOptions {
   readonly seed?: number;
   /**
    * Range of the election timeout, in ms. A node starts an election after this long without contact from a leader. The
-   * timeout is randomized on every reset.
+   * timeout is randomized on every reset. A number `n` stands for `{ min: n, max: 2 * n }`.
    *
    * @defaultValue `{ min: 300, max: 600 }`
    */
-  readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
+  readonly electionTimeoutMs?: number | { readonly min: number; readonly max: number };
   /**
    * Interval between heartbeats, in ms. It must be less than half of `electionTimeoutMs.min`.
    *
@@ -271,7 +272,9 @@ export const RAFT_SUGGESTIONS: Readonly<Record<string, string>> = {
 };
 
 /** All options with their defaults applied. `drawnNumber` holds the value of `initialClusterUid`. */
-export type Settings = Required<Omit<RaftOptions, 'initialClusterUid'>>;
+export type Settings = Required<Omit<RaftOptions, 'initialClusterUid' | 'electionTimeoutMs'>> & {
+  readonly electionTimeoutMs: { readonly min: number; readonly max: number };
+};
 
 /**
  * Validates the options, applies the defaults and sorts the members of `bootstrap`. Throws a `RangeError` or
@@ -279,7 +282,7 @@ export type Settings = Required<Omit<RaftOptions, 'initialClusterUid'>>;
  */
 export function withDefaults(given: RaftOptions): Settings {
   const options = resolveOptions('raft', given, RAFT_OPTION_NAMES, { suggestions: RAFT_SUGGESTIONS });
-  const electionTimeoutMs = spanOf(options.electionTimeoutMs ?? { min: 300, max: 600 });
+  const electionTimeoutMs = spanOf(electionRangeOf(options.electionTimeoutMs ?? 300));
   const { min } = electionTimeoutMs;
   const settings: Settings = {
     incarnation: integer('incarnation', options.incarnation, 1, 1),
@@ -366,7 +369,7 @@ function flag(option: string, value: boolean | undefined): boolean {
 }
 
 function spanOf(span: { readonly min: number; readonly max: number }): { readonly min: number; readonly max: number } {
-  if (typeof span !== 'object' || span === null) throw wrongType('electionTimeoutMs', '{ min, max }', span);
+  if (typeof span !== 'object' || span === null) throw wrongType('electionTimeoutMs', 'a number or { min, max }', span);
   // Both bounds are required, because a default for one could contradict the other.
   const min = integer('electionTimeoutMs.min', span.min, Number.NaN, 3, MAX_TIMEOUT_MS);
   const max = integer('electionTimeoutMs.max', span.max, Number.NaN, 3, MAX_TIMEOUT_MS);

@@ -15,13 +15,20 @@ const refusal = (act: () => unknown): string => {
 
 const bad = (options: object): string => refusal(() => withDefaults({ bootstrap: THREE, ...options } as RaftOptions));
 
+test('a number as electionTimeoutMs is the minimum, and half of the maximum', () => {
+  expect(withDefaults({ bootstrap: THREE, electionTimeoutMs: 1_500 }).electionTimeoutMs).toEqual({
+    min: 1_500,
+    max: 3_000,
+  });
+});
+
 describe('an invalid option is rejected with its name, range and value', () => {
   for (const [options, message] of [
     [{ incarnation: 0 }, 'RangeError: incarnation must be an integer from 1, got 0'],
     [{ incarnation: '1' }, 'TypeError: incarnation must be a number, got "1"'],
     [{ seed: -1 }, 'RangeError: seed must be an integer from 0, got -1'],
     [{ seed: 0.5 }, 'RangeError: seed must be an integer from 0, got 0.5'],
-    [{ electionTimeoutMs: 300 }, 'TypeError: electionTimeoutMs must be { min, max }, got 300'],
+    [{ electionTimeoutMs: true }, 'TypeError: electionTimeoutMs must be a number or { min, max }, got true'],
     [
       { electionTimeoutMs: { min: 300 } },
       'RangeError: electionTimeoutMs must be a range with min <= max, got "300..undefined"',

@@ -94,3 +94,8 @@ export function electionTimeoutOf(s: DiskBackoffState): { readonly min: number; 
  */
 export const hungDiskMsOf = ({ settings, diskBackoffMs, leading }: DiskBackoffState): number =>
   settings.hungDiskMs + 2 * Math.min(diskBackoffMs, leading?.electedBackoffMs ?? diskBackoffMs);
+
+/** Returns the range that the option `electionTimeoutMs` stands for. A number is the minimum, and half of the maximum. */
+export function electionRangeOf<Other>(given: number | Other): Other | { readonly min: number; readonly max: number } {
+  return typeof given === 'number' ? { min: given, max: 2 * given } : given;
+}

@@ -1,6 +1,8 @@
 /** The options of a member. */
+
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
+import { electionRangeOf } from '@dsys/core';
 import type { MemberOptions } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
@@ -124,7 +126,7 @@ export function settingsOf(options: StoreOptions & Omit<MemberOptions<TuningOpti
   const { quotaBytes = 1_024 * MIB, maxRequestBytes = 1.5 * MIB, history = {}, watch = {} } = options;
   const { maxTxnOperations = MAX_TXN_OPERATIONS } = options;
   const common = shared.commonSettingsOf(options);
-  const electionMs = options.nodeOptions?.electionTimeoutMs?.min;
+  const electionMs = electionRangeOf(options.nodeOptions?.electionTimeoutMs)?.min;
   const heartbeat = electionMs === undefined ? {} : { heartbeatMs: Math.min(100, Math.ceil(electionMs / 5)) };
   const { maxQueueBytes = MIB, stallTimeoutMs = 60_000 } = group('watch', watch, {
     maxQueueBytes: true,

@@ -1,4 +1,5 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { electionRangeOf } from '@dsys/core';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
 import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
@@ -21,11 +22,11 @@ export interface MultiPaxosOptions {
   readonly seed?: number;
   /**
    * Range of the randomized election timeout in milliseconds. A node campaigns after this long without a message from a
-   * leader.
+   * leader. A number `n` stands for `{ min: n, max: 2 * n }`.
    *
    * @defaultValue `{ min: 300, max: 600 }`
    */
-  readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
+  readonly electionTimeoutMs?: number | { readonly min: number; readonly max: number };
   /**
    * Heartbeat interval in milliseconds. Must be less than half of `electionTimeoutMs.min`.
    *
@@ -188,7 +189,9 @@ export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
  *
  * @internal
  */
-export type LogSettings = Required<MultiPaxosCoreOptions>;
+export type LogSettings = Required<Omit<MultiPaxosCoreOptions, 'electionTimeoutMs'>> & {
+  readonly electionTimeoutMs: { readonly min: number; readonly max: number };
+};
 
 /** One day, which keeps sums of times far below 2^53. */
 const MAX_MS = 86_400_000;
@@ -197,9 +200,10 @@ const MAX_MS = 86_400_000;
 export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
   const options = resolveOptions('multiPaxos', given, CORE_OPTION_NAMES, { suggestions: LOG_SUGGESTIONS });
   const renamed = renamedInteger(given, LOG_OPTION_NAMES);
-  const { electionTimeoutMs = { min: 300, max: 600 }, snapshotAfterBytes = 64 << 20 } = options;
+  const { electionTimeoutMs: timeout = 300, snapshotAfterBytes = 64 << 20 } = options;
+  const electionTimeoutMs = electionRangeOf(timeout);
   if (typeof electionTimeoutMs !== 'object' || electionTimeoutMs === null) {
-    throw wrongType('electionTimeoutMs', '{ min, max }', electionTimeoutMs);
+    throw wrongType('electionTimeoutMs', 'a number or { min, max }', electionTimeoutMs);
   }
 
   const min = integer('electionTimeoutMs.min', electionTimeoutMs.min, 3, MAX_MS);
