@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.js';
 
 const tokenFrom = async (s: Scenario, id = 'n1') => (await s.run(s.member(id).call.context()))[0]!;
 
@@ -176,3 +176,22 @@ describe.each(PROTOCOL_NAMES)('a backup that was restored on two members of %s',
     expect((await s.run(joined)).leader).toBe('n1');
   });
 });
+
+test.each(PROTOCOL_NAMES)(
+  'a restore on %s dials no old member, and advises no recovery while members join',
+  async (protocol) => {
+    const s = await scenario(protocol, { ids: ['n1', 'n2'] });
+    const { name } = await s.restore(await s.backUp('n1'), 'second');
+    const options = { name, members: { n1: 'n1', m2: 'm2' } };
+    const restored = await s.run(s.start('n1', options));
+    expect([...s.replica('n1').unlistedPeers.transport.peerAddresses().keys()]).not.toContain('n2');
+
+    s.faults.intercept = (request, deliver) => (request.type === 'membership' ? refusal('not-leader') : deliver());
+    const joining = s.startInBackground('m2', options);
+    await s.advance(300);
+    expect(s.health('m2').reasons[0].detail).toMatch(/a leader to admit this empty disk[^.]*$/);
+
+    s.faults.intercept = (_, deliver) => deliver();
+    await s.run(Promise.all([restored.members.add('m2', 'm2'), joining.started]));
+  },
+);

@@ -143,7 +143,9 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
   withDefaults({ bootstrap: sole });
 
   const replayed = replay(stored, isDamaged);
-  const { identity, snapshot, entries, term: lastTerm } = replayed;
+  const { identity, entries, term: lastTerm } = replayed;
+  // With the old members in its snapshot, the node would dial them to announce their removal.
+  const snapshot = replayed.snapshot && { ...replayed.snapshot, configuration: sole };
   if (identity === null) throw new ImpossibleLog(stored.at(-1)?.position ?? 0, 'the log has no identity record');
   if (identity.cluster === cluster) {
     throw new RangeError(
