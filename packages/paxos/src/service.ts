@@ -16,6 +16,7 @@ import type {
   SynchronousCommands,
 } from '@dsys/core/service';
 import {
+  countCallEntries,
   type Replay,
   type ReplayOptions,
   type ReplicateOptions,
@@ -24,9 +25,11 @@ import {
   type WithIo,
 } from '@dsys/core/service-tcp';
 import type { DefinedSharded } from '@dsys/core/shards';
+import type { StoredRecord } from '@dsys/wal';
 import { MultiPaxosNode } from './driver/multi-paxos-node.js';
 import type { MultiPaxosOptions } from './multi/options.js';
 import { openLogBackup } from './multi/snapshots/backup.js';
+import { replay } from './multi/storage/replay.js';
 import { storedSlots } from './multi/storage/stored-slots.js';
 import { operatorListener } from './operator/routes.js';
 
@@ -141,4 +144,13 @@ export function replayData<D extends DefinedSharded>(
 export function replayData<D extends DefinedService>(options: ReplayOptions<D>): Promise<Replay<D['state']>>;
 export function replayData(options: ReplayOptions<DefinedService | DefinedSharded>): Promise<Replay<unknown>> {
   return replayFiles({ openBackup: openLogBackup, readRecords: storedSlots }, options);
+}
+
+/**
+ * Counts the entries after a stopped member's snapshot that run the application's code, for `dsys paxos inspect`.
+ *
+ * @internal
+ */
+export function callEntriesAfterSnapshot(records: readonly StoredRecord[]): number {
+  return countCallEntries(replay(records).votes.values());
 }

@@ -12,6 +12,7 @@ export type { ReplayOptions } from './testing/replay-files.js';
 
 // Internal exports, which are not a stable API.
 
+export { countCallEntries } from '../replicated/logged-calls.js';
 export { startOverTcp } from './tcp-start.js';
 export { replayFiles } from './testing/replay-files.js';
 

@@ -16,6 +16,7 @@ import type {
   SynchronousCommands,
 } from '@dsys/core/service';
 import {
+  countCallEntries,
   type Replay,
   type ReplayOptions,
   type ReplicateOptions,
@@ -24,6 +25,7 @@ import {
   type WithIo,
 } from '@dsys/core/service-tcp';
 import type { DefinedSharded } from '@dsys/core/shards';
+import type { StoredRecord } from '@dsys/wal';
 import { RaftNode } from '../driver/raft-node.js';
 import { operatorListener } from '../operator/routes.js';
 import type { TuningOptions } from '../options.js';
@@ -139,4 +141,13 @@ export function replayData<D extends DefinedSharded>(
 export function replayData<D extends DefinedService>(options: ReplayOptions<D>): Promise<Replay<D['state']>>;
 export function replayData(options: ReplayOptions<DefinedService | DefinedSharded>): Promise<Replay<unknown>> {
   return replayFiles({ openBackup, readRecords: replay }, options);
+}
+
+/**
+ * Counts the entries after a stopped member's snapshot that run the application's code, for `dsys raft inspect`.
+ *
+ * @internal
+ */
+export function callEntriesAfterSnapshot(records: readonly StoredRecord[]): number {
+  return countCallEntries(replay(records).entries);
 }

@@ -1,7 +1,9 @@
 import { readDisk, readLogDisk, readRegisterDisk } from '@dsys/paxos';
+import { callEntriesAfterSnapshot } from '@dsys/paxos/service';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
+import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
 import { readNodeDisk } from '../wal/node-disk.js';
 import { decisionJson, decisionOverview } from './decision-disk.js';
@@ -9,7 +11,7 @@ import { logJson, logOverview } from './log-disk.js';
 import { registerJson, registerOverview } from './register-disk.js';
 
 /** `dsys paxos inspect`: shows the data folder of a node. */
-export const inspectCommand: CommandSpec<object> = {
+export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {
   name: 'inspect',
   summary: 'show a stopped node’s data folder: its promise, vote and decision, log, or registers',
   description:
@@ -17,21 +19,26 @@ export const inspectCommand: CommandSpec<object> = {
     'has lost records never votes again, but still learns the decision or serves requests; a Multi-Paxos node is repaired by the leader. A torn ' +
     'tail is not an error, because it was never acknowledged.',
   operands: [['<folder>', 'the folder passed to openLog']],
-  options: [],
+  options: [checkSnapshotOption()],
   json:
     'one JSON object: kind "dsys-paxos-disk", values in hexadecimal; for a log "dsys-multi-paxos-disk", for registers ' +
     '"dsys-cas-register-disk"',
-  examples: [['dsys paxos inspect data/n1', 'show the node’s identity and promises']],
-  async run(context, { json = false }, [folder]) {
-    const { text, said, isHealthy } = await readNodeDisk('paxos', context, folder!, (disk) =>
+  examples: [
+    ['dsys paxos inspect data/n1', 'show the node’s identity and promises'],
+    ['dsys paxos inspect data/n1 --check-snapshot', 'check that no call is left to replay'],
+  ],
+  async run(context, options, [folder]) {
+    const { text, said, isHealthy, callEntries } = await readNodeDisk('paxos', context, folder!, (disk) =>
       shown(context, folder!, disk),
     );
-    if (json) {
-      await context.writeJson(said);
+    const check = options.checkSnapshot && checkSnapshot(context, callEntries);
+
+    if (options.json) {
+      await context.writeJson({ ...said, ...check?.json });
     } else {
-      await context.write(text);
+      await context.write(text + (check?.text ?? ''));
     }
-    return isHealthy ? EXIT.ok : EXIT.finding;
+    return (check?.isPassed ?? isHealthy) ? EXIT.ok : EXIT.finding;
   },
 };
 
@@ -40,6 +47,8 @@ interface Shown {
   readonly text: string;
   readonly said: object;
   readonly isHealthy: boolean;
+  /** The entries with calls after the snapshot. Only an undamaged Multi-Paxos log has this number. */
+  readonly callEntries?: number | undefined;
 }
 
 /**
@@ -51,7 +60,8 @@ function shown(context: Context, folder: string, { log, records }: ClosedRecords
   const ofLog = orNull(() => readLogDisk(records));
   if (ofLog !== null && ofLog.identity !== null) {
     const disk = { log, state: ofLog };
-    return { text: logOverview(context, folder, disk), said: logJson(disk), isHealthy: isWhole };
+    const callEntries = isWhole ? callEntriesAfterSnapshot(records) : undefined;
+    return { text: logOverview(context, folder, disk), said: logJson(disk), isHealthy: isWhole, callEntries };
   }
 
   const ofDecision = orNull(() => readDisk(records));

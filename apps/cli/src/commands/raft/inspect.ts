@@ -1,3 +1,4 @@
+import { callEntriesAfterSnapshot } from '@dsys/raft/service';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
@@ -5,10 +6,11 @@ import { showText } from '../../shared/key.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import { membershipLines } from '../log/members-text.js';
+import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.js';
 import { type NodeDisk, readRaftDisk } from './disk.js';
 
 /** `dsys raft inspect`: shows the data folder of a node. */
-export const inspectCommand: CommandSpec<object> = {
+export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {
   name: 'inspect',
   summary: 'show the data folder of a stopped node: its id, its log, its vote and the members',
   description:
@@ -16,20 +18,26 @@ export const inspectCommand: CommandSpec<object> = {
     'not vote until a leader has sent it the missing entries. A torn tail is not an error, because it was never acknowledged. ' +
     'The commit index is not stored on disk; query the leader for it.',
   operands: [['<folder>', 'the folder passed to openLog']],
-  options: [],
+  options: [checkSnapshotOption()],
   json: 'one JSON object: kind "dsys-raft-disk"',
   examples: [
     ['dsys raft inspect data/n1', 'show the node’s identity and log'],
     ['dsys raft inspect data/n1 --json', 'the same as JSON'],
+    ['dsys raft inspect data/n1 --check-snapshot', 'check that no call is left to replay'],
   ],
-  async run(context, { json = false }, [folder]) {
+  async run(context, options, [folder]) {
     const disk = await readRaftDisk(context, folder!);
-    if (json) {
-      await context.writeJson(diskJson(disk));
+    const isHealthy = disk.log.damage === null && disk.state.doubtIndex === null;
+    const isIntact = isHealthy && disk.state.identity !== null;
+    const check =
+      options.checkSnapshot && checkSnapshot(context, isIntact ? callEntriesAfterSnapshot(disk.records) : undefined);
+
+    if (options.json) {
+      await context.writeJson({ ...diskJson(disk), ...check?.json });
     } else {
-      await context.write(overview(context, folder!, disk));
+      await context.write(overview(context, folder!, disk) + (check?.text ?? ''));
     }
-    return disk.log.damage !== null || disk.state.doubtIndex !== null ? EXIT.finding : EXIT.ok;
+    return (check?.isPassed ?? isHealthy) ? EXIT.ok : EXIT.finding;
   },
 };
 
