@@ -215,3 +215,35 @@ test.each([
   const rehearsal = rehearseUpgrade({ from: before, to, clock, oldCalls: () => undefined });
   await expect(virtualTime(clock, []).run(rehearsal)).rejects.toThrow(message);
 });
+
+test('a new text field that an edited command has appended to is reported, and the printed statement repairs it', async () => {
+  const s = await shop({ ids: ONE, checkIntervalMs: 0 });
+  await s.run(s.call().redeem());
+  const commands = { ...before.commands, redeem: (shop) => (shop.trail += '+') };
+  await s.deploy({ state: { ...before.state, trail: '' }, commands }, ONE);
+  expect(s.warning()).toContain('lacks state.trail (now a text with "undefined")');
+
+  const repair = new Function('state', /migrate\(state\) \{(.*)\}`/.exec(s.warning())[1]);
+  expect(repair({ trail: 'undefined+' })).toEqual({ trail: '+' });
+});
+
+test.each([
+  ['the log has recorded the field', 6],
+  ['the log records no fields', 5],
+])('a text with "undefined" is not reported if %s', async (_, maxFormatLevel) => {
+  const notes = { state: { note: '' }, commands: { number: (shop, note) => (shop.note = note) } };
+  const s = await shop({ ...notes, ids: ONE, maxFormatLevel });
+  await s.run(s.call().number('undefined behaviour'));
+  await s.deploy(notes, ONE);
+  expect(s.warning()).toBeUndefined();
+});
+
+test('once a held release gets its migration, only the members without the migration are obstacles', async () => {
+  const s = await shop({ ids: ['n1', 'n2'] });
+  await s.deploy(after, ['n1', 'n2']);
+  await s.deploy(
+    migrating((shop) => ({ ...shop, next: 1 })),
+    ONE,
+  );
+  expect((await s.release()).waitingFor).toEqual([{ id: 'n2', reason: 'lacks state version 2' }]);
+});

@@ -10,6 +10,8 @@ const programFor = (protocol: string) => `
   import { replicate } from '@dsys/${protocol}/service';
   const db = await replicate({
     name: 'counter', id: 'n1', dir: 'data', members: { n1: 'a.example:7000' },
+    create: process.env['CREATE'] ? 'if-all-empty' : undefined,
+    nodeOptions: { electionTimeoutMs: 1_500 },
     state: { count: 0 },
     commands: { add: (state, n: number) => (state.count += n) },
   });
@@ -20,6 +22,7 @@ const MISTAKES = [
   ["dir: 'data',", '', "Property 'dir' is missing"],
   ['dir:', "secrets: 'x', dir:", "Did you mean to write 'secret'?"],
   ['add:', 'add: async', 'commands must not be async'],
+  ['commands:', 'queries: { time() { return this.now; } }, commands:', 'a query has no this'],
 ] as const;
 
 const cases = ['raft', 'paxos'].flatMap((protocol) =>
@@ -31,7 +34,13 @@ const cases = ['raft', 'paxos'].flatMap((protocol) =>
   })),
 );
 
-const options = { strict: true, module: ts.ModuleKind.NodeNext, types: ['node'], customConditions: ['@dsys/source'] };
+const options = {
+  strict: true,
+  exactOptionalPropertyTypes: true,
+  module: ts.ModuleKind.NodeNext,
+  types: ['node'],
+  customConditions: ['@dsys/source'],
+};
 const host = ts.createCompilerHost(options);
 host.readFile = (file) => cases.find(({ path }) => path === file)?.text ?? ts.sys.readFile(file);
 const program = ts.createProgram({ rootNames: cases.map(({ path }) => path), options, host });

@@ -16,6 +16,7 @@ export function listPaths(paths: readonly MissingPath[]): string {
   const listed = paths.slice(0, MAX_LISTED).map(({ keys, className, found }) => {
     const expression = shortened(expressionOf(keys));
     if (found === 'another class') return `the ${className} ${expression}`;
+    if (found === 'undefined in text') return `${expression} (now a text with "undefined")`;
     return found === 'NaN' ? `${expression} (now NaN)` : expression;
   });
   return listed.join(', ') + (paths.length > MAX_LISTED ? ` and ${paths.length - MAX_LISTED} more` : '');
@@ -34,6 +35,7 @@ function statementFor({ keys, found, initialValue }: MissingPath): string {
   const [target, literal] = [expressionOf(keys), literalOf(initialValue, 0)];
   if (found === 'another class') return `${target} = CONVERT(${target});`;
   if (found === 'NaN') return `if (!Number.isFinite(${target})) ${target} = ${literal};`;
+  if (found === 'undefined in text') return `${target} = String(${target}).replace('undefined', ${literal});`;
 
   // `??=` would find the inherited value of a name such as `constructor`.
   const key = keys.at(-1)!;

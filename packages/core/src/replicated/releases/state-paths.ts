@@ -22,8 +22,11 @@ export interface StatePath {
 
 /** A path at which a live state has no usable value. */
 export interface MissingPath extends StatePath {
-  /** The content of the state at this path. NaN is the result of a command that has already computed with the missing number. */
-  readonly found: 'nothing' | 'NaN' | 'another class';
+  /**
+   * The content of the state at this path. A command that has already computed with the missing value leaves NaN, or a
+   * text that contains "undefined".
+   */
+  readonly found: 'nothing' | 'NaN' | 'undefined in text' | 'another class';
 }
 
 export const classOf = (value: unknown): BuiltInClass | null => (isObject(value) ? builtInClassOf(value) : null);
@@ -64,4 +67,13 @@ export const missingIn = (state: unknown, paths: readonly StatePath[]): MissingP
     if (Number.isNaN(value) && !Number.isNaN(path.initialValue)) return [{ ...path, found: 'NaN' }];
     if (value === null || value === undefined || path.className === null) return [];
     return classOf(value) === path.className ? [] : [{ ...path, found: 'another class' }];
+  });
+
+/** Returns the text fields that contain "undefined", as they do after `state.field += text` on a missing field. */
+export const undefinedInTexts = (state: unknown, paths: readonly StatePath[]): MissingPath[] =>
+  paths.flatMap((path): MissingPath[] => {
+    if (typeof path.initialValue !== 'string' || path.initialValue.includes('undefined')) return [];
+
+    const value = path.keys.reduce((parent, key) => (isPlain(parent) ? parent[key] : undefined), state);
+    return typeof value === 'string' && value.includes('undefined') ? [{ ...path, found: 'undefined in text' }] : [];
   });

@@ -5,7 +5,8 @@ import type { Checksum, Registry } from '../../replicated/registry.js';
 import { openRepair, REPAIR_LEVEL } from '../../replicated/repairs.js';
 import type { Stage } from './quarantine.js';
 
-export const EDITED = 'A command was edited without a new version, or is not deterministic.';
+export const EDITED =
+  'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies.';
 export const CORRECTION =
   'If a command uses Date.now() or Math.random(), deploy a new version that uses this.now or this.random(), as in commands: { name: [old, corrected] }.';
 export const RAISE_LEVEL = 'upgrade the library on all members, and remove the maxFormatLevel option';

@@ -24,6 +24,7 @@ import {
   missingIn,
   pathsOf,
   type StatePath,
+  undefinedInTexts,
 } from '../../replicated/releases/state-paths.js';
 import { firstMissing, isNewer, newestCommon } from '../../replicated/releases/versions.js';
 import type { ServiceMachine } from '../../replicated/service-machine.js';
@@ -77,7 +78,8 @@ export class AddedFields {
 
     if (!this.isMigrationPending) {
       const candidates = this.missing ?? this.unrecorded(this.paths);
-      this.missing = this.missingIn(this.runner.state, this.hasHeld ? this.unrecorded(candidates) : candidates);
+      const paths = this.hasHeld ? this.unrecorded(candidates) : candidates;
+      this.missing = [...this.missingIn(this.runner.state, paths), ...this.damagedTexts(paths)];
     }
 
     if (this.missing?.length) this.compareWithPeers();
@@ -145,6 +147,12 @@ export class AddedFields {
 
   private unrecorded<P extends StatePath>(paths: readonly P[]): P[] {
     return paths.filter(({ id }) => !this.recorded?.includes(id));
+  }
+
+  /** Users' text may contain "undefined" too, so it is evidence only in a field that the log shows to be new. */
+  private damagedTexts(paths: readonly StatePath[]): MissingPath[] {
+    const added = this.recorded === undefined ? [] : this.unrecorded(paths);
+    return added.length === 0 ? [] : undefinedInTexts(applicationPart(this.runner.handlers, this.runner.state), added);
   }
 
   private missingIn(state: unknown, paths: readonly StatePath[]): MissingPath[] {
