@@ -23,6 +23,8 @@ export function argv(file: string) {
     'advanced/sqlite/node.ts',
     'test/sqlite-machine.ts',
     'test/sqlite-mistakes.ts',
+    'test/sqlite-changes.ts',
+    'test/sqlite-release.ts',
   ]);
   return bundles.argv(file);
 }

@@ -5,13 +5,15 @@ import { closeSync, mkdtempSync, openSync, readdirSync, statSync, truncateSync, 
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { DatabaseFile } from '../advanced/sqlite/database-file.js';
+import { decode } from '../advanced/sqlite/log-format.js';
 import { operations, schema } from '../advanced/sqlite/orders.js';
-import { decode, encode, SqliteMachine } from '../advanced/sqlite/state-machine.js';
+import { SqliteMachine } from '../advanced/sqlite/state-machine.js';
 
 function create() {
   const dir = mkdtempSync(join(process.argv[2]!, 'machine-'));
   const machine = new SqliteMachine(dir, schema, operations);
-  const apply = (...commands: unknown[]) => machine.apply(commands.map((command) => ({ bytes: encode(command) })));
+  const apply = (...commands: unknown[]) =>
+    machine.apply(commands.map((command) => ({ bytes: machine.commandFor(...command) })));
   void apply(['setSupply', { id: 'tea', supply: 1_000 }]);
 
   let next = 0;
@@ -34,7 +36,7 @@ function capture(machine: SqliteMachine) {
 async function ordersIn(snapshot: AsyncIterable<Uint8Array>) {
   const { machine } = create();
   await machine.restore(snapshot);
-  assert.equal(machine.sql('PRAGMA integrity_check')[0].integrity_check, 'ok');
+  assert.equal(machine.sql('SELECT * FROM pragma_integrity_check')[0].integrity_check, 'ok');
   const [{ count, sold }] = machine.sql('SELECT (SELECT count(*) FROM orders) AS count, sold FROM products');
   assert.equal(sold, count);
   await machine.close();
@@ -51,7 +53,7 @@ test('a violation rolls back only its own operation', async () => {
 test('a full disk and an unknown operation throw', () => {
   const { machine, apply, addHundred } = create();
   assert.throws(() => apply(['toString', {}]), /unknown operation "toString"/);
-  machine.sql('PRAGMA max_page_count = 100');
+  machine.file.db.exec('PRAGMA max_page_count = 100');
   assert.throws(addHundred, /disk is full/);
 });
 

@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { replicate } from '@dsys/raft/service';
 import { createApi } from '../advanced/sqlite/http.js';
+import { decode } from '../advanced/sqlite/log-format.js';
 import { operations, schema } from '../advanced/sqlite/orders.js';
-import { decode, encode, SqliteMachine, Violation } from '../advanced/sqlite/state-machine.js';
+import { SqliteMachine, Violation } from '../advanced/sqlite/state-machine.js';
 import { Store } from '../advanced/sqlite/store.js';
 
 const newDir = () => mkdtempSync(join(process.argv[2]!, 'mistake-'));
 const run = (sql, statements: string[]) => statements.map((text) => sql(text));
 const create = (text = schema) => new SqliteMachine(newDir(), text, { ...operations, run });
-const apply = (machine, ...command) => decode(machine.apply([{ bytes: encode(command) }])[0]);
+const apply = (machine, ...command) => decode(machine.apply([{ bytes: machine.commandFor(...command) }])[0]);
 const deployment = (id: string, ...operationNames: string[]) => ({ id, sqliteVersion: '3', schema, operationNames });
 const ADD_TEA = "INSERT INTO products VALUES ('tea', 1, 0)";
 
@@ -49,7 +50,7 @@ test('an edited schema is refused with and without a snapshot, and a reindented 
   assert.throws(() => apply(edited, 'recordDeployment', deployment('n1')), /schema was edited/);
 
   await edited.restore(original.snapshot());
-  const start = encode(['recordDeployment', { ...deployment('n2'), schema: editedSchema }]);
+  const start = edited.commandFor('recordDeployment', { ...deployment('n2'), schema: editedSchema });
   assert.throws(() => edited.dryRun(start), /schema was edited/);
 });
 
@@ -103,6 +104,8 @@ test('a member keeps serving after an undeployed operation, and after typos in a
   const failures: Error[] = [];
   const api = createApi(store, 1, (error) => failures.push(error));
   api.get('/typo', () => stateMachine.sql('SELEC 1'));
+  api.get('/wide', () => stateMachine.sql("SELECT x'6869' AS blob, 1 << 62 AS big"));
+  assert.deepEqual((await api.inject('/wide')).json(), [{ blob: 'aGk=', big: '4611686018427387904' }]);
   assert.equal((await api.inject('/typo')).statusCode, 500);
   assert.deepEqual(failures, []);
   assert.equal((await api.inject('/products/tea')).json().supply, 1);

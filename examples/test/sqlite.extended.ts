@@ -99,6 +99,12 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
     expect(stdout).toMatch(/pass [1-9]/);
   });
 
+  test.each(NODES)('schema changes and errors have one result on $name', async ({ path }) => {
+    const args = [...argv('test/sqlite-changes.ts'), scratch()];
+    const { stdout } = await exec(path, args).catch((error) => expect.fail(error.stdout + error.stderr));
+    expect(stdout).toMatch(/pass [1-9]/);
+  });
+
   test('a member refuses too few file descriptors, and a log in the wrong folder', async () => {
     const env = { NODE_ID: 'n1', MEMBERS: 'n1=127.0.0.1:0', HTTP_PORT: '0', DATA_DIR: scratch() };
     const member = [NODES[0]!.path, ...argv('advanced/sqlite/node.ts')];
@@ -228,6 +234,7 @@ describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on No
 
     expect(await cluster.ctrlC()).toBe(0);
     for (const id of IDS) expect(readdirSync(join(dir, 'orders', id))).toEqual(['lock', 'raft']);
+    for (const id of IDS) await dsys('raft', 'inspect', join(dir, 'orders', id, 'raft'), '--check-snapshot');
     expect(cluster.output()).not.toContain('last started with');
 
     const next = launch(dir, port, { node: NODES.at(-1) });

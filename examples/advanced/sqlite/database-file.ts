@@ -26,7 +26,10 @@ export class DatabaseFile {
    * (https://sqlite.org/howtocorrupt.html, section 2.2).
    */
   private readonly descriptor: number;
+  private readonly schemaVersionQuery: Statement;
   private readonly statements = new Map<string, Statement>();
+  /** The schema version for which `statements` were prepared. */
+  private schemaVersion = 0;
   /** The ends of the open streams, oldest first. Only the oldest is being read. */
   private readonly streams: Promise<void>[] = [];
   /** The size of the main file at the last checkpoint of a stream. */
@@ -42,13 +45,36 @@ export class DatabaseFile {
       PRAGMA synchronous = OFF;
       PRAGMA journal_mode = WAL;
       PRAGMA foreign_keys = ON;`);
+    this.schemaVersionQuery = this.db.prepare('PRAGMA schema_version');
     this.descriptor = openSync(path, 'r');
   }
 
-  /** Runs one statement. Its text must be a constant, because prepared statements are cached. */
+  /** Compiles the first statement of a text. The text must be a constant, because prepared statements are cached. */
+  prepare(text: string): Statement {
+    // In its first call after a schema change, a statement can return the old number of columns
+    // (https://github.com/nodejs/node/pull/64219). Results would then depend on what this member has cached.
+    const schemaVersion = Number(this.schemaVersionQuery.all()[0]!['schema_version']);
+    if (schemaVersion !== this.schemaVersion) this.statements.clear();
+    this.schemaVersion = schemaVersion;
+
+    if (!this.statements.has(text)) {
+      const statement = this.db.prepare(text);
+      // Otherwise, an INTEGER beyond 2^53 throws (https://nodejs.org/api/sqlite.html, "Type conversion").
+      statement.setReadBigInts(true);
+      this.statements.set(text, statement);
+    }
+    return this.statements.get(text)!;
+  }
+
+  /** Runs the first statement of a text, and ignores the rest. */
   run(text: string, parameters: Value[] = []): Row[] {
-    if (!this.statements.has(text)) this.statements.set(text, this.db.prepare(text));
-    return this.statements.get(text)!.all(...parameters);
+    const rows = this.prepare(text).all(...parameters);
+    for (const row of rows) {
+      for (const [column, value] of Object.entries(row)) {
+        if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) row[column] = Number(value);
+      }
+    }
+    return rows;
   }
 
   /** A promise that writes must wait for, if a stream cannot capture its state until an earlier one has ended. */

@@ -12,7 +12,7 @@ export const DEPLOYMENT_TABLES = `
   CREATE TABLE _deployments (id TEXT PRIMARY KEY, sqliteVersion TEXT NOT NULL, operationNames TEXT NOT NULL) STRICT;
   CREATE TABLE _first_schema (id INTEGER PRIMARY KEY, schema TEXT NOT NULL) STRICT;`;
 
-const collapseSpaces = (text: string): string => text.trim().replace(/\s+/g, ' ');
+export const collapseSpaces = (text: string): string => text.trim().replace(/\s+/g, ' ');
 
 /**
  * The operation that each member submits when it starts. It is therefore the first one in the log, and stops a member
@@ -25,7 +25,7 @@ export function recordDeployment(sql: Sql, deployment: Deployment, localSchema: 
   const firstSchema = sql('SELECT schema FROM _first_schema')[0]!['schema'];
   if (firstSchema !== collapseSpaces(localSchema)) {
     throw new Error(
-      'The schema was edited after the cluster was created. Undo the edit, and add an operation that runs ALTER TABLE. ' +
+      'The schema was edited after the cluster was created. Undo the edit, and add a migration. ' +
         `To discard the data instead, use a new cluster name and directory. The original schema is "${firstSchema}"`,
     );
   }

@@ -24,7 +24,7 @@ function refuse(name: string, remedy = 'Compute the value in the HTTP handler, a
 }
 
 /** Allows a computation on a given time, such as `date(?, '+14 days')`, but no use of the clock or the time zone. */
-function callDateFunction(name: string, values: Value[]): Value | bigint {
+function callDateFunction(name: string, values: Value[]): Value {
   const [time = 'now', ...rest] = (name === 'strftime' ? values.slice(1) : values).map(String);
   if (/^(now|subsec|subsecond)$/i.test(time) || rest.some((value) => /^(now|localtime|utc)$/i.test(value))) {
     refuse(name);

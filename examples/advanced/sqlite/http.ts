@@ -39,6 +39,7 @@ export function createApi(
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false } },
   });
   api.server.maxConnections = maxConnections;
+  api.setReplySerializer((payload) => JSON.stringify(payload, asJson));
   const params = object({ id: ID });
 
   api.put<Resource<{ supply: number }>>(
@@ -82,6 +83,13 @@ export function createApi(
   });
 
   return api;
+}
+
+/** JSON has no bytes or bigints, so responses have them as strings: in base64, and in decimal. */
+function asJson(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key];
+  if (original instanceof Uint8Array) return Buffer.from(original).toString('base64');
+  return typeof value === 'bigint' ? String(value) : value;
 }
 
 function sendResult(reply: FastifyReply, result: Result): FastifyReply {

@@ -2,18 +2,21 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { replicate } from '@dsys/raft/service';
+import { type CustomService, replicate } from '@dsys/raft/service';
 import { readDeployments } from './deployments.js';
 import { createApi } from './http.js';
-import { operations, schema } from './orders.js';
+import { listMigrations } from './migrator.js';
+import { migrations, operations, schema } from './orders.js';
+import { SQLITE_VERSION } from './sqlite.js';
 import { type Sql, SqliteMachine } from './state-machine.js';
 import { Store } from './store.js';
 
 const { CLUSTER = 'orders', NODE_ID, MEMBERS, DATA_DIR, HTTP_PORT, ADMIN, CLUSTER_SECRET, ADD_MEMBERS } = process.env;
 
-const SQLITE_VERSION = process.versions['sqlite']!;
 const MAX_CONNECTIONS = 2_048;
 const MIN_OPEN_FILES = 128;
+const CATCH_UP_MS = 1_000;
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 const stopping = new AbortController();
 const { signal } = stopping;
@@ -23,7 +26,7 @@ for (const event of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect']) process.on(ev
 process.channel?.unref();
 
 /** The calls of a starting member wait for a majority for as long as it takes. */
-const UNTIL_STOPPED = { signal, timeoutMs: 2 ** 31 - 1 };
+const UNTIL_STOPPED = { signal, timeoutMs: MAX_TIMEOUT_MS };
 
 function fail(error: Error): void {
   if (signal.aborted) return;
@@ -51,6 +54,16 @@ function warnOfOtherVersions(sql: Sql, memberIds: readonly string[]): void {
   }
 }
 
+/** Without a final snapshot, the next release would run the logged operations again, with its own code. */
+async function takeFinalSnapshot(member: CustomService<unknown>): Promise<void> {
+  // The read applies the last acknowledged writes. It fails if too many members have already stopped.
+  await member.read(() => undefined, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);
+  await member.snapshot({ stale: true, timeoutMs: MAX_TIMEOUT_MS }).catch((error: Error) => {
+    console.error(`${NODE_ID} has no final snapshot, so start it with the same operations: ${error.message}`);
+    process.exitCode = 1;
+  });
+}
+
 const resources: { close(): PromiseLike<unknown> }[] = [];
 try {
   if (!NODE_ID || !MEMBERS || !DATA_DIR || !HTTP_PORT) {
@@ -58,6 +71,7 @@ try {
   }
   const members = Object.fromEntries(MEMBERS.split(',').map((member) => member.trim().split('=')));
   const maxConnections = connectionLimit();
+  const migrationList = listMigrations(migrations);
 
   // The members would ignore a backup that was restored one level too high, and create an empty cluster.
   const dir = join(DATA_DIR, 'raft');
@@ -94,12 +108,18 @@ try {
   await store.recordDeployment(deployment, UNTIL_STOPPED);
   warnOfOtherVersions(stateMachine.sql, memberIds);
 
+  for (const migration of migrationList) {
+    if (await store.migrate(migration, UNTIL_STOPPED)) console.log(`${NODE_ID} ran migration ${migration.number}`);
+  }
+
   const api = createApi(store, maxConnections, fail);
-  resources.push(api);
   const url = await api.listen({ host: '127.0.0.1', port: Number(HTTP_PORT) });
   console.log(`${NODE_ID} serves ${url} (process ${process.pid})`);
   if (process.connected) process.send?.('ready');
   await stopped;
+
+  await api.close();
+  if (!process.exitCode) await takeFinalSnapshot(member);
 } catch (error) {
   fail(error as Error);
 } finally {

@@ -1,7 +1,8 @@
 /**
- * The application: its schema, operations and queries. Every member runs every operation, and runs it again when it
+ * The application: its schema, migrations, operations and queries. Every member runs every operation, and runs it again when it
  * replays its log. So the SQL is fixed, and times and IDs arrive as arguments.
  */
+import type { Migrations } from './migrator.js';
 import type { Sql } from './state-machine.js';
 
 export interface Order {
@@ -12,6 +13,7 @@ export interface Order {
   readonly placedAt: string;
 }
 
+/** The tables of a new cluster, before its migrations. Once you have data to keep, never edit it. */
 export const schema = `
   CREATE TABLE products (
     id TEXT PRIMARY KEY,
@@ -26,6 +28,11 @@ export const schema = `
     placedAt TEXT NOT NULL,
     note TEXT NOT NULL
   ) STRICT;`;
+
+/** Each migration runs once, in one transaction, when the first member that has it starts. Never edit one that has run. */
+export const migrations: Migrations = {
+  1: 'CREATE INDEX orders_by_product ON orders (product)',
+};
 
 /** To refuse a write, use a constraint, or throw a `Violation` from state-machine.ts. Any other error counts as a bug. */
 export const operations = {

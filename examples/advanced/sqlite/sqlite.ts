@@ -1,10 +1,12 @@
 /** Loads `node:sqlite`, and declares the part of it that this example uses, because the types of Node.js 20 lack it. */
 
-export type Value = string | number | null;
+/** A BLOB is a `Uint8Array`. An INTEGER is read as a bigint only if a number cannot hold it exactly. */
+export type Value = string | number | bigint | Uint8Array | null;
 export type Row = Readonly<Record<string, Value>>;
 
 export interface Statement {
-  all(...parameters: Value[]): Row[];
+  readonly sourceSQL: string;
+  all(...parameters: Value[]): Record<string, Value>[];
   setReadBigInts(enabled: boolean): void;
 }
 
@@ -14,7 +16,7 @@ export interface Database {
   function(
     name: string,
     options: { varargs?: boolean; deterministic?: boolean },
-    body: (...values: Value[]) => Value | bigint,
+    body: (...values: Value[]) => Value,
   ): void;
   close(): void;
 }
@@ -28,6 +30,7 @@ if (sqlite === undefined) {
 }
 
 export const { DatabaseSync } = sqlite;
+export const SQLITE_VERSION = process.versions['sqlite']!;
 
 export const SQLITE_ERROR = 1;
 export const SQLITE_BUSY = 5;
@@ -37,7 +40,7 @@ const SQLITE_MISMATCH = 20;
 const SQLITE_RANGE = 25;
 
 /** Returns SQLite's primary result code, which is the low byte of the extended one, or 0 for any other error. */
-export const resultCodeOf = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
+export const resultCodeOf = (error: unknown): number => ((error as { errcode?: number } | null)?.errcode ?? 0) & 0xff;
 
 const STATEMENT_ERRORS = [SQLITE_ERROR, SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_RANGE];
 

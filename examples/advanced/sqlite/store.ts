@@ -1,8 +1,10 @@
 /** The typed writes and reads of one member, with a bound on the calls that may wait for the cluster. */
 import { type CustomService, NotApplied, type ServiceCallOptions } from '@dsys/core/service';
 import { type Deployment, readDeployments } from './deployments.js';
+import { decode } from './log-format.js';
+import type { Migration } from './migrator.js';
 import { type operations, queries } from './orders.js';
-import { decode, encode, type Result, type SqliteMachine } from './state-machine.js';
+import { MIGRATE, type Outcome, RECORD_DEPLOYMENT, type Result, type SqliteMachine } from './state-machine.js';
 
 type Operations = typeof operations;
 
@@ -18,7 +20,7 @@ export class Store {
     this.machine = machine;
   }
 
-  /** Runs an operation on all members. */
+  /** Runs an operation on all members. If it throws anything but a violation, this rejects, and nothing has changed. */
   write<Name extends keyof Operations>(
     name: Name,
     argument: Parameters<Operations[Name]>[1],
@@ -26,13 +28,24 @@ export class Store {
   ): Promise<Result<ReturnType<Operations[Name]>>> {
     return this.admit(async () => {
       await this.checkDeployed(name, options);
-      return this.submit(encode([name, argument]), options);
+      const outcome = await this.submit<ReturnType<Operations[Name]>>(name, argument, options);
+      if ('error' in outcome) throw new Error(`The operation "${name}" failed: ${outcome.error}`);
+      return outcome;
     });
   }
 
   /** Records this member's code. Call it once, before any write. */
   async recordDeployment(deployment: Deployment, options: ServiceCallOptions): Promise<void> {
-    await this.submit(encode(['recordDeployment', deployment]), options);
+    await this.submit(RECORD_DEPLOYMENT, deployment, options);
+  }
+
+  /** Runs a migration on all members. Returns false if it had already run. */
+  async migrate(migration: Migration, options: ServiceCallOptions): Promise<boolean> {
+    const outcome = await this.submit<boolean>(MIGRATE, migration, options);
+    if ('value' in outcome) return outcome.value;
+
+    const reason = 'error' in outcome ? outcome.error : outcome.violation;
+    throw new Error(`Migration ${migration.number} was refused, and has changed nothing: ${reason}`);
   }
 
   /** Runs a query on this member, once it has applied every acknowledged write. */
@@ -40,10 +53,11 @@ export class Store {
     return this.admit(() => this.member.read(() => queries[name](this.machine.sql, id)));
   }
 
-  /** A command that throws would stop every member, also after a restart. A dry run keeps it out of the log. */
-  private async submit<T>(command: Uint8Array, options: ServiceCallOptions): Promise<Result<T>> {
-    const result = await this.member.read(() => this.machine.dryRun(command), options);
-    if ('violation' in result) return result;
+  /** A dry run keeps a command out of the log if it would stop every member, or change nothing. */
+  private async submit<T>(name: string, argument: unknown, options: ServiceCallOptions): Promise<Outcome<T>> {
+    const command = this.machine.commandFor(name, argument);
+    const outcome = await this.member.read(() => this.machine.dryRun<T>(command), options);
+    if ('error' in outcome || 'violation' in outcome || (name === MIGRATE && outcome.value === false)) return outcome;
 
     return decode(await this.member.propose(command, options));
   }
