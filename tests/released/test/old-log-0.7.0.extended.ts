@@ -28,8 +28,9 @@ function clusterOn(disks: Disks, name = 'old') {
   const network = memoryNetwork();
   const members = new Map<string, Awaited<ReturnType<typeof start>>>();
   const stopping = new AbortController();
-  /** The errors with which members have stopped by themselves. */
-  const failures: unknown[] = [];
+  let fail!: (error: Error) => void;
+  /** Rejects when a member stops by itself. */
+  const failure = new Promise<never>((_, reject) => (fail = reject));
 
   async function start(id: string, version: Version, listed = [...new Set([...THREE, id])]) {
     await stop(id);
@@ -47,7 +48,7 @@ function clusterOn(disks: Disks, name = 'old') {
       signal: stopping.signal,
       log: () => undefined,
     });
-    member.on('closed', ({ error }) => error && failures.push(error));
+    member.on('closed', ({ error }) => error && fail(error));
     members.set(id, member);
     return member;
   }
@@ -62,7 +63,7 @@ function clusterOn(disks: Disks, name = 'old') {
     stopping.abort();
   }
 
-  return { members, failures, start, stop, close };
+  return { members, failure, start, stop, close };
 }
 
 /** Returns the disk of n1, restored from a backup of the release whose index is moved to just below the limit. */
@@ -105,55 +106,59 @@ const permutations = (ids: readonly string[]): string[][] =>
     ? [[]]
     : ids.flatMap((first) => permutations(ids.filter((id) => id !== first)).map((rest) => [first, ...rest]));
 
-describe.each([
-  ['replace a disk', 'n3', 'voter'],
-  ['add a learner', 'n4', 'learner'],
-])('a cluster in which 0.7.0 failed to %s', (_, joiner, finalState) => {
+/** Upgrades the members in this order, with writes after each step, and checks the data on the joined member. */
+async function upgrade(
+  cluster: ReturnType<typeof clusterOn>,
+  order: readonly string[],
+  joiner: string,
+  stored: number,
+) {
+  const { members } = cluster;
   const survivors = THREE.filter((id) => id !== joiner);
+  await Promise.all(survivors.map((id) => cluster.start(id, 'released')));
+  let count = stored;
+  let joined: ReturnType<typeof cluster.start> | undefined;
+
+  /** Makes this member lead, and waits until its health names exactly the members that are not upgraded. */
+  const expectWaitingFor = (id: string, older: readonly string[]) =>
+    until(async () => {
+      const member = members.get(id)!;
+      if (member.leader !== id) await members.get(member.leader!)?.node.transferLeadership(id);
+      const detail = member.health().warnings.find(({ code }) => code === 'join-needs-upgrade')?.detail ?? '';
+      return String(detail.match(/n\d(?= runs an older| does not respond)/g)?.sort()) === String(older.toSorted());
+    });
+
+  for (const [i, id] of order.entries()) {
+    if (id === joiner) joined = cluster.start(id, 'current');
+    else await cluster.start(id, 'current');
+
+    const older = order.slice(i + 1);
+    const upgraded = survivors.findLast((each) => !older.includes(each));
+    if (older.length > 0 && upgraded !== undefined) await expectWaitingFor(upgraded, older);
+    for (const each of survivors) await members.get(each)!.call.push(count++);
+  }
+
+  const member = await joined!;
+  const state = THREE.includes(joiner) ? 'voter' : 'learner';
+  expect(await member.members.list()).toContainEqual(expect.objectContaining({ id: joiner, state }));
+  await cluster.stop('n1');
+  await member.call.push(count++);
+  expect(await member.read(({ items }) => items)).toEqual(upTo(count));
+}
+
+describe.each([
+  ['replace a disk', 'n3'],
+  ['add a learner', 'n4'],
+])('a cluster in which 0.7.0 failed to %s', (_, joiner) => {
   let stuck: Awaited<ReturnType<typeof stuckCluster>>;
   beforeAll(async () => {
     stuck = await stuckCluster(joiner);
   });
 
-  const orders = permutations([...survivors, joiner]).map((order) => [order]);
-  test.concurrent.for(orders)(
-    'regains the member after upgrades in the order %j',
-    async ([order], { onTestFinished }) => {
-      const cluster = clusterOn(new Map(Array.from(stuck.disks, ([id, disk]) => [id, disk.clone()])));
-      onTestFinished(cluster.close);
-      const { members, failures } = cluster;
-      await Promise.all(survivors.map((id) => cluster.start(id, 'released')));
-      let { count } = stuck;
-      let joined: ReturnType<typeof cluster.start> | undefined;
-
-      /** Makes this member lead, and waits until its health names exactly the members that are not upgraded. */
-      async function expectWaitingFor(id: string, older: readonly string[]) {
-        const member = members.get(id)!;
-        await until(async () => {
-          expect(failures).toEqual([]);
-          if (member.leader !== id) await members.get(member.leader!)?.node.transferLeadership(id);
-          const detail = member.health().warnings.find(({ code }) => code === 'join-needs-upgrade')?.detail ?? '';
-          return String(detail.match(/n\d(?= runs an older| does not respond)/g)?.sort()) === String(older.toSorted());
-        });
-      }
-
-      for (const [i, id] of order.entries()) {
-        if (id === joiner) joined = cluster.start(id, 'current');
-        else await cluster.start(id, 'current');
-
-        const older = order.slice(i + 1);
-        const upgraded = survivors.findLast((each) => !older.includes(each));
-        if (older.length > 0 && upgraded !== undefined) await expectWaitingFor(upgraded, older);
-        for (const each of survivors) count = await members.get(each)!.call.push(count);
-      }
-
-      const member = await joined!;
-      expect(await member.members.list()).toContainEqual(expect.objectContaining({ id: joiner, state: finalState }));
-      await cluster.stop('n1');
-      count = await member.call.push(count);
-      expect(await member.read(({ items }) => items)).toEqual(upTo(count));
-      expect(count).toBe(stuck.count + order.length * survivors.length + 1);
-      expect(failures).toEqual([]);
-    },
-  );
+  const orders = permutations([...new Set([...THREE, joiner])]).map((order) => [order]);
+  test.concurrent.for(orders)('regains the member after upgrades in the order %j', async ([order], context) => {
+    const cluster = clusterOn(new Map(Array.from(stuck.disks, ([id, disk]) => [id, disk.clone()])));
+    context.onTestFinished(cluster.close);
+    await Promise.race([upgrade(cluster, order, joiner, stuck.count), cluster.failure]);
+  });
 });
