@@ -1,6 +1,6 @@
 /**
  * Release 0.7.0 cannot add a disk to a Multi-Paxos service after slot 2^26, and the failed join stays registered. An upgrade
- * must complete it, but not before the last member is upgraded, because 0.7.0 stops at the new configuration.
+ * must complete it, but not before the last member is upgraded, because 0.7.0 cannot decode the new configuration.
  */
 import { setTimeout } from 'node:timers/promises';
 import { openLogBackup } from '@dsys/paxos';

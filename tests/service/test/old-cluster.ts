@@ -3,7 +3,7 @@ import type { StateMachine } from '@dsys/core';
 import { MultiPaxosNode } from '@dsys/paxos/driver';
 import { RaftNode } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
-import { vi } from 'vitest';
+import { beforeAll, describe, vi } from 'vitest';
 import { StateSerializer } from '../../../packages/core/src/replicated/state-serializer.js';
 import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.js';
 import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.js';
@@ -74,4 +74,17 @@ export function startClustersAt(index: number): () => void {
   return () => {
     for (const spy of [serializer, raft, paxos]) spy.mockRestore();
   };
+}
+
+/** A start takes about 12 entries, so the log passes 2^32 early in a test. */
+export const FIRST_INDEX = 2 ** 32 - 12;
+
+/** Declares the tests of these files again. All clusters of the calling file start at `FIRST_INDEX`. */
+export function repeatOnOldClusters(files: readonly string[]): void {
+  beforeAll(() => startClustersAt(FIRST_INDEX));
+
+  // The query loads a file again, even if this worker has run it on new clusters.
+  describe.each(files)('%s', async (file) => {
+    await import(/* @vite-ignore */ `${file}?old`);
+  });
 }

@@ -327,7 +327,7 @@ export const logRows: readonly Row[] = [
     file: 'src/multi/membership/disk-generation.ts',
     find: 'FIRST_LARGE_INCARNATION + 2 ** 40 - 1',
     replace: 'FIRST_LARGE_INCARNATION - 1',
-    killedBy: ['../../tests/service/test/old-clusters.extended.ts'],
+    killedBy: ['../../tests/service/test/old-membership.extended.ts'],
     regression: 'P30: a cluster starts with an old log, and replaces a disk',
     unshowable: 'These systems count incarnations from 1.',
   },

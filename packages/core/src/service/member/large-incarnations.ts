@@ -2,8 +2,8 @@
  * Holds back the first configuration with a *large* incarnation until every member has shown that it can read it.
  *
  * A new disk's incarnation is a log index. On Multi-Paxos, releases up to 0.7 cannot decode a configuration with an
- * incarnation of 2^26 or more, and stop at it. Their failed joins stay in the registry, so without this check the first
- * upgraded leader would resume one and stop the other members.
+ * incarnation of 2^26 or more. Their failed joins stay in the registry, so without this check the first upgraded leader
+ * would resume one and stall the cluster.
  *
  * Before the change, the leader asks the members and the joining node. Older releases refuse the request as malformed. For a
  * member that does not respond, its latest answer counts. All members of an old cluster collect those answers in the
