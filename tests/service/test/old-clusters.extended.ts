@@ -4,6 +4,7 @@ import { repeatOnOldClusters } from './old-cluster.js';
 repeatOnOldClusters([
   './lost-log.test.ts',
   './missed-changes.test.ts',
+  './removal.test.ts',
   './restore.test.ts',
   './repair.test.ts',
   './releases.test.ts',
@@ -11,6 +12,7 @@ repeatOnOldClusters([
   './shards-guarantees.test.ts',
   '../../../packages/kv/test/operations.test.ts',
   '../../../packages/kv/test/missed-change.test.ts',
+  '../../../packages/kv/test/removal.test.ts',
   '../../../packages/kv/test/hash-check.test.ts',
   '../../../packages/kv/test/driver-restore.test.ts',
 ]);
