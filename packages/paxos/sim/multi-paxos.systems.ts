@@ -95,7 +95,7 @@ export const systems = systemTable(DEFAULTS, {
   /** Overlapping reads and growing snapshot chunks, as `MultiPaxosNode` has them, with frequent reads on all nodes. */
   'multi-paxos-overlap': {
     options: { ...RUN, thinkUs: 20_000, stay: false },
-    system: logSystem({ options: { readOverlapMs: 4, chunkBytes: 4, maxChunkBytes: 128 }, more: [overlaps] }),
+    system: logSystem({ options: { readOverlapMs: 4, chunkBytes: 3, maxChunkBytes: 12 }, more: [overlaps] }),
   },
   /** Lease reads during reconfigurations, with clock drift within the bound. */
   'multi-paxos-leases': {
