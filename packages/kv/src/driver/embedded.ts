@@ -88,6 +88,8 @@ export function startEmbedded(
         Promise.race([timers.checkpointAll(), shared.whenAborted(over)]),
       );
 
+    member.prepareHandover = prepareHandover;
+
     // A leader that is being removed steps down as soon as the new configuration commits.
     replica.events.on('members', (members) => {
       if (members.some(({ id, state }) => id === replica.id && state === 'leaving')) void prepareHandover();

@@ -59,6 +59,7 @@ async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMemb
     ...sharedTcp.IO_OPTION_NAMES,
     ...STORE_OPTION_NAMES,
     id: true,
+    avoidLeadership: true,
   } as const;
 
   const policy = { strict: true, suggestions: sharedTcp.SUGGESTIONS };

@@ -102,6 +102,7 @@ export interface KvSettings extends shared.CommonSettings {
   readonly maxRequestBytes: number;
   readonly maxTxnOperations: number;
   readonly maxFormatLevel: number;
+  readonly avoidLeadership: boolean;
   /** Null if compaction is manual. */
   readonly history: HistoryLimits | null;
   readonly watch: WatchLimits;
@@ -141,6 +142,7 @@ export function settingsOf(options: StoreOptions & Omit<MemberOptions<TuningOpti
     maxRequestBytes: checkInteger('maxRequestBytes', maxRequestBytes, 1_024, MAX_REQUEST_BYTES),
     maxTxnOperations: checkInteger('maxTxnOperations', maxTxnOperations, MAX_TXN_OPERATIONS, MAX_LARGE_TXN_OPERATIONS),
     maxFormatLevel: shared.maxFormatLevelOf(options.maxFormatLevel),
+    avoidLeadership: shared.avoidLeadershipOf(options.avoidLeadership),
     history: history === 'manual' ? null : historyLimitsOf(history),
     watch: {
       maxQueueBytes: checkInteger('watch.maxQueueBytes', maxQueueBytes, 1),

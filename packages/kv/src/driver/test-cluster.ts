@@ -8,7 +8,7 @@ import { type KvMember, kvMemberOf } from './kv-member.js';
 import { type SimulatedKvOptions, startSimulated } from './open-in-memory.js';
 import { STORE_OPTION_NAMES } from './options.js';
 
-const OPTION_NAMES = { ...shared.COMMON_OPTION_NAMES, ...STORE_OPTION_NAMES };
+const OPTION_NAMES = { ...shared.COMMON_OPTION_NAMES, ...STORE_OPTION_NAMES, avoidLeadership: true } as const;
 
 /** Options of {@link testKvCluster}. */
 export interface TestKvClusterOptions extends SimulatedKvOptions {

@@ -26,6 +26,7 @@ export interface QuorumTestClusterOptions<V = unknown>
       | 'checkIntervalMs'
       | 'maxFormatLevel'
       | 'activation'
+      | 'avoidLeadership'
       | 'strict'
       | 'intercept'
     >,

@@ -22,6 +22,7 @@ export interface ServeOptions {
   readonly create?: 'if-all-empty' | 'never';
   readonly replaceDisk: boolean;
   readonly electionTimeoutMs?: number;
+  readonly avoidLeadership?: true;
   readonly maxFormatLevel?: number;
   readonly admin?: string;
   readonly peerListen?: string;
@@ -78,6 +79,7 @@ export const serveOptions = (): Option[] => [
       50,
       60_000,
     ),
+    new Option('--avoid-leadership', 'pass leadership on to a healthy voter without this flag; for distant members'),
     integerOption(
       '--max-format-level <n>',
       'highest format level to allow; level N keeps a rollback to release 0.N possible (default: 6)',
@@ -206,6 +208,7 @@ export function memberOptionsOf(context: Context, options: ServeOptions): KvOpti
     insecure: options.insecurePeers,
     admin: admin === undefined ? undefined : { listen: admin, ...(token && { token }), metricsToken },
     nodeOptions: min === undefined ? undefined : { electionTimeoutMs: { min, max: 2 * min } },
+    avoidLeadership: options.avoidLeadership,
     maxFormatLevel: options.maxFormatLevel,
     quotaBytes,
     maxRequestBytes,
