@@ -100,6 +100,23 @@ describeWith([ETCDCTL], 'etcdctl', () => {
   });
 });
 
+test('a member with --avoid-leadership passes leadership on by itself', async () => {
+  const members = { n1: await newAddress(), n2: await newAddress(), n3: await newAddress() };
+  const admins = [await newAddress(), await newAddress(), await newAddress()];
+  const [n1, , n3] = await Promise.all(
+    Object.keys(members).map((id, i) =>
+      serve('home', id, members, '--admin', admins[i]!, ...(id === 'n1' ? [] : ['--avoid-leadership'])),
+    ),
+  );
+  await eventually(async () => {
+    await dsys(`raft transfer n3 --url ${admins.map((admin) => `http://${admin}`)}`);
+    expect(await statusOf(n3!.url)).toMatchObject({ role: 'leader' });
+  });
+
+  await n3!.printed(/because this member sets avoidLeadership/);
+  await eventually(async () => expect(await statusOf(n1!.url)).toMatchObject({ role: 'leader' }));
+});
+
 test('SIGTERM stops a member that is waiting for the others', async () => {
   const member = launch('waiting', 'n1', { n1: await newAddress(), n2: await newAddress() });
   await member.printed(/waiting for n2/);

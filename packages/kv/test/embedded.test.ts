@@ -79,6 +79,7 @@ test.each([
   [{ history: 'off' }, /history must be an object/],
   [{ watch: { stallTimeoutMs: 0 } }, /watch.stallTimeoutMs/],
   [{ dir: undefined }, /name must be/],
+  [{ name: 'a', id: 'n1', members: { n1: '127.0.0.1:1' }, avoidLeadership: 1 }, /avoidLeadership must be a boolean/],
 ])('openKv(%o) is refused', (options, message) => expect(openKv(options as never)).rejects.toThrow(message));
 
 test('a request above maxRequestBytes is refused before it reaches the log', async () => {

@@ -22,7 +22,13 @@ export type * from '../service/types.js';
 export interface OpenQuorumOptions<V = unknown>
   extends Omit<
       ReplicateOptions<QuorumTuningOptions>,
-      'maxCommandBytes' | 'allowReplayMismatch' | 'checkIntervalMs' | 'maxFormatLevel' | 'activation' | 'avoidLeadership' | 'clientSecret'
+      | 'maxCommandBytes'
+      | 'allowReplayMismatch'
+      | 'checkIntervalMs'
+      | 'maxFormatLevel'
+      | 'activation'
+      | 'avoidLeadership'
+      | 'clientSecret'
     >,
     StoreDefinition<V> {}
 
