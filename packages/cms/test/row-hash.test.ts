@@ -21,7 +21,7 @@ test('columns are below the width, for any width up to 2^28', () => {
   }
 });
 
-/** The same by arbitrary precision, as the README has it. */
+/** The same by arbitrary precision, as guide/formats.md has it. */
 function columnByBigInt(low: bigint, high: bigint, k: bigint, width: bigint): bigint {
   const u32 = (x: bigint): bigint => BigInt.asUintN(32, x);
   let hash = u32((low ^ k) * 0x85ebca6bn);

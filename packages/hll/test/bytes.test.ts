@@ -30,7 +30,7 @@ describe('frozen files of version 1', () => {
   });
 });
 
-test('the layout is the one in the README', () => {
+test('the layout is the one in guide/formats.md', () => {
   const bytes = hllOf(1, 14).toBytes();
   // e4 "sys", kind, version 1, length; then hash 1, seed 0, keys 1, precision 14, exact, one hash; then the checksum.
   expect(toHex(bytes.subarray(0, 16))).toBe('e4737973686c6c000000000115000000');

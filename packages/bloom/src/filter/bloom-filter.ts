@@ -136,8 +136,8 @@ export class BloomFilter extends CoreBloomFilter {
   }
 
   /**
-   * Serializes the filter, so that you can save it to a file on disk, persist it in a database, or send it over the
-   * network. `fromBytes` loads it. The format is portable and canonical: equal filters have equal bytes.
+   * Serializes the filter, for example to save it to a file. `fromBytes` loads it.
+   * The format is portable and canonical: equal filters have equal bytes.
    *
    * @example
    * ```ts

@@ -1,6 +1,6 @@
 /**
  * Serialization of a sketch (kind `cms`, version 1), and the parts shared with windowed, dyadic and top-k sketches. The
- * format is frozen and documented in the README.
+ * format is frozen and documented in guide/formats.md.
  */
 import {
   ByteReader,

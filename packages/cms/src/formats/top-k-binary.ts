@@ -1,4 +1,4 @@
-/** Serialization of both top-k lists (kind `topk`, version 1). The format is frozen and documented in the README. */
+/** Serialization of both top-k lists (kind `topk`, version 1). The frozen format is in guide/formats.md. */
 import {
   ByteReader,
   ByteWriter,

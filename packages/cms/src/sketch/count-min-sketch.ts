@@ -174,8 +174,8 @@ export class CountMinSketch extends PlainCountMin {
   }
 
   /**
-   * Serializes the sketch, so that you can save it to a file on disk, persist it in a database, or send it over the
-   * network. `fromBytes` loads it. The format is stable and canonical.
+   * Serializes the sketch, for example to save it to a file. `fromBytes` loads it.
+   * The format is stable and canonical.
    *
    * @example
    * ```ts

@@ -233,8 +233,8 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   /**
-   * Serializes the ring, so that you can save it to a file on disk, persist it in a database, or send it over the
-   * network. {@link Ring.from} loads it. The format is stable and canonical: equal rings have equal bytes.
+   * Serializes the ring, for example to save it to a file. {@link Ring.from} loads it.
+   * The format is stable and canonical: equal rings have equal bytes.
    *
    * @example
    * ```ts

@@ -1,4 +1,4 @@
-/** Serialization of a HyperLogLog (kind `hll`, version 1). The format is frozen and documented in the README. */
+/** Serialization of a HyperLogLog (kind `hll`, version 1). The format is frozen and documented in guide/formats.md. */
 import {
   ByteReader,
   ByteWriter,
