@@ -1,6 +1,6 @@
 /** Invalid options throw a `RangeError` or `TypeError` with `code: 'bad-option'` for an invalid option. */
 import { describe, expect, test } from 'vitest';
-import { BloomFilter, planBloomFilter } from '../src/index.js';
+import { BloomFilter, CountingBloomFilter, planBloomFilter } from '../src/index.js';
 
 const items = { expected: 100, falsePositiveRate: 0.01 };
 
@@ -76,3 +76,11 @@ test('calling the constructor by mistake names forItems()', () => {
   for (const args of [[], [items]])
     expect(() => Reflect.construct(BloomFilter, args)).toThrow('BloomFilter.forItems()');
 });
+
+test.each([BloomFilter, CountingBloomFilter])(
+  'numbers in the style of npm bloom-filters name forItems() (%#)',
+  (Filter) => {
+    expect(() => Filter.create(1000, 0.01)).toThrow('BloomFilter.forItems()');
+    expect(() => new Filter(1000, 4)).toThrow('BloomFilter.forItems()');
+  },
+);

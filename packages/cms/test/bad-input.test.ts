@@ -8,6 +8,7 @@ import {
   CountMinTopK,
   DyadicCountMin,
   fromTransferable,
+  SpaceSaving,
   TopK,
   toTransferable,
   WindowedCountMin,
@@ -294,7 +295,13 @@ test('invalid bytes throw a DecodeError', () => {
   expect(() => TopK.fromBytes(new Uint8Array(3))).toThrow(DecodeError);
 });
 
-test('calling the constructor by mistake names create()', () => {
+test('calling the constructor by mistake names forError()', () => {
   for (const args of [[], [{ width: 8, depth: 2 }]])
-    expect(() => Reflect.construct(CountMinSketch, args)).toThrow('CountMinSketch.create()');
+    expect(() => Reflect.construct(CountMinSketch, args)).toThrow('CountMinSketch.forError()');
+});
+
+test('numbers in the style of other libraries name the factory to use', () => {
+  expect(() => CountMinSketch.create(0.001, 0.99)).toThrow('CountMinSketch.forError()');
+  expect(() => new CountMinTopK(10, 0.001, 0.99)).toThrow('CountMinTopK.forError()');
+  expect(() => new SpaceSaving(10)).toThrow('SpaceSaving.create()');
 });

@@ -155,7 +155,7 @@ describe('key movement', () => {
       { id: 'b', port: 1 },
     ]);
     const replaced = ring.apply({ remove: ['a'], add: [{ id: 'a', port: 2 }] });
-    expect(replaced.get('a')).toEqual({ id: 'a', port: 2 });
+    expect(replaced.nodeById('a')).toEqual({ id: 'a', port: 2 });
     expect(replaced.fingerprint).toBe(ring.fingerprint);
   });
 
@@ -202,10 +202,15 @@ describe('returned nodes', () => {
     ];
     const ring = Ring.of(nodes).reweight('a', 2);
     expect(nodes).toContain(ring.owner('x'));
-    expect(ring.get('a')).toBe(nodes[0]);
+    expect(ring.nodeById('a')).toBe(nodes[0]);
     expect(ring.owner('x').url.protocol).toBe('http:');
     expect([ring.weightOf('a'), ring.weightOf('b')]).toEqual([2, 1]);
-    expect([ring.has('b'), ring.has('c'), ring.get('c')]).toEqual([true, false, undefined]);
+    expect([ring.has('b'), ring.has('c'), ring.nodeById('c')]).toEqual([true, false, undefined]);
+  });
+
+  test('are still found by ID with the deprecated get()', () => {
+    const ring = Ring.of(['a', 'b']);
+    expect([ring.get('a'), ring.get('user:42')]).toEqual(['a', undefined]);
   });
 
   test('from ownerMany match owner, and fill the given array', () => {

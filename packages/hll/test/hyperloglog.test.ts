@@ -3,7 +3,7 @@ import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Registers } from '../src/hyperloglog/registers.js';
 import { Tokens } from '../src/hyperloglog/sparse.js';
-import { HyperLogLog } from '../src/index.js';
+import { HyperLogLog, UltraLogLog } from '../src/index.js';
 import { feed, keys } from './support.js';
 
 const of = (elements: Iterable<string | number>, precision = 14): HyperLogLog => {
@@ -265,4 +265,8 @@ test('the first register that rises counts one item, not a little more (Ting 201
 test('calling the constructor by mistake names create()', () => {
   for (const args of [[], [{ precision: 14 }]])
     expect(() => Reflect.construct(HyperLogLog, args)).toThrow('HyperLogLog.create()');
+});
+
+test('calling the constructor of UltraLogLog by mistake names create()', () => {
+  expect(() => new UltraLogLog(14)).toThrow('UltraLogLog.create()');
 });

@@ -72,6 +72,9 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
     this: FilterConstructor<F>,
     parameters: LooseParameters | BloomParameters,
   ): F {
+    if (typeof parameters === 'number') {
+      throw wrongType('options', 'an object (or use BloomFilter.forItems())', parameters);
+    }
     return CoreBloomFilter.#alone(new this(emptyParts(checkParameters(parameters))));
   }
 

@@ -134,6 +134,10 @@ export class CountingBloomFilter extends Printable {
 
   /** Creates an empty filter with explicit parameters. Throws `RangeError` if one is invalid. */
   static create(options: CountingParameters): CountingBloomFilter {
+    if (typeof options === 'number') {
+      throw wrongType('options', 'an object (or use CountingBloomFilter.forItems())', options);
+    }
+
     const {
       counterCount,
       hashCount,
@@ -159,7 +163,7 @@ export class CountingBloomFilter extends Printable {
   constructor({ counterBits, hashCount, counters }: CountingParts) {
     super();
     if (Object.prototype.toString.call(counters) !== '[object Uint8Array]') {
-      throw wrongType('counters', 'a Uint8Array', counters);
+      throw wrongType('counters', 'a Uint8Array (or use CountingBloomFilter.forItems())', counters);
     }
     check({ counterBits, hashCount, counterCount: (8 * counters.length) / counterBits });
     this.counterBits = counterBits;

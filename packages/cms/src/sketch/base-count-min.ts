@@ -87,7 +87,7 @@ export abstract class BaseCountMin extends Printable {
   /** @internal */
   constructor(table: Table, rule: typeof addPlain) {
     super();
-    if (!table?.cells) throw new TypeError('Use CountMinSketch.create(), not new');
+    if (!table?.cells) throw new TypeError('Use CountMinSketch.forError(), not new');
     this.table = table;
     this.rule = rule;
   }

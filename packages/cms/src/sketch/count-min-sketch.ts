@@ -1,4 +1,4 @@
-import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson } from '@dsys/codec';
+import { type BytesJson, fromBytesJson, isJsonOf, toBytesJson, wrongType } from '@dsys/codec';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { addKeys, leastOfKeys } from '../counters/batches.js';
 import type { Count, Shape } from '../counters/dimensions.js';
@@ -113,6 +113,9 @@ export class CountMinSketch extends PlainCountMin {
       readonly update?: UpdateRule;
     },
   ): CountMinSketch | ConservativeCountMin {
+    if (typeof options === 'number') {
+      throw wrongType('options', 'an object (or use CountMinSketch.forError())', options);
+    }
     return sketchOf(resolveOptions('CountMinSketch.create', options, { ...SHAPE_OPTIONS, update: true }));
   }
 

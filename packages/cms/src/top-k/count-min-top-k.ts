@@ -43,6 +43,7 @@ export class CountMinTopK extends BaseTopK {
   /** @internal */
   constructor(candidates: Candidates, table: Table) {
     super();
+    if (!table?.cells) throw new TypeError('Use CountMinTopK.forError() or CountMinTopK.create(), not new');
     this.candidates = candidates;
     this.table = table;
   }

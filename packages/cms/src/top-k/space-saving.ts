@@ -46,6 +46,7 @@ export class SpaceSaving extends BaseTopK {
   /** @internal */
   constructor(candidates: Candidates, total: number) {
     super();
+    if (!(candidates instanceof Candidates)) throw new TypeError('Use SpaceSaving.create(), not new');
     this.candidates = candidates;
     this.#total = total;
   }

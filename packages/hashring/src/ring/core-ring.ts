@@ -191,9 +191,14 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
     return this.roster.indexOf(id) >= 0;
   }
 
-  /** Returns the node with this ID, or undefined. */
-  get(id: string): N | undefined {
+  /** Returns the node with this ID, or undefined. To find the node for a key, use {@link owner}. */
+  nodeById(id: string): N | undefined {
     return this.nodes[this.roster.indexOf(id)];
+  }
+
+  /** @deprecated This takes a node's ID, not a key. Use {@link owner} for a key, or {@link nodeById} for an ID. */
+  get(id: string): N | undefined {
+    return this.nodeById(id);
   }
 
   /**

@@ -95,6 +95,7 @@ export class UltraLogLog extends Printable {
   /** @internal */
   constructor(parts: UltraRegisters, hash: HashSource) {
     super();
+    if (parts?.bytes === undefined) throw new TypeError('Use UltraLogLog.create(), not new');
     this.#parts = parts;
     this.hash = hash;
   }

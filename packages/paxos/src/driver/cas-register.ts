@@ -104,6 +104,10 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
   }
 
   private constructor(driver: Driver<CasTypes>) {
+    if (typeof driver?.propose !== 'function') {
+      throw new TypeError('Use CasRegister.bootstrap(), .join() or .restart(), not new');
+    }
+
     super({
       driver,
       className: 'CasRegister',

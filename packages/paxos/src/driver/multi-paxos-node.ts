@@ -295,7 +295,14 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     return new MultiPaxosNode(driver, given);
   }
 
-  private constructor(driver: Driver<MultiPaxosTypes>, { stateMachine, storage }: MultiPaxosRestartOptions) {
+  private constructor(driver: Driver<MultiPaxosTypes>, options: MultiPaxosRestartOptions) {
+    if (typeof driver?.propose !== 'function') {
+      throw new TypeError(
+        'Use MultiPaxosNode.bootstrap(), .join() or .restart(), not new. For a complete service, use replicate() from @dsys/paxos/service.',
+      );
+    }
+
+    const { stateMachine, storage } = options;
     super({
       driver,
       stateMachine,

@@ -148,6 +148,10 @@ export class PaxosNode extends ProtocolNode<PaxosTypes, PaxosNodeEvents> {
   }
 
   private constructor(driver: Driver<PaxosTypes>) {
+    if (typeof driver?.propose !== 'function') {
+      throw new TypeError('Use PaxosNode.bootstrap() or .restart(), not new');
+    }
+
     super({
       driver,
       className: 'PaxosNode',

@@ -308,6 +308,12 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   }
 
   private constructor(parts: Parts) {
+    if (typeof parts?.driver?.propose !== 'function') {
+      throw new TypeError(
+        'Use PbftNode.bootstrap(), .join() or .restart(), not new. For a complete service, use replicate() from @dsys/pbft/service.',
+      );
+    }
+
     super({
       driver: parts.driver,
       className: 'PbftNode',

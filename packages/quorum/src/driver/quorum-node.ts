@@ -139,6 +139,10 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
   }
 
   private constructor(driver: Driver<QuorumTypes>, clock: Clock | undefined) {
+    if (typeof driver?.propose !== 'function') {
+      throw new TypeError('Use QuorumNode.bootstrap(), .join() or .restart(), not new');
+    }
+
     super({
       driver,
       className: 'QuorumNode',

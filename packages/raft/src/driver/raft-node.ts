@@ -213,7 +213,14 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
     return new RaftNode(driver, options);
   }
 
-  private constructor(driver: Driver<RaftTypes>, { storage, stateMachine, log }: RestartOptions) {
+  private constructor(driver: Driver<RaftTypes>, options: RestartOptions) {
+    if (typeof driver?.propose !== 'function') {
+      throw new TypeError(
+        'Use RaftNode.bootstrap(), .join() or .restart(), not new. For a complete service, use replicate() from @dsys/raft/service.',
+      );
+    }
+
+    const { storage, stateMachine, log } = options;
     super({
       driver,
       stateMachine,
