@@ -20,9 +20,10 @@ import { copyParts, insert, lower, type Parts, registersOf } from './state.js';
 /**
  * A HyperLogLog: estimates the number of distinct items (the cardinality) in at most 0.75 · 2^precision bytes.
  *
- * At the default precision, the count is exact up to 32 items. The sketch then keeps 32 bits per item, with an error of
- * at most 1 in 100,000, until it switches to 6-bit registers. From then on, the standard error is 0.83 / √(2^precision)
- * for a single stream and 1.04 / √(2^precision) after a merge. The registers do not depend on the order of the items.
+ * At the default precision, the count is exact up to 32 items. The sketch then keeps 32 bits per item, and is almost
+ * always exact after rounding, until it switches to 6-bit registers. From then on, the standard error is
+ * 0.83 / √(2^precision) for a single stream and 1.04 / √(2^precision) after a merge. The registers do not depend on the
+ * order of the items.
  *
  * @example
  * ```ts
