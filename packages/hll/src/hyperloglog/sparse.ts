@@ -1,8 +1,8 @@
 /**
  * The exact and sparse representations for small cardinalities. Up to `exactCapacity(p)` items, a sketch stores their
  * 64-bit hashes and its count is exact. It then stores 4-byte tokens (see `rank.ts`). Token collisions cause a
- * mean undercount of at most 1 in 100,000, which the estimate corrects. The sketch switches to registers when the tokens
- * would need as much memory as the registers.
+ * slight undercount, which the estimate corrects on average. The sketch switches to registers when the tokens would
+ * need as much memory as the registers.
  *
  * The representation depends only on the set of items, not on the order of insertions and merges.
  */
