@@ -44,7 +44,11 @@ test('a Raft cluster restarts with its state, members and sessions', async () =>
     }),
   );
   const leader = await new Promise<RaftNode>((resolve) => {
-    for (const node of nodes) node.on('role', ({ role }) => role === 'leader' && resolve(node));
+    for (const node of nodes) {
+      // Two nodes can elect a leader while the third still starts.
+      if (node.status().role === 'leader') resolve(node);
+      node.on('role', ({ role }) => role === 'leader' && resolve(node));
+    }
   });
   for (const [i, node] of nodes.entries()) {
     while ((await node.read()).outcome !== 'readable');
