@@ -178,6 +178,11 @@ describe('an admission', () => {
 
   test('ends when the protocol lists the peer', () => {
     expect(admitting().follow('d').list('abd').ids).toBe('e');
+    expect(admitting().list('abd').ids).toBe('e');
+  });
+
+  test('of the leader is added to the others', () => {
+    expect(admitting().follow('a').list('b').ids).toBe('dea');
   });
 
   test('ends when the entry that named the peer is committed, unless the peer leads', () => {
@@ -194,6 +199,7 @@ describe('an admission', () => {
     const node = new Node();
     node.configured = ['f'];
     expect(node.follow(leader).list('b').pass(20_000).admitted).toEqual([peer(leader)]);
+    expect(node.exchange.deadline()).toBeNull();
     expect(node.follow(null).ids).toBe('');
     expect(node.exchange.deadline()).toBe(node.now + 1_000);
   });

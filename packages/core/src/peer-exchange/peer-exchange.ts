@@ -91,7 +91,7 @@ export class PeerExchange {
     this.expire(now);
 
     // A leader that keeps changing must not postpone the expiry of admissions.
-    if (this.admissions.length === 0 || this.tickAtMs === null) this.scheduleTick(now);
+    if (this.admissions.length === 0) this.scheduleTick(now);
   }
 
   /** Takes the protocol's list of peers, and passes it to the host together with the admitted ones. */
