@@ -82,6 +82,7 @@ describe.each([
 
       await cluster.start('c', 'restart', 'abc');
       expect(await cluster.read('c')).toBe('missed');
+      await cluster.stop('a');
       await cluster.write('with the vote of c');
       expect(cluster.peersOf('c')).toBe('abd');
     });
@@ -89,6 +90,7 @@ describe.each([
     testWith(programs, 'an admitted peer with the wrong credentials never connects', async () => {
       const { cluster, untrusted, connectionsOf } = await start(protocol, issuer());
       await addWithoutC(cluster);
+      await cluster.stop('a');
       await cluster.stop('d');
       untrusted.add('d');
       await cluster.start('d', 'restart', 'abcd');

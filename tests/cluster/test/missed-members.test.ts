@@ -37,7 +37,7 @@ async function replaceAllWithoutC(cluster: Cluster): Promise<void> {
 }
 
 describe.each(WITH_LEADER)('%s', (_name, protocol) => {
-  test('R49, P27: a voter that missed an addition catches up within 5 s, and the cluster resumes', async () => {
+  test('R49, P27: a voter that missed an addition catches up within 5 s', async () => {
     const { cluster, clock } = await start(protocol);
     await addWithoutC(cluster);
 
@@ -45,6 +45,7 @@ describe.each(WITH_LEADER)('%s', (_name, protocol) => {
     await cluster.start('c', 'restart', 'abc');
     expect(await cluster.read('c')).toBe('missed');
     expect(clock.now() - restartedAtMs).toBeLessThan(5_000);
+    expect(cluster.node('c').status().leader).toBe('d');
     expect(cluster.peersOf('c')).toBe('abd');
   });
 

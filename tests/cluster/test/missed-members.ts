@@ -166,14 +166,13 @@ export class Cluster {
   }
 }
 
-/** Stops c, adds d, makes d the leader, and stops a. Every quorum then needs both c and d, which c has never heard of. */
+/** Stops c, adds d, and makes d the leader. The others have a quorum, so they elect no leader that c knows. */
 export async function addWithoutC(cluster: Cluster): Promise<void> {
   await cluster.stop('c');
   await cluster.start('d', 'join', 'abc');
   await cluster.change('abcd');
   await cluster.lead('d');
   await cluster.write('missed');
-  await cluster.stop('a');
 }
 
 /**

@@ -398,7 +398,7 @@ export const logRows: readonly Row[] = [
     find: '.filter(({ index }) => index > committed.index)',
     replace: '.filter(({ index }) => index > committed.index && index < 0)',
     killedBy: ['../../tests/cluster/test/missed-members.test.ts'],
-    regression: 'R49, P27: a voter that missed an addition catches up within 5 s, and the cluster resumes',
+    regression: 'R49, P27: a voter that missed an addition catches up within 5 s',
     systems: ['multi-paxos-peers'],
   },
   {

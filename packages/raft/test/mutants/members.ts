@@ -375,7 +375,7 @@ export const members: readonly Row[] = [
     find: 'if (this.leader === null) this.sendRequests();',
     replace: '',
     killedBy: ['../../tests/cluster/test/missed-members.test.ts'],
-    regression: 'R49, P27: a voter that missed an addition catches up within 5 s, and the cluster resumes',
+    regression: 'R49, P27: a voter that missed an addition catches up within 5 s',
     systems: ['raft-peers'],
   },
   {
