@@ -129,26 +129,26 @@ describe.each(['raft', 'paxos'] as const)('a release with a short outage on %s',
     const cluster = await clusterOf(family);
     const definition = { state: { cents: 0 }, commands: { deposit: (account, cents) => (account.cents += cents) } };
 
-    for (let round = 0; round < 3; round++) {
-      await cluster.startAll(0);
-      const client = await cluster.connect();
-      await client.call.deposit(1);
-      const callers = Promise.allSettled(
-        Array.from({ length: 8 }, async () => {
-          for (;;) await client.call.deposit(1);
-        }),
-      );
-      await sleep(100);
-      await cluster.stopAll();
-      await client.close();
-      await callers;
+    await cluster.startAll(0);
+    const client = await cluster.connect();
+    await client.call.deposit(1);
+    await cluster.balances();
+    const callers = Promise.allSettled(
+      Array.from({ length: 8 }, async () => {
+        for (;;) await client.call.deposit(1);
+      }),
+    );
 
-      for (const id of IDS) {
-        const { commands } = await { raft, paxos }[family].replayData({ path: join(cluster.root, id), definition });
-        const { snapshotCheck } = JSON.parse((await cluster.check(id, '--json')).out);
-        if (commands > 0) expect(snapshotCheck.passed).toBe(false);
-        expect(snapshotCheck.passed).toBe(snapshotCheck.callEntries === 0);
-      }
+    // Whether a closed member is left with calls depends on timing, but a killed one always is.
+    await Promise.all([cluster.stop('n1', 'SIGKILL'), cluster.stop('n2'), cluster.stop('n3')]);
+    await client.close();
+    await callers;
+
+    for (const id of IDS) {
+      const { commands } = await { raft, paxos }[family].replayData({ path: join(cluster.root, id), definition });
+      const { snapshotCheck } = JSON.parse((await cluster.check(id, '--json')).out);
+      if (id === 'n1') expect(commands).toBeGreaterThan(0);
+      if (commands > 0) expect(snapshotCheck.passed, id).toBe(false);
     }
   });
 });

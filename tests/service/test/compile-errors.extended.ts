@@ -10,8 +10,6 @@ const programFor = (protocol: string) => `
   import { replicate } from '@dsys/${protocol}/service';
   const db = await replicate({
     name: 'counter', id: 'n1', dir: 'data', members: { n1: 'a.example:7000' },
-    create: process.env['CREATE'] ? 'if-all-empty' : undefined,
-    nodeOptions: { electionTimeoutMs: 1_500 },
     state: { count: 0 },
     commands: { add: (state, n: number) => (state.count += n) },
   });
@@ -22,7 +20,12 @@ const MISTAKES = [
   ["dir: 'data',", '', "Property 'dir' is missing"],
   ['dir:', "secrets: 'x', dir:", "Did you mean to write 'secret'?"],
   ['add:', 'add: async', 'commands must not be async'],
-  ['commands:', 'queries: { time() { return this.now; } }, commands:', 'a query has no this'],
+  // The other options are valid, so they must cause no second error.
+  [
+    'commands:',
+    'create: undefined, nodeOptions: { electionTimeoutMs: 1_500 }, queries: { time() { return this.now; } }, commands:',
+    'a query has no this',
+  ],
 ] as const;
 
 const cases = ['raft', 'paxos'].flatMap((protocol) =>
