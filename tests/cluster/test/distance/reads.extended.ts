@@ -23,7 +23,8 @@ describe.each(SERVICE_NAMES)('reads on %s', (name) => {
       const reads: Promise<number>[] = [];
       async function readFor(ms: number): Promise<void> {
         for (const end = area.now + ms; area.now < end; await area.sleep(4)) {
-          reads.push(area.timed(() => leader.get('k')));
+          // The node's own reads can start rounds more often than the service's barriers do.
+          reads.push(area.timed(() => leader.db.node.read()));
         }
       }
 
@@ -36,6 +37,7 @@ describe.each(SERVICE_NAMES)('reads on %s', (name) => {
 
       expect(await withoutLease).toBeGreaterThan(roundTripMs / 2);
       expect(await reads.at(-1)).toBeLessThan(1);
+      expect(await area.timed(() => leader.get('k'))).toBeLessThan(10);
       expect(leader.db.leader).toBe(leader.id);
     });
   });
