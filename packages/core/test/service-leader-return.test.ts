@@ -63,6 +63,16 @@ test('after 15 acceptances in a row, the leader prepares the handover and then t
   expect(steps).toEqual(['prepared', 'to n1']);
 });
 
+test('the tick lasts as long as its transfer, so that no offer is made meanwhile', async () => {
+  const { n3, pass, steps } = cluster();
+  n3.node.transferLeadership = async () => {
+    for (let turn = 0; turn < 20; turn++) await undefined;
+    steps.push('transferred');
+  };
+  await pass(16);
+  expect(steps).toEqual(['prepared', 'transferred']);
+});
+
 test('offers go to the other voters, and only one without the option pings the followers and accepts', async () => {
   const { pass, network } = cluster();
   await pass(1);
