@@ -96,7 +96,7 @@ describeWith([REDIS], 'the program for stopped writers', () => {
 
     await interrupt('clean', 'b');
     await move('clean');
-    await expect(move('copy')).rejects.toThrow('does not belong');
+    await expect(move('copy')).rejects.toThrow(/does not belong on \w in the old ring; if this move is finished/);
     await expectMovedTo(after);
   });
 

@@ -79,6 +79,7 @@ export function checkKeys(ring: Ring<Server>, server: Server, keys: readonly Buf
   throw new ShardError(
     'misplaced-key',
     `${describe(server)} has the key ${JSON.stringify(String(key))}, which belongs on ${describe(ring.owner(key))}; ` +
-      'check the IDs and weights, and then move or delete the keys that "admin.ts misplaced" lists',
+      'check the IDs, addresses and weights (for "init", leave out new servers); only if they are right, move or ' +
+      'delete the keys that "admin.ts misplaced" lists',
   );
 }
