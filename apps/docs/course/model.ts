@@ -2,9 +2,6 @@
 import type { OrderExecution } from '../demos/generals/execution.js';
 import type { Failure } from '../runner/messages.js';
 
-/** Maximum number of `console.log` calls that are shown. A check can call a function thousands of times. */
-export const MAX_PRINTED = 50;
-
 export interface Cell {
   readonly text: string | number;
   /** The index of a node colour, if the cell is filled. */
@@ -30,6 +27,8 @@ export type Picture = { readonly caption?: string } & (
 
 export interface Step {
   readonly text: string;
+  /** The rule of the protocol that the reader's code breaks in this step. */
+  readonly brokenRule?: string | undefined;
   readonly picture?: Picture;
 }
 

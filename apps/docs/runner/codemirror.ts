@@ -1,5 +1,8 @@
-/** Configures CodeMirror. It leaves the Tab key to the browser, so that it never traps the focus. */
-import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+/**
+ * Configures CodeMirror. Tab indents, and Escape leaves the editor. A reader who reaches the editor with Tab can also
+ * leave it with Tab until they press another key or click, so moving through a page never changes its code.
+ */
+import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from '@codemirror/commands';
 import { typescriptLanguage } from '@codemirror/lang-javascript';
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
@@ -22,6 +25,22 @@ const THEME = EditorView.theme({
   '&.cm-focused .cm-matchingBracket': { background: 'var(--role-action-soft)' },
 });
 
+/** Whether the reader is moving through the page with Tab. */
+let isTabbing = false;
+
+function trackTabbing({ key, target }: KeyboardEvent): void {
+  if (key === 'Shift') return;
+  const isInEditor = target instanceof Element && target.closest('.cm-editor') !== null;
+  isTabbing = key === 'Tab' && (isTabbing || !isInEditor);
+}
+
+function stopTabbing(): void {
+  isTabbing = false;
+}
+
+addEventListener('keydown', trackTabbing, { capture: true });
+addEventListener('pointerdown', stopTabbing, { capture: true });
+
 interface ViewOptions {
   readonly parent: Element;
   readonly code: string;
@@ -29,18 +48,31 @@ interface ViewOptions {
   readonly line: number;
   onEdit(code: string): void;
   onRun(): void;
+  /** Moves the focus out of the editor. */
+  onLeave(): void;
 }
 
-export function createView({ parent, code, line, onEdit, onRun }: ViewOptions): EditorView {
+export function createView({ parent, code, line, onEdit, onRun, onLeave }: ViewOptions): EditorView {
   const run = (): boolean => {
     onRun();
+    return true;
+  };
+  const leave = (): boolean => {
+    onLeave();
     return true;
   };
   const editor = new EditorView({
     parent,
     doc: code,
     extensions: [
-      keymap.of([{ key: 'Mod-Enter', run }, { key: 'Ctrl-Enter', run }, ...defaultKeymap, ...historyKeymap]),
+      keymap.of([
+        { key: 'Mod-Enter', run },
+        { key: 'Ctrl-Enter', run },
+        { key: 'Escape', run: leave },
+        { key: 'Tab', run: (view) => !isTabbing && indentMore(view), shift: (view) => !isTabbing && indentLess(view) },
+        ...defaultKeymap,
+        ...historyKeymap,
+      ]),
       lineNumbers(),
       history(),
       indentOnInput(),
@@ -48,7 +80,10 @@ export function createView({ parent, code, line, onEdit, onRun }: ViewOptions): 
       typescriptLanguage,
       syntaxHighlighting(COLOURS),
       THEME,
-      EditorView.contentAttributes.of({ 'aria-label': 'Code. Control and Enter runs it.', tabindex: '0' }),
+      EditorView.contentAttributes.of({
+        'aria-label': 'Code. Control and Enter runs it. Escape leaves the editor.',
+        tabindex: '0',
+      }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         if (docChanged) onEdit(state.doc.toString());
       }),

@@ -67,7 +67,7 @@ export class Editor {
 
   /** Opens the editor, with the cursor at the end of a line. */
   async edit(line = 1): Promise<void> {
-    this.setStatus('Ctrl+Enter runs the code.');
+    this.setStatus('Ctrl+Enter runs the code. Escape leaves the editor.');
     await this.open(line);
     this.view?.focus();
   }
@@ -105,8 +105,10 @@ export class Editor {
     this.saveDraft();
     if (!canUndo) return;
 
+    // The button outlasts further edits, because the reader may notice an accidental reset only later.
     this.shareButton.after(this.undoButton);
     this.undoButton.onclick = () => {
+      this.undoButton.remove();
       this.show(discarded);
       this.saveDraft();
       void this.edit();
@@ -144,7 +146,6 @@ export class Editor {
     if (code === this.code) return;
     // The Copy button drops empty lines that have no element.
     this.codeElement.replaceChildren(...code.split(/^/m).map((line) => element('span', '', line)));
-    this.undoButton.remove();
     this.options.onChange?.(code);
   }
 
@@ -168,8 +169,15 @@ export class Editor {
       line,
       onEdit: (code) => this.onEdit(code),
       onRun,
+      onLeave: () => this.leave(),
     });
     this.editButton.textContent = 'Reset';
+  }
+
+  /** Focuses the row of buttons, and not a button, so that further typing cannot press Reset. */
+  private leave(): void {
+    this.options.bar.tabIndex = -1;
+    this.options.bar.focus();
   }
 
   private close(): void {

@@ -23,7 +23,7 @@ interface Answers {
 export const ANSWERS: Record<string, Answers> = {
   'consistent-hashing': {
     alternative: `export const owner = (points, key) => points[points.filter((p) => p.position < key).length % points.length].node;
-      export const pointsOf = (node, hash) => [...Array(100).keys()].map((i) => hash(node + i));`,
+      export const pointsOf = (node, hash) => [...Array(100).keys()].map((i) => hash(i + ':' + node));`,
     starter: /keys moved needlessly/,
     idle: ["export const owner = () => 'A'; export const pointsOf = () => [0];", /position 11 to A.* B’s, at 35/],
     mistakes: {
@@ -31,6 +31,7 @@ export const ANSWERS: Record<string, Answers> = {
       'not wrapping around': ['points[0]', 'points.at(-1)', /position 61 to C/],
       'too few points': ['200', '3', /uneven.*many points/],
       'the same points for all nodes': [/hash\(`.*`\)/, 'hash(i)', /same position/],
+      'no separator after the name': [/hash\(`.*`\)/, 'hash(node + i)', /cache-1 and cache-11 share/],
       'adjacent points': [/hash\(`.*`\)/, 'hash(node) + i', /scattered/],
     },
   },
@@ -109,6 +110,18 @@ export const ANSWERS: Record<string, Answers> = {
       ],
       'keeping the old ballot of a value': ['acceptor.vote =', 'if (acceptor.vote?.value !== value) $&', /Two values/],
       'sorting votes by value': ['b.ballot - a.ballot', 'a.value.localeCompare(b.value)', /Two values/],
+      'comparing only two votes': ['votes.toSorted', 'votes.slice(0, 2).toSorted', /With 5 acceptors/],
+      'comparing each vote with the first': [
+        /\[latest\] = .*/,
+        'latest = votes.findLast((vote) => vote.ballot > votes[0].ballot) ?? votes[0];',
+        /With 5 acceptors/,
+      ],
+      'taking the most common value': [
+        'b.ballot - a.ballot',
+        'votes.filter((v) => v.value === b.value).length - votes.filter((v) => v.value === a.value).length || $&',
+        /With 5 acceptors/,
+      ],
+      'comparing only three votes': ['votes.toSorted', 'votes.slice(0, 3).toSorted', /With 7 acceptors/],
       'refusing the promised ballot': ['ballot < ', 'ballot <= ', /chose nothing/],
     },
   },

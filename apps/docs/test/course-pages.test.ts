@@ -23,3 +23,12 @@ test('a link finds the line of a declaration, and fails if its name is missing o
   expect(() => declarationOf('../packages/paxos/src#onAccept')).toThrow(/[2-9] declarations/);
   expect(declarationOf('../packages/paxos/README.md#limits')).toBeUndefined();
 });
+
+test.each(NAMES)('%s shows a figure, and links to a demo and to a guide that links back', (name) => {
+  const page = readText(`apps/docs/course/${name}.md`);
+  expect(page).toContain('<!-- widget: ');
+  expect(page).toMatch(/\.\.\/demos\/(?!playground)/);
+
+  const [guide] = /guide\/[\w-]+\.md/.exec(page)!;
+  expect(readText(`apps/docs/${guide}`)).toContain(`../course/${name}.md`);
+});

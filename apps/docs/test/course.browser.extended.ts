@@ -18,9 +18,9 @@ describeWith([CHROMIUM], 'the course in a browser', () => {
 
     /** Replaces the code if any is given, and presses Check, all by keyboard. */
     async function check(code?: string): Promise<string> {
-      await page.getByRole('textbox').press('Control+a');
+      await page.locator('.exercise').getByRole('textbox').press('Control+a');
       if (code !== undefined) await page.keyboard.insertText(code);
-      for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+      for (const key of ['Escape', 'Tab', 'Enter']) await page.keyboard.press(key);
       await page.locator('[data-verdict]').waitFor();
       return textOf(page, '.exercise-result');
     }
@@ -62,6 +62,36 @@ describeWith([CHROMIUM], 'the course in a browser', () => {
     await close();
   });
 
+  test('one function’s output does not hide the next one’s', async () => {
+    const { check, close } = await open('course/consistent-hashing.html');
+    const code = blocksOf('consistent-hashing').solution.replace(/function (\w+).*/g, "$& console.log('in $1');");
+    expect(await check(code)).toMatch(/Later output of owner is not shown.*in pointsOf/s);
+    await close();
+  });
+
+  test('Tab indents while editing and otherwise moves on, and a reset can be undone after more typing', async () => {
+    const { page, close } = await open('course/cap.html');
+    const exercise = page.locator('.exercise');
+    const editor = exercise.getByRole('textbox');
+    const button = (name: string) => exercise.getByRole('button', { name, exact: true });
+    const code = () => exercise.locator('pre code').textContent();
+
+    await editor.press('Control+a');
+    for (const key of ['Delete', 'Tab', 'Tab']) await page.keyboard.press(key);
+    await page.keyboard.type('// my work');
+    expect(await code()).toBe('    // my work');
+
+    for (const key of ['Escape', 'Tab', 'Shift+Tab', 'Shift+Tab', 'Tab', 'Tab']) await page.keyboard.press(key);
+    expect(await page.evaluate(() => document.activeElement.textContent)).toBe('Check');
+    expect(await code()).toBe('    // my work');
+
+    await button('Reset').press('Enter');
+    await editor.press('x');
+    await button('Undo reset').press('Enter');
+    expect(await code()).toBe('    // my work');
+    await close();
+  });
+
   test('a shared solution runs only after a click, and is not saved as the recipient’s work', async () => {
     const author = await open('course/cap.html');
     await author.check(blocksOf('cap').solution);
@@ -70,7 +100,7 @@ describeWith([CHROMIUM], 'the course in a browser', () => {
     const { page, check, requests, close } = await open(author.page.url());
     await author.close();
 
-    await page.getByRole('textbox').getByText('majority').first().waitFor();
+    await page.locator('.exercise').getByRole('textbox').getByText('majority').first().waitFor();
     expect(requests.filter((path) => path.includes('/worker.'))).toEqual([]);
     expect(await check()).toContain('Solved.');
     expect(await page.evaluate(() => Object.keys(localStorage).join())).not.toContain('dsys');

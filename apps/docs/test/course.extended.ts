@@ -75,3 +75,14 @@ test.each([
 ])('%s explains the misuse if %s becomes “%s”', async (exercise, from, to, expected) => {
   expect((await check(exercise, blocksOf(exercise).solution.replace(from, to))).text).toContain(expected);
 });
+
+test.each([
+  ['forgetting a promise', /record the ballot as its promise/],
+  ['voting without promising', /record the ballot as its promise/],
+  ['taking the first vote', /highest ballot/],
+  ['keeping the old ballot of a value', /record every vote/],
+])('a counterexample for Paxos marks the broken rule after %s', async (mistake, rule) => {
+  const [from, to] = ANSWERS.paxos.mistakes[mistake];
+  const { steps } = await check('paxos', blocksOf('paxos').solution.replace(from, to));
+  expect(steps.find((step) => step.brokenRule).brokenRule).toMatch(rule);
+});

@@ -37,7 +37,7 @@ describeWith([CHROMIUM], 'running and editing a code block', () => {
     expect(lazy()).toHaveLength(3);
     expect(await axe(page, 'main')).toEqual([]);
     expect(await overflow(page)).toBeLessThanOrEqual(0);
-    for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+    for (const key of ['Escape', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
     await block.locator('code').waitFor();
     expect(await block.locator('code').innerHTML()).toBe(original);
     await close();

@@ -152,6 +152,9 @@ describeWith([CHROMIUM], 'search', () => {
 
   test.each([
     ['change node weight', '/Ring.html#reweight'],
+    ['get 3 replicas for a key', '/hash-ring.html#get-the-replicas-for-a-key'],
+    ['rack aware placement', '/hash-ring.html#rack-aware-placement'],
+    ['paxos exercise', '/course/paxos.html'],
     ['custom hash function', '/RingDialect.html#ringdialect'],
     ['save bloom filter to file', '/BloomFilter.html#tobytes'],
     ['how full is a bloom filter', '/BloomFilter.html#estimate'],

@@ -30,9 +30,10 @@ export function sectionsOf(markdown: string, path: string, md: MarkdownRenderer)
   const entryPoint = SYMBOL_PAGE.exec(path)?.[1];
   const isReadme = /^reference\/[^/]+\/index\.md$/.test(path);
   const isIndex = path.startsWith('reference/') && !isReadme && entryPoint === undefined;
+  const isExercise = /^course\/(?!index)/.test(path); // Only its introduction is indexed, so no result shows a solution.
   const isSkipped = (title: string, level: number): boolean =>
     entryPoint === undefined &&
-    (SKIPPED.test(title) || (isReadme && SKIPPED_IN_README.test(title)) || (isIndex && level > 1));
+    (SKIPPED.test(title) || (isReadme && SKIPPED_IN_README.test(title)) || ((isIndex || isExercise) && level > 1));
 
   const tokens = md.parse(markdown.slice(frontmatter.length), { relativePath: path });
   const sections: Section[] = [];
@@ -75,7 +76,7 @@ export function sectionsOf(markdown: string, path: string, md: MarkdownRenderer)
     const anchor = opener.attrGet('id') ?? '';
     const isExport = entryPoint !== undefined && (level === 1 || anchor.startsWith('type-'));
     const isPart = entryPoint !== undefined && !isExport && level === 2;
-    const outer = isExport ? [`@dsys/${entryPoint}`] : (parent?.section?.titles ?? []);
+    const outer = isExport ? [`@dsys/${entryPoint}`] : (parent?.section?.titles ?? (isExercise ? ['Exercise'] : []));
     if (isPart && GROUPS_IN_SYMBOLS.test(text)) heading.section = { anchor, titles: outer, text: '' };
     else if (!heading.isSkipped && !(isPart && MERGED_IN_SYMBOLS.test(text))) {
       heading.section = { anchor, titles: [...outer, md.utils.escapeHtml(text)], text: '' };

@@ -113,4 +113,29 @@ function checkBalance(solution: Solution): string {
   });
 }
 
-export const consistentHashing: Check = { Lookup: checkLookup, 'Virtual nodes': checkBalance };
+/** Detects `hash(node + i)`, which hashes the same text for point 11 of cache-1 and point 1 of cache-11. */
+function checkSimilarNames(solution: Solution): string {
+  const first = new Set(pointsOf(solution, 'cache-1'));
+  const second = new Set(pointsOf(solution, 'cache-11'));
+  const shared = [...second].filter((position) => first.has(position)).length;
+  // One equal position can be a coincidence.
+  if (shared <= 1) return 'The nodes cache-1 and cache-11 have different points.';
+
+  reject({
+    text: `The nodes cache-1 and cache-11 share ${shared} positions, and only one node can own each. Put a separator between the name and the number: “cache-1” + 11 and “cache-11” + 1 are the same text.`,
+    picture: {
+      type: 'bars',
+      bars: [
+        { name: 'own', value: 1 - shared / second.size, text: number(second.size - shared) },
+        { name: 'shared', value: shared / second.size, text: number(shared), isMarked: true },
+      ],
+      caption: 'The points of cache-11.',
+    },
+  });
+}
+
+export const consistentHashing: Check = {
+  Lookup: checkLookup,
+  'Virtual nodes': checkBalance,
+  'Similar names': checkSimilarNames,
+};

@@ -6,12 +6,15 @@ import { type Check, reject, type Solution } from '../worker/solution.js';
 import {
   ACCEPTORS,
   accept,
+  chooseValue,
   INITIAL,
   isChosen,
+  latestOf,
   paxosModel,
   prepare,
   type State,
   VALUES,
+  type Vote,
   voteText,
 } from './paxos-model.js';
 import { replay } from './replay.js';
@@ -54,12 +57,14 @@ function runAttempts(solution: Solution, attempts: readonly Attempt[]): { state:
 
   function send(deliver: typeof prepare, p: number, acceptors: readonly number[]): void {
     const actions: string[] = [];
+    let brokenRule: string | undefined;
     for (const a of acceptors) {
       const transition = deliver(solution, state, p, a);
       state = transition.state;
       actions.push(transition.action);
+      brokenRule ??= transition.brokenRule;
     }
-    steps.push({ text: actions.join(' '), picture: draw(state) });
+    steps.push({ text: actions.join(' '), picture: draw(state), brokenRule });
   }
 
   for (const { proposer: p, prepareAt, acceptAt } of attempts) {
@@ -93,7 +98,7 @@ function checkAgreement(solution: Solution): string {
   });
   if (violation) {
     reject({
-      text: `Two values were chosen: ${chosenValues(violation.state).join(' and ')}. This is a shortest such run, with the acceptors after each step. Look for the first step that breaks a rule.`,
+      text: `Two values were chosen: ${chosenValues(violation.state).join(' and ')}. This is a shortest such run, with the acceptors after each step.`,
       steps: replay(model, violation.path, draw),
     });
   }
@@ -112,4 +117,53 @@ function checkSplitVote(solution: Solution): string {
   return 'After two interrupted ballots left different votes, two more ballots chose the same value.';
 }
 
-export const paxos: Check = { Progress: checkProgress, Agreement: checkAgreement, 'Split vote': checkSplitVote };
+/** Returns all lists of this length whose elements come from `items`. */
+function listsOf<T>(items: readonly T[], length: number): T[][] {
+  if (length === 0) return [[]];
+  return listsOf(items, length - 1).flatMap((list) => items.map((item) => [...list, item]));
+}
+
+function checkChoice(solution: Solution, votes: readonly Vote[]): void {
+  const latest = latestOf(votes)!;
+  const picked = chooseValue(solution, votes, VALUES.at(-1)!);
+  if (picked === latest.value) return;
+
+  const silent = votes.length - 1;
+  const cells = votes.map((vote) => ({
+    text: voteText(vote),
+    colour: VALUES.indexOf(vote.value),
+    isMarked: vote === latest,
+  }));
+  reject({
+    text: `With ${votes.length + silent} acceptors, a proposer got ${votes.length} votes, and picked ${picked}. If the other ${silent} acceptors voted in ballot ${latest.ballot} too, ${latest.value} is already chosen. Pick the vote with the highest ballot, however many votes there are.`,
+    picture: {
+      type: 'cells',
+      columns: cells.length,
+      rows: [{ cells }],
+      caption: 'The reported votes. The one with the highest ballot is outlined.',
+    },
+  });
+}
+
+/** Among three acceptors, a proposer sees at most two votes. Some wrong choices need more votes to fail. */
+function checkLargerClusters(solution: Solution): string {
+  const ballots = [1, 2, 3];
+  const reports = [...listsOf(ballots, 3), ...listsOf(ballots, 4)];
+  const valuesByBallot = listsOf(VALUES.slice(0, -1), ballots.length);
+  for (const report of reports) {
+    for (const values of valuesByBallot) {
+      checkChoice(
+        solution,
+        report.map((ballot) => ({ ballot, value: values[ballot - 1]! })),
+      );
+    }
+  }
+  return `With five and seven acceptors, the proposer picks the right value from all ${number(reports.length * valuesByBallot.length)} lists of votes from three ballots.`;
+}
+
+export const paxos: Check = {
+  Progress: checkProgress,
+  Agreement: checkAgreement,
+  'Split vote': checkSplitVote,
+  'Larger clusters': checkLargerClusters,
+};

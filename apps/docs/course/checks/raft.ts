@@ -100,7 +100,7 @@ function checkCommits(solution: Solution): string {
       reject({
         text: isMajority
           ? `No progress: ${copies} of ${clusterSize} nodes have an entry from the leader’s own term, but it is not committed. If the rest are down, the client waits forever.`
-          : `An early commit: only ${copies} of ${clusterSize} nodes have the entry. Raft waits for more than half, so that every majority of voters includes a node with the entry.`,
+          : `An early commit: only ${copies} of ${clusterSize} nodes have the entry. Raft commits an entry only when more than half of the nodes have it.`,
         picture: {
           type: 'cells',
           columns: clusterSize,

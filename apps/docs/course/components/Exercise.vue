@@ -4,7 +4,6 @@ import { computed, ref, watch } from 'vue';
 import CodePanel from '../../runner/CodePanel.vue';
 import { DAMAGED_LINK } from '../../runner/link.js';
 import { useLink } from '../../runner/use-link.js';
-import { MAX_PRINTED } from '../model.js';
 import CheckPicture from './CheckPicture.vue';
 import { setSolved } from './progress.js';
 import { useCheck } from './use-check.js';
@@ -67,7 +66,9 @@ useLink((shared) => {
         <p v-if="verdict && code !== checkedCode" class="kit-quiet">This result is for your earlier code.</p>
         <p v-for="[ title, coverage ] in passed" :key="title"><b class="passed">✓ {{ title }}.</b> {{ coverage }}</p>
         <p v-if="isRunning">Checking …</p>
-        <p v-else-if="!verdict" class="kit-quiet">Press Check, or Ctrl+Enter in the editor.</p>
+        <p v-else-if="!verdict" class="kit-quiet"
+          >Press Check, or Ctrl+Enter in the editor. Escape leaves the editor.</p
+        >
         <p v-else-if="verdict.type === 'solved'"><b class="passed">Solved.</b> Your code passed every part.</p>
         <p v-else><b class="failed">✗ {{ currentPart || 'Loading your code' }}.</b> {{ verdict.text }}</p>
         <p v-if="verdict?.type === 'failure' && verdict.line">
@@ -78,8 +79,11 @@ useLink((shared) => {
       <template v-if="verdict?.type === 'counterexample'">
         <CheckPicture v-if="verdict.picture" :picture="verdict.picture" />
         <ol v-if="verdict.steps" class="exercise-steps" aria-label="Counterexample">
-          <li v-for="({ text, picture }, i) in verdict.steps" :key="i">
+          <li v-for="({ text, picture, brokenRule }, i) in verdict.steps" :key="i">
             <p><b>{{ i + 1 }}.</b> {{ text }}</p>
+            <p v-if="i === verdict.steps.findIndex((step) => step.brokenRule)">
+              <b class="failed">✗ This is the first step that breaks a rule.</b> {{ brokenRule }}
+            </p>
             <CheckPicture v-if="picture" :picture="picture" />
           </li>
         </ol>
@@ -87,7 +91,6 @@ useLink((shared) => {
 
       <div v-if="output.length > 0" class="run-output" role="group" aria-label="Output" tabindex="0">
         <div v-for="(text, i) in output" :key="i">{{ text }}</div>
-        <div v-if="output.length === MAX_PRINTED">Later output is not shown.</div>
       </div>
     </div>
   </section>

@@ -1,10 +1,12 @@
 /** Runs an exercise's check in the sandbox, and stops code that does not return. */
 import { onBeforeUnmount, ref, shallowRef } from 'vue';
 import { Sandbox } from '../../runner/sandbox.js';
-import { type CheckEvent, type CheckRequest, MAX_PRINTED, type Verdict } from '../model.js';
+import type { CheckEvent, CheckRequest, Verdict } from '../model.js';
 
 /** Maximum time between two heartbeats, and so for one call of the reader's code. */
 const TIMEOUT_MS = 5_000;
+/** Protects the page from code that bypasses the sandbox's own limit on output. */
+const MAX_OUTPUT_LINES = 500;
 
 export function useCheck(exercise: string) {
   const isRunning = ref(false);
@@ -35,7 +37,7 @@ export function useCheck(exercise: string) {
         timer = setTimeout(onTimeout, TIMEOUT_MS);
         break;
       case 'output':
-        if (output.value.length < MAX_PRINTED) output.value.push(event.text);
+        if (output.value.length < MAX_OUTPUT_LINES) output.value.push(event.text);
         break;
       case 'part-started':
         currentPart.value = event.title;

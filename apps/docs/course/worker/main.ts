@@ -2,17 +2,22 @@
 import type { Main } from '../../runner/messages.js';
 import { captureConsole } from '../../runner/worker/console.js';
 import { evaluate, reportFailures } from '../../runner/worker/evaluate.js';
-import { type CheckEvent, type CheckRequest, MAX_PRINTED } from '../model.js';
+import type { CheckEvent, CheckRequest } from '../model.js';
 import { runCheck } from './run-check.js';
 import { Solution } from './solution.js';
 
 const HEARTBEAT_MS = 200;
+/** Maximum number of `console.log` calls that are shown per function. A check can call one thousands of times. */
+const MAX_PRINTED = 50;
 const MAX_PRINTED_LENGTH = 1_000;
 
 export const main: Main<CheckRequest, CheckEvent> = ({ send, load }) => {
-  let printed = 0;
+  let running = 'your code';
+  const printedBy = new Map<string, number>();
   captureConsole((text) => {
-    printed++;
+    const printed = (printedBy.get(running) ?? 0) + 1;
+    printedBy.set(running, printed);
+    if (printed === MAX_PRINTED + 1) send({ type: 'output', text: `Later output of ${running} is not shown.` });
     if (printed <= MAX_PRINTED) send({ type: 'output', text: text.slice(0, MAX_PRINTED_LENGTH) });
   });
   reportFailures(send);
@@ -25,8 +30,13 @@ export const main: Main<CheckRequest, CheckEvent> = ({ send, load }) => {
     send({ type: 'heartbeat' });
   }
 
+  function onCall(name: string): void {
+    running = name;
+    heartbeat();
+  }
+
   return ({ exercise, code }) => {
     heartbeat();
-    void evaluate(code, load).then((exports) => send(runCheck(exercise, new Solution(exports, heartbeat), send)));
+    void evaluate(code, load).then((exports) => send(runCheck(exercise, new Solution(exports, onCall), send)));
   };
 };

@@ -39,9 +39,9 @@ export const isList = (value: unknown): value is ArrayLike<unknown> & Iterable<u
 
 export class Solution {
   private readonly exports: Record<string, unknown>;
-  private readonly onCall: () => void;
+  private readonly onCall: (name: string) => void;
 
-  constructor(exports: Record<string, unknown>, onCall: () => void) {
+  constructor(exports: Record<string, unknown>, onCall: (name: string) => void) {
     this.exports = exports;
     this.onCall = onCall;
   }
@@ -52,7 +52,7 @@ export class Solution {
     if (typeof run !== 'function')
       fail(`The check needs the function ${name}. Start it with “export function ${name}”.`);
 
-    this.onCall();
+    this.onCall(name);
     try {
       return run(...args);
     } catch (error) {
