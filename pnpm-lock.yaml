@@ -1523,6 +1523,9 @@ importers:
       '@dsys/raft':
         specifier: workspace:^
         version: link:../../packages/raft
+      '@dsys/scenario-kit':
+        specifier: workspace:^
+        version: link:../kits/scenario-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../../packages/sim

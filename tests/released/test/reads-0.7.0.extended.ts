@@ -4,9 +4,9 @@
  */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, pick } from '@dsys/core';
+import { WideArea } from '@dsys/scenario-kit/wide-area';
 import type { HistoryEvent } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { WideArea } from '../../kits/scenario-kit/src/wide-area.js';
 import { apis } from './apis-0.7.0.js';
 
 const IDS = ['n1', 'n2', 'n3'];

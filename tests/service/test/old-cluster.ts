@@ -1,6 +1,7 @@
 /** Makes new clusters start where old ones are: from a snapshot at a high log index, with their initial members. */
 import type { StateMachine } from '@dsys/core';
 import { MultiPaxosNode } from '@dsys/paxos/driver';
+import { encodeRecords as encodeRaftRecords } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
 import { beforeAll, describe, vi } from 'vitest';
@@ -8,7 +9,6 @@ import { StateSerializer } from '../../../packages/core/src/replicated/state-ser
 import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.js';
 import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.js';
 import { firstConfiguration } from '../../../packages/raft/src/driver/options.js';
-import { encodeRecords as encodeRaftRecords } from '../../../packages/raft/src/index.js';
 
 interface Founder {
   readonly cluster: string;
