@@ -117,6 +117,49 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     await expectMovedTo(after);
   });
 
+  test("clean keeps and lists a forgotten writer's changes, and finishes once they are applied", async () => {
+    const { fleet, project, move, before, after, redisOf, expected, expectMovedTo } = await prepare();
+    const moving = (keys: string[]) => keys.filter((key) => after.owner(key).id === 'd');
+    const [changed, prolonged, deleted] = moving(KEYS);
+    const [created, counter] = moving(KEYS.map((key) => `new:${key}`));
+    const [oldOwner, newOwner] = [(key: string) => redisOf(before, key), fleet.servers.d.redis];
+    await oldOwner(counter).set(counter, 10);
+    await move('copy');
+
+    await oldOwner(counter).incrby(counter, 5);
+    await oldOwner(changed).hset(changed, 'field', 'late');
+    await oldOwner(created).hset(created, 'field', 'late');
+    await oldOwner(prolonged).pexpireat(prolonged, EXPIRES_AT_MS + 1);
+    await oldOwner(deleted).del(deleted);
+    await newOwner.incr(counter);
+
+    async function listedByClean(): Promise<string[]> {
+      const { stdout, stderr } = await move('clean').catch((error) => error);
+      expect(stderr).toContain('Error: a writer still used the old ring; stop it, apply each listed change');
+      return stdout.match(/^\S+ was \w+/gm).sort();
+    }
+    const written = [counter, changed, created, prolonged];
+    const lines = written.map((key) => `${key} was written`).sort();
+    expect(await listedByClean()).toEqual([...lines, `${deleted} was deleted`].sort());
+    expect(await listedByClean()).toEqual(lines);
+    await expect(move('copy')).rejects.toThrow('Error: the keys are already copied');
+
+    // The remedy.
+    expect(await newOwner.incrby(counter, Number(await oldOwner(counter).get(counter)) - 10)).toBe(16);
+    for (const key of [changed, created]) await newOwner.hset(key, await oldOwner(key).hgetall(key));
+    await newOwner.pexpireat(prolonged, await oldOwner(prolonged).pexpiretime(prolonged));
+    await newOwner.del(deleted);
+    for (const key of written) await oldOwner(key).del(key);
+    expect((await move('clean')).stdout).toMatch(/done\n$/);
+
+    expect(await newOwner.getdel(counter)).toBe('16');
+    expected.get(changed)![0] = 'late';
+    expected.get(prolonged)![1] = EXPIRES_AT_MS + 1;
+    expected.set(created, ['late', -1]).delete(deleted);
+    await expectMovedTo(after);
+    expect(readdirSync(project).filter((name) => name.startsWith('move-'))).toEqual([]);
+  });
+
   test('with the edit that the guide describes, it changes the dialect', async () => {
     const [, isMoving] = /define `isMoving` as\s+`(.+?)`/.exec(GUIDE)!;
     const edit = (code: string) =>
