@@ -137,6 +137,33 @@ describeWith([REDIS], 'hash-ring/migrate', () => {
       expect(await client.run('INCR', 'counter')).toBe(2);
     });
 
+    test('in a burst of 40,000 calls, each one succeeds and counts once', async () => {
+      const { client } = await filled();
+      const counts = await Promise.all(Array.from({ length: 40_000 }, () => client.run('INCR', 'counter')));
+      expect([new Set(counts).size, await client.run('GET', 'counter')]).toEqual([40_000, '40000']);
+    });
+
+    test('if the connection breaks in a burst, waiting calls fail as not sent, without a warning', async () => {
+      const fleet = await filled();
+      const warn = vi.spyOn(process, 'emitWarning');
+      onTestFinished(() => warn.mockRestore());
+      const { redis } = fleet.servers[fleet.client.layout.ring.owner('counter').id];
+      await fleet.client.run('INCR', 'counter');
+
+      await redis.client('PAUSE', 600_000, 'WRITE');
+      const codes = Array.from({ length: 1_000 }, () => fleet.client.run('INCR', 'counter').catch(({ code }) => code));
+      await expect.poll(() => redis.info('clients'), POLLING).toContain('blocked_clients:1');
+      await redis.client('KILL', 'TYPE', 'normal');
+      await redis.client('UNPAUSE');
+
+      expect(await Promise.all(codes)).toEqual([
+        ...Array(256).fill('outcome-unknown'),
+        ...Array(744).fill('unreachable'),
+      ]);
+      expect(await fleet.client.run('INCR', 'counter')).toBe(2);
+      expect(warn).not.toHaveBeenCalled();
+    });
+
     test('a value that is written and expires during a move does not reveal the old one', async () => {
       const fleet = await filled();
       const resume = await pausedMove(fleet, 'abcd', 'copy');
@@ -306,10 +333,25 @@ describeWith([REDIS], 'hash-ring/migrate', () => {
       const fleet = await filled();
       const resume = await pausedMove(fleet, 'abcd', 'copy');
       await fleet.d.redis.config('SET', 'maxmemory', 1);
-      await expect(resume()).rejects.toMatchObject(failure('rejected', `${fleet.d.address} replied: OOM`));
+      const message = `${fleet.d.address} replied: OOM [^:]*; raise maxmemory on that server, .* to resume$`;
+      await expect(resume()).rejects.toMatchObject(failure('rejected', message));
       await fleet.d.redis.config('SET', 'maxmemory', 0);
       await fleet.move('abcd');
       expect(await fleet.values()).toEqual(KEYS);
+    });
+
+    test('a copier that loses a connection with many imports in flight prints no warning, and resumes', async () => {
+      const fleet = await filled();
+      const warn = vi.spyOn(process, 'emitWarning');
+      onTestFinished(() => warn.mockRestore());
+      await Promise.all(KEYS.flatMap((key) => [1, 2, 3].map((i) => fleet.client.run('SET', `${key}:${i}`, i))));
+      const proxy = await startProxy(fleet.d.address, (reply, request) => (request.includes('key:') ? null : reply));
+      const breaking = (address: string) => connect(address === fleet.d.address ? proxy : address);
+
+      await expect(fleet.move('abcd', { connect: breaking })).rejects.toMatchObject(failure('outcome-unknown'));
+      await fleet.move('abcd');
+      expect(await fleet.values()).toEqual(KEYS);
+      expect(warn).not.toHaveBeenCalled();
     });
 
     test('an emptied server refuses calls until its loss is accepted, and can then be removed', async () => {

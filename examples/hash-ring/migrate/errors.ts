@@ -1,5 +1,5 @@
 export type ShardErrorCode =
-  /** No connection could be opened. The command did not run. */
+  /** The connection could not be opened, or failed while the command was waiting to be sent. It did not run. */
   | 'unreachable'
   /** The connection broke or the reply timed out. The command may have run. */
   | 'outcome-unknown'

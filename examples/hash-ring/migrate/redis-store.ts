@@ -17,7 +17,7 @@ type ScriptMethods = Record<`${keyof typeof SCRIPTS}Buffer`, (...args: Argument[
 
 export class RedisStore implements Store {
   private readonly connection: RedisConnection;
-  private readonly commands = new Map<string, CommandInfo>();
+  private readonly commands = new Map<string, Promise<CommandInfo | null>>();
 
   /** Connects at the first call. `address` is `host:port`. */
   constructor(address: string, options: RedisStoreOptions = {}) {
@@ -100,7 +100,7 @@ export class RedisStore implements Store {
     if (odd >= 0)
       throw refuse(`takes strings, numbers and Buffers, but argument ${odd + 1} after its key is none of them`);
 
-    const info = this.commands.get(command) ?? (await this.lookUp(command));
+    const info = await (this.commands.get(command) ?? this.lookUp(command));
     if (!info) throw refuse('is not a Redis command');
 
     const [, , flags, firstKey, lastKey] = info;
@@ -113,10 +113,23 @@ export class RedisStore implements Store {
     }
   }
 
-  private async lookUp(command: string): Promise<CommandInfo | null> {
-    const [info] = (await this.connection.use((redis) => redis.command('INFO', command))) as [CommandInfo | null];
-    if (info) this.commands.set(command, info);
-    return info;
+  /** Simultaneous calls share one request. Only the reply for a known command is kept afterwards. */
+  private lookUp(command: string): Promise<CommandInfo | null> {
+    const request = this.connection
+      .use((redis) => redis.command('INFO', command))
+      .then(
+        (reply) => {
+          const [info] = reply as [CommandInfo | null];
+          if (!info) this.commands.delete(command);
+          return info;
+        },
+        (error) => {
+          this.commands.delete(command);
+          throw error;
+        },
+      );
+    this.commands.set(command, request);
+    return request;
   }
 
   private async fenced(script: keyof typeof SCRIPTS, fence: string, key: Buffer, args: readonly Argument[]) {
