@@ -1,5 +1,7 @@
 /** The example `hash-ring/migrate` on real Redis servers: its refusals, its remedies and its commands. */
+import { once } from 'node:events';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { Ring } from '@dsys/hashring';
 import { twemproxy } from '@dsys/hashring/compat';
@@ -7,6 +9,7 @@ import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { moveTo } from '../hash-ring/migrate/move.js';
+import { CONNECTION_NAME } from '../hash-ring/migrate/redis-connection.js';
 import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.js';
 import { RedisStore } from '../hash-ring/migrate/redis-store.js';
 import { acceptLoss, initRing } from '../hash-ring/migrate/setup.js';
@@ -277,6 +280,21 @@ describeWith([REDIS], 'hash-ring/migrate', () => {
       onTestFinished(() => plain.disconnect());
       await plain.ping();
       await expect(fleet.move('abcd')).rejects.toMatchObject(failure('plain-client', 'server b'));
+    });
+
+    test('a connection without a name stops a move, unless it then names itself as a ShardedClient', async () => {
+      const fleet = await filled();
+      const socket = connectTcp(Number(fleet.b.address.split(':')[1]), '127.0.0.1').on('error', () => {});
+      onTestFinished(() => void socket.destroy());
+      await once(socket, 'connect');
+      await expect(fleet.move('abcd')).rejects.toMatchObject(failure('plain-client', 'server b'));
+
+      const proxy = await startProxy(fleet.b.address, (reply) => {
+        if (reply.includes(' name= ')) socket.write(`CLIENT SETNAME ${CONNECTION_NAME}\r\n`);
+        return reply;
+      });
+      const watching = (address: string) => connect(address === fleet.b.address ? proxy : address);
+      expect((await fleet.move('abcd', { connect: watching })).epoch).toBe(2);
     });
 
     test('a second init accepts the same ring, and refuses another without touching a server', async () => {

@@ -6,6 +6,7 @@ import type { ServerInfo } from './store.js';
 
 const MAX_CLOCK_SKEW_MS = 2_000;
 const POLL_MS = 50;
+const MAX_HANDSHAKE_POLLS = 20;
 
 /** Returns the fields of `INFO` (Redis documentation, INFO). */
 async function readInfo(connection: RedisConnection): Promise<Record<string, string | undefined>> {
@@ -36,7 +37,15 @@ export async function inspect(connection: RedisConnection): Promise<ServerInfo> 
 }
 
 export async function plainClients(connection: RedisConnection): Promise<{ name: string; address: string }[]> {
-  const list = String(await connection.use((redis) => redis.client('LIST', 'TYPE', 'NORMAL')));
+  const readList = async () => String(await connection.use((redis) => redis.client('LIST', 'TYPE', 'NORMAL')));
+  let list = await readList();
+
+  // A connection of ShardedClient also has no name at first, so give new ones time to finish their handshake.
+  for (let i = 0; i < MAX_HANDSHAKE_POLLS && / name= .* cmd=(NULL|auth|select) /.test(list); i++) {
+    await sleep(POLL_MS);
+    list = await readList();
+  }
+
   const ownDb = await connection.use(async (redis) => String(redis.options.db));
   const clients = [...list.matchAll(/ addr=(\S+) .*? name=(\S*) .*? db=(\d+) /g)];
   return clients
