@@ -45,7 +45,7 @@ export class Store {
     if ('value' in outcome) return outcome.value;
 
     const reason = 'error' in outcome ? outcome.error : outcome.violation;
-    throw new Error(`Migration ${migration.number} was refused, and has changed nothing: ${reason}`);
+    throw new Error(`Migration ${migration.number} was refused, so the database stays as it was. ${reason}`);
   }
 
   /** Runs a query on this member, once it has applied every acknowledged write. */

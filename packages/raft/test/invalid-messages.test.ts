@@ -165,7 +165,7 @@ const tables: Table<RaftMessage, Harness>[] = [
       harness.deliver({ to: 'n2' });
       harness.propose('n1', 'b');
     }),
-    mayChange: ['foreignLeader'],
+    mayChange: ['foreignLeader', 'logGap'], // Only the health check reads the gap.
     rows: {
       ...FROM_LEADER,
       'an earlier term': (_, harness) => append(1, 1, 1, [1], { incarnation, round: harness.state('n1').round }),

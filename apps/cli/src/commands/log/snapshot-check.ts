@@ -31,10 +31,10 @@ export function checkSnapshot(
 
 function problemOf(callEntries: number | undefined): string | null {
   if (callEntries === undefined) {
-    return 'this folder has no intact log of a member. Check the path, or start the member with the previous code.';
+    return 'this folder has no intact log of a member. Check the path, or start the member with the code that it last ran.';
   }
   if (callEntries === 0) return null;
 
   const entries = `${count(callEntries)} ${callEntries === 1 ? 'entry' : 'entries'}`;
-  return `the log has ${entries} with calls after the snapshot, which edited code would replay. Stop the callers, start all members with the previous code, and close them again.`;
+  return `the log has ${entries} with calls after the snapshot, which edited code would replay. Stop the callers, start all members with the code that they last ran, and close them again.`;
 }
