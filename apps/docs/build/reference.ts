@@ -17,6 +17,7 @@ import { undocumentedCodes } from './error-codes.js';
 import { listingsOf } from './listings.js';
 import { mainExports } from './main-exports.js';
 import { arrange } from './outline.js';
+import { groupPackages, indexPage } from './package-index.js';
 import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.js';
 import { writePage } from './page-files.js';
 import { DOCS, ROOT } from './paths.js';
@@ -101,18 +102,15 @@ async function writePages(app: Application, project: ProjectReflection): Promise
   await app.generateOutputs(project);
   for (const pkg of packages) writeFrontPage(pkg, router);
   writePage(CHANGELOG_PAGE, changelogPage());
-  const items = packages.map((pkg) => ({
-    text: pkg.name,
-    link: `/reference/${router.getFullUrl(pkg).replace('index.md', '')}`,
+
+  const groups = groupPackages(packages);
+  writePage('reference/index.md', indexPage(groups));
+  const packageItems = groups.map(({ title, folders }) => ({
+    text: title,
+    items: folders.map((folder) => ({ text: `@dsys/${folder}`, link: `/reference/${folder}/` })),
   }));
   const sidebars = [
-    [
-      '/reference/',
-      [
-        { text: 'Packages', items },
-        { text: 'Changelog', link: `/${CHANGELOG_PAGE}` },
-      ],
-    ],
+    ['/reference/', [...packageItems, { text: 'Changelog', link: `/${CHANGELOG_PAGE}` }]],
     ...packages.flatMap((pkg) => sidebarsOf(pkg, router)),
   ];
   writeFileSync(join(DOCS, 'reference/sidebars.json'), JSON.stringify(Object.fromEntries(sidebars)));

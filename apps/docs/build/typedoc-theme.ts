@@ -88,10 +88,6 @@ class Page {
     const { extendedBy = [], implementedBy = [] } = model;
     const methods = children.filter((member) => member.signatures);
     const properties = children.filter((member) => !member.signatures);
-    const overview = methods.map((method) => [
-      this.link(method, callOf(method.signatures![0]!)),
-      firstSentence(context, method) || (method.kindOf(ReflectionKind.Constructor) ? 'Creates an instance.' : ''),
-    ]);
     const details = (members: DeclarationReflection[]): string =>
       blocks(
         ...members.flatMap((member) => [
@@ -105,14 +101,25 @@ class Page {
       descriptionOf(context, commentOf(model), ['@example']),
       section('Example', tagText(context, commentOf(model), '@example')),
       section('Error codes', this.errorCodes(model)),
-      section(
-        'Methods',
-        blocks(methods.length > 1 ? table('summary-table', ['Method', 'Description'], overview) : '', details(methods)),
-      ),
+      methods.length > 1 ? section('Summary {#member-summary}', this.summary(methods, properties)) : '',
+      section('Methods', details(methods)),
       section('Properties', details(properties)),
       model.type ? '' : section('Declaration', codeBlock(context, model, headOf(model))),
       typeParameters(context, model),
       labelled('Subtypes', subtypes.map((type) => this.link(type)).join(', ')),
+    );
+  }
+
+  private summary(methods: readonly DeclarationReflection[], properties: readonly DeclarationReflection[]): string {
+    const { context } = this;
+    const methodRows = methods.map((method) => [
+      this.link(method, callOf(method.signatures![0]!)),
+      firstSentence(context, method) || (method.kindOf(ReflectionKind.Constructor) ? 'Creates an instance.' : ''),
+    ]);
+    const propertyRows = properties.map((property) => [this.link(property), firstSentence(context, property)]);
+    return blocks(
+      table('summary-table', ['Method', 'Description'], methodRows),
+      table('summary-table', ['Property', 'Description'], propertyRows),
     );
   }
 

@@ -34,10 +34,20 @@ test('the front page of the transports leads with their interface, and an exampl
   expect(textOf('reference/transport/index.html')).toMatch(/API: Transport · .* implements Transport .*Quick start/s);
 });
 
+test('the index starts with the main packages', () => {
+  expect(textOf('reference/index.html')).toMatch(/Main packages.*transport.*raft.*hll.*Built on.*kv.*Supporting.*wal/s);
+});
+
+test('the page of Service starts with an example of call, and its summary lists properties', () => {
+  const [top] = htmlOf('reference/raft/service/interfaces/Service.html').split('<h2 id="methods"');
+  expect(top.replace(/<[^>]*>/g, '')).toContain('db.call.add(2)');
+  expect(top).toMatch(/summary-table.*href="#call"/s);
+});
+
 test('overloads with one comment are described once, and parameters only if they have a description', () => {
   const text = textOf('reference/hashring/classes/Ring.html');
   expect(text.match(/This computes one hash per virtual node/g)).toHaveLength(1);
-  expect(/owner\(key: Key\).*?with\(\)/s.exec(text)![0]).not.toContain('Parameters');
+  expect(/owner\(key: Key\).*?owners\(\)/s.exec(text)![0]).not.toContain('Parameters');
   expect(text).toContain('out: Array to reuse');
 });
 

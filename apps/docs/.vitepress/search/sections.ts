@@ -15,7 +15,7 @@ const SKIPPED_IN_README = /^(Install|All exports)$/;
 /** Headings that many symbols have. Their text belongs to the enclosing section. */
 const MERGED_IN_SYMBOLS = /^(Example|Signature|Parameters|Options|Returns|Throws|Overload \d+)$/;
 /** Headings that only group or summarize a symbol's members, which are indexed one by one. */
-const GROUPS_IN_SYMBOLS = /^(Error codes|Methods|Properties|Declaration|Types)$/;
+const GROUPS_IN_SYMBOLS = /^(Error codes|Summary|Methods|Properties|Declaration|Types)$/;
 
 /** Matches a page of symbols, and captures its entry point. */
 const SYMBOL_PAGE = /^reference\/(.+)\/(?:(?:classes|functions|interfaces|variables)\/[^/]+|types)\.md$/;

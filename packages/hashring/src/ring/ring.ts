@@ -46,8 +46,8 @@ export interface RestoreOptions<N extends RingNode = Member> {
  *   { id: 'cache-2', host: '10.0.0.2', weight: 2 },
  * ]);
  * console.log(ring.owner('user:42').host);
- * const grown = ring.with({ id: 'cache-3', host: '10.0.0.3' });
- * console.log(grown.owners('user:42', { n: 2 }));
+ * console.log(ring.owners('user:42', { n: 2 }));
+ * const changed = ring.with({ id: 'cache-3', host: '10.0.0.3' }).without('cache-1');
  * ```
  */
 export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
