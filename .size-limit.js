@@ -36,8 +36,8 @@ export default [
   row('{ memoryNetwork }', '@dsys/transport', '5.9 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '12.5 kB'),
   row('{ Executor }', '@dsys/core', '4.5 kB'),
-  // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '23.4 kB'),
+  // Includes the executor and the peer exchange.
+  row('{ Driver }', '@dsys/core/driver', '27.3 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '7.4 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
@@ -51,37 +51,37 @@ export default [
   row('{ HyperLogLog }', '@dsys/hll', '16.7 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '7.6 kB'),
-  // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
-  row('{ World }', '@dsys/sim', '22.2 kB'),
+  // Includes the executor, the peer exchange, the in-memory disk and the monitors, which a browser demo needs.
+  row('{ World }', '@dsys/sim', '25.8 kB'),
   // With the random schedule and the guard, and without the executor.
   row('{ simulateService }', '@dsys/sim', '33.4 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
-  row('{ raft }', '@dsys/raft', '35.2 kB'),
+  row('{ raft }', '@dsys/raft', '36.5 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '69.2 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '72.8 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '15.2 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '39.2 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '41.4 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '66.4 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '70.2 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '25.6 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '26.1 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '55.2 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '58.1 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4.4 kB'),
   row('{ valency }', '@dsys/theorems', '7.5 kB'),
   row('{ pbft }', '@dsys/pbft', '35.8 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '96.5 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '98.7 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '36.8 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '54.8 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '84.2 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '86.2 kB'),
   // The browser build, with Raft and the start-up of replicate().
-  row('{ openKv }', '@dsys/kv', '215.9 kB'),
+  row('{ openKv }', '@dsys/kv', '223.5 kB'),
   // Without the store, which the caller passes in.
-  row('{ distribute }', '@dsys/kv/distribute', '20.5 kB'),
+  row('{ distribute }', '@dsys/kv/distribute', '20.9 kB'),
   // Remote clients, without a member or its log. `tests/packed/test/sizes.built.ts` names what must stay out.
   nodeRow('{ connect }', '@dsys/raft/service', '45.3 kB'),
   nodeRow('{ connectKv }', '@dsys/kv/etcd-client', '55.9 kB'),
