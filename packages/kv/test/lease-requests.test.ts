@@ -16,7 +16,8 @@ function renewOn(sender: string) {
   const timers = { answer: () => new Promise((reply) => received.push({ atMs: clock.now(), reply })) };
   function start(id: string) {
     const [channels, events] = [multiplex(network.join(id)), new shared.Emitter(['leader'])];
-    const replica = { id, leader: 'leader', clock, signal: stopping.signal, channels, events };
+    const admission = { timeoutCause: () => null };
+    const replica = { id, leader: 'leader', clock, signal: stopping.signal, channels, events, admission };
     return new LeaseRequests(replica as never, timers as never, 1);
   }
   const members = { leader: start('leader'), follower: start('follower') };
