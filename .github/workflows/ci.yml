@@ -16,7 +16,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-24.04
-    timeout-minutes: 134
+    timeout-minutes: 139
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
