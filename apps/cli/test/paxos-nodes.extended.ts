@@ -148,7 +148,8 @@ test('a log keeps its custom quorums while its voters are unchanged', async () =
 
   const moved = await paxos('add n3=10.0.0.3:7000');
   expect([moved.code, moved.err]).toEqual([0, '']);
-  expect(moved.out).toMatch(/quorums +its own, as before\n\n {2}done, and chosen as slot 1\n$/);
+  // Slot 1 has the no-op with which the leader checks the target's quorum.
+  expect(moved.out).toMatch(/quorums +its own, as before\n\n {2}done, and chosen as slot 2\n$/);
   expect(leader.status().members).toMatchObject({ ...quorums, voters: [{}, {}, { address: '10.0.0.3:7000' }] });
   expect(await paxos('remove n3 --yes')).toMatchObject({ code: 2, err: expect.stringContaining('changeMembers({') });
 
