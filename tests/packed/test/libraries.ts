@@ -78,7 +78,7 @@ const LEFT_OUT: readonly (readonly [reason: string, what: RegExp])[] = [
     /^@dsys\/sim \w+\((?:tolerated|show|countsFrom|minimumActivity)\) {}$/,
   ],
   ['an empty log is valid', /^@dsys\/wal \w+\.\w+\((?:records|carry)\) \[\]$/],
-  ['a harness may have no capabilities', /^@dsys\/wal\/testing storageCases\(able\) {}$/],
+  ['a harness may have no capabilities', /^@dsys\/wal\/testing storageCases\(abilities\) {}$/],
   ['text is a list of characters', /^@dsys\/codec writeList\(items\) "x"$/],
 ];
 
