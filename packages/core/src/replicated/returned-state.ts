@@ -84,7 +84,9 @@ export function warningOfReturnedState(handlers: Handlers, log: Warn, isSharded 
 }
 
 const messageFor = (name: string): string =>
-  `The command "${name}" returned a changed copy of its state. A result only goes to the caller, and is not stored. Unless it is a preview, change the state in place, as in \`state.count += n\`. If this command has run in production, deploy the correction as a new version or command.`;
+  `The command "${name}" returned a changed copy of its state, but results are not stored. ` +
+  'Unless it is a preview, change the state in place, as in `state.count += n`. ' +
+  'If it has run in production, deploy a new version: see the guide "Deploying new code".';
 
 function isNextState({ result, args, states }: Returned): boolean {
   const resembles = (state: object): boolean => {

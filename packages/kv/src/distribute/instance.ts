@@ -185,6 +185,6 @@ function tokensRegressed(before: number, after: number): DistributeError {
   const problem = `The store's revision went back from ${before} to ${after}, so new fencing tokens can be lower than earlier ones.`;
   const remedy =
     'Save a snapshot of etcd, restore it with "etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted", and then restart the instances. ' +
-    'These flags need etcdutl 3.5.10 or later. On etcd 3.4, use etcdctl 3.4.27 or later.';
+    'See "Restore etcd" in the guide "Share work among instances".';
   return new DistributeError('token-regressed', [], `${problem} ${remedy}`);
 }

@@ -298,4 +298,5 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
 const NOTHING = new Uint8Array(0);
 
 const LOST_DIRECTORY_REMEDY =
-  'If a majority of the voters still have their directories, let this node join on an empty directory with a higher incarnation. Otherwise, run "dsys paxos backup FILE --url URLS" with the admin URLs of all nodes, which reads their memory, and then "dsys paxos restore".';
+  'If a majority of the voters still have their directories, let this node join on an empty directory with a higher incarnation. ' +
+  'Otherwise, run "dsys paxos backup FILE --url URLS" with the admin URLs of all running nodes, and then "dsys paxos restore".';

@@ -33,7 +33,9 @@ export class StateDiverged extends BrandedError {
 
   constructor(sequence: number) {
     super(
-      `The snapshot at slot ${sequence} differs from the checkpoint that a quorum has signed. Restart this replica on its existing storage with the same deterministic state machine as the others; it then recomputes its state from the last matching checkpoint. Do not erase the storage, because a replica that loses it cannot vote again.`,
+      `The snapshot at slot ${sequence} differs from the checkpoint that a quorum has signed. ` +
+        'Restart this replica on its existing storage, with the same deterministic code as the others. ' +
+        'Do not erase the storage, or the replica cannot vote again. See the guide "Divergence and repair".',
     );
   }
 }

@@ -539,4 +539,5 @@ function isInitialized(core: CoreOf<PbftTypes>): boolean {
 }
 
 const LOST_DIRECTORY_REMEDY =
-  'If a quorum of the members still have their directories, replace this member and its key with "dsys pbft init", "dsys pbft approve --replace" and "dsys pbft reconfigure". Otherwise, no quorum can sign a new backup: restore the latest one with "dsys pbft restore", which loses the calls after it.';
+  'If a quorum of the members still have their directories, replace this member and its key ("dsys pbft approve --replace"). ' +
+  'Otherwise, restore the latest backup, which loses the calls after it.';

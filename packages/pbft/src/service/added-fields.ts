@@ -47,7 +47,10 @@ export class AddedFields {
     const statements = statementsFor(this.missing);
     const action =
       statements === null ? 'adds every new field' : `runs \`${statements}\`, with any names in capitals filled in`;
-    const detail = `The cluster's state lacks ${listPaths(this.missing)}, because the state option applies only to a new cluster. If your commands create or delete the field themselves, omit it from that option. Otherwise, deploy a command that ${action}. Call it before the commands that use the field.`;
+    const detail =
+      `The cluster's state lacks ${listPaths(this.missing)}, because the state option applies only to a new cluster. ` +
+      `Unless your commands create or delete the field themselves, deploy a command that ${action}. ` +
+      'Call it before the commands that use the field. See "PBFT" in the guide "Deploying new code".';
     return [{ code: FIELD_MISSING, detail: withResetAdvice(detail, this.dir) }];
   }
 }

@@ -139,7 +139,10 @@ export class ReplayVerifier {
   private refuse(index: number): never {
     const { id, file } = this.context;
     const slot = slotUpTo(index - 1) + 1;
-    const message = `The state of ${id} at slot ${slot} differs from its state before the restart. If you have edited state, a command or accept, restart with the previous code, stop the clients, and take a backup before you deploy the edit. If the previous code fails too, or the members had diverged, it is not deterministic: correct it, delete ${file.path}, and restart. ${STORED_CONSTANT_REMEDY}`;
+    const message =
+      `The state of ${id} at slot ${slot} differs from its state before the restart. ` +
+      'If you have edited state, a command or accept, restart with the previous code, and see "PBFT" in the guide "Deploying new code". ' +
+      `If the previous code fails too, it is not deterministic. ${STORED_CONSTANT_REMEDY}`;
     throw withRemedy(new StartupFailed('replay-mismatch', withResetAdvice(message, file.dir)));
   }
 

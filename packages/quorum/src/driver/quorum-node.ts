@@ -370,4 +370,6 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
 const asked = ({ signal }: CallOptions): CallOptions => (signal === undefined ? {} : { signal });
 
 const LOST_DIRECTORY_REMEDY =
-  'If no other member has lost its directory, and writes go to several replicas (w > 1), restart this member on an empty directory. Otherwise, stop the clients and run "dsys quorum backup FILE --url URLS" with the admin URLs of all members, or call node.backup() on each, which reads their memory. Then stop them, and run "dsys quorum restore FILE NEW_DIR --cluster NEW_NAME --id ID".';
+  'If no other member has lost its directory, and writes use w > 1, restart this member on an empty directory. ' +
+  'Otherwise, stop the clients, run "dsys quorum backup FILE --url URLS" with the admin URLs of all members, ' +
+  'stop the members, and run "dsys quorum restore FILE NEW_DIR --cluster NEW_NAME --id ID".';

@@ -57,7 +57,8 @@ export class ClusterConfigMismatch extends BrandedError {
 
   constructor({ cluster, id }: Identity) {
     super(
-      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. Restart with the original values. Use changeMembers to change the nodes, and addPrefix before you list a new prefix; n cannot be changed. Restored storage needs all prefixes of the old cluster, including added ones.`,
+      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. ` +
+        'Restart with the original values, which after a restore include added prefixes. See the guide "QuorumNode".',
     );
   }
 }

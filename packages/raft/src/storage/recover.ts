@@ -90,7 +90,8 @@ export class MissingSnapshot extends BrandedError {
 
   constructor(snapshot: SnapshotPoint) {
     super(
-      `The log continues after snapshot "${snapshot.name}" (up to index ${snapshot.index}), but that snapshot is missing. Restore it, or start a new member on empty storage. If the data directory is inside a project that uses Jest, "jest -u" may have deleted it: exclude the directory with modulePathIgnorePatterns.`,
+      `The log continues after snapshot "${snapshot.name}" (up to index ${snapshot.index}), but that snapshot is missing. ` +
+        'Restore it, or start a new member on empty storage. "jest -u" can delete snapshots: see the guide "Backups and recovery".',
     );
     this.snapshot = snapshot;
   }

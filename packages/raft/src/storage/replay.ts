@@ -97,7 +97,8 @@ export class NewerDisk extends BrandedError {
 
   constructor(version: number, highest: number) {
     super(
-      `This log requires format version ${version}, but this release reads only up to version ${highest}. Nothing was changed. Start the newer release again. To roll back, first run the newer release with maxVersion ${highest} until the cluster uses that version, then take a snapshot.`,
+      `This log requires format version ${version}, but this release reads only up to version ${highest}. ` +
+        'Nothing was changed. Start the newer release again. To roll back, see "Protocol formats" in the guide "Upgrading".',
     );
     this.version = version;
     this.highest = highest;

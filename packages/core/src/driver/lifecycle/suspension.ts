@@ -50,6 +50,7 @@ export class Suspension {
       'Do not stop it yet: its memory may be the last copy of the data. If the original directory exists, move it back, and the member resumes.',
       'Never restart on a copy, which can lack acknowledged writes.',
       ...this.remedies.map((remedy) => remedy(directory)),
+      'See the guide "Backups and recovery".',
     ].join(' ');
   }
 }

@@ -104,4 +104,6 @@ async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
 
 /** The remedy for a lost directory. `family` names the protocol's commands in the CLI. */
 export const rescueRemedy = (family: string): string =>
-  `If a majority of the voters still have their directories, replace this member's disk: restart a service's member on an empty directory. Otherwise, run "dsys ${family} backup FILE --rescue --url URLS" with the admin URLs of all members, or call node.rescueBackup() on each. Then stop them, and restore the backup with the highest index: "dsys ${family} restore FILE NEW_DIR --cluster NEW_NAME --id ID --address ADDRESS".`;
+  `If a majority of the voters still have their directories, restart a service's member on an empty directory. ` +
+  `Otherwise, run "dsys ${family} backup FILE --rescue --url URLS" with all members' admin URLs, stop them, and run ` +
+  `"dsys ${family} restore FILE NEW_DIR --cluster NEW_NAME --id ID --address ADDRESS".`;

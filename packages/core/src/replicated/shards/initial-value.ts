@@ -15,7 +15,9 @@ export function isInitialEdited(handlers: Handlers, stateVersion: number, stored
 export const initialIgnored = (stateVersion: number): Error & { readonly code: string } =>
   Object.assign(
     new Error(
-      `The result of initial() differs from the one that is stored for state version ${stateVersion}, so new keys still get the old value. Undo the edit, and deploy the change as stateVersion ${stateVersion + 1}, with previous and migrate. initial() must always return the same value.`,
+      `The result of initial() differs from the one that is stored for state version ${stateVersion}, ` +
+        `so new keys still get the old value. Undo the edit, and deploy the change as stateVersion ${stateVersion + 1}. ` +
+        'See the guide "Shards and transactions".',
     ),
     { code: 'initial-changed' },
   );

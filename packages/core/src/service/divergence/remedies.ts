@@ -32,7 +32,11 @@ export function exclusionRemedy(stage: Stage, registry: Registry, family: string
   const constants = formatLevel < REPAIR_LEVEL ? ` ${STORED_CONSTANT}` : '';
   if (stage === 'halted') {
     const next = repair === null ? `Then ${choice}.` : 'The repair continues once all members have that version.';
-    return `It had already been repaired, so it stays excluded. Restart it with the same code as the other members. If it already has that code, look for a command that is not deterministic, or that changes a constant of its module. ${CORRECTION} ${next}${constants}`;
+    return (
+      'It had already been repaired, so it stays excluded. Restart it with the same code as the other members. ' +
+      'If it has that code, a command is not deterministic: deploy a new version of it. ' +
+      `${next}${constants} See the guide "Divergence and repair".`
+    );
   }
   if (repair !== null) return `It serves again once it has the state of ${repair.from}, which an operator has chosen.`;
   if (stage === 'disputed') {
@@ -53,6 +57,10 @@ export function repairWarnings(registry: Registry): HealthIssue[] {
   const repair = openRepair(registry);
   if (repair === null) return [];
   const { from, waitingFor } = repair;
-  const detail = `The repair from ${from} waits for ${waitingFor.toSorted().join(', ')}. Make sure that all members run, with the code of ${from}, and remove any that are lost. ${CORRECTION} If ${from} is lost, ${CANCEL}.`;
+  const detail =
+    `The repair from ${from} waits for ${waitingFor.toSorted().join(', ')}. ` +
+    `Make sure that all members run, with the code of ${from}, and remove any that are lost. ` +
+    'If a command is not deterministic, deploy a new version of it. ' +
+    `If ${from} is lost, ${CANCEL}. See the guide "Divergence and repair".`;
   return [{ code: 'repair-pending', detail }];
 }

@@ -42,7 +42,7 @@ export class RescueFolder {
 
     context.node.addDirectoryRemedy?.(
       (directory) =>
-        `Without an admin API, create the folder ${folderOf(directory)}, and this member writes its rescue backup there.`,
+        `Without an admin API, create the folder ${folderOf(directory)}, and this member writes its rescue backup there. Restore the backup with the highest index.`,
     );
   }
 

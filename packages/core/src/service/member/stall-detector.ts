@@ -79,7 +79,9 @@ export class StallDetector {
   reasons(): HealthIssue[] {
     if (!this.isStalled) return [];
     const seconds = Math.floor(Math.max(this.behindMs, this.unconfirmedMs) / 1_000);
-    const detail = `this member has not caught up with the leader for ${seconds} s, so its copy may be outdated, and its calls and watches wait. Check that its disk is not full or hung, that a custom state machine's apply returns, and its connection to the leader`;
+    const detail =
+      `this member has not caught up with the leader for ${seconds} s, so its copy may be outdated, and its calls and watches wait. ` +
+      'Check its disk and its connection to the leader, and see stalled in the guide "Health codes"';
     return [{ code: 'stalled', detail }];
   }
 

@@ -58,7 +58,8 @@ export class AcceptorStateLost extends BrandedError {
 
   constructor(id: string, what: string) {
     super(
-      `Node ${id} has lost durable state: ${what}. Start the node with empty storage, an empty state machine and a higher incarnation. Then list that incarnation in changeMembers, and the node votes again. A member of a service needs only an empty directory.`,
+      `Node ${id} has lost durable state: ${what}. Start a member of a service on an empty directory. ` +
+        'Any other node also needs an empty state machine and a higher incarnation. See the guide "Membership changes".',
     );
   }
 }
