@@ -173,7 +173,7 @@ export const EDIT_ROWS = [
   }),
   row('a command is renamed', 'refused', async (bench) => {
     const db = await running(bench);
-    await bench.refused(bench.cluster.restart('n1', { commands: { increase: add } }), /once its calls have stopped/);
+    await bench.refused(bench.cluster.restart('n1', { commands: { increase: add } }), /stop its calls and close/);
     await bench.keepCalling(() => db.call.increase(0));
     await bench.cluster.restart('n1', COUNTER);
     await bench.deploy({ commands: { increase: add } }, ['n1']);
@@ -198,7 +198,7 @@ export const EDIT_ROWS = [
   }),
   row('an active release is rolled back', 'refused', async (bench) => {
     const db = await running(bench, withCommands({ add: [add, double] }));
-    await bench.refused(bench.deploy(COUNTER), /deploy the old behaviour as a new version/);
+    await bench.refused(bench.deploy(COUNTER), /cannot be rolled back, so start it with the newer code/);
     const undone = withCommands({ add: [add, double, add] });
     await bench.cluster.restart('n1', undone);
     await bench.deploy(undone, ['n2', 'n3']);
