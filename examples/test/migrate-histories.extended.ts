@@ -122,7 +122,7 @@ async function killedCopier(fleet: Fleet, ids: string, phase: string): Promise<v
   await expect(running).rejects.toMatchObject({ stdout: '', stderr: '' });
 }
 
-/** Moves from one ring to the next. The calls of the paused clients use `quietKeys`, which nobody else touches. */
+/** Moves from one ring to the next. The calls of the paused clients use `quietKeys`, which no other client uses. */
 async function moveUnderFaults(fleet: Fleet, work: Workload, [from, to]: string[], quietKeys: string[]) {
   const [before, after] = [fleet.ringOf(from!), fleet.ringOf(to!)];
   const moving = quietKeys.filter((key) => key[0] === 'c' && before.owner(key).id !== after.owner(key).id);

@@ -80,7 +80,7 @@ test('comments, semicolons in texts and savepoints are accepted', () => {
 test('a migration runs all of its statements once, and an edit of it is refused', () => {
   const { apply, migrate, rows } = create();
   const script = `
-    CREATE TABLE log (id); -- A trigger has semicolons of its own.
+    CREATE TABLE log (id); -- A trigger contains semicolons.
     CREATE TRIGGER logged AFTER INSERT ON parents BEGIN INSERT INTO log VALUES (new.id); END;
     INSERT INTO parents (a) VALUES ('b');`;
   assert.deepEqual(

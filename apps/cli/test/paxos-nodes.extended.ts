@@ -109,8 +109,11 @@ test('Multi-Paxos: status, members, membership changes, backup and restore', asy
   const again = await paxos(`remove ${leader.id} --yes`);
   expect(again).toMatchObject({ code: 2, err: expect.stringContaining(`${leader.id} is not a member`) });
   const to = join(folder, 'restored');
-  const anew = ['paxos', 'restore', file, to, '--cluster', 'orders-2', '--address', 'r1:7000', '--id'];
-  expect(await dsys([...anew, ''])).toMatchObject({ code: 2, err: expect.stringContaining('dsys: --id must be 1 to') });
+  const restoreArgs = ['paxos', 'restore', file, to, '--cluster', 'orders-2', '--address', 'r1:7000', '--id'];
+  expect(await dsys([...restoreArgs, ''])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('dsys: --id must be 1 to'),
+  });
   const cut = join(folder, 'cut.backup');
   writeFileSync(cut, before.subarray(0, -1));
   const half = await paxos(`restore ${cut} ${to} --cluster orders-2 --id r1 --address r1:7000`);
@@ -179,10 +182,10 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
   });
 
   // One of the nodes reports its status but returns no backup.
-  const told = await (await fetch(`${urls[2]}/status`)).text();
+  const statusText = await (await fetch(`${urls[2]}/status`)).text();
   const withOne = async (answer: (response: ServerResponse) => void) => {
     const server = createServer(
-      ({ url }, response) => void (url === '/status' ? response.end(told) : answer(response)),
+      ({ url }, response) => void (url === '/status' ? response.end(statusText) : answer(response)),
     );
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const all = [urls[0], urls[1], `http://127.0.0.1:${(server.address() as AddressInfo).port}`];

@@ -100,8 +100,8 @@ describe.sequential('an instance, from nothing decided to its disks', () => {
 
 test('inspect: the promise and the vote of an acceptor that knows no decision', async () => {
   const storage = await openLog(diskOf('voter'), { segmentBytes: 1 << 20, idleMs: 0 });
-  const nobody = memoryNetwork();
-  const options = { name: 'quiet', acceptors: ['a', 'b'], id: 'a', transport: nobody.join('a'), storage };
+  const emptyNetwork = memoryNetwork();
+  const options = { name: 'quiet', acceptors: ['a', 'b'], id: 'a', transport: emptyNetwork.join('a'), storage };
   const node = await PaxosNode.bootstrap(options);
   void node.propose(Buffer.from([0xff, 1])).catch(() => undefined);
   for (let tries = 0; node.status().promised === null && tries < 1_000; tries++)

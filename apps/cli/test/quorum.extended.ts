@@ -204,8 +204,8 @@ test('a backup has all keys and restores into a new store', async () => {
   const two = ['backup', join(folder, 'two'), '--url', `${urls.get('n1')},${urls.get('n2')}`];
   const refused = await dsys(['quorum', ...two]);
   expect([refused.code, refused.err]).toEqual([3, expect.stringContaining('no response from n3')]);
-  const said = JSON.parse((await dsys(['quorum', ...two, '--without', 'n3', '--json'])).out);
-  expect(said).toMatchObject({ kind: 'dsys-quorum-backup', from: ['n1', 'n2'], missing: ['n3'], keys: 2 });
+  const printed = JSON.parse((await dsys(['quorum', ...two, '--without', 'n3', '--json'])).out);
+  expect(printed).toMatchObject({ kind: 'dsys-quorum-backup', from: ['n1', 'n2'], missing: ['n3'], keys: 2 });
   const partly = ['restore', join(folder, 'two'), join(folder, 'partly'), '--id', 'n1', '--cluster', 'carts-3'];
   expect((await dsys(['quorum', ...partly])).out).toContain('The backup lacks what n3 alone had.');
 

@@ -193,17 +193,17 @@ test('status: prints each warning once with its nodes, and accepts first-release
 
 test('a concurrent backup to the same path does not alter a finished file', async () => {
   const bytes = new Uint8Array(await (await fetch(`${nodes.urls}/backup`)).arrayBuffer());
-  let goOn = (): void => undefined;
+  let proceed = (): void => undefined;
   const url = await nodeThat((_, response) => {
     response.writeHead(200, { 'content-length': bytes.length }).write(bytes.subarray(0, 20));
-    goOn = () => response.end(new Uint8Array(bytes.length - 20));
+    proceed = () => response.end(new Uint8Array(bytes.length - 20));
   });
   const file = join(nodes.folder, 'twice.backup');
   const slow = dsys(`raft backup ${file} --url ${url}`);
   const drafts = () => readdirSync(nodes.folder).filter((name) => name.endsWith('.part'));
   await until(() => drafts().some((name) => statSync(join(nodes.folder, name)).size === 20));
   expect((await dsys(`raft backup ${file} --url ${nodes.urls}`)).code).toBe(0);
-  goOn();
+  proceed();
   expect((await slow).code).toBe(3);
   for await (const _ of (await openBackup(createReadStream(file))).bytes) void _;
 });

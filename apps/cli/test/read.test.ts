@@ -60,7 +60,7 @@ test.each([
   ['TextEdit', Buffer.from('{\\rtf1\\ansi').toString('hex'), 'a document in RTF', 'plain text'],
   ['tar', Buffer.from(`${'keys.txt'.padEnd(257, '\0')}ustar`).toString('hex'), 'a tar archive', 'tar -xOf'],
   ['UTF-32', 'fffe000061000000', 'text in UTF-32', 'iconv'],
-] as const)('what holds no lines is refused by name, with a way out: %s', async (_, hex, what, remedy) => {
+] as const)('a binary input is refused with its format and a remedy: %s', async (_, hex, what, remedy) => {
   const path = file('odd', Buffer.from(hex, 'hex'));
   for (const call of [
     ['distinct', '--keys', path],

@@ -12,9 +12,9 @@ const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text]) => t
 describeWith([ANY_OPENSSL, POSIX], 'the commands of the page on certificates', () => {
   const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
   const open: TcpTransport[] = [];
-  let said = '';
+  let printed = '';
   beforeAll(() => {
-    said = execFileSync('sh', ['-e', '-c', commands.join('\n')], {
+    printed = execFileSync('sh', ['-e', '-c', commands.join('\n')], {
       cwd: folder,
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -53,8 +53,8 @@ describeWith([ANY_OPENSSL, POSIX], 'the commands of the page on certificates', (
 
   test('exist, and print the output that the page describes', () => {
     expect(commands).toHaveLength(9);
-    expect(said).toContain('n3.crt: OK');
-    expect(said).toContain('DNS:n1');
+    expect(printed).toContain('n3.crt: OK');
+    expect(printed).toContain('DNS:n1');
   });
 
   test('name the curve of every key, which LibreSSL does not do by default', () => {

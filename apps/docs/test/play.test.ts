@@ -24,26 +24,26 @@ const playerOf = <V extends Vocabulary>(scene: Scene<V>): Player<V> => pageOf({ 
 
 /** Presses Play, and lets time pass until it stops. Returns its sentences. */
 function played<V extends Vocabulary>({ run, play }: Player<V>): string[] {
-  const said: string[] = [];
+  const narrated: string[] = [];
   play.toggle();
-  while (play.isPlaying.value && said.length < 100) {
+  while (play.isPlaying.value && narrated.length < 100) {
     vi.advanceTimersToNextTimer();
-    said.push(run.sentence.value);
+    narrated.push(run.sentence.value);
   }
   play.toggle(); // Meant to pause it, and a moment late.
   expect(play.isPlaying.value).toBe(false);
   vi.advanceTimersByTime(TICK_MS);
-  return said;
+  return narrated;
 }
 
 describe('Play outside a tour', () => {
   test('elects a leader within ten events of the first press, and stops there', () => {
     const player = playerOf(raftScene);
-    const said = played(player);
-    expect(said.length).toBeLessThan(10);
-    expect(said[0]).toContain('The timer of n1 has run out. n1 is now candidate');
-    expect(said.at(-1)).toContain('n1 is now leader');
-    expect(player.run.history.value.steps).toHaveLength(said.length);
+    const narrated = played(player);
+    expect(narrated.length).toBeLessThan(10);
+    expect(narrated[0]).toContain('The timer of n1 has run out. n1 is now candidate');
+    expect(narrated.at(-1)).toContain('n1 is now leader');
+    expect(player.run.history.value.steps).toHaveLength(narrated.length);
   });
 
   test('a second press continues until idle, then fires the earliest timer', () => {

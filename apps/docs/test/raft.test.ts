@@ -49,7 +49,7 @@ function play(commands: readonly string[], options: SceneOptions = demo.defaults
     stage,
     actions: line(history).map((step) => history.steps[step]!.action),
     goals: [...run.reached(history).keys()].map(({ id }) => id),
-    tries: [...run.tries(history)].map(([{ id }, said]) => [id, said]),
+    tries: [...run.tries(history)].map(([{ id }, narrated]) => [id, narrated]),
   };
 }
 
@@ -321,10 +321,10 @@ describe('a damaged disk', () => {
   test('its node reports the corruption, does not vote, and is repaired by a leader', () => {
     const { run, history, goals, stage } = played(repaired);
     expect(goals).toContain('repair');
-    const said = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
-    expect(said).toContain('n2 is recovering, because its disk lost the entries after 1.');
-    expect(said).toContain('“no vote, term 3” goes to n3');
-    expect(said).toContain('n2 is repaired, and can vote again');
+    const narrated = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
+    expect(narrated).toContain('n2 is recovering, because its disk lost the entries after 1.');
+    expect(narrated).toContain('“no vote, term 3” goes to n3');
+    expect(narrated).toContain('n2 is repaired, and can vote again');
     expect([...statesOf(stage).values()].map(({ commitIndex }) => commitIndex)).toEqual([5, 5, 5]);
   });
 
@@ -380,9 +380,9 @@ describe('two releases side by side', () => {
     );
     expect(releases(stage)).toEqual(['next release', 'next release', 'next release']);
     expect(stage.world.violation()).toBeNull();
-    const said = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
-    expect(said).toContain('n3 restarts as the next release');
-    expect(said).toContain('· v2” goes to');
+    const narrated = history.steps.map((_, step) => run.narrationAt(history, step)).join('\n');
+    expect(narrated).toContain('n3 restarts as the next release');
+    expect(narrated).toContain('· v2” goes to');
   });
 
   test('a disk that requires version 2 can’t start with this release until the version is rolled back', () => {

@@ -10,7 +10,7 @@ let server: Server;
 let dialler: Socket;
 let dialled: Socket;
 const route = { caller: isLinux ? undefined : 'n1' };
-const heard = { n1: '', n2: '' };
+const received = { n1: '', n2: '' };
 
 beforeEach(async () => {
   proxy = new TcpProxy(() => new Map([['n1', [process.pid]]]));
@@ -20,9 +20,9 @@ beforeEach(async () => {
   await once(server.listen(listenPort, '127.0.0.1'), 'listening');
   dialler = connect({ host: '127.0.0.1', port, noDelay: true });
   [dialled] = (await once(server, 'connection')) as [Socket];
-  Object.assign(heard, { n1: '', n2: '' });
-  dialler.on('error', () => undefined).on('data', (bytes) => (heard.n1 += String(bytes)));
-  dialled.on('error', () => undefined).on('data', (bytes) => (heard.n2 += String(bytes)));
+  Object.assign(received, { n1: '', n2: '' });
+  dialler.on('error', () => undefined).on('data', (bytes) => (received.n1 += String(bytes)));
+  dialled.on('error', () => undefined).on('data', (bytes) => (received.n2 += String(bytes)));
 });
 
 afterEach(async () => {
@@ -37,31 +37,31 @@ test('a one-way cut holds data and the end of the stream, and delivers them in o
   dialler.write('a');
   dialler.write('b');
   dialled.write('1');
-  await until('the other way', () => heard.n1 === '1');
+  await until('the other way', () => received.n1 === '1');
   dialler.end();
-  expect(heard.n2).toBe('');
+  expect(received.n2).toBe('');
   expect(dialled.readableEnded).toBe(false);
   proxy.heal();
   await until('the end', () => dialled.readableEnded);
-  expect(heard.n2).toBe('ab');
+  expect(received.n2).toBe('ab');
 });
 
 test('dropped bytes are lost, and the connection is reset on healing', async () => {
   proxy.change('n2', 'n1', { cut: 'drop' });
   dialled.write('lost');
   dialler.write('heard');
-  await until('the other way', () => heard.n2 === 'heard');
+  await until('the other way', () => received.n2 === 'heard');
   expect(dialler.destroyed).toBe(false);
   proxy.heal();
   await until('a reset', () => dialler.destroyed && dialled.destroyed);
-  expect(heard.n1).toBe('');
+  expect(received.n1).toBe('');
 });
 
 test('latency and bandwidth limits delay bytes as configured', async () => {
   proxy.change('n1', 'n2', { delayMs: 60, bytesPerSecond: 10_000 });
   const began = performance.now();
   dialler.write('x'.repeat(1000));
-  await until('all of it', () => heard.n2.length === 1000);
+  await until('all of it', () => received.n2.length === 1000);
   expect(performance.now() - began).toBeGreaterThanOrEqual(60 + 100);
 });
 
@@ -69,17 +69,17 @@ test('healing releases delayed bytes at once', async () => {
   proxy.change('n1', 'n2', { delayMs: 3_600_000 });
   dialler.write('a');
   dialled.write('1');
-  await until('the other way', () => heard.n1 === '1');
-  expect(heard.n2).toBe('');
+  await until('the other way', () => received.n1 === '1');
+  expect(received.n2).toBe('');
   proxy.heal();
-  await until('the delayed byte', () => heard.n2 === 'a');
+  await until('the delayed byte', () => received.n2 === 'a');
 });
 
 test('a reset rate of 1 resets the connection instead of forwarding', async () => {
   proxy.change('n1', 'n2', { resetRate: 1 });
   dialler.write('a');
   await until('a reset', () => dialler.destroyed && dialled.destroyed);
-  expect(heard.n2).toBe('');
+  expect(received.n2).toBe('');
 });
 
 test('a half-closed connection still carries the response', async () => {
@@ -88,29 +88,29 @@ test('a half-closed connection still carries the response', async () => {
   await once(dialled, 'end');
   dialled.end('response');
   await once(dialler, 'end');
-  expect(heard).toEqual({ n1: 'response', n2: 'request' });
+  expect(received).toEqual({ n1: 'response', n2: 'request' });
 });
 
 test.runIf(isLinux)('a caller that closes before it is identified does not cross a cut (needs Linux)', async () => {
   proxy.change('n1', 'n2', { cut: 'hold' });
   const brief = connect(dialler.remotePort!, '127.0.0.1', () => brief.write('late', () => brief.destroy()));
   const [accepted] = (await once(server, 'connection')) as [Socket];
-  accepted.on('data', (bytes) => (heard.n2 += String(bytes)));
+  accepted.on('data', (bytes) => (received.n2 += String(bytes)));
   for (let i = 1; i <= 8; i++) {
     dialled.write('1');
-    await until('the other way', () => heard.n1.length === i);
+    await until('the other way', () => received.n1.length === i);
   }
-  expect(heard.n2).toBe('');
+  expect(received.n2).toBe('');
   proxy.heal();
-  await until('the held bytes', () => heard.n2 === 'late');
+  await until('the held bytes', () => received.n2 === 'late');
 });
 
 test('a cut applies backpressure to 32 MB, and all of it arrives after healing', { tags: 'extended' }, async () => {
   proxy.change('n1', 'n2', { cut: 'hold' });
   dialler.write(Buffer.alloc(32e6, 'x'));
   dialled.write('1');
-  await until('the other way', () => heard.n1 === '1');
+  await until('the other way', () => received.n1 === '1');
   expect(dialler.writableLength).toBeGreaterThan(0);
   proxy.heal();
-  await until('all of it', () => heard.n2.length === 32e6);
+  await until('all of it', () => received.n2.length === 32e6);
 });

@@ -132,8 +132,8 @@ test('the trace has each input and its outputs in order, starting with the outpu
 
 test('listeners receive events until they unsubscribe, and an unknown event name is rejected', async () => {
   const { clock, driver } = await stage();
-  const heard: string[] = [];
-  const stop = driver.on('event', ({ what }) => heard.push(what));
+  const received: string[] = [];
+  const stop = driver.on('event', ({ what }) => received.push(what));
   const say = async (what: string) => {
     driver.tell({ type: 'do', outputs: [{ type: 'event', event: { type: 'told', what } }] });
     await clock.settle();
@@ -141,7 +141,7 @@ test('listeners receive events until they unsubscribe, and an unknown event name
   await say('one');
   stop();
   await say('two');
-  expect(heard).toEqual(['one']);
+  expect(received).toEqual(['one']);
   expect(() => driver.on('nothing' as never, () => undefined)).toThrow(
     'name must be one of event, rejected, warning, trouble, disk',
   );
@@ -150,12 +150,12 @@ test('listeners receive events until they unsubscribe, and an unknown event name
 test('events from recovery reach listeners added right after the start, before any other event', async () => {
   const told = (what: string): Output<PuppetTypes> => ({ type: 'event', event: { type: 'told', what } });
   const { clock, driver } = await stage({ arrange: (one) => (one.first = [told('I am back')]) });
-  const heard: string[] = [];
-  driver.on('event', ({ what }) => heard.push(what));
+  const received: string[] = [];
+  driver.on('event', ({ what }) => received.push(what));
   driver.tell({ type: 'do', outputs: [told('and on')] });
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   await clock.settle();
-  expect(heard).toEqual(['I am back', 'and on']);
+  expect(received).toEqual(['I am back', 'and on']);
 });
 
 test('a listener that is not a function is rejected on subscription', async () => {

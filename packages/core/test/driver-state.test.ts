@@ -155,13 +155,13 @@ describe('snapshots', () => {
   });
 
   test('that are being written are aborted when the node closes', async () => {
-    let goOn = (): void => undefined;
+    let proceed = (): void => undefined;
     let wasReturned = false;
     const stateMachine = Object.assign(new Notebook(), {
       async *snapshot(): AsyncGenerator<Uint8Array> {
         try {
           yield bytes('half');
-          await new Promise<void>((resolve) => (goOn = resolve));
+          await new Promise<void>((resolve) => (proceed = resolve));
           yield bytes('whole');
         } finally {
           wasReturned = true;
@@ -171,7 +171,7 @@ describe('snapshots', () => {
     const one = await stage({ stateMachine });
     await perform(one, [entries(1), { type: 'snapshot', index: 1, name: 's' }]);
     const closing = one.driver.close();
-    goOn();
+    proceed();
     await closing;
     expect(wasReturned).toBe(true);
     const again = await openMemory(one.disk).snapshots.list();

@@ -50,11 +50,11 @@ async function withWarnings(...before: readonly TransportWarning[]) {
 test('a transport warning is emitted, logged and listed in health, and does not affect readiness', async () => {
   const certificate: TransportWarning = { kind: 'certificate', peer: 'a', expiresAt: 5, detail: 'It runs out' };
   const { driver, clock, lines, begin, end } = await withWarnings(certificate);
-  const heard: string[] = [];
-  driver.on('trouble', ({ kind, peer }) => heard.push(`${kind} ${peer}`));
+  const received: string[] = [];
+  driver.on('trouble', ({ kind, peer }) => received.push(`${kind} ${peer}`));
   await clock.settle();
   begin({ kind: 'claimed-twice', peer: 'c', addresses: ['x:1', 'y:1'], detail: 'Two processes say that they are c' });
-  expect(heard).toEqual(['certificate a', 'claimed-twice c']); // The first one predates the listener.
+  expect(received).toEqual(['certificate a', 'claimed-twice c']); // The first one predates the listener.
   expect(lines.filter(({ level, fields }) => level === 'warn' && 'kind' in fields)).toHaveLength(2);
   expect(driver.status().troubles).toHaveLength(2);
   expect(driver.health()).toMatchObject({

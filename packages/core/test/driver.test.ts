@@ -598,11 +598,14 @@ describe('peers other than the node itself are passed to the transport', () => {
       const transport: Transport = first.network.join('x');
       const taken: string[] = [];
       const opened = new Map([['b', 'new:1'], ['c', 'new:2'], ...newcomers.map((id) => [id, `${id}:1`] as const)]);
-      const told = Object.assign(Object.create(transport) as Transport, { self: 'a', peerAddresses: () => opened });
-      told.setPeers = (peers) => taken.push([...peers].map(([id, address]) => `${id}@${address}`).join(' '));
+      const withAddresses = Object.assign(Object.create(transport) as Transport, {
+        self: 'a',
+        peerAddresses: () => opened,
+      });
+      withAddresses.setPeers = (peers) => taken.push([...peers].map(([id, address]) => `${id}@${address}`).join(' '));
       const outputs = (...peers: { id: string; address: string }[]) => [{ type: 'peers' as const, peers }];
       const one = await stage({
-        transport: told,
+        transport: withAddresses,
         disk: first.disk,
         arrange: (puppet) => {
           puppet.first = outputs(peer('b'), peer('c'), peer('d'));

@@ -124,7 +124,7 @@ describe('a response', () => {
     ['is the second to one request', (node: Node) => node.pass(1_000).respond('b').respond('b', member('d'))],
     ['arrives when there is a leader', (node: Node) => node.pass(1_000).follow('a').respond('b', member('d'))],
     ['has only an entry that is committed here', (node: Node) => node.pass(1_000).respond('b', member('d', 7))],
-  ])('admits nobody if it %s', (_case, act) => {
+  ])('admits no peer if it %s', (_case, act) => {
     expect(act(new Node()).updates).toBe(0);
   });
 

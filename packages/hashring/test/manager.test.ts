@@ -67,26 +67,26 @@ test('a failed change leaves the ring and epoch unchanged and emits no event', (
 
 test('a listener sees the new ring and may change it, and other listeners receive both events in order', () => {
   const held = manager();
-  const heard: string[] = [];
+  const received: string[] = [];
   held.on('change', ({ epoch, after }) => {
     expect(held.ring.size).toBeGreaterThanOrEqual(after.size);
-    heard.push(`first ${epoch}`);
+    received.push(`first ${epoch}`);
     if (epoch === 1) held.add('e');
   });
-  held.on('change', ({ epoch }) => heard.push(`second ${epoch}`));
+  held.on('change', ({ epoch }) => received.push(`second ${epoch}`));
   held.add('d');
-  expect(heard).toEqual(['first 1', 'second 1', 'first 2', 'second 2']);
+  expect(received).toEqual(['first 1', 'second 1', 'first 2', 'second 2']);
   expect(held.ring.nodes).toEqual(['a', 'b', 'c', 'd', 'e']);
 });
 
 test('if a listener throws, the others are still called and the change remains', () => {
   const held = manager();
-  const heard: number[] = [];
+  const received: number[] = [];
   const broken = new Error('broken listener');
   const stop = held.on('change', () => {
     throw broken;
   });
-  held.on('change', ({ epoch }) => heard.push(epoch));
+  held.on('change', ({ epoch }) => received.push(epoch));
   expect(() => held.add('d')).toThrow(broken);
   held.on('change', () => {
     throw new Error('another');
@@ -95,6 +95,6 @@ test('if a listener throws, the others are still called and the change remains',
   stop();
   stop();
   expect(() => held.add('f')).toThrow('another');
-  expect(heard).toEqual([1, 2, 3]);
+  expect(received).toEqual([1, 2, 3]);
   expect(held.ring.size).toBe(6);
 });

@@ -17,7 +17,7 @@ async function connectBoth() {
   return { etcd, kv };
 }
 
-describeWith([ETCD, ETCDCTL], 'connectKv beside etcd3', () => {
+describeWith([ETCD, ETCDCTL], 'connectKv together with etcd3', () => {
   test('their locks do not exclude each other, but a process that takes both excludes either', async () => {
     const { etcd, kv } = await connectBoth();
     const isFreeForKv = async () => {

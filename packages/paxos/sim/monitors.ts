@@ -98,10 +98,10 @@ function isChosen({ vote, voters }: Poll, { instance }: Readonly<PaxosState>): b
 interface Memory {
   readonly durable: Ballot | null;
   readonly writes: readonly { readonly id: number; readonly ballot: Ballot }[];
-  readonly said: Ballot | null;
+  readonly highestSent: Ballot | null;
 }
 
-const EMPTY: Memory = { durable: null, writes: [], said: null };
+const EMPTY: Memory = { durable: null, writes: [], highestSent: null };
 
 /** The ballots of one instance by acceptor. Acceptors that know the decision are omitted. */
 type Memories = ReadonlyMap<string, Memory>;
@@ -124,10 +124,10 @@ export const memoriesLast: Monitor<RowTypes, PersistentArray<Memories>> = {
     const touched = (event.core as Row).touched.filter((instance) => of(instance) !== undefined);
     if (input.type === 'persisted')
       for (const instance of touched)
-        change(instance, ({ durable, writes, said }) => ({
+        change(instance, ({ durable, writes, highestSent }) => ({
           durable: writes.findLast(({ id }) => id <= input.id)?.ballot ?? durable,
           writes: writes.filter(({ id }) => id > input.id),
-          said,
+          highestSent,
         }));
     if (input.type === 'refused')
       for (const instance of touched)
@@ -151,7 +151,7 @@ export const memoriesLast: Monitor<RowTypes, PersistentArray<Memories>> = {
       const { durable } = of(instance) ?? EMPTY;
       if (durable === null || compareBallots(it.ballot, durable) > 0)
         report.broken(`Instance ${instance}: ${node} sends a ballot of round ${it.ballot.round} before persisting it.`);
-      change(instance, (memory) => ({ ...memory, said: highest(memory.said, it.ballot) }));
+      change(instance, (memory) => ({ ...memory, highestSent: highest(memory.highestSent, it.ballot) }));
     }
     return after;
   },
@@ -173,10 +173,10 @@ function comeBack(
       after = withMemory(after, instance, node, null);
       continue;
     }
-    const said = memories.get(instance)?.get(node)?.said ?? null;
-    if (said !== null && (promised === null || compareBallots(promised, said) < 0))
-      report.broken(`Instance ${instance}: ${node} has forgotten a ballot of round ${said.round}.`);
-    after = withMemory(after, instance, node, { durable: promised, writes: [], said });
+    const highestSent = memories.get(instance)?.get(node)?.highestSent ?? null;
+    if (highestSent !== null && (promised === null || compareBallots(promised, highestSent) < 0))
+      report.broken(`Instance ${instance}: ${node} has forgotten a ballot of round ${highestSent.round}.`);
+    after = withMemory(after, instance, node, { durable: promised, writes: [], highestSent });
   }
   return after;
 }

@@ -18,9 +18,9 @@ test('three processes agree on one value, whichever of them is killed', async ()
   const hears = async (child: ChildProcess, what: string): Promise<string> => {
     const ended = once(child, 'exit').then(([code, signal]) => `ended with ${code ?? signal}`);
     for (;;) {
-      const said = await Promise.race([next(child), ended]);
-      if (said.startsWith(what)) return said;
-      if (said.startsWith('ended')) throw new Error(`${what}: the process has ${said}`);
+      const printed = await Promise.race([next(child), ended]);
+      if (printed.startsWith(what)) return printed;
+      if (printed.startsWith('ended')) throw new Error(`${what}: the process has ${printed}`);
     }
   };
 

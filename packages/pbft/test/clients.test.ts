@@ -22,8 +22,8 @@ const entry = (timestamp: number, operation = `${timestamp}`, client = 'alice'):
 function execute(table: ClientTable, entries: readonly PbftEntry[], result = (of: PbftEntry) => of.bytes) {
   const { toExecute, resultsOf } = classifyAll(table, entries);
   return resultsOf(toExecute.map(result)).map((each) => {
-    const said = decodeOutcome(each);
-    return said.outcome === 'executed' ? textOf(said.result) : said;
+    const decoded = decodeOutcome(each);
+    return decoded.outcome === 'executed' ? textOf(decoded.result) : decoded;
   });
 }
 

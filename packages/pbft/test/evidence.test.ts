@@ -39,10 +39,10 @@ test('statements that agree, were altered or have another signer prove no equivo
   const harness = new Harness();
   harness.ask('n1', 'a');
   harness.settle();
-  const said = harness.cluster.ids.flatMap((id) => statementsOf(harness.state(id)));
-  expect(findEquivocations(harness.cluster, said)).toEqual([]);
+  const retained = harness.cluster.ids.flatMap((id) => statementsOf(harness.state(id)));
+  expect(findEquivocations(harness.cluster, retained)).toEqual([]);
 
-  const vote = said.find(({ type }) => type === 'commit')!;
+  const vote = retained.find(({ type }) => type === 'commit')!;
   const voter = harness.cluster.ids[vote.replica]!;
   const altered = { ...vote, digest: 'ab'.repeat(32) } as typeof vote;
   const [forged] = findEquivocations(harness.cluster, [vote, altered]);

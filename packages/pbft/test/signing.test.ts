@@ -20,18 +20,18 @@ test('B5: a vote is accepted only with its own replica’s signature', () => {
 
 test('B6: no vote can be replayed as another kind, in another view or slot, for another batch or by another replica', () => {
   const frame = guardOf(cluster, ['n2']).seal('n1', framed({ type: 'prepare', vote }));
-  const said = decodeMessage(cluster, frame) as Extract<PbftMessage, { type: 'prepare' }>;
+  const decoded = decodeMessage(cluster, frame) as Extract<PbftMessage, { type: 'prepare' }>;
   const others: PbftMessage[] = [
-    { type: 'commit', vote: said.vote },
-    { type: 'prePrepare', vote: said.vote, batch: [] },
+    { type: 'commit', vote: decoded.vote },
+    { type: 'prePrepare', vote: decoded.vote, batch: [] },
     ...[{ view: 3 }, { sequence: 10 }, { digest: 'ce'.repeat(32) }, { replica: 2 }].map((change) => ({
       type: 'prepare' as const,
-      vote: { ...said.vote, ...change },
+      vote: { ...decoded.vote, ...change },
     })),
   ];
   for (const other of others) expect(guardOf(cluster, []).open('n4', framed(other))).toBeNull();
   const elsewhere = checkCluster(clusterOf(4, { name: 'another' }));
-  const [claim] = signaturesIn(elsewhere, encodeMessage(elsewhere, said));
+  const [claim] = signaturesIn(elsewhere, encodeMessage(elsewhere, decoded));
   expect(isTrue(claim!)).toBe(false);
 });
 

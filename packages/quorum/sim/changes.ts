@@ -83,15 +83,15 @@ class Changing implements CoreOf<ChangeTypes> {
       // A choice resolves a pending change. It must not start a new one.
       if (instead && pending === null) return [{ type: 'answer', ref, answer: { outcome: 'changed' } }];
       const nodes = (stays ? base.ids : membersAfter(base)).map((id) => ({ id }));
-      return this.goOn(this.inner.step({ type: 'changeNodes', ref, nodes, lost: [], instead }, now), now);
+      return this.continueChange(this.inner.step({ type: 'changeNodes', ref, nodes, lost: [], instead }, now), now);
     }
-    if (input.type !== 'change') return this.goOn(this.inner.step(input, now), now);
+    if (input.type !== 'change') return this.continueChange(this.inner.step(input, now), now);
     this.reading.set(input.ref, input);
     const { ref, key, r } = input;
-    return this.goOn(this.inner.step({ type: 'get', ref, key, r }, now), now);
+    return this.continueChange(this.inner.step({ type: 'get', ref, key, r }, now), now);
   }
 
-  private goOn(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeTypes>[] {
+  private continueChange(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeTypes>[] {
     const all: Output<ChangeTypes>[] = [];
     // Outputs caused by a response come after the other outputs of its step.
     const later: Output<ChangeTypes>[] = [];
@@ -113,7 +113,10 @@ class Changing implements CoreOf<ChangeTypes> {
       const value = change.value === null ? null : new TextEncoder().encode([...names].join(' '));
       if (value === null) this.deleting.set(ref, values);
       later.push(
-        ...this.goOn(this.inner.step({ type: 'put', ref, key, value, context, timeMs, w, standIns }, now), now),
+        ...this.continueChange(
+          this.inner.step({ type: 'put', ref, key, value, context, timeMs, w, standIns }, now),
+          now,
+        ),
       );
     }
     return [...all, ...later];

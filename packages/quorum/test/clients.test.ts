@@ -45,7 +45,7 @@ async function withStore(run) {
 
 /** An in-process client transport. `intercept` can respond in place of a node. */
 function lineTo(nodes, intercept = () => null) {
-  const doors = new Map(nodes.map((node) => [node.id, doorOf(clientAdapter(node))]));
+  const listeners = new Map(nodes.map((node) => [node.id, doorOf(clientAdapter(node))]));
   const asked = [];
   return {
     asked,
@@ -53,9 +53,9 @@ function lineTo(nodes, intercept = () => null) {
     async ask(id, _url, question, signal) {
       asked.push(id);
       return (
-        (await intercept(id, () => doors.get(id)(question, { signal }))) ?? {
+        (await intercept(id, () => listeners.get(id)(question, { signal }))) ?? {
           type: 'reply',
-          bytes: await doors.get(id)(question, { signal }),
+          bytes: await listeners.get(id)(question, { signal }),
         }
       );
     },
@@ -68,8 +68,8 @@ const urls = { n1: '', n2: '', n3: '' };
 
 test('a client reads and writes over HTTP like a local node', () =>
   withStore(async (nodes) => {
-    const doors = await Promise.all(nodes.map((node) => listenForClients({ node: clientAdapter(node) })));
-    const store = openStore({ nodes: Object.fromEntries(doors.map(({ url }, i) => [nodes[i].id, url])) });
+    const listeners = await Promise.all(nodes.map((node) => listenForClients({ node: clientAdapter(node) })));
+    const store = openStore({ nodes: Object.fromEntries(listeners.map(({ url }, i) => [nodes[i].id, url])) });
     try {
       await store.put('x', bytes('one'));
       await nodes[1].put('x', bytes('two'));
@@ -87,7 +87,7 @@ test('a client reads and writes over HTTP like a local node', () =>
       expect([...(await nodes[0].getMap('profile/1').read()).fields.keys()]).toEqual(['name']);
     } finally {
       store.close();
-      for (const door of doors) await door.close();
+      for (const listener of listeners) await listener.close();
     }
   }));
 
@@ -222,19 +222,19 @@ test("an invalid request is rejected with the node's reason", () =>
 
 test('a value above the request size limit is rejected with the reason', { tags: 'extended' }, () =>
   withStore(async ([node]) => {
-    const door = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
+    const listener = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
     const http = lineOverHttp();
     let asked = 0;
     const ask = (...question) => {
       if (asked++ > 0) store.close(); // otherwise it would be retried until `timeoutMs`
       return http.ask(...question);
     };
-    const store = openStore({ nodes: { n1: door.url }, line: { isAuthenticated: false, ask } });
+    const store = openStore({ nodes: { n1: listener.url }, line: { isAuthenticated: false, ask } });
     try {
       await expect(store.put('x', new Uint8Array(2_000))).rejects.toThrow('a request has at most 1000 bytes');
     } finally {
       store.close();
-      await door.close();
+      await listener.close();
     }
   }),
 );

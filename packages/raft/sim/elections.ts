@@ -60,11 +60,11 @@ interface Voter {
   readonly durable: Ballot;
   /** Writes that are not known to be durable. */
   readonly writes: readonly (Ballot & { readonly id: number })[];
-  readonly said: Ballot;
+  readonly highestSent: Ballot;
 }
 
 const NEVER: Ballot = { term: 0, votedFor: null };
-const NEW: Voter = { node: '', durable: NEVER, writes: [], said: NEVER };
+const NEW: Voter = { node: '', durable: NEVER, writes: [], highestSent: NEVER };
 type Voters = readonly Voter[];
 
 /**
@@ -84,13 +84,14 @@ export const votesAreDurable: Monitor<RaftTypes, Voters> = {
     const { input, outputs } = event;
     const node = diskName(event.node, stateOf(event.core).identity.incarnation);
     const before = ofNode(voters, node) ?? NEW;
-    let { durable, writes, said } = before;
+    let { durable, writes, highestSent } = before;
     if (input === null) {
       // `recover` shows which part of a flush has survived.
       const { term, votedFor, recovery } = stateOf(event.core);
       // A corrupted disk may have lost votes. The election safety monitor detects any harm.
-      if (recovery !== null) said = NEVER;
-      if (term < said.term) report.broken(`${node} sent a message in term ${said.term}, but restarts in term ${term}.`);
+      if (recovery !== null) highestSent = NEVER;
+      if (term < highestSent.term)
+        report.broken(`${node} sent a message in term ${highestSent.term}, but restarts in term ${term}.`);
       durable = { term, votedFor };
       writes = [];
     } else if (input.type === 'persisted' && writes.length > 0) {
@@ -119,16 +120,16 @@ export const votesAreDurable: Monitor<RaftTypes, Voters> = {
         report.broken(
           `${node} votes for ${votedFor} in term ${term}, but its disk has term ${durable.term} and vote ${durable.votedFor}.`,
         );
-      if (said.term === term && said.votedFor !== votedFor)
-        report.broken(`In term ${term}, ${node} voted for both ${said.votedFor} and ${votedFor}.`);
-      if (term > said.term) said = { term, votedFor };
+      if (highestSent.term === term && highestSent.votedFor !== votedFor)
+        report.broken(`In term ${term}, ${node} voted for both ${highestSent.votedFor} and ${votedFor}.`);
+      if (term > highestSent.term) highestSent = { term, votedFor };
     }
-    if (durable === before.durable && writes === before.writes && said === before.said) return voters;
-    return withNode(voters, { node, durable, writes, said });
+    if (durable === before.durable && writes === before.writes && highestSent === before.highestSent) return voters;
+    return withNode(voters, { node, durable, writes, highestSent });
   },
   fingerprint: (voters, rename) =>
     voters
-      .map(({ node, said: { term, votedFor } }) => `${rename(node)}${term}${votedFor && rename(votedFor)}`)
+      .map(({ node, highestSent: { term, votedFor } }) => `${rename(node)}${term}${votedFor && rename(votedFor)}`)
       .sort()
       .join(),
 };

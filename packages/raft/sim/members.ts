@@ -177,7 +177,7 @@ const COVERAGE = {
   transferred: 'leadership is transferred',
   'not-transferred': 'a leadership transfer fails',
   transferring: 'a command is rejected during a leadership transfer',
-  told: 'a removed node learns of its removal',
+  removalLearned: 'a removed node learns of its removal',
 } as const;
 
 /** Records coverage only. Its state is the index of the latest committed configuration. */
@@ -217,7 +217,7 @@ function seeEvent(s: RaftState, event: RaftEvent, newest: number, report: Report
   else if (what === 'committed') {
     // A removed leader already knows.
     if (s.role !== 'leader' && index === newest && !allIds(configuration).includes(s.id))
-      report.sometimes(COVERAGE.told);
+      report.sometimes(COVERAGE.removalLearned);
   } else if (s.role === 'leader') {
     const before = s.configurations.findLast((each) => each.index < index)!;
     if (configuration.outgoing !== null) report.sometimes(COVERAGE.joint);

@@ -65,9 +65,9 @@ export const QUICK: Partial<RaftOptions> = { electionTimeoutMs: { min: 40, max: 
 const COVERAGE = {
   raised: 'the version is raised',
   lowered: 'the version is lowered',
-  said: 'a message of version 2 is delivered',
+  newerMessage: 'a message of version 2 is delivered',
   read: 'records of version 2 are read after a crash',
-  wayBack: 'the newer release prepares a downgrade',
+  downgradePrepared: 'the newer release prepares a downgrade',
   back: 'the older release runs again after version 2 was used',
   stuck: 'older software can’t follow a version that was just raised',
 } as const;
@@ -98,9 +98,9 @@ const readableMonitor = (matters: Matters): Monitor<RaftTypes, readonly NodeVers
       const promised = Math.max(...s.versions.map(({ readable }) => readable));
       if (promised > s.highestVersion) report.broken(`${node} has promised to read ${promised}, and reads less now.`);
       if (s.version.spoken === 2) report.sometimes(COVERAGE.read);
-      if (s.highestVersion === 2 && s.settings.maxVersion === 1) report.sometimes(COVERAGE.wayBack);
+      if (s.highestVersion === 2 && s.settings.maxVersion === 1) report.sometimes(COVERAGE.downgradePrepared);
       if (s.highestVersion === 1 && before?.hasSpoken === true) report.sometimes(COVERAGE.back);
-    } else if (input.type === 'receive' && input.message.version === 2) report.sometimes(COVERAGE.said);
+    } else if (input.type === 'receive' && input.message.version === 2) report.sometimes(COVERAGE.newerMessage);
     for (const output of outputs) {
       if (output.type === 'event' && output.event.type === 'version') {
         if (output.event.what === 'refused') report.sometimes(COVERAGE.stuck);

@@ -95,7 +95,7 @@ const snapshots: Arbitrary<SnapshotPoint> = fc
   })
   .map((point) => ({ ...point, configurationIndex: Math.min(point.configurationIndex, point.index) }));
 
-const said = { term: from1, incarnation: from1 };
+const header = { term: from1, incarnation: from1 };
 const of = <T>(type: T) => fc.constant(type);
 
 /** AppendEntries results. */
@@ -111,21 +111,21 @@ function results() {
 
 export const messages: Arbitrary<RaftMessage> = fc.oneof(
   fc
-    .record({ type: of('preVote' as const), ...said, lastIndex: numbers, lastTerm: numbers })
+    .record({ type: of('preVote' as const), ...header, lastIndex: numbers, lastTerm: numbers })
     .map((m) => ({ ...m, lastTerm: Math.min(m.lastTerm, m.term) })),
-  fc.record({ type: of('preVoteResult' as const), ...said, granted: fc.boolean() }),
+  fc.record({ type: of('preVoteResult' as const), ...header, granted: fc.boolean() }),
   fc
     .record({
       type: of('requestVote' as const),
-      ...said,
+      ...header,
       lastIndex: numbers,
       lastTerm: numbers,
       transfer: fc.boolean(),
     })
     .map((m) => ({ ...m, lastTerm: Math.min(m.lastTerm, m.term) })),
-  fc.record({ type: of('vote' as const), ...said, granted: fc.boolean() }),
+  fc.record({ type: of('vote' as const), ...header, granted: fc.boolean() }),
   fc
-    .record({ type: of('appendEntries' as const), ...said, entries: logs, commitIndex: numbers, round: numbers })
+    .record({ type: of('appendEntries' as const), ...header, entries: logs, commitIndex: numbers, round: numbers })
     .map(({ entries, ...m }) => ({
       ...m,
       term: Math.max(m.term, entries.at(-1)!.term),
@@ -135,7 +135,7 @@ export const messages: Arbitrary<RaftMessage> = fc.oneof(
     })),
   fc.record({
     type: of('appendEntriesResult' as const),
-    ...said,
+    ...header,
     boot: numbers,
     round: numbers,
     speaks: fc.integer({ min: 1, max: 255 }),
@@ -144,7 +144,7 @@ export const messages: Arbitrary<RaftMessage> = fc.oneof(
   fc
     .record({
       type: of('installSnapshot' as const),
-      ...said,
+      ...header,
       snapshot: snapshots,
       offset: fc.nat(),
       bytes,
@@ -159,24 +159,24 @@ export const messages: Arbitrary<RaftMessage> = fc.oneof(
     }),
   fc.record({
     type: of('installSnapshotResult' as const),
-    ...said,
+    ...header,
     index: numbers,
     snapshotTerm: numbers,
     offset: fc.option(numbers),
     round: numbers,
   }),
-  fc.record({ type: of('readIndex' as const), ...said, boot: numbers, number: numbers }),
+  fc.record({ type: of('readIndex' as const), ...header, boot: numbers, number: numbers }),
   fc.record({
     type: of('readIndexResult' as const),
-    ...said,
+    ...header,
     asker: numbers,
     boot: numbers,
     number: numbers,
     index: fc.option(numbers),
   }),
-  fc.record({ type: of('timeoutNow' as const), ...said, round: numbers }),
-  fc.record({ type: of('inDoubt' as const), ...said, boot: numbers, result: results() }),
-  fc.record({ type: of('doubtResult' as const), ...said, asker: numbers, boot: numbers, index: numbers }),
+  fc.record({ type: of('timeoutNow' as const), ...header, round: numbers }),
+  fc.record({ type: of('inDoubt' as const), ...header, boot: numbers, result: results() }),
+  fc.record({ type: of('doubtResult' as const), ...header, asker: numbers, boot: numbers, index: numbers }),
 );
 
 export const records: Arbitrary<RaftRecord> = fc.oneof(

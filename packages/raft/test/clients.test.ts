@@ -69,8 +69,8 @@ describeWith([OPENSSL], 'over TLS', () => {
 test('a client connects over any transport that admits it', { tags: 'extended' }, async () => {
   const network = memoryNetwork();
   for (const node of nodes) {
-    const door = createClientHandler(node, { query: query(node.id) });
-    requestReply(network.join(node.id), { boot: 1, onRequest: (body, { signal }) => door(body, { signal }) });
+    const handler = createClientHandler(node, { query: query(node.id) });
+    requestReply(network.join(node.id), { boot: 1, onRequest: (body, { signal }) => handler(body, { signal }) });
   }
   const calls = requestReply(network.join('page'), { boot: 1 });
   const ids = Object.fromEntries(nodes.map(({ id }) => [id, '']));

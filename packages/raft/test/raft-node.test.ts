@@ -420,9 +420,9 @@ describe('status and health', () => {
     await cluster.leader();
     await cluster.during(Promise.all(Array.from({ length: 13_000 }, () => node.propose(bytesOf('a')))));
     await cluster.stop(node);
-    let goOn = (): void => undefined;
+    let proceed = (): void => undefined;
     const held = new Promise<void>((resolve) => {
-      goOn = resolve;
+      proceed = resolve;
     });
     const machine = withSessions(asStateMachine(new Diary()));
     const apply: typeof machine.apply = (entries) => held.then(() => machine.apply(entries));
@@ -432,7 +432,7 @@ describe('status and health', () => {
     await cluster.pass(2);
     expect(back.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'lagging' }] });
     expect(await cluster.during(back.propose(bytesOf('b')))).toEqual({ outcome: 'busy' });
-    goOn();
+    proceed();
     await cluster.until(() => back.health().ready, 'health');
     expect(back.status()).toMatchObject({ lag: { entries: 0, bytes: 0 }, appliedIndex: back.status().commitIndex });
   });

@@ -50,17 +50,17 @@ export const SNAPSHOT: SnapshotPoint = {
   checksum: '0123456789abcdef',
 };
 
-const said = { term: 6, incarnation: 2 };
+const header = { term: 6, incarnation: 2 };
 
 export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
-  preVote: { type: 'preVote', ...said, lastIndex: 300, lastTerm: 5 },
-  'preVoteResult granted': { type: 'preVoteResult', ...said, granted: true },
+  preVote: { type: 'preVote', ...header, lastIndex: 300, lastTerm: 5 },
+  'preVoteResult granted': { type: 'preVoteResult', ...header, granted: true },
   'preVoteResult of a node that knows no term': { type: 'preVoteResult', term: 0, incarnation: 1, granted: false },
-  requestVote: { type: 'requestVote', ...said, lastIndex: 300, lastTerm: 5, transfer: true },
-  vote: { type: 'vote', ...said, granted: false },
+  requestVote: { type: 'requestVote', ...header, lastIndex: 300, lastTerm: 5, transfer: true },
+  vote: { type: 'vote', ...header, granted: false },
   heartbeat: {
     type: 'appendEntries',
-    ...said,
+    ...header,
     prevLogIndex: 0,
     prevLogTerm: 0,
     entries: [],
@@ -69,7 +69,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   appendEntries: {
     type: 'appendEntries',
-    ...said,
+    ...header,
     prevLogIndex: 6,
     prevLogTerm: 5,
     entries: [entry(7, 5, Uint8Array.of(1, 2, 3)), noop, change],
@@ -78,7 +78,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'appendEntries with a version': {
     type: 'appendEntries',
-    ...said,
+    ...header,
     prevLogIndex: 6,
     prevLogTerm: 5,
     entries: [version],
@@ -105,7 +105,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'appendEntriesResult matched': {
     type: 'appendEntriesResult',
-    ...said,
+    ...header,
     boot: 130,
     round: 129,
     speaks: 1,
@@ -113,7 +113,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'appendEntriesResult refused': {
     type: 'appendEntriesResult',
-    ...said,
+    ...header,
     boot: 130,
     round: 129,
     speaks: 1,
@@ -121,7 +121,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   installSnapshot: {
     type: 'installSnapshot',
-    ...said,
+    ...header,
     snapshot: SNAPSHOT,
     offset: 990,
     bytes: Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10),
@@ -130,7 +130,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'installSnapshot while two configurations decide': {
     type: 'installSnapshot',
-    ...said,
+    ...header,
     snapshot: { ...SNAPSHOT, configuration: JOINT, configurationIndex: 299, version: { spoken: 2, readable: 3 } },
     offset: 0,
     bytes: Uint8Array.of(0xff),
@@ -139,7 +139,7 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'installSnapshotResult wants more': {
     type: 'installSnapshotResult',
-    ...said,
+    ...header,
     index: 300,
     snapshotTerm: 5,
     offset: 256,
@@ -147,24 +147,24 @@ export const MESSAGES: Readonly<Record<string, RaftMessage>> = {
   },
   'installSnapshotResult done': {
     type: 'installSnapshotResult',
-    ...said,
+    ...header,
     index: 300,
     snapshotTerm: 5,
     offset: null,
     round: 3,
   },
-  readIndex: { type: 'readIndex', ...said, boot: 3, number: 200 },
-  'readIndexResult at an index': { type: 'readIndexResult', ...said, asker: 5, boot: 3, number: 200, index: 9 },
-  'readIndexResult none': { type: 'readIndexResult', ...said, asker: 5, boot: 3, number: 200, index: null },
-  timeoutNow: { type: 'timeoutNow', ...said, round: 129 },
-  'inDoubt matched': { type: 'inDoubt', ...said, boot: 300, result: { matched: true, matchIndex: 9 } },
+  readIndex: { type: 'readIndex', ...header, boot: 3, number: 200 },
+  'readIndexResult at an index': { type: 'readIndexResult', ...header, asker: 5, boot: 3, number: 200, index: 9 },
+  'readIndexResult none': { type: 'readIndexResult', ...header, asker: 5, boot: 3, number: 200, index: null },
+  timeoutNow: { type: 'timeoutNow', ...header, round: 129 },
+  'inDoubt matched': { type: 'inDoubt', ...header, boot: 300, result: { matched: true, matchIndex: 9 } },
   'inDoubt refused': {
     type: 'inDoubt',
-    ...said,
+    ...header,
     boot: 300,
     result: { matched: false, rejectedIndex: 6, conflictTerm: 3, conflictIndex: 4 },
   },
-  doubtResult: { type: 'doubtResult', ...said, asker: 5, boot: 300, index: 400 },
+  doubtResult: { type: 'doubtResult', ...header, asker: 5, boot: 300, index: 400 },
 };
 
 export const RECORDS: Readonly<Record<string, RaftRecord>> = {

@@ -39,7 +39,7 @@ export class Transcript {
 function happened(id: string, input: Input<RaftTypes>): string[] {
   switch (input.type) {
     case 'receive':
-      return [`${input.from} → ${id}  ${said(input.message)}`];
+      return [`${input.from} → ${id}  ${describeMessage(input.message)}`];
     case 'propose':
       return [`${id} is proposed ${input.commands.map(({ bytes }) => textOf(bytes)).join(', ')}`];
     case 'timeout':
@@ -62,7 +62,7 @@ function happened(id: string, input: Input<RaftTypes>): string[] {
 function done(output: Output<RaftTypes>): string[] {
   switch (output.type) {
     case 'send':
-      return [`     sends ${[output.to].flat().join(' ')}  ${said(output.message)}`];
+      return [`     sends ${[output.to].flat().join(' ')}  ${describeMessage(output.message)}`];
     case 'persist':
       return [`     writes ${output.writes.map(written).join(', ')}${spelled(output.writes[0]?.version)}`];
     case 'apply': {
@@ -111,7 +111,7 @@ const spelled = (version: number | undefined): string => (version === undefined 
 const versionIn = ({ what, index, spoken, readable }: Extract<RaftEvent, { type: 'version' }>): string =>
   `${what} ${index}: version ${spoken} is spoken${readable === spoken ? '' : `, and ${readable} must be read`}`;
 
-function said(message: RaftMessage): string {
+function describeMessage(message: RaftMessage): string {
   const { type, term } = message;
   const head = `${type}${spelled(message.version)} ${term}`;
   switch (type) {

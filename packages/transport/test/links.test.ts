@@ -34,9 +34,9 @@ describe('flow control', () => {
     const results = Array.from({ length: 25 }, () => a.send('b', new Uint8Array(1000)));
     expect(results.filter((result) => result === 'queued')).toHaveLength(20);
     await null;
-    const underWay = (): number => pipe.waiting.reduce((sum, { message }) => sum + (message?.length ?? 0), 0);
+    const inProgress = (): number => pipe.waiting.reduce((sum, { message }) => sum + (message?.length ?? 0), 0);
     // All in one batch, since a batch may be larger than the window; the next waits for its acknowledgement.
-    expect(underWay()).toBeLessThan(21_000);
+    expect(inProgress()).toBeLessThan(21_000);
     a.send('b', new Uint8Array(1000));
     await null;
     expect(pipe.waiting).toHaveLength(1);

@@ -13,15 +13,15 @@ describe('an unreachable peer', () => {
   test('is reported once, with its address and the reason, within the connect timeout', async () => {
     const clock = new ManualClock();
     const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
-    const told: TransportWarning[] = [];
-    n1.on('warning', (warning) => told.push(warning));
+    const emitted: TransportWarning[] = [];
+    n1.on('warning', (warning) => emitted.push(warning));
     n1.setPeers(new Map([['n2', '127.0.0.1:1']]));
     await until(() => clock.due.filter((ms) => ms === 25).length === 2, 'both lanes were refused');
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     expect(n1.warnings!()).toEqual([]);
     await clock.advance(700);
-    await until(() => told.length > 0, 'the warning');
-    expect(told).toEqual([
+    await until(() => emitted.length > 0, 'the warning');
+    expect(emitted).toEqual([
       {
         kind: 'unreachable',
         peer: 'n2',
@@ -30,9 +30,9 @@ describe('an unreachable peer', () => {
         detail: 'n2 is unreachable at 127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1',
       },
     ]);
-    expect(n1.warnings!()).toEqual(told);
+    expect(n1.warnings!()).toEqual(emitted);
     for (let i = 0; i < 20; i++) await clock.advance(100);
-    expect(told).toHaveLength(1);
+    expect(emitted).toHaveLength(1);
     n1.setPeers(new Map());
     expect(n1.warnings!()).toEqual([]);
   });
@@ -40,17 +40,17 @@ describe('an unreachable peer', () => {
   test('is reported again when its address changes', async () => {
     const clock = new ManualClock();
     const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
-    const told: string[] = [];
-    n1.on('warning', (warning) => told.push(warning.kind === 'unreachable' ? warning.address : warning.kind));
+    const emitted: string[] = [];
+    n1.on('warning', (warning) => emitted.push(warning.kind === 'unreachable' ? warning.address : warning.kind));
     const seek = async (address: string, count: number): Promise<void> => {
       n1.setPeers(new Map([['n2', address]]));
-      while (told.length < count) await clock.advance(50);
+      while (emitted.length < count) await clock.advance(50);
       await clock.advance(5000);
     };
     await seek('127.0.0.1:1', 1);
     await seek('127.0.0.1:2', 2);
     await seek('127.0.0.1:1', 2);
-    expect(told).toEqual(['127.0.0.1:1', '127.0.0.1:2']);
+    expect(emitted).toEqual(['127.0.0.1:1', '127.0.0.1:2']);
   });
 
   test('clears the warning when it reconnects, and a new outage is reported again', async () => {
@@ -62,21 +62,21 @@ describe('an unreachable peer', () => {
     );
     const n2 = await network.open('n2', { idleTimeoutMs: 1e9, peers: new Map([['n1', '127.0.0.1:1']]) });
     const wire = await network.wire(n2.address!);
-    const told: string[] = [];
-    n1.on('warning', ({ kind, peer }) => told.push(`${kind} ${peer}`));
-    n1.on('up', ({ peer }) => told.push(`up ${peer}`));
+    const emitted: string[] = [];
+    n1.on('warning', ({ kind, peer }) => emitted.push(`${kind} ${peer}`));
+    n1.on('up', ({ peer }) => emitted.push(`up ${peer}`));
     wire.cut();
     n1.setPeers(new Map([['n2', wire.address]]));
     const pass = async (isSo: () => boolean): Promise<void> => {
       while (!isSo()) await clock.advance(50);
     };
-    await pass(() => told.length === 1);
+    await pass(() => emitted.length === 1);
     wire.mend();
     await pass(() => isUp(n1, 'n2'));
     expect(n1.warnings!()).toEqual([]);
     wire.cut();
-    await pass(() => told.length === 3);
-    expect(told).toEqual(['unreachable n2', 'up n2', 'unreachable n2']);
+    await pass(() => emitted.length === 3);
+    expect(emitted).toEqual(['unreachable n2', 'up n2', 'unreachable n2']);
   });
 
   test('is reported with its URL over WebSockets', async () => {

@@ -42,16 +42,16 @@ describeWith([OPENSSL], 'a certificate that expires soon', () => {
     const clock = new ManualClock();
     const tls = authority.issue({ names: ['DNS:n1'], days: 1 });
     const n1 = await network.open('n1', { tls, idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
-    const told: TransportWarning[] = [];
-    n1.on('warning', (warning) => told.push(warning));
+    const emitted: TransportWarning[] = [];
+    n1.on('warning', (warning) => emitted.push(warning));
     await clock.advance(3_600_000);
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     ahead = 0.9 * DAY;
     await clock.advance(3_600_000);
-    expect(told).toMatchObject([{ kind: 'certificate', peer: 'n1' }]);
-    expect(told[0]!.detail).toMatch(/^The certificate of n1 expires on 20\d\d-.*Z\. Renew it$/);
+    expect(emitted).toMatchObject([{ kind: 'certificate', peer: 'n1' }]);
+    expect(emitted[0]!.detail).toMatch(/^The certificate of n1 expires on 20\d\d-.*Z\. Renew it$/);
     await clock.advance(10 * 3_600_000);
-    expect(told).toHaveLength(1);
+    expect(emitted).toHaveLength(1);
     n1.setCredentials(authority.issue({ names: ['DNS:n1'], days: 90 }));
     // The authority of these tests lives for two days.
     expect(n1.warnings!()).toEqual([]);

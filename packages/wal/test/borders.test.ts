@@ -141,9 +141,9 @@ test('a log abandoned while freeing segments releases its lock only after that h
   void unlocked.then(() => (isUnlocked = true));
   const rename = machine.files.rename.bind(machine.files);
   const renamed: string[] = [];
-  let goOn = (): void => undefined;
+  let proceed = (): void => undefined;
   machine.files.rename = async (from, to) => {
-    await new Promise<void>((resolve) => (goOn = resolve));
+    await new Promise<void>((resolve) => (proceed = resolve));
     renamed.push(isUnlocked ? `${from}, which the next owner has` : 'in time');
     await rename(from, to);
   };
@@ -151,7 +151,7 @@ test('a log abandoned while freeing segments releases its lock only after that h
   await settle();
   await log.close({ abandon: true });
   for (let i = 0; i < 10; i++) {
-    goOn();
+    proceed();
     await settle();
   }
   expect(new Set(renamed)).toEqual(new Set(['in time']));

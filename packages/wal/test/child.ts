@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { openLog } from '../src/file/index.js';
 
 const [folder = '', segmentBytes = '65536', mode = 'load'] = process.argv.slice(2);
-const say = (line: string): void => void writeSync(1, `${line}\n`);
+const printLine = (line: string): void => void writeSync(1, `${line}\n`);
 
 export function numbered(number: number): Uint8Array {
   const bytes = new Uint8Array(64 + (number % 700));
@@ -23,10 +23,10 @@ async function main(): Promise<void> {
   const log = await openLog(folder, { segmentBytes: Number(segmentBytes) });
   for await (const _ of log.load()) void _;
   let next = log.status().nextPosition;
-  say(`open ${log.boot}`);
+  printLine(`open ${log.boot}`);
   const one = async (): Promise<void> => {
     const { last } = await log.append([numbered(next++)]);
-    say(`durable ${last}`);
+    printLine(`durable ${last}`);
   };
   if (mode === 'load') {
     const worker = async (): Promise<void> => {
@@ -38,7 +38,7 @@ async function main(): Promise<void> {
           const upTo = status.durablePosition - 100;
           if (upTo > status.firstPosition) {
             const { last } = await log.compact(upTo, [numbered(next++)]);
-            say(`compacted ${upTo} ${last}`);
+            printLine(`compacted ${upTo} ${last}`);
           }
         }
       }
@@ -47,19 +47,19 @@ async function main(): Promise<void> {
     return;
   }
   for await (const line of createInterface({ input: process.stdin })) {
-    if (line === 'append') await one().catch((error: { code: string }) => say(`rejected ${error.code}`));
-    if (line === 'start') one().catch((error: { code: string }) => say(`rejected ${error.code}`));
-    if (line === 'status') say(`status ${JSON.stringify(log.status())}`);
+    if (line === 'append') await one().catch((error: { code: string }) => printLine(`rejected ${error.code}`));
+    if (line === 'start') one().catch((error: { code: string }) => printLine(`rejected ${error.code}`));
+    if (line === 'status') printLine(`status ${JSON.stringify(log.status())}`);
     if (line === 'abandon') {
       await log.close({ abandon: true });
-      say('abandoned');
+      printLine('abandoned');
     }
     if (line === 'close') {
       await log.close();
-      say('closed');
+      printLine('closed');
     }
     if (line === 'block') {
-      say('blocked');
+      printLine('blocked');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     }
     if (line === 'die') process.kill(process.pid, 'SIGKILL');

@@ -146,18 +146,18 @@ exit 5`,
     const { runTurbo } = (await import(
       join(root, 'scripts/turbo-progress.mjs')
     )) as typeof import('../../../scripts/turbo-progress.mjs');
-    const said: string[] = [];
+    const printed: string[] = [];
     const status = await runTurbo(['run'], {
       root,
       env: { ...process.env, PATH: `${root}/.tools/pnpm-1.2.3/node_modules/.bin:${process.env['PATH']}` },
       folders: [join(root, 'packages/a')],
       everyMs: 10,
       say(line: string) {
-        if (said.push(line) > 0 && line.includes('(1 done)')) writeFileSync(join(root, 'told'), '');
+        if (printed.push(line) > 0 && line.includes('(1 done)')) writeFileSync(join(root, 'told'), '');
       },
     });
     expect(status).toBe(5);
-    expect(said.at(-1)).toMatch(/^\d+ s: packages\/a test:built \(1 done\)$/);
+    expect(printed.at(-1)).toMatch(/^\d+ s: packages\/a test:built \(1 done\)$/);
   });
 });
 

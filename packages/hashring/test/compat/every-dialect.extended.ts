@@ -90,13 +90,13 @@ describe.each(named)('%s', (_, dialect) => {
 
   test('a changed ring equals a rebuilt one, and an independent dialect moves no key between remaining servers', () => {
     const less = ring.without(servers[3]!.id);
-    const anew = Ring.of(
+    const rebuilt = Ring.of(
       servers.filter((_, i) => i !== 3),
       { dialect },
     );
-    expect(less.fingerprint).toBe(anew.fingerprint);
+    expect(less.fingerprint).toBe(rebuilt.fingerprint);
     for (const key of keys) {
-      expect(less.owner(key)).toBe(anew.owner(key));
+      expect(less.owner(key)).toBe(rebuilt.owner(key));
       if (dialect.independent && ring.owner(key) !== servers[3]) expect(less.owner(key)).toBe(ring.owner(key));
     }
   });

@@ -79,7 +79,7 @@ const busyBadKeys = (count: number): Scenario => ({
   callGapMs: 100,
   extraKeys: (nowMs, random) => (nowMs % 50 === 0 ? [`bad-${random(count)}`] : []),
 });
-/** Each server is away for 5 s in turn. */
+/** Each server is down for 5 s in turn. */
 const rollingRestart = (reply: Reply): Scenario =>
   faultOf('abc', ({ id, nowMs }) =>
     Math.floor((nowMs - FAULT_START_MS) / 5_000) === 2 * 'abc'.indexOf(id) ? reply : undefined,

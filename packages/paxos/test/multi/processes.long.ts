@@ -15,8 +15,8 @@ test('every acknowledged word is in the list exactly once, whichever process is 
   const start = async (id: string) => {
     const child = processes.start(id, clients[id]!);
     const ended = once(child, 'exit').then(([code, signal]) => `ended with ${code ?? signal}`);
-    const said = await Promise.race([once(child, 'message').then(([line]) => String(line)), ended]);
-    if (said !== 'ready') throw new Error(`${id} has ${said}`);
+    const printed = await Promise.race([once(child, 'message').then(([line]) => String(line)), ended]);
+    if (printed !== 'ready') throw new Error(`${id} has ${printed}`);
   };
   await Promise.all(IDS.map(start));
   const nodes = Object.fromEntries(IDS.map((id) => [id, `http://${clients[id]}/`]));

@@ -204,11 +204,11 @@ test('the statements of a replica include every signed vote that it holds, with 
   replica.checkpoints(stableOf(4), 0);
   replica.newView(1);
   replica.viewChanges(2, [0]);
-  const said = statementsOf(replica.s).map(
+  const retained = statementsOf(replica.s).map(
     (each) => `${each.type} ${'sequence' in each ? each.sequence : each.view} n${each.replica + 1}`,
   );
   const byAll = (what: string) => ['n1', 'n2', 'n3'].map((id) => `${what} ${id}`);
-  expect(said).toEqual([
+  expect(retained).toEqual([
     ...['prePrepare 3 n1', 'prepare 3 n2', 'commit 3 n3', 'prePrepare 3 n1', 'prepare 3 n2', ...byAll('commit 4')],
     ...['viewChange 2 n1', ...byAll('viewChange 1'), 'checkpoint 4 n1', ...byAll('checkpoint 2')],
   ]);

@@ -72,7 +72,7 @@ test('Q2: a hint that was sent twice does not resurrect a value after collection
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
   const harness = new Harness({ nodes }, { ...QUICK, handoffIntervalMs: 10, antiEntropyIntervalMs: 50_000 });
   const [first, , away] = harness.home('x');
-  const standIn = nodes.map(({ id }) => id).find((id) => !harness.home('x').includes(id));
+  const fallbackId = nodes.map(({ id }) => id).find((id) => !harness.home('x').includes(id));
   const wake = (id, ms) => {
     harness.now += ms;
     harness.step(id, { type: 'timeout' });
@@ -87,14 +87,14 @@ test('Q2: a hint that was sent twice does not resurrect a value after collection
   for (let i = 0; i < 4; i++) harness.deliver();
   const fences = harness.take({ type: 'collect' });
   expect(fences.map(({ message }) => message.step)).toEqual(Array(4).fill('fence'));
-  harness.mail.push({ from: first, to: standIn, message: copy }); // This copy arrives after all nodes have confirmed that they hold none.
+  harness.mail.push({ from: first, to: fallbackId, message: copy }); // This copy arrives after all nodes have confirmed that they hold none.
   harness.settle();
-  wake(standIn, 10);
+  wake(fallbackId, 10);
   const late = harness.take({ type: 'store' });
   expect(late).toHaveLength(1);
-  wake(standIn, 10);
+  wake(fallbackId, 10);
   harness.settle();
-  wake(standIn, 1_100);
+  wake(fallbackId, 1_100);
   harness.mail.push(...fences);
   harness.settle();
   expect(isForgotten(harness)).toBe(true);

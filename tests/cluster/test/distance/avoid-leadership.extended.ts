@@ -17,7 +17,7 @@ interface Fault {
   options?(id: string, cluster: TwoRegions, sinceMs: () => number): object;
   /** Runs before the callers start. */
   prepare?(cluster: TwoRegions): Promise<void> | void;
-  /** Runs beside the callers, and need not end. */
+  /** Runs concurrently with the callers, and need not end. */
   run?(cluster: TwoRegions, sinceMs: () => number): unknown;
 }
 

@@ -84,11 +84,11 @@ describe.each(['Raft', 'kv'] as const)('a member of %s that lacks log entries on
     });
   }
 
-  test('gets 30 MB within 1 s beside 50 writes per second', async () => {
+  test('gets 30 MB within 1 s under a load of 50 writes per second', async () => {
     expect(await catchUpMs(30, 20)).toBeLessThan(1_000);
   });
 
-  test('is still throttled beside one caller that writes back to back', async () => {
+  test('is still throttled while one caller writes back to back', async () => {
     expect(await catchUpMs(8, 0)).toBeGreaterThan(1_000);
   });
 });

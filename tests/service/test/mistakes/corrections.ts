@@ -14,7 +14,7 @@ const MIGRATING = {
 
 const repair = (bench: Workbench, timeoutMs = 20_000) => bench.cluster.member('n1').repair({ from: 'n1', timeoutMs });
 
-async function repairInVain(bench: Workbench): Promise<void> {
+async function expectRepairToWait(bench: Workbench): Promise<void> {
   await expect(repair(bench, 3_000)).rejects.toThrow(/waits for n2, n3.*deploy a new version/);
   await bench.reported('repaired', /stays excluded.*repair continues once all members have that version/);
 }
@@ -40,11 +40,11 @@ export const CORRECTION_ROWS = [
     await repair(bench);
   }),
   busyRow('repairs, and then deploys', async (bench) => {
-    await repairInVain(bench);
+    await expectRepairToWait(bench);
     await bench.deployCorrection(CORRECTED);
   }),
   busyRow('deploys a correction that has a migration', async (bench) => {
-    await repairInVain(bench);
+    await expectRepairToWait(bench);
     await bench.deployCorrection(MIGRATING);
     await bench.reported('repaired', /deploy the correction without its migration/);
     await bench.deployCorrection(CORRECTED);

@@ -11,7 +11,7 @@ export function withResetAdvice(message: string, dir: string | undefined): strin
   return `${message} In development, if all stored data is disposable, you can instead stop all members and delete their data directories. This member's is ${JSON.stringify(dir)}.`;
 }
 
-/** A rollback happens in production, where nobody should be advised to delete data. */
+/** A rollback happens in production, where advice to delete data would be dangerous. */
 const isFromEdit = (error: unknown): boolean =>
   isError(error) && EDIT_CODES.includes(Object(error).code) && !error.message.includes(NO_ROLLBACK);
 

@@ -66,7 +66,7 @@ export class Machines {
     return machine.isReady ? machine.service!.member : null;
   }
 
-  /** Calls a member from a timer of its own process. Resolves with null if it is not running, or crashes first. */
+  /** Calls a member from a timer in that member's process. Resolves with null if it is not running, or crashes first. */
   call<T>(id: string, timeoutMs: number, use: (member: Member, call: Call) => Promise<T>): Promise<T | null> {
     const member = this.member(id);
     if (member === null) return Promise.resolve(null);

@@ -89,7 +89,7 @@ export class Operator {
     return this.join(id, this.machines.voter(id).incarnation);
   }
 
-  /** Stops a removed node for good. */
+  /** Stops a removed node permanently. */
   retire(id: string): void {
     this.machines.deployments.delete(id);
     this.run.inject(`crash ${id} 0`);

@@ -78,7 +78,7 @@ export function readSpace<V extends ProtocolTypes, Op>(space: ReadSpace<V, Op>) 
     // A write after the last read cannot make that read stale.
     if (asked === space.reads) return;
     yield ask(reader, 2 + asked, space.read);
-    // The write needs an action of its own. It is a crash of n3, which `complete` restarts at once.
+    // The write needs a separate action. It is a crash of n3, which `complete` restarts at once.
     if (state.nodes.get('n3')!.disk.boot === 1) yield named({ type: 'crash', node: 'n3', survivors: 0 });
   }
 
