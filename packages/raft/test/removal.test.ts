@@ -8,6 +8,8 @@ import { Cluster } from './running.js';
 /** More than the 20 election timeouts after which a change on the harness fails. */
 const STALLED_MS = 2_500;
 
+const DEFAULT_TIMEOUTS = { electionTimeoutMs: undefined, heartbeatMs: undefined };
+
 /** Starts three nodes, whose flushes take the time in `flushMs`. */
 async function start(options: object = {}) {
   const cluster = new Cluster();
@@ -78,14 +80,25 @@ test.each(['all voters', 'one remaining voter'])(
   'a removal under load succeeds if the flushes of %s take 8 s',
   { tags: 'extended' },
   async (who) => {
-    const timeouts = { electionTimeoutMs: { min: 300, max: 600 }, heartbeatMs: 60, hungDiskMs: 60_000 };
-    const { cluster, flushMs, run, leader, faulty, change } = await start(timeouts);
+    const { cluster, flushMs, run, faulty } = await start(DEFAULT_TIMEOUTS);
+    const nodes = [...cluster.nodes.values()];
+    const pause = (ms: number) => new Promise<void>((resolve) => cluster.clock.wakeAfter(ms, resolve));
     for (const id of who === 'all voters' ? cluster.nodes.keys() : [faulty]) flushMs.set(id, 8_000);
+
+    // A leader steps down when its disk turns slow, so writes, too, fail until the timeouts have adapted.
+    let leader: (typeof nodes)[number] | undefined;
+    do {
+      expect(cluster.clock.now()).toBeLessThan(300_000);
+      await run(pause(1_000));
+      leader = nodes.find((node) => node.status().role === 'leader');
+    } while (leader === undefined || (await run(leader.propose(bytesOf('x')))).outcome !== 'applied');
 
     // The probe has to wait for a flush that has just started.
     const load = () => leader.propose(bytesOf('x')).catch(() => undefined);
-    await run(new Promise<void>((resolve) => cluster.clock.wakeAfter(100, resolve)), load);
-    expect(await run(change(leader.id, faulty), load)).toMatchObject({ outcome: 'changed' });
+    await run(pause(100), load);
+    const removed = nodes.find(({ id }) => id !== leader.id && id !== faulty);
+    const voters = nodes.filter((node) => node !== removed).map(({ id }) => ({ id, incarnation: 1, address: id }));
+    expect(await run(leader.changeMembers({ voters, learners: [] }), load)).toMatchObject({ outcome: 'changed' });
   },
 );
 

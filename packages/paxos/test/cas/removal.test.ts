@@ -87,11 +87,19 @@ test('a removal without a majority of the current voters names those that are do
   expect(await change('n1')).toEqual({ outcome: 'not-caught-up', members: ['n2', 'n3'] });
 });
 
+// A ballot takes two flushes, so writes need a longer timeout than the default of 10 s, just as a removal does.
+test('with the default requestTimeoutMs, a write fails if its quorum needs a disk whose flushes take 8 s', async () => {
+  const { flushMs, nodes, run } = await start();
+  flushMs.set('n3', 8_000);
+  await run(nodes[1]!.close());
+  expect((await run(nodes[0]!.set('new key', Uint8Array.of(1)))).outcome).not.toBe('applied');
+});
+
 test.each(['all voters', 'one remaining voter'])(
   'a removal succeeds if the flushes of %s take 8 s, and requestTimeoutMs allows for them',
   { tags: 'extended' },
   async (who) => {
-    const { flushMs, change } = await start({ ballotTimeoutMs: 20_000, requestTimeoutMs: 60_000 });
+    const { flushMs, change } = await start({ requestTimeoutMs: 60_000 });
     for (const id of who === 'all voters' ? IDS : ['n3']) flushMs.set(id, 8_000);
     expect(await change('n1', 'n3')).toMatchObject({ outcome: 'changed' });
   },

@@ -3,6 +3,8 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
 import { bytesOf, Cluster } from './running.js';
 
+const DEFAULT_TIMEOUTS = { electionTimeoutMs: undefined, heartbeatMs: undefined };
+
 /** Starts three nodes, whose flushes take the time in `flushMs`. */
 async function start(options: object = {}) {
   const cluster = new Cluster();
@@ -64,14 +66,24 @@ test.each(['all voters', 'one remaining voter'])(
   'a removal under load succeeds if the flushes of %s take 8 s',
   { tags: 'extended' },
   async (who) => {
-    const timeouts = { electionTimeoutMs: { min: 300, max: 600 }, heartbeatMs: 60, hungDiskMs: 60_000 };
-    const { cluster, flushMs, run, pause, leader, faulty, change } = await start(timeouts);
-    for (const id of who === 'all voters' ? cluster.ids : [faulty]) flushMs.set(id, 8_000);
+    const { cluster, flushMs, run, pause, faulty } = await start(DEFAULT_TIMEOUTS);
+    const nodes = [...cluster.nodes.values()];
+    for (const id of who === 'all voters' ? cluster.nodes.keys() : [faulty]) flushMs.set(id, 8_000);
+
+    // A leader steps down when its disk turns slow, so writes, too, fail until the timeouts have adapted.
+    let leader: (typeof nodes)[number] | undefined;
+    do {
+      expect(cluster.clock.now()).toBeLessThan(300_000);
+      await run(pause(1_000));
+      leader = nodes.find((node) => node.status().role === 'leader');
+    } while (leader === undefined || (await run(leader.propose(bytesOf('x')))).outcome !== 'applied');
 
     // The probe has to wait for a flush that has just started.
     const load = () => leader.propose(bytesOf('x')).catch(() => undefined);
     await run(pause(100), load);
-    expect(await run(change(leader.id, faulty), load)).toMatchObject({ outcome: 'changed' });
+    const removed = nodes.find(({ id }) => id !== leader.id && id !== faulty);
+    const voters = nodes.filter((node) => node !== removed).map(({ id }) => ({ id, incarnation: 1, address: id }));
+    expect(await run(leader.changeMembers({ voters, learners: [] }), load)).toMatchObject({ outcome: 'changed' });
   },
 );
 
