@@ -34,6 +34,19 @@ async function startThree(cluster: string) {
   return { members, all, leader: all.find(({ id }) => id === name)!, a: a!, b: b! };
 }
 
+test('dsys kv add cancels a pending removal, so that the dead member can be removed', async () => {
+  const { members, leader, a, b } = await startThree('pending');
+  const run = (call: string) => dsys(`kv ${call} --yes --endpoints ${leader.url}`);
+  await b.stop('SIGKILL');
+  const advice = `add "${a.id}" again at ${members[a.id]}`;
+  await expect.poll(async () => (await run(`remove ${a.id} --timeout 3`)).err, { timeout: 60_000 }).toContain(advice);
+  expect((await run(`remove ${b.id}`)).err).toContain(advice);
+
+  expect(await run(`add ${members[a.id]}`)).toMatchObject({ code: 0, out: `the removal of ${a.id} was cancelled\n` });
+  expect(await run(`remove ${b.id}`)).toMatchObject({ code: 0 });
+  expect(await dsys(`kv put key value --endpoints ${a.url}`)).toMatchObject({ code: 0 });
+});
+
 describeWith([ETCDCTL], 'etcdctl', () => {
   test('adds, promotes, updates and removes members through a follower, and moves the leader', async () => {
     const { members, leader, a, b } = await startThree('members');

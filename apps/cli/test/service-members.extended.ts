@@ -67,6 +67,30 @@ describe.each([
     await expect.poll(members, { timeout: 20_000 }).toEqual(['n1 voter', 'n2 voter', 'n4 voter']);
   });
 
+  test('add cancels a pending removal, so that the dead member can be removed', async () => {
+    const n1 = await start('n1');
+    const db = await n1.started;
+    const [n2, n3] = [await start('n2', { n1: n1.address }), await start('n3', { n1: n1.address })];
+    expect(await n1.run(`add n2=${n2.address} n3=${n3.address}`)).toMatchObject({ code: 0 });
+    await Promise.all([n2.started, (await n3.started).close()]);
+    const removal = db.members.remove('n2', { timeoutMs: 300_000 }).catch((error) => error);
+    await expect
+      .poll(() => db.health().warnings.map(({ code }) => code), { timeout: 60_000 })
+      .toContain('removal-pending');
+
+    const run = (call: string) => dsys(`${family} ${call} --yes --url http://${n1.admin},http://${n2.admin}`);
+    expect(await run(`add n1=${n1.address}`)).toMatchObject({ code: 0 });
+    expect(await run('remove n3')).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(`add "n2" again at ${n2.address}`),
+    });
+    expect(await run(`add n2=${n2.address}`)).toMatchObject({ code: 0, err: '' });
+    expect(await removal).toMatchObject({ code: 'aborted' });
+    expect(await run('remove n3')).toMatchObject({ code: 0 });
+    await db.call.touch();
+    expect(db.node.status().members.voters.map(({ id }) => id)).toEqual(['n1', 'n2']);
+  });
+
   test('a wrong port or command name gets a hint', async () => {
     const { started, address, admin } = await start('n1');
     await started;

@@ -4,10 +4,12 @@ import { Status } from '../src/etcd/grpc/index.js';
 import { clusterHandlers } from '../src/etcd/server/cluster.js';
 import { virtualCluster } from './virtual-cluster.js';
 
-test('MemberRemove names the crashed member before its deadline, and writes continue', async () => {
+test('MemberRemove names the crashed member before its deadline, writes continue, and MemberAdd cancels the removal', async () => {
   const { clock, cluster, leader, a: healthy, b: crashed, finish } = await virtualCluster();
-  const { MemberRemove } = clusterHandlers({ member: leader, header: () => ({}) } as never);
+  const { MemberAdd, MemberRemove } = clusterHandlers({ member: leader, header: () => ({}), clientUrls: [] } as never);
   const remove = ({ memberId }) => finish(MemberRemove({ ID: memberId }, { timeoutMs: 3_000 }).catch((error) => error));
+  await finish(leader.members.update(healthy.id, 'healthy:2380'));
+  const add = (isLearner = false) => finish(MemberAdd({ peerURLs: ['http://healthy:2380'], isLearner }, {}));
   const dead = { memberId: crashed.memberId };
   await finish(cluster.crash(crashed.id));
 
@@ -23,4 +25,9 @@ test('MemberRemove names the crashed member before its deadline, and writes cont
     status: Status.FAILED_PRECONDITION,
     message: expect.stringContaining('would leave only 1 voter'),
   });
+
+  await expect(add(true)).rejects.toThrow('Peer URLs already exists');
+  expect((await add()).member).toMatchObject({ ID: healthy.memberId, name: healthy.id });
+  await expect(add()).rejects.toThrow('Peer URLs already exists');
+  expect((await remove(dead)).members.map(({ name }) => name)).toEqual([leader.id, healthy.id].sort());
 });

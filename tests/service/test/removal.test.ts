@@ -49,7 +49,9 @@ describe.each(PROTOCOL_NAMES)('on %s', (name) => {
     const message = expect.stringMatching(/would leave only 1 voter\. The removal of "n\d" is still pending/);
     await expect(s.run(db.members.remove(faulty))).rejects.toMatchObject({ code: 'rejected', message });
     const target = { voters: db.node.status().members.voters.filter(({ id }) => id !== faulty), learners: [] };
-    expect(await s.run(adminViewOf(db).changeMembers(target))).toMatchObject({ outcome: 'refused', message });
+    for (const node of [db.node, adminViewOf(db)]) {
+      expect(await s.run(node.changeMembers(target))).toMatchObject({ outcome: 'refused', message });
+    }
 
     const repeated = db.members.remove(healthy).catch((thrown) => thrown);
     await s.advance(100);

@@ -56,7 +56,7 @@ export interface ServiceNode {
   read(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Resolves with `changed` once the configuration is committed. It must not remove a voter that a quorum needs. */
   changeMembers(target: Configuration, options: CallOptions): Promise<{ readonly outcome: string }>;
-  /** @internal Replaces `changeMembers` for the changes in the registry, if the protocol limits those of other callers. */
+  /** @internal Replaces `changeMembers` for the changes in the registry. It omits the checks for other callers. */
   changeRegisteredMembers?: ServiceNode['changeMembers'];
   /** @internal The lowest incarnation that releases up to 0.7 cannot read, if there is one. */
   readonly firstLargeIncarnation?: number;

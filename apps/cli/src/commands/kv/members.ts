@@ -53,7 +53,8 @@ export const addMemberCommand: CommandSpec<ConnectionOptions & { readonly learne
   summary: 'allow a new member to join at an address',
   description:
     'Start the member before or afterwards, on an empty folder. Its --members must list it at exactly this address, and at least ' +
-    'one current member. It votes once it has caught up, unless it is added as a learner.',
+    'one current member. It votes once it has caught up, unless it is added as a learner. ' +
+    'With the address of a voter whose removal is pending, the command cancels that removal.',
   operands: [['<address>', 'the address at which the other members will reach it: HOST:PORT']],
   options: [
     new Option('--learner', 'do not let it vote until dsys kv promote'),
@@ -67,6 +68,8 @@ export const addMemberCommand: CommandSpec<ConnectionOptions & { readonly learne
       const url = address!.includes('://') ? address! : `http://${address}`;
       const { member } = await kv.call('MemberAdd', { peerURLs: [url], isLearner: learner });
       const id = member?.ID ?? 0n;
+      if (member?.name)
+        return report(context, json, 'added', id, `the removal of ${showText(member.name)} was cancelled`);
       return report(context, json, 'added', id, `member ${hexOf(id)} can now start at ${showText(address!, 300)}`);
     }),
 };

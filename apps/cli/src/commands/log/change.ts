@@ -13,7 +13,7 @@ import { shellWord } from '../../shared/shell-word.js';
 import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
-import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
+import { cancelRemovals, checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
 import { membershipLines, namesOf } from './members-text.js';
 import { askOrThrow, REPEAT_COMMAND, type RequestContext, refusalText } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
@@ -42,7 +42,8 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
     `Start each node with replicate() or ${family.node}.join first. The leader replicates the log to it, and the node becomes a voter once it has caught up; ` +
     `until then it does not count toward a quorum. The command returns when the change is ${family.decided}. A node that can’t keep up ` +
     `${family.late} (exit code 1): repeat the command. With replicate(), the command calls members.add() and waits for ` +
-    `${JOIN_TIMEOUT_MS / 1000} s. A node that takes longer stays invited (exit code 1), and joins by itself.`,
+    `${JOIN_TIMEOUT_MS / 1000} s. A node that takes longer stays invited (exit code 1), and joins by itself. ` +
+    'Adding a voter at its current address cancels its pending removal.',
   operands: [['<members...>', 'ID=ADDRESS, the address at which the other nodes reach it']],
   options: [
     new Option('--learner', 'add them as learners (non-voting replicas)'),
@@ -64,13 +65,15 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
       'a remote replica that does not delay commits',
     ],
   ],
-  run: (context, options, specs) =>
-    change(context, family, options, (members, status) =>
+  run(context, options, specs) {
+    const addedOf = (): Member[] => specs.map((spec) => memberOf(spec, options.incarnation ?? 1));
+    const targetOf: TargetOf = (members, status) =>
       members.add(
-        specs.map((spec) => withAssignedDisk(memberOf(spec, options.incarnation ?? 1), status)),
+        addedOf().map((member) => withAssignedDisk(member, status)),
         options.learner ? 'learners' : 'voters',
-      ),
-    ),
+      );
+    return change(context, family, options, targetOf, { addedOf });
+  },
 });
 
 /** Removes nodes. */
@@ -91,13 +94,9 @@ export const removeCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> =
     ],
   ],
   run: (context, options, ids) =>
-    change(
-      context,
-      family,
-      options,
-      (members) => members.remove(ids),
-      `Remove ${ids.map((id) => showText(id)).join(', ')}?`,
-    ),
+    change(context, family, options, (members) => members.remove(ids), {
+      question: `Remove ${ids.map((id) => showText(id)).join(', ')}?`,
+    }),
 });
 
 /** Replaces a node. */
@@ -128,7 +127,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
         if (memberOf(spec!, 1).id === id) checkDiskIsGone(id, status);
         return joined.length > 0 ? members.remove([id!]) : members.replace(id!, spec!);
       },
-      `Replace ${showText(id!)} by ${showText(spec!)}?`,
+      { question: `Replace ${showText(id!)} by ${showText(spec!)}?` },
     ),
 });
 
@@ -141,7 +140,7 @@ async function change(
   family: LogFamily,
   options: ChangeOptions,
   targetOf: TargetOf,
-  question?: string,
+  { question, addedOf }: { readonly question?: string; readonly addedOf?: () => readonly Member[] },
 ): Promise<number> {
   const { json = false, yes = false } = options;
   const operators = family.operators(context, options);
@@ -158,7 +157,8 @@ async function change(
 
   const again = retryText(family, from, target);
   const requestContext = { family, operators, again };
-  const joined = await inviteNewMembers(context, requestContext, found, target);
+  const refusal = await cancelRemovals(context, requestContext, found, addedOf?.() ?? []);
+  const joined = refusal ?? (await inviteNewMembers(context, requestContext, found, target));
   const answer = Array.isArray(joined) ? await commit(context, requestContext, found, targetOf, joined) : joined;
   const isDone = answer.outcome === 'changed';
 

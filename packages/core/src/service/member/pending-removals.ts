@@ -22,9 +22,6 @@ import { type ConfiguredMember, configuredMembers, type ServiceNode } from '../p
 import type { Task } from './background-tasks.js';
 import type { LogAccess } from './log-access.js';
 
-/** The key under which a service offers its `PendingRemovals` to the admin API. */
-export const PENDING_REMOVALS: symbol = Symbol.for('@dsys/core pending removals');
-
 type Message = { readonly type: 'waiting'; readonly voters: readonly NodeId[] };
 
 const VERSION = 1;
@@ -63,6 +60,23 @@ export class PendingRemovals implements Task {
     channel.receive((from, frame) => this.receive(from, frame));
   }
 
+  /** Applies these rules to `node.changeMembers`, with which applications and the admin API bypass the registry. */
+  guard(node: ServiceNode): void {
+    const changeMembers = node.changeMembers.bind(node);
+    node.changeRegisteredMembers ??= changeMembers;
+
+    node.changeMembers = async (target, options) => {
+      // The node itself refuses a malformed target.
+      const voters = Array.isArray(target?.voters) ? target.voters.map((voter) => voter?.id) : [];
+      const conflict = this.conflictWith(voters);
+      if (conflict !== null)
+        return { outcome: 'refused', reason: 'change-under-way', message: this.refusalFor(conflict) };
+
+      this.interrupt();
+      return changeMembers(target, options);
+    };
+  }
+
   /** On the leader, makes one attempt to remove a member. Returns the result of `change`, which is whether it succeeded. */
   async attempt(id: NodeId, change: () => Promise<boolean>): Promise<boolean> {
     this.attemptEpoch = this.context.registry().epoch;
@@ -81,7 +95,7 @@ export class PendingRemovals implements Task {
   }
 
   /** Cancels the running attempt, unless its configuration is already in the log. */
-  interrupt(): void {
+  private interrupt(): void {
     if (this.attemptEpoch === null) return;
     this.attemptEpoch = null;
     this.context.node.cancelChange?.({}).catch(() => undefined);
@@ -123,12 +137,10 @@ export class PendingRemovals implements Task {
     const address = leaving.find((voter) => voter.id === id)?.address;
     const faulty = this.waitingFor.filter((voter) => voter !== id).join(', ');
     return (
-      `The removal of "${id}" is still pending, and completes by itself once a majority of the remaining voters can write. ` +
+      `The removal of "${id}" is still pending, and ` +
       `${remaining.length} ${remaining.length === 1 ? 'voter' : 'voters'} would remain (${remaining.join(', ')}). ` +
-      (faulty === ''
-        ? 'Repair the voters that are down or cannot write'
-        : `It is waiting for ${faulty}: repair ${faulty}`) +
-      `, add a replacement, or cancel the removal with members.add("${id}", "${address}")`
+      `It is waiting for ${faulty || 'voters that are down or cannot write'}: repair ${faulty || 'them'}, ` +
+      `or add "${id}" again at ${address} to cancel it (see the guide "Membership changes")`
     );
   }
 

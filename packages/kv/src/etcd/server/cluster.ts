@@ -72,13 +72,28 @@ export function clusterHandlers(context: ServerContext): Handlers {
     return { target, others: all.filter((each) => each !== target) };
   }
 
+  /** Adding a voter again cancels its pending removal. If the removal proceeds, the address is still in use. */
+  async function cancelRemoval(leaving: MemberInfo, call: Call): Promise<MessageInit<'MemberAddResponse'>> {
+    await members.add(leaving.id, leaving.address, optionsOf(call)).catch((error: unknown) => {
+      throw isRejection(error) ? etcdError('peer-url-exists') : error;
+    });
+
+    // If the removal has just completed, the member is now invited.
+    const all = await localList();
+    return { ...listed(all), member: describe(all.find(({ id }) => id === leaving.id) ?? leaving) };
+  }
+
   return {
     MemberList: async ({ linearizable }, call) =>
       listed(await (linearizable ? members.list(optionsOf(call)) : localList())),
 
     async MemberAdd({ peerURLs, isLearner: learner }, call) {
       const address = addressOf(peerURLs);
-      checkUnused(address, await members.list(optionsOf(call)));
+      const all = await members.list(optionsOf(call));
+      const leaving = all.find((each) => each.address === address && each.state === 'leaving');
+      if (leaving !== undefined && !learner) return cancelRemoval(leaving, call);
+
+      checkUnused(address, all);
       const invitedAs = await members.invite(address, { ...optionsOf(call), learner }).catch(rethrow);
       const added = describe({ id: invitedAs, address, state: 'invited', isLeader: false });
       return { ...listed(await localList()), member: { ...added, isLearner: learner } };
