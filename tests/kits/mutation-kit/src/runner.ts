@@ -1,6 +1,8 @@
 /** Runs a package's tests with each of the mutants that come in on standard input; the outcome goes to descriptor 3. */
-import { writeSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Plugin } from 'vitest/config';
 import { createVitest, type TestCase } from 'vitest/node';
 import type { Mutant } from './mutation-tests.js';
 import type { Exhibited } from './run-mutants.js';
@@ -11,16 +13,9 @@ async function main(folder: string): Promise<void> {
   const mutants = JSON.parse(input) as Mutant[];
   const loaded = new Set<string>();
 
-  /** The test-only loader: hands the source out with the fault in it. */
-  const faulty = ({ id, file, find, replace }: Mutant) => ({
-    name: `mutant-${id}`,
-    enforce: 'pre' as const,
-    transform(code: string, moduleId: string) {
-      if (moduleId.split('?')[0] !== join(folder, file)) return undefined;
-      loaded.add(id);
-      return { code: code.replace(find, () => replace), map: null };
-    },
-  });
+  // The mutants share the compiled form of every file that they leave unchanged.
+  const experimental = { fsModuleCache: true, fsModuleCachePath: mkdtempSync(join(tmpdir(), 'dsys-mutants-')) };
+  process.once('exit', () => rmSync(experimental.fsModuleCachePath, { recursive: true, force: true }));
 
   const vitest = await createVitest('test', {
     root: folder,
@@ -29,12 +24,20 @@ async function main(folder: string): Promise<void> {
     reporters: [{}],
     maxWorkers: 2,
     bail: 0,
+    experimental,
     projects: mutants.map((mutant) => ({
       root: folder,
-      plugins: [faulty(mutant)],
+      plugins: [mutating(folder, mutant, () => loaded.add(mutant.id))],
       resolve: { conditions: ['@dsys/source'] },
       ssr: { resolve: { conditions: ['@dsys/source'] } },
-      test: { name: mutant.id, root: folder, include: [...mutant.killedBy], testTimeout: 10_000, strictTags: false },
+      test: {
+        name: mutant.id,
+        root: folder,
+        include: [...mutant.killedBy],
+        testTimeout: 10_000,
+        strictTags: false,
+        experimental,
+      },
     })),
   });
 
@@ -56,6 +59,26 @@ async function main(folder: string): Promise<void> {
 
   writeSync(3, JSON.stringify(outcome));
   await vitest.close();
+}
+
+/** Returns the plugin that applies a mutant to its file. */
+function mutating(folder: string, { file, find, replace }: Mutant, onLoaded: () => void): Plugin {
+  const isTarget = (moduleId: string): boolean => moduleId.split('?')[0] === join(folder, file);
+  return {
+    name: 'mutant',
+    enforce: 'pre',
+    configureVitest({ project, experimental_defineCacheKeyGenerator: defineCacheKey }) {
+      // Every project calls this. `false` disables the caching of a file (`CacheKeyIdGenerator` in `vitest/node`).
+      defineCacheKey(({ id, environment }) =>
+        isTarget(id) && environment === project.vite.environments[environment.name] ? false : undefined,
+      );
+    },
+    transform(code, moduleId) {
+      if (!isTarget(moduleId)) return undefined;
+      onLoaded();
+      return { code: code.replace(find, () => replace), map: null };
+    },
+  };
 }
 
 const isLate = (test: TestCase): boolean =>
