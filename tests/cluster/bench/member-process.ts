@@ -17,6 +17,10 @@ const jobs = {
     for (const node of running.nodes) if (node.status().role === 'leader') await node.transferLeadership(to);
   },
   term: async () => running.nodes.reduce((sum, node) => sum + node.status().term, 0),
+  async cpuUs(): Promise<number> {
+    const { user, system } = process.cpuUsage();
+    return user + system;
+  },
 
   /** Each caller waits for its result before its next call. */
   async closedLoop(callers: number, seconds: number) {
@@ -25,7 +29,8 @@ const jobs = {
       while (performance.now() < startMs + 1_000 * seconds) await call(next++);
     };
     await Promise.all(Array.from({ length: callers }, caller));
-    return { perSecond: (1_000 * (next - first)) / (performance.now() - startMs) };
+    const calls = next - first;
+    return { calls, perSecond: (1_000 * calls) / (performance.now() - startMs) };
   },
 
   /** Starts calls at a fixed rate, whether or not earlier ones have finished, and then waits for the backlog. */

@@ -48,5 +48,12 @@ export async function startMembers(service: string, checkout: string, execArgv: 
   for (const child of children.slice(1)) await runOn(child)('transferLeadership', 'n1');
   const run = runOn(children[0]!);
   await run('connect');
-  return { run, close };
+
+  /** Returns the processor time that all members have used. */
+  async function cpuUs(): Promise<number> {
+    const times = await Promise.all(children.map((child) => runOn(child)('cpuUs')));
+    return times.reduce((sum, time) => sum + time);
+  }
+  const signalFollower = (signal: NodeJS.Signals): boolean => children[2]!.kill(signal);
+  return { run, cpuUs, signalFollower, close };
 }

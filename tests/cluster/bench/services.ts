@@ -48,19 +48,27 @@ async function counter(setup: Setup, isRemote: boolean, kind: 'call' | 'query', 
   };
 }
 
+async function store(setup: Setup, kind: 'put' | 'get'): Promise<Running> {
+  const kv = await (await load<typeof Kv>(setup, 'kv', 'index')).openKv(optionsOf(setup));
+  return {
+    nodes: [kv.node],
+    async caller() {
+      if (kind === 'put') return (i) => kv.put(keyOf(i), VALUE);
+      await kv.put('key', VALUE);
+      return () => kv.get('key');
+    },
+    lock: async () => (await kv.lock('held')).signal,
+  };
+}
+
 export const SERVICES: Readonly<Record<string, (setup: Setup) => Promise<Running>>> = {
   replicate: (setup) => counter(setup, false, 'call'),
   paxos: (setup) => counter(setup, false, 'call', 'paxos'),
   connect: (setup) => counter(setup, true, 'call'),
   query: (setup) => counter(setup, false, 'query'),
-  async kv(setup) {
-    const kv = await (await load<typeof Kv>(setup, 'kv', 'index')).openKv(optionsOf(setup));
-    return {
-      nodes: [kv.node],
-      caller: async () => (i) => kv.put(keyOf(i), VALUE),
-      lock: async () => (await kv.lock('held')).signal,
-    };
-  },
+  'paxos-query': (setup) => counter(setup, false, 'query', 'paxos'),
+  kv: (setup) => store(setup, 'put'),
+  'kv-get': (setup) => store(setup, 'get'),
   async shards(setup) {
     const { connectSharded, defineSharded, replicateShard } = await load<typeof Shards>(setup, 'raft', 'shards');
     const bank = defineSharded({

@@ -1,42 +1,84 @@
 /**
- * Compares the closed-loop throughput of each service with that of another built checkout, in alternating rounds.
+ * Compares each service's closed-loop throughput and processor time with those of other built checkouts, in alternating
+ * rounds. Two clusters of the same code can differ by several percent, so the rounds are repeated on new clusters.
  *
- *     npm run bench:throughput -- --baseline FOLDER [--rounds 9] [--callers 256] [SERVICE …]
+ *     npm run bench:throughput -- --baseline FOLDER … [--clusters 3] [--rounds 5] [--callers 256] [SERVICE …]
+ *
+ * With `--catch-up`, a follower misses two seconds of calls before each round, and catches up during it.
  */
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { median } from '@dsys/bench-kit';
+import { median, ratioSpread, spread } from '@dsys/bench-kit';
 import { startMembers, THIS_CHECKOUT } from './members.js';
 import { SERVICES } from './services.js';
 
 const MIN_RATIO = 0.95;
 
+interface Round {
+  readonly perSecond: number;
+  /** Processor time of all three members per call. */
+  readonly cpuUs: number;
+}
+
 const { values, positionals } = parseArgs({
   options: {
-    baseline: { type: 'string' },
-    rounds: { type: 'string', default: '9' },
+    baseline: { type: 'string', multiple: true },
+    clusters: { type: 'string', default: '3' },
+    rounds: { type: 'string', default: '5' },
     callers: { type: 'string', default: '256' },
+    'catch-up': { type: 'boolean', default: false },
   },
   allowPositionals: true,
 });
 if (values.baseline === undefined) throw new Error('Pass --baseline with the folder of a built checkout.');
+const checkouts = [THIS_CHECKOUT, ...values.baseline.map((folder) => resolve(folder))];
 const callers = Number(values.callers);
 
 for (const service of positionals.length > 0 ? positionals : Object.keys(SERVICES)) {
-  // The idle side is not suspended, because it would then elect another leader.
-  const sides = await Promise.all(
-    [THIS_CHECKOUT, resolve(values.baseline)].map(async (checkout) => ({
-      ...(await startMembers(service, checkout)),
-      rates: [] as number[],
-    })),
-  );
-  for (const { run } of sides) await run('closedLoop', callers, 3); // Warm-up
-  for (let round = 0; round < Number(values.rounds); round++)
-    for (const { run, rates } of sides) rates.push((await run('closedLoop', callers, 1)).perSecond);
-  for (const { close } of sides) await close();
-  const [own, baseline] = sides.map(({ rates }) => rates) as [number[], number[]];
-  const ratios = own.map((rate, round) => rate / baseline[round]!);
-  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-  console.log(`${service}: ${Math.round(median(own))} calls/s, ${median(ratios).toFixed(2)} × the baseline (${range})`);
-  if (median(ratios) < MIN_RATIO) process.exitCode = 1;
+  const rounds = await measure(service);
+  const rates = rounds.map((side) => side.map(({ perSecond }) => perSecond));
+  const own = rates[0]!;
+
+  console.log(service);
+  for (const [i, side] of rounds.entries()) {
+    const figures = `${spread(rates[i]!)} calls/s, ${spread(side.map(({ cpuUs }) => cpuUs))} µs per call`;
+    if (i === 0) {
+      console.log(`  this checkout: ${figures}`);
+      continue;
+    }
+    console.log(`  ${checkouts[i]}: ${figures}; this checkout runs at ${ratioSpread(own, rates[i]!)}`);
+    if (median(own.map((rate, round) => rate / rates[i]![round]!)) < MIN_RATIO) process.exitCode = 1;
+  }
+}
+
+/** Returns the rounds of each checkout. */
+async function measure(service: string): Promise<Round[][]> {
+  const rounds = checkouts.map((): Round[] => []);
+  for (let cluster = 0; cluster < Number(values.clusters); cluster++) {
+    // An idle side is not suspended, because it would then elect another leader.
+    const sides = await Promise.all(checkouts.map((checkout) => startMembers(service, checkout)));
+    for (const { run } of sides) await run('closedLoop', callers, 3); // Warm-up
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const [i, side] of sides.entries()) rounds[i]!.push(await runRound(side));
+    }
+    for (const { close } of sides) await close();
+  }
+  return rounds;
+}
+
+async function runRound({ run, cpuUs, signalFollower }: Awaited<ReturnType<typeof startMembers>>): Promise<Round> {
+  if (values['catch-up']) {
+    signalFollower('SIGSTOP');
+    await run('closedLoop', callers, 2);
+    signalFollower('SIGCONT');
+  }
+
+  const beforeUs = await cpuUs();
+  const { calls, perSecond } = await run('closedLoop', callers, 1);
+  const usedUs = (await cpuUs()) - beforeUs;
+
+  // A snapshot that has just started would otherwise slow the next side.
+  await sleep(100);
+  return { perSecond, cpuUs: usedUs / calls };
 }
