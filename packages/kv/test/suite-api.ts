@@ -46,6 +46,22 @@ export function apiTests(f: Fixture): void {
       expect([[...entry!.keyBytes], [...entry!.value]]).toEqual([[...key], [0xfe, 0, 1]]);
     });
 
+    test('concurrent writes keep their own values, whatever their sizes and encodings', async () => {
+      const texts = [64, 65, 700, 1_024, 1_025].flatMap((length) => [...'aé€語😀'].map((text) => text.repeat(length)));
+      const writes = texts.flatMap((text, i) => {
+        const reused = Buffer.from(text);
+        const written = [f.kv.put(k(`text/${100 + i}`), text), f.kv.put(k(`bytes/${100 + i}`), reused)];
+        reused.fill(7);
+        return written;
+      });
+      await Promise.all(writes);
+
+      for (const prefix of [k('text/'), k('bytes/')]) {
+        expect((await f.kv.list({ prefix })).entries.map(({ value }) => Buffer.from(value).toString())).toEqual(texts);
+      }
+      await expect(f.kv.put(k('a'), `${'x'.repeat(100)}\ud800`)).rejects.toThrow('without lone surrogates');
+    });
+
     test('list and count select by prefix or range, in either order', async () => {
       await putAll('a', 'b/1', 'b/2', 'b0', 'c');
       expect(names((await f.kv.list({ prefix: k('b/') })).entries)).toBe('b/1 b/2');

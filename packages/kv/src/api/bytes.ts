@@ -9,6 +9,12 @@ const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 const LONE_SURROGATE = /\p{Surrogate}/u;
 /** V8 allocates typed arrays up to this size on its heap, which is much faster than a call to `TextEncoder`. */
 const MAX_SHORT_LENGTH = 64;
+const MAX_SHARED_LENGTH = 1_024;
+const SHARED_BYTES = 16 * 1_024;
+
+/** The buffer of {@link valueBytesOf}. Its bytes before `sharedEnd` never change. */
+let shared = /* @__PURE__ */ new Uint8Array(0);
+let sharedEnd = 0;
 
 function shortAscii(text: string): Uint8Array | null {
   if (text.length > MAX_SHORT_LENGTH) return null;
@@ -25,16 +31,41 @@ export const isBytes = (value: unknown): value is Bytes => typeof value === 'str
 
 /** Returns bytes that the caller can no longer change. */
 export function bytesOf(argument: string, value: Bytes): Uint8Array {
-  if (typeof value === 'string') {
-    const ascii = shortAscii(value);
-    if (ascii !== null) return ascii;
-    // UTF-8 would replace every lone surrogate with U+FFFD, so different strings would become the same key.
-    if (LONE_SURROGATE.test(value)) throw outOfRange(argument, 'a string without lone surrogates', value);
-    return encoder.encode(value);
-  }
+  if (typeof value === 'string') return shortAscii(value) ?? encoder.encode(wellFormed(argument, value));
   if (isUint8Array(value)) return new Uint8Array(value);
   const hint = argument === 'value' ? ' (use putJson or JSON.stringify for other types)' : '';
   throw wrongType(argument, `a string or Uint8Array${hint}`, value);
+}
+
+/**
+ * Like {@link bytesOf}, for the value of a write. Small values share a buffer, because allocating one per write takes
+ * longer than the rest of its encoding. The result keeps that buffer alive, so drop it when the request ends.
+ */
+export function valueBytesOf(value: Bytes): Uint8Array {
+  if (!isBytes(value) || value.length <= MAX_SHORT_LENGTH || value.length > MAX_SHARED_LENGTH) {
+    return bytesOf('value', value);
+  }
+
+  // UTF-8 needs at most three bytes per UTF-16 code unit.
+  if (shared.length - sharedEnd < 3 * value.length) {
+    shared = new Uint8Array(SHARED_BYTES);
+    sharedEnd = 0;
+  }
+
+  const start = sharedEnd;
+  if (typeof value === 'string') {
+    sharedEnd += encoder.encodeInto(wellFormed('value', value), shared.subarray(start)).written;
+  } else {
+    shared.set(value, start);
+    sharedEnd += value.length;
+  }
+  return shared.subarray(start, sharedEnd);
+}
+
+/** UTF-8 would replace every lone surrogate with U+FFFD, so different strings would become the same key. */
+function wellFormed(argument: string, text: string): string {
+  if (LONE_SURROGATE.test(text)) throw outOfRange(argument, 'a string without lone surrogates', text);
+  return text;
 }
 
 export function keyOf(argument: string, key: Bytes): Uint8Array {

@@ -11,7 +11,7 @@ import type {
   RangeResponse,
 } from '../model.js';
 import { checkNames, flagOf, leaseIdOf, positiveOf } from './arguments.js';
-import { type Bytes, bytesOf, isBytes, keyOf } from './bytes.js';
+import { type Bytes, bytesOf, isBytes, keyOf, valueBytesOf } from './bytes.js';
 import { entriesOf, entryOf } from './entry.js';
 import type {
   AtRevision,
@@ -99,7 +99,7 @@ export const countRequest = (query: KeySelector & AtRevision): RangeRequest => (
 export const putRequest = (key: Bytes, value: Bytes, options: (WithLease & WithPrevious) | undefined): PutRequest => ({
   type: 'put',
   key: keyOf('key', key),
-  value: bytesOf('value', value),
+  value: valueBytesOf(value),
   lease: options?.lease === undefined ? undefined : leaseIdOf(options.lease),
   previous: flagOf('previous', options?.previous),
 });
