@@ -95,3 +95,23 @@ test.each([
     expect(cluster.warningsOf('c')).toEqual([]);
   },
 );
+
+// Services never report `stale-peers`, so the twin table cannot trigger it.
+describe.each(PROTOCOLS)('after an outage of %s', (name, protocol) => {
+  test.each(['idle', 'loaded'])('stale-peers and the peer exchange end without a restart: %s', async (load) => {
+    const { cluster } = await start(protocol);
+    for (const link of ['ac', 'bc', 'ca', 'cb']) cluster.lossyLinks.add(link);
+    await cluster.until('the warning', async () => !(await cluster.tryRead('c')) && cluster.warningsOf('c').length > 0);
+    expect(cluster.warningsOf('c')).toEqual(['stale-peers']);
+
+    cluster.lossyLinks.clear();
+    if (load === 'loaded') await cluster.read('c');
+    // An idle CASPaxos cluster sends nothing, so the warning has to expire.
+    else await cluster.wait(name === 'CASPaxos' ? 30_000 : 2_000);
+    expect([...'abc'].flatMap((id) => cluster.warningsOf(id))).toEqual([]);
+
+    cluster.exchangeFrames.length = 0;
+    await cluster.wait(3_000);
+    expect(cluster.exchangeFrames).toEqual([]);
+  });
+});

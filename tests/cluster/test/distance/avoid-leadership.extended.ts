@@ -207,6 +207,20 @@ describe.each(SERVICES)('%s', (service) => {
   });
 });
 
+test('after an idle hour as a follower, the member with the option hands over as quickly as at first', async () => {
+  const cluster = new TwoRegions('Raft');
+  cluster.area.maxRunMs += 3_600_000;
+  cluster.optionsOf = (id) => ({ avoidLeadership: id === 'n3' });
+  await cluster.run('n3', async () => {
+    await cluster.area.sleep(RETURN_MS + 3_600_000);
+    expect(cluster.elections).toHaveLength(1);
+
+    await cluster.lead('n3');
+    await cluster.area.sleep(RETURN_MS);
+    expect(['n1', 'n2']).toContain(cluster.leader);
+  });
+});
+
 test.each([
   [40, 1],
   [100, 2],

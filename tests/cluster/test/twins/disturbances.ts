@@ -1,6 +1,7 @@
 /** The rows of the twin table. */
 import { mbits } from '@dsys/scenario-kit/narrow-links';
 import { isolate } from '@dsys/scenario-kit/recovery';
+import { expect } from 'vitest';
 import type { Testbed } from './testbed.js';
 
 export interface Roles {
@@ -14,6 +15,9 @@ export interface Disturbance {
   readonly isHiddenByFailover?: true;
   /** Whether a few writes end its effects, so that the losses must be probed before the calls. */
   readonly isHiddenByWrites?: true;
+  readonly needsRaftOrPaxos?: true;
+  /** The member that sets `avoidLeadership`. */
+  readonly avoidingMember?: string;
   /** Returns the function that ends the disturbance. */
   begin(bed: Testbed, roles: Roles): () => unknown;
 }
@@ -94,6 +98,39 @@ export const DISTURBANCES = {
       // After 2 ms, their large calls are on the way.
       for (const id of clients) run.inject(`pause ${id}`, 2_000);
       return () => clients.map((id) => run.inject(`resume ${id}`));
+    },
+  },
+  'a removal stays pending until it is cancelled': {
+    // A new shard delays a removal until its clients have learned the members.
+    forMs: 20_000,
+    needsRaftOrPaxos: true,
+    begin(bed, { leader, follower }) {
+      const { probes } = bed;
+      const healthy = bed.members.find((id) => id !== leader && id !== follower)!;
+      const restart = crash(bed, follower);
+      void probes.slowestMs([leader], ({ members }) =>
+        members!.remove(healthy, { timeoutMs: 18_000 }).catch(() => undefined),
+      );
+
+      return async () => {
+        expect(probes.health()).toContain(`${healthy} warns of removal-pending`);
+        await probes.slowestMs([leader], ({ members }) => members!.add(healthy, healthy));
+        restart();
+      };
+    },
+  },
+  // The backoff lasts an hour by design. It must delay nothing but the next return.
+  'a member with avoidLeadership leads and hands over': {
+    forMs: 10_000,
+    needsRaftOrPaxos: true,
+    avoidingMember: 'n3',
+    begin({ probes }, { leader }) {
+      void probes.slowestMs([leader], (member) => member.transferLeadership!('n3'));
+
+      return async () => {
+        expect(probes.leader()).toBe('n3');
+        expect(await probes.untilMs(() => probes.leader() !== 'n3')).toBeLessThan(10_000);
+      };
     },
   },
 } satisfies Record<string, Disturbance>;

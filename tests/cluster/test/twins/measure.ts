@@ -19,7 +19,7 @@ const IDLE_SECONDS = 3;
 
 /** A probe can cure what a later one would find, so the gentlest come first. */
 export function measure(service: Service, disturbance: Disturbance, conditions: Conditions): Promise<Figures> {
-  return inTestbed(service, conditions, async (bed) => {
+  return inTestbed(service, { ...conditions, avoidingMember: disturbance.avoidingMember }, async (bed) => {
     const roles = await warmUp(bed);
     await disturb(bed, disturbance, roles);
     await settle(bed, conditions);

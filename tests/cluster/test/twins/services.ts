@@ -8,7 +8,7 @@ import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages
 import { startStore } from '../../../../packages/quorum/sim/start-store.js';
 import { service as shardedStore } from '../../../../packages/raft/sim/shards-large-calls.system.js';
 import { Recipes } from './recipes.js';
-import type { Log, Machine, Service } from './testbed.js';
+import type { Log, Machine, Service, StartOptions } from './testbed.js';
 
 const MEMBERS = ['n1', 'n2', 'n3'];
 const CLIENTS = ['c1', 'c2', 'c3'];
@@ -33,6 +33,8 @@ const memberOf = (member): Machine => ({
   health: () => member.health(),
   isLeader: () => member.leader === member.id,
   snapshot: () => member.node.takeSnapshot?.(),
+  members: member.members,
+  transferLeadership: (to) => member.node.transferLeadership(to),
 });
 
 /** Each client starts on another member, so that the loss of any member affects one. */
@@ -47,37 +49,37 @@ const replicated = (replicateIn): Service => ({
   members: MEMBERS,
   clients: CLIENTS,
   deploy: () => ({
-    async start(env, log) {
-      if (CLIENTS.includes(env.id)) return callerOf(await connect(env, log));
-      const db = await replicateIn(env, { ...meter, nodeOptions, log });
+    async start(env, options) {
+      if (CLIENTS.includes(env.id)) return callerOf(await connect(env, options.log));
+      const db = await replicateIn(env, { ...meter, nodeOptions, ...options });
       return { ...memberOf(db), ...callerOf(db) };
     },
   }),
 });
 
-async function startKv(env: ServiceEnv, log: Log, recipes?: Recipes): Promise<Machine> {
-  const kv = await openKvIn(env, { nodeOptions, log });
+async function startKv(env: ServiceEnv, options: StartOptions, recipes?: Recipes): Promise<Machine> {
+  const kv = await openKvIn(env, { nodeOptions, ...options });
   await recipes?.start(kv, env);
   return { ...memberOf(kv), read: () => kv.get(env.id), write: (bytes) => kv.put(env.id, new Uint8Array(bytes)) };
 }
 
-async function startShard(env: ServiceEnv, log: Log): Promise<Machine> {
-  const store = await shardedStore.open(env, { nodeOptions, log });
+async function startShard(env: ServiceEnv, options: StartOptions): Promise<Machine> {
+  const store = await shardedStore.open(env, { nodeOptions, ...options });
   // An upload is a transaction across both shards.
   return { ...memberOf(store), read: () => store.get(env.id), write: (bytes) => store.upload(new Uint8Array(bytes)) };
 }
 
-async function startPbft(deployment: Deployment, env: ServiceEnv, log: Log): Promise<Machine> {
+async function startPbft(deployment: Deployment, env: ServiceEnv, options: StartOptions): Promise<Machine> {
   const { id, storage, clock } = env;
   if (!PBFT_MEMBERS.includes(id)) return callerOf(deployment.connect(env.transport, clock), MAX_PBFT_BYTES);
   const [transport, clientTransport] = split(env.transport);
-  return memberOf(await deployment.start({ transport, clientTransport, storage, clock }, { ...meter, log }));
+  return memberOf(await deployment.start({ transport, clientTransport, storage, clock }, { ...meter, ...options }));
 }
 
-async function startQuorum(env: ServiceEnv, log: Log): Promise<Machine> {
+async function startQuorum(env: ServiceEnv, options: StartOptions): Promise<Machine> {
   const { id } = env;
   const prefixes = { 'atomic/': 'linearizable', 'latest/': 'last-write-wins' } as const;
-  const store = await startStore(env, MEMBERS, { prefixes, log });
+  const store = await startStore(env, MEMBERS, { prefixes, ...options });
   let writes = 0;
   return {
     health: () => store.health(),
@@ -99,7 +101,7 @@ export const SERVICES = {
     deploy() {
       const recipes = new Recipes();
       return {
-        start: (env, log) => startKv(env, log, recipes),
+        start: (env, options) => startKv(env, options, recipes),
         status: () => recipes.status(),
         afterLoss: (lost, probes) => recipes.afterLoss(lost, probes),
       };
@@ -115,7 +117,7 @@ export const SERVICES = {
     burstScale: 0.25,
     deploy() {
       const deployment = new Deployment({ checkpointSlots: 16 });
-      return { start: (env, log) => startPbft(deployment, env, log) };
+      return { start: (env, options) => startPbft(deployment, env, options) };
     },
   },
   quorum: { members: MEMBERS, clients: [], burstScale: 0.1, deploy: () => ({ start: startQuorum }) },

@@ -14,6 +14,7 @@ export interface Cell {
 function isApplicable({ service, disturbance, reportsActivity }: Cell): boolean {
   // PBFT does not use link reports.
   if (service === 'pbft' && reportsActivity) return false;
+  if ('needsRaftOrPaxos' in DISTURBANCES[disturbance]) return service !== 'pbft' && service !== 'quorum';
   return disturbance !== 'the clients pause' || SERVICES[service].clients.length > 0;
 }
 

@@ -1,4 +1,5 @@
 /** Runs a service in the simulator without random faults, so that a script can disturb and measure it. */
+import type { Members } from '@dsys/core/service';
 import { mbits, type NarrowTransport, narrowed } from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, type Figures, Probes, type Subject } from '@dsys/scenario-kit/recovery';
 import {
@@ -14,11 +15,18 @@ export type Log = (level: string, message: string) => void;
 
 export interface Machine extends Endpoint {
   snapshot?(): unknown;
+  readonly members?: Members;
+  transferLeadership?(to: string): unknown;
+}
+
+export interface StartOptions {
+  readonly log: Log;
+  readonly avoidLeadership?: true;
 }
 
 /** One deployment of a service. */
 export interface Deployed {
-  start(env: ServiceEnv, log: Log): Promise<Machine>;
+  start(env: ServiceEnv, options: StartOptions): Promise<Machine>;
   /** Describes the background work of a settled cluster. */
   status?(): string[];
   /** Measures how the background work survives the loss of a member. */
@@ -85,7 +93,7 @@ export class Testbed implements Subject<Machine> {
     return this.transports.reduce((sum, transport) => sum + transport.sentBytes(), 0);
   }
 
-  async start(env: ServiceEnv): Promise<void> {
+  async start(env: ServiceEnv, avoidLeadership: boolean): Promise<void> {
     const { id, clock, storage, signal } = env;
     const transport = narrowed(env.transport, clock, this.links);
     this.transports.push(transport);
@@ -102,14 +110,19 @@ export class Testbed implements Subject<Machine> {
     };
 
     signal.addEventListener('abort', () => this.processes.delete(id));
-    this.processes.set(id, { env, endpoint: await this.deployed.start({ ...env, transport }, log) });
+    const options = { log, ...(avoidLeadership && { avoidLeadership }) };
+    this.processes.set(id, { env, endpoint: await this.deployed.start({ ...env, transport }, options) });
   }
 }
 
 /** Starts a cluster, and returns the result of a script. It rejects if the script or any process throws. */
 export async function inTestbed(
   service: Service,
-  { seed, reportsActivity }: { readonly seed: number; readonly reportsActivity: boolean },
+  {
+    seed,
+    reportsActivity,
+    avoidingMember,
+  }: { readonly seed: number; readonly reportsActivity: boolean; readonly avoidingMember?: string },
   script: (bed: Testbed) => Promise<Figures>,
 ): Promise<Figures> {
   let figures: Figures | undefined;
@@ -128,7 +141,7 @@ export async function inTestbed(
         figures = await script(bed);
         bed.run.finish();
       } else {
-        await bed.start(env);
+        await bed.start(env, env.id === avoidingMember);
       }
       return {};
     },

@@ -30,6 +30,8 @@ const MAX_FRAME_BYTES = 8 << 20;
 const MAX_RUN_MS = 600_000;
 
 export class WideArea {
+  /** The virtual time at which a script counts as hung. */
+  maxRunMs: number = MAX_RUN_MS;
   now = 0;
   /** The round trip between two machines, in ms. */
   roundTripMs: (from: string, to: string) => number;
@@ -66,7 +68,7 @@ export class WideArea {
       await new Promise((resolve) => process.nextTick(resolve)); // Runs all pending promise callbacks.
       if (isDone) return result;
       const event = this.events.pop();
-      if (event === undefined || event.atMs > MAX_RUN_MS) throw new Error(`The script hangs at ${this.now} ms.`);
+      if (event === undefined || event.atMs > this.maxRunMs) throw new Error(`The script hangs at ${this.now} ms.`);
       this.now = event.atMs;
       event.task?.();
     }
