@@ -110,6 +110,7 @@ test('a watch needs a non-empty range and a running member, and copies its keys'
   for (const end of 'ab') await expect(watch('b', end)).rejects.toMatchObject({ code: 'empty-range' });
   await expect(watch('a', '', { fromRevision: -1 })).rejects.toThrow(/fromRevision/);
   await expect(watch('a', '', {}, { signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'aborted' });
+  await finish(a.get('started')); // A watch starts at its member's revision.
   const end = bytes('c');
   const streams = await Promise.all([watch('', ''), watch('b', ''), watch('b', '\0'), watch('a', '', { end })]);
   end.fill(1);
