@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { DnsResolver } from '../src/dns-resolver.js';
+import { sharedLookup, systemResolver } from '../src/driver/system-dns.js';
 import { ManualMachine } from './manual-harness.js';
 
 /** A name without a record fails after 5 s. */
@@ -128,4 +129,11 @@ test('beyond 1,024 names, the oldest result is forgotten', () => {
   for (const host of ['a', 'b', 'a']) lookUp([host]);
   for (let i = 0; i < 1_023; i++) lookUp([`other-${i}`]);
   expect(lookUp(['a', 'b'])).toEqual(['A at 250', 'B at 900']);
+});
+
+test('the lookup that clients use accepts no address older than 30 s', () => {
+  const lookup = vi.spyOn(systemResolver, 'lookup').mockImplementation(() => undefined);
+  onTestFinished(() => lookup.mockRestore());
+  sharedLookup('a', {}, () => undefined);
+  expect(lookup).toHaveBeenCalledWith('a', expect.any(Function), 30_000);
 });

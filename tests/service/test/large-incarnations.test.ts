@@ -45,6 +45,18 @@ test.each([2 ** 26, 2 ** 40])('after index %i, a new disk joins, repairs its log
   expect(s.member('n3').node.status().members!.voters[2]).toMatchObject({ id: 'n3', since: 2 });
 });
 
+test('a backup from after index 2^40 is restored, and the new cluster adds a member', async () => {
+  const s = await clusterAt(2 ** 40, { ids: ['n1'] });
+  await s.run(s.member('n1').call.add(1));
+  const options = await s.restore(await s.backUp('n1'), 'restored');
+  const db = await s.run(s.start('n1', options));
+
+  await s.run(db.members.add('n2', 'n2'));
+  const joined = await s.run(s.start('n2', { name: options.name }));
+  expect(await s.run(joined.call.add(1))).toBe(2);
+  expect(incarnations(s)[1]).toBeGreaterThan(2 ** 40);
+});
+
 test('a shard replaces a disk after index 2^40', async () => {
   onTestFinished(startClustersAt(2 ** 40));
   const { cluster, db, run, balances } = await shardedBank({ members: IDS }, 'Multi-Paxos');
