@@ -68,8 +68,9 @@ export const addMemberCommand: CommandSpec<ConnectionOptions & { readonly learne
       const url = address!.includes('://') ? address! : `http://${address}`;
       const { member } = await kv.call('MemberAdd', { peerURLs: [url], isLearner: learner });
       const id = member?.ID ?? 0n;
-      if (member?.name)
+      if (member?.name) {
         return report(context, json, 'added', id, `the removal of ${showText(member.name)} was cancelled`);
+      }
       return report(context, json, 'added', id, `member ${hexOf(id)} can now start at ${showText(address!, 300)}`);
     }),
 };

@@ -69,8 +69,9 @@ export class PendingRemovals implements Task {
       // The node itself refuses a malformed target.
       const voters = Array.isArray(target?.voters) ? target.voters.map((voter) => voter?.id) : [];
       const conflict = this.conflictWith(voters);
-      if (conflict !== null)
+      if (conflict !== null) {
         return { outcome: 'refused', reason: 'change-under-way', message: this.refusalFor(conflict) };
+      }
 
       this.interrupt();
       return changeMembers(target, options);
