@@ -6,16 +6,17 @@ import ConsistentHash from 'consistent-hash';
 // @ts-expect-error It has no types.
 import NodeHashRing from 'node-hashring';
 
-const POINTS = 160;
+/** Our ring keeps its default of 512 points per node, so it searches a larger table than the peers. */
+const PEER_POINTS = 160;
 const bench = new Bench('hashring-keys', { peers: ['consistent-hash', 'node-hashring'], from: import.meta.url });
 
 const nodes = Array.from({ length: 100 }, (_, i) => `cache-${i}`);
-const create = ({ Ring }: typeof hashring) => Ring.of(nodes, { pointsPerNode: POINTS });
+const create = ({ Ring }: typeof hashring) => Ring.of(nodes);
 
 function consistentHash(): unknown {
   // Its hash has 29 bits.
   const ring = new ConsistentHash({ range: 2 ** 29 });
-  for (const node of nodes) ring.add(node, POINTS);
+  for (const node of nodes) ring.add(node, PEER_POINTS);
   return ring;
 }
 
@@ -25,7 +26,7 @@ await compareOnRealKeys(bench, 'hashring', {
     call: 'it.owner(key)',
     peers: {
       'consistent-hash': { create: consistentHash, call: 'it.get(key)' },
-      'node-hashring': { create: () => new NodeHashRing(nodes, POINTS), call: 'it.findNode(key)' },
+      'node-hashring': { create: () => new NodeHashRing(nodes, PEER_POINTS), call: 'it.findNode(key)' },
     },
   },
   'three owners': {
