@@ -14,8 +14,14 @@ async function startAndHang(s: Scenario, id: string, at: 'log' | 'identity') {
   const storage = s.storage(id);
   const hang = vi.fn(never);
   const create = storage.snapshots.create.bind(storage.snapshots);
-  if (at === 'log') vi.spyOn(storage, 'append').mockImplementation(hang);
-  else vi.spyOn(storage.snapshots, 'create').mockImplementation((name) => (hasLog(storage) ? hang() : create(name)));
+  const isIdentityAfterLog = (name: string) => name.startsWith('service-identity.') && hasLog(storage);
+  if (at === 'log') {
+    vi.spyOn(storage, 'append').mockImplementation(hang);
+  } else {
+    vi.spyOn(storage.snapshots, 'create').mockImplementation((name) =>
+      isIdentityAfterLog(name) ? hang() : create(name),
+    );
+  }
   return () => hang.mock.calls.length > 0;
 }
 
