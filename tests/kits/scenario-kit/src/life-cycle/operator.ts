@@ -7,7 +7,7 @@ import { between, pick, type Random } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { ServiceClock, ServiceEnv } from '@dsys/sim';
 import { problemAfterRecovery, type Subject } from '../recovery/index.js';
-import { CLIENT, type Cluster } from './cluster.js';
+import { CLIENT, type Cluster, INITIAL_MEMBERS } from './cluster.js';
 import { hasCode, isDiskError, type Process } from './process.js';
 import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.js';
 import type { Deployment, Member } from './types.js';
@@ -15,6 +15,8 @@ import type { Deployment, Member } from './types.js';
 const POLL_MS = 50;
 /** Time within which a healthy majority must serve a call. It allows for several elections and a client's failover. */
 const LIVENESS_MS = 10_000;
+/** A client learns the members every 10 s, and each of its surveys waits a second for a silent one. */
+const CLIENT_REFRESH_MS = 13_000;
 
 /** Whether a slow flush still lengthens a member's election timeout. `status()` does not report that. */
 const hasDiskBackoff = (member: Member | null): boolean =>
@@ -210,8 +212,13 @@ export class Operator<M extends Member = Member, C = unknown> {
       isExpectedWarning: (id, code) => cluster.isExpectedWarning(id, code),
     };
 
+    // Until it has learned of a membership change, a client may fail over to a member that has gone.
+    const isClientBehind = subject.clients.length > 0 && members !== INITIAL_MEMBERS;
+    const refreshedAtMs = cluster.nowMs() + (isClientBehind ? CLIENT_REFRESH_MS : 0);
+
     // A leader's backoff does not delay its successor.
-    const isSettling = () => members.some((id) => !this.isLeader(id) && hasDiskBackoff(cluster.member(id)));
+    const isSettling = () =>
+      cluster.nowMs() < refreshedAtMs || members.some((id) => !this.isLeader(id) && hasDiskBackoff(cluster.member(id)));
     const problem = await problemAfterRecovery(subject, { ...application.allowances?.(run), isSettling });
     if (problem !== null) throw new Error(problem);
   }
