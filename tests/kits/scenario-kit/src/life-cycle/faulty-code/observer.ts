@@ -152,6 +152,7 @@ export class Observer {
     if (env === undefined || this.remainingCrashes === 0 || !chance(random, share)) return;
     this.remainingCrashes--;
     env.clock.setTimer(between(random, 0, pick(random, [2, 20, 200])), () => {
+      if (this.cluster.isProbing) return; // The episode has ended meanwhile.
       this.checks.covered(situation);
       env.exit(situation);
     });
