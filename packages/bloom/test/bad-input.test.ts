@@ -1,6 +1,13 @@
 /** Invalid options throw a `RangeError` or `TypeError` with `code: 'bad-option'` for an invalid option. */
 import { describe, expect, test } from 'vitest';
-import { BloomFilter, CountingBloomFilter, planBloomFilter } from '../src/index.js';
+import {
+  BinaryFuseFilter,
+  BloomFilter,
+  CountingBloomFilter,
+  planBloomFilter,
+  RotatingBloomFilter,
+  ScalableBloomFilter,
+} from '../src/index.js';
 
 const items = { expected: 100, falsePositiveRate: 0.01 };
 
@@ -84,3 +91,17 @@ test.each([BloomFilter, CountingBloomFilter])(
     expect(() => new Filter(1000, 4)).toThrow('BloomFilter.forItems()');
   },
 );
+
+test.each([
+  ['ScalableBloomFilter.create()', ScalableBloomFilter],
+  ['RotatingBloomFilter.forItems()', RotatingBloomFilter],
+  ['BinaryFuseFilter.build()', BinaryFuseFilter],
+])('a constructor that gets sizes, options or keys names %s', (call, Filter) => {
+  for (const args of [[], [1000, 0.01], [items], [{ ...items, generations: 3 }], [['alice', 'bob']]]) {
+    expect(() => new Filter(...args)).toThrow(call);
+  }
+});
+
+test('ScalableBloomFilter.create with numbers names its required option', () => {
+  expect(() => ScalableBloomFilter.create(1000, 0.01)).toThrow('ScalableBloomFilter.create({ falsePositiveRate })');
+});

@@ -70,7 +70,7 @@ const pair = /* @__PURE__ */ new Uint32Array(2);
  * import { BinaryFuseFilter } from '@dsys/bloom';
  *
  * const blocked = BinaryFuseFilter.build(['203.0.113.9', '198.51.100.7'], { fingerprintBits: 16 });
- * console.log(blocked.has('203.0.113.9')); // true
+ * console.log(blocked.has('203.0.113.9')); // → true
  * ```
  */
 export class BinaryFuseFilter extends Printable {
@@ -123,8 +123,11 @@ export class BinaryFuseFilter extends Printable {
    * Creates a filter that uses the given parts without copying them. Throws `TypeError` or `RangeError` for invalid
    * parts.
    */
-  constructor({ keyCount, fingerprints, seedLow, seedHigh, segmentLength, segmentCount }: FuseParts) {
+  constructor(parts: FuseParts) {
     super();
+    if (!parts?.fingerprints) throw wrongType('parts', 'from toParts() (or use BinaryFuseFilter.build())', parts);
+
+    const { keyCount, fingerprints, seedLow, seedHigh, segmentLength, segmentCount } = parts;
     const kind = Object.prototype.toString.call(fingerprints);
     if (kind !== '[object Uint8Array]' && kind !== '[object Uint16Array]') {
       throw wrongType('fingerprints', 'a Uint8Array or Uint16Array', fingerprints);

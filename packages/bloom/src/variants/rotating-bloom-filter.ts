@@ -27,6 +27,7 @@ import {
   toBytesJson,
   writeU8,
   writeU64Number,
+  wrongType,
 } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
@@ -86,9 +87,9 @@ const pair = /* @__PURE__ */ new Uint32Array(2);
  * recent.followClock(minute);
  * recent.add('event:1');
  * recent.followClock(minute + 1);
- * console.log(recent.has('event:1')); // true
+ * console.log(recent.has('event:1')); // → true
  * recent.followClock(minute + 2);
- * console.log(recent.has('event:1')); // false
+ * console.log(recent.has('event:1')); // → false
  * ```
  */
 export class RotatingBloomFilter extends Printable {
@@ -128,11 +129,16 @@ export class RotatingBloomFilter extends Printable {
    * Creates a filter that uses the given parts without copying their words. Throws `TypeError` or `RangeError` for
    * invalid parts.
    */
-  constructor({ generations, newest }: RotatingParts) {
+  constructor(parts: RotatingParts) {
     super();
+    if (!Array.isArray(parts?.generations)) {
+      throw wrongType('parts', 'from toParts() (or use RotatingBloomFilter.forItems())', parts);
+    }
+
+    const { generations, newest }: RotatingParts = parts;
     checkGenerations(generations.length);
     if (newest !== undefined) this.#period = checkInteger('newest', newest, 0);
-    this.#generations = generations.map((parts) => new BloomFilter(parts));
+    this.#generations = generations.map((generation) => new BloomFilter(generation));
     for (const other of this.#generations) checkCompatible(this.#current, other, ['layout', 'bitCount', 'hashCount']);
   }
 

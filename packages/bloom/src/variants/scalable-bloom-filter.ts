@@ -24,6 +24,7 @@ import {
   writeF64,
   writeU8,
   writeU64Number,
+  wrongType,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
@@ -91,7 +92,7 @@ const pair = /* @__PURE__ */ new Uint32Array(2);
  *
  * const seen = ScalableBloomFilter.create({ falsePositiveRate: 0.01 });
  * for (let i = 0; i < 10_000; i++) seen.add(i);
- * console.log(seen.has(42), seen.layerCount); // true 4
+ * console.log(seen.has(42), seen.layerCount); // → true 4
  * ```
  */
 export class ScalableBloomFilter extends Printable {
@@ -107,6 +108,9 @@ export class ScalableBloomFilter extends Printable {
 
   /** Creates an empty filter. Throws `RangeError` for an invalid option. */
   static create(options: ScalableOptions): ScalableBloomFilter {
+    if (typeof options === 'number') {
+      throw wrongType('options', 'an object, as in ScalableBloomFilter.create({ falsePositiveRate })', options);
+    }
     resolveOptions(
       'ScalableBloomFilter.create',
       options,
@@ -122,6 +126,7 @@ export class ScalableBloomFilter extends Printable {
    */
   constructor(parts: ScalableParts) {
     super();
+    if (!parts?.layers) throw wrongType('parts', 'from toParts() (or use ScalableBloomFilter.create())', parts);
     const { falsePositiveRate, initialCapacity, growth, tightening } = withDefaults(parts);
     this.falsePositiveRate = falsePositiveRate;
     this.initialCapacity = initialCapacity;
