@@ -5,10 +5,11 @@
 import { createHash } from 'node:crypto';
 import type { MarkdownRenderer } from 'vitepress';
 import { runsInBrowser } from '../../../scripts/check/snippets/browser.js';
-import { extract } from '../../../scripts/check/snippets/extract.js';
+import { extract, promises } from '../../../scripts/check/snippets/extract.js';
 
 /** The landing page, the guides and the packages' READMEs. */
 const MANUAL_PAGE = /^(?:index|guide\/.+|reference\/[^/]+\/index)\.md$/;
+const SYMBOL_PAGE = /^reference\/.+\/(?:classes|functions|interfaces|variables)\//;
 const CLASS_PAGE = /^reference\/.+\/classes\//;
 
 /** Blocks that continue each other have the same `program`. */
@@ -29,7 +30,8 @@ export function runnableBlocks(md: MarkdownRenderer): void {
   md.core.ruler.push('runnable_blocks', ({ src, tokens, env }) => {
     const page: string = env.relativePath ?? '';
     const isClass = CLASS_PAGE.test(page);
-    if (!isClass && !MANUAL_PAGE.test(page)) return;
+    const isSymbol = SYMBOL_PAGE.test(page);
+    if (!isSymbol && !MANUAL_PAGE.test(page)) return;
     const { snippets } = extract(page, src);
     // In reverse, because a runnable block needs the blocks that it continues, even if they import nothing.
     const runnable = new Set<number>();
@@ -39,6 +41,8 @@ export function runnableBlocks(md: MarkdownRenderer): void {
       const firstLine = token.map![0] + 2;
       const snippet = snippets.find(({ lines }) => lines.some(({ line }) => line === firstLine));
       if (snippet === undefined) continue;
+      // Examples of other symbols may need servers, unless they state their output, which the check of snippets verifies.
+      if (isSymbol && !isClass && promises(snippet).length === 0) continue;
       // A block runs without those that continue it, so they may need Node.js.
       const lines = snippet.lines.filter(({ line }) => line < token.map![1]);
       if (runsInBrowser({ ...snippet, lines })) runnable.add(snippet.line);

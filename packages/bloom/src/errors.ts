@@ -27,12 +27,13 @@ export type BloomErrorCode =
  * ```ts
  * import { BloomError, BloomFilter } from '@dsys/bloom';
  *
- * declare const a: BloomFilter, b: BloomFilter;
+ * const a = BloomFilter.forItems({ expected: 1000, falsePositiveRate: 0.01 });
+ * const b = BloomFilter.forItems({ expected: 3000, falsePositiveRate: 0.01 });
  * try {
  *   a.merge(b);
  * } catch (error) {
  *   if (!(error instanceof BloomError)) throw error;
- *   console.log(error.code, error.message);
+ *   console.log(error.code); // → unlike-filters
  * }
  * ```
  */

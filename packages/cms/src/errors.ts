@@ -33,7 +33,7 @@ export type CountMinErrorCode =
  *   CountMinSketch.create({ width: 64, depth: 4 }).merge(CountMinSketch.create({ width: 100, depth: 3 }));
  * } catch (error) {
  *   if (!(error instanceof CountMinError)) throw error;
- *   console.log(error.code, error.message);
+ *   console.log(error.code); // → different-parameters
  * }
  * ```
  */

@@ -24,6 +24,7 @@ export type { PlainCountMin } from './sketch/plain-update.js';
  *
  * const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001 });
  * hits.add('/index.html');
+ * console.log(hits.count('/index.html').estimate); // → 1
  * ```
  */
 export class CountMinSketch extends PlainCountMin {

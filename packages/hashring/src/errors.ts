@@ -48,7 +48,7 @@ export type RingErrorCode =
  * try {
  *   Ring.of(['a', 'b']).without('c');
  * } catch (error) {
- *   console.log((error as RingError).code); // unknown-node
+ *   console.log((error as RingError).code); // → unknown-node
  * }
  * ```
  */

@@ -27,12 +27,13 @@ export type HllErrorCode =
  * ```ts
  * import { HllError, HyperLogLog } from '@dsys/hll';
  *
- * declare const a: HyperLogLog, b: HyperLogLog;
+ * const a = HyperLogLog.create();
+ * const b = HyperLogLog.create({ hash: 'other' });
  * try {
  *   a.merge(b);
  * } catch (error) {
  *   if (!(error instanceof HllError)) throw error;
- *   console.log(error.code, error.message);
+ *   console.log(error.code); // → different-dialects
  * }
  * ```
  */

@@ -52,6 +52,18 @@ export interface CloseOptions {
  *
  * The log is append-only. A protocol that overwrites entries appends a truncation record, such as `truncateFrom 7`, and
  * applies it during replay. Test an implementation with `@dsys/wal/testing`.
+ *
+ * @example
+ * ```ts
+ * import type { Storage } from '@dsys/wal';
+ * import { openLog } from '@dsys/wal/file';
+ *
+ * const log: Storage = await openLog('data/n1');
+ * for await (const { position, bytes } of log.load()) console.log(position, bytes);
+ * const { last } = await log.append([new TextEncoder().encode('x = 1')]);
+ * console.log(`record ${last} is durable`);
+ * await log.close();
+ * ```
  */
 export interface Storage {
   /** Maximum record size in bytes. A larger record is rejected with a `RangeError` whose code is `record-too-large`. */

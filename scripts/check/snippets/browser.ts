@@ -1,12 +1,10 @@
 /** Decides which programs also run in a browser. The site gives those a Run button. */
 import { NODE_ENTRIES, NODE_LIBRARIES, SCOPE } from '../dependencies.js';
-import type { Snippet } from './extract.js';
+import { DECLARATION, type Snippet } from './extract.js';
 
 const IMPORT = /^(?:import\s+(?!type\b)(?:[^'";]*\sfrom\s+)?|.*(?<!\.)\bimport\()['"]([^'"]+)['"]/gm;
 /** The globals of Node.js, and the simulator's option that replaces them. */
 const NODE_GLOBAL = /\b(?:process\.\w|Buffer\.\w|setImmediate\(|import\.meta\b|globals: 'simulated')/;
-/** A declared value exists only for the compiler. */
-const DECLARATION = /^declare /m;
 
 /** Whether an import, such as `@dsys/raft/driver`, works in a browser. */
 export function isBrowserEntry(specifier: string): boolean {

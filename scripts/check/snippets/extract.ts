@@ -27,6 +27,9 @@ export interface Misuse {
   readonly what: string;
 }
 
+/** A declared value exists only for the compiler. */
+export const DECLARATION: RegExp = /^declare /m;
+
 const LANGUAGES: Readonly<Record<string, Snippet['language']>> = {
   ts: 'ts',
   typescript: 'ts',
@@ -70,7 +73,7 @@ export function extract(file: string, page: string): { snippets: Snippet[]; misu
   return { snippets, misuses };
 }
 
-/** Returns the programs in the `@example` blocks of a source file. They are compiled but not run. */
+/** Returns the programs in the `@example` blocks of a source file. Only complete ones that state their output are run. */
 export function extractExamples(file: string, source: string): { snippets: Snippet[]; misuses: Misuse[] } {
   // Everything else becomes an empty line, so that findings keep the line numbers of the source file.
   let inExample = false;
@@ -85,7 +88,9 @@ export function extractExamples(file: string, source: string): { snippets: Snipp
   });
 
   const { snippets, misuses } = extract(file, lines.join('\n'));
-  return { snippets: snippets.map((snippet) => ({ ...snippet, language: 'ts', run: false })), misuses };
+  const isRunnable = (snippet: Snippet): boolean =>
+    snippet.run && promises(snippet).length > 0 && !snippet.lines.some(({ text }) => DECLARATION.test(text));
+  return { snippets: snippets.map((snippet) => ({ ...snippet, language: 'ts', run: isRunnable(snippet) })), misuses };
 }
 
 interface Fence {

@@ -1,6 +1,6 @@
 /**
- * Compiles every program in a README, guide or TSDoc example in strict mode, and runs those from READMEs and guides
- * against the built packages. Each program is written to a file below `.snippets/`, with links to all packages.
+ * Compiles every program in a README, guide or TSDoc example in strict mode, and runs it against the built packages. An
+ * example is run only if it states its output. Each program is written below `.snippets/`, with links to all packages.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -11,7 +11,7 @@ import { extract, extractExamples, outputMismatches, type Snippet } from './extr
 
 export const snippets: Check = {
   name: 'snippets',
-  holds: 'Programs in READMEs and guides compile, run and print the stated output. TSDoc examples compile.',
+  holds: 'Programs in READMEs, guides and TSDoc examples compile, and print the stated output.',
   needsBuild: true,
   async run(root, note) {
     const found = collect(root);

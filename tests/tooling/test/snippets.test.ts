@@ -187,3 +187,13 @@ test('only fences under @example are extracted from a source file, with their li
     { file: 'x.ts', line: 6, language: 'ts', run: false, lines },
   ]);
 });
+
+test.each([
+  ['ts', ['console.log(1); // → 1'], true],
+  ['ts', ['console.log(1);'], false],
+  ['ts', ['declare const one: number;', 'console.log(one); // → 1'], false],
+  ['ts compiled: needs a server', ['console.log(1); // → 1'], false],
+])('an example is run only if it is complete and states its output (%s, %j)', (info, code, run) => {
+  const source = ['@example', fence + info, ...code, fence].map((line) => ` * ${line}`).join('\n');
+  expect(extractExamples('x.ts', source).snippets).toMatchObject([{ run }]);
+});

@@ -68,8 +68,9 @@ export interface FromBytesOptions {
  *
  * const seen = BloomFilter.forItems({ expected: 1_000_000, falsePositiveRate: 0.01 });
  * seen.add('user:42');
- * console.log(seen.has('user:42')); // always true
- * console.log(seen.has('user:43')); // false, except for false positives
+ * console.log(seen.has('user:42')); // → true
+ * // A key that was never added can be a false positive: 1 % are, once the filter is full.
+ * console.log(seen.has('user:43')); // → false
  * ```
  */
 export class BloomFilter extends CoreBloomFilter {
@@ -82,6 +83,7 @@ export class BloomFilter extends CoreBloomFilter {
    * import { BloomFilter } from '@dsys/bloom';
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * console.log(`${filter.bitCount / 8} bytes`); // → 13184 bytes
    * ```
    */
   static override forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
@@ -106,6 +108,7 @@ export class BloomFilter extends CoreBloomFilter {
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
    * filter.add('alice');
+   * console.log(filter.has('alice')); // → true
    * ```
    */
   override add(key: Key | HashedKey): void {
@@ -123,6 +126,7 @@ export class BloomFilter extends CoreBloomFilter {
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
    * filter.addMany(['alice', 'bob']);
+   * console.log(filter.has('bob'), filter.has('carol')); // → true false
    * ```
    */
   addMany(keys: KeyBatch): number {
@@ -141,11 +145,11 @@ export class BloomFilter extends CoreBloomFilter {
    *
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
    * import { BloomFilter } from '@dsys/bloom';
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
-   * await writeFile('filter.bin', filter.toBytes());
+   * const bytes = filter.toBytes(); // Write these to a file, or send them to another process.
+   * console.log(bytes.length); // → 13224
    * ```
    */
   toBytes(): Uint8Array<ArrayBuffer> {
@@ -171,10 +175,12 @@ export class BloomFilter extends CoreBloomFilter {
    * @throws RangeError if `view` is set and the bytes are not 4-byte aligned.
    * @example
    * ```ts
-   * import { readFile } from 'node:fs/promises';
    * import { BloomFilter } from '@dsys/bloom';
    *
-   * const filter = BloomFilter.fromBytes(await readFile('filter.bin'));
+   * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
+   * filter.add('alice');
+   * const bytes = filter.toBytes(); // Or the contents of a file.
+   * console.log(BloomFilter.fromBytes(bytes).has('alice')); // → true
    * ```
    */
   static fromBytes(bytes: Uint8Array, options: FromBytesOptions = {}): BloomFilter {

@@ -47,7 +47,8 @@ const pair = /* @__PURE__ */ new Uint32Array(2);
  * import { BloomFilter } from '@dsys/bloom/lean';
  *
  * const seen = BloomFilter.forItems({ expected: 1000, falsePositiveRate: 0.01 });
- * if (seen.addIfNew('event:1')) console.log('first occurrence');
+ * console.log(seen.addIfNew('event:1')); // → true
+ * console.log(seen.addIfNew('event:1')); // → false
  * ```
  */
 export class CoreBloomFilter extends Printable implements BloomParameters {
@@ -121,8 +122,8 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * import { BloomFilter } from '@dsys/bloom';
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
-   * filter.addIfNew('event:1'); // true
-   * filter.addIfNew('event:1'); // false
+   * console.log(filter.addIfNew('event:1')); // → true
+   * console.log(filter.addIfNew('event:1')); // → false
    * ```
    */
   addIfNew(key: Key | HashedKey): boolean {
@@ -141,7 +142,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
    * filter.add('alice');
-   * filter.has('alice'); // true
+   * console.log(filter.has('alice')); // → true
    * ```
    */
   has(key: Key | HashedKey): boolean {
@@ -163,7 +164,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
    * const other = filter.clone();
    * other.add('bob');
-   * filter.merge(other).has('bob'); // true
+   * console.log(filter.merge(other).has('bob')); // → true
    * ```
    */
   merge(other: CoreBloomFilter): this {
@@ -216,8 +217,8 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * import { BloomFilter } from '@dsys/bloom';
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
-   * filter.add('alice');
-   * const usedShare = filter.estimateCount() / 10_000;
+   * for (let i = 0; i < 5000; i++) filter.add(`user:${i}`);
+   * console.log(Math.round(filter.estimateCount())); // → 4998
    * ```
    */
   estimateCount(): number {
@@ -237,7 +238,8 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * import { BloomFilter } from '@dsys/bloom';
    *
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
-   * const isOverfull = filter.estimateFalsePositiveRate() > 0.01;
+   * for (let i = 0; i < 20_000; i++) filter.add(`user:${i}`); // Twice as many as expected.
+   * console.log(filter.estimateFalsePositiveRate().toFixed(2)); // → 0.15
    * ```
    */
   estimateFalsePositiveRate(): number {
@@ -256,7 +258,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * const filter = BloomFilter.forItems({ expected: 10_000, falsePositiveRate: 0.01 });
    * filter.add('alice');
    * filter.clear();
-   * filter.has('alice'); // false
+   * console.log(filter.has('alice')); // → false
    * ```
    */
   clear(): void {

@@ -66,7 +66,7 @@ const CLASSIC_BELOW = 0.001;
  * import { planBloomFilter } from '@dsys/bloom';
  *
  * const { bitCount } = planBloomFilter({ expected: 1_000_000, falsePositiveRate: 0.01 });
- * console.log(`${bitCount / 8} bytes`);
+ * console.log(`${bitCount / 8} bytes`); // → 1316160 bytes
  * ```
  */
 export function planBloomFilter(options: ItemOptions): BloomPlan {
@@ -136,7 +136,7 @@ function planClassic(expected: number, wanted: number): [bitCount: number, hashC
  * ```ts
  * import { splitBlockRate } from '@dsys/bloom';
  *
- * splitBlockRate(256 / 10.5); // about 0.01
+ * console.log(splitBlockRate(256 / 10.5).toFixed(3)); // → 0.010
  * ```
  */
 export function splitBlockRate(itemsPerBlock: number): number {
@@ -167,7 +167,7 @@ export function splitBlockRate(itemsPerBlock: number): number {
  * ```ts
  * import { classicRate } from '@dsys/bloom';
  *
- * classicRate(9.6, 7); // about 0.01
+ * console.log(classicRate(9.6, 7).toFixed(3)); // → 0.010
  * ```
  */
 export function classicRate(bitsPerItem: number, hashCount: number): number {

@@ -92,7 +92,7 @@ const places = /* @__PURE__ */ new Uint32Array(MAX_HASHES);
  * const carts = CountingBloomFilter.forItems({ expected: 1000, falsePositiveRate: 0.01 });
  * carts.add('cart:7');
  * carts.remove('cart:7');
- * console.log(carts.has('cart:7')); // false
+ * console.log(carts.has('cart:7')); // → false
  * ```
  */
 export class CountingBloomFilter extends Printable {

@@ -53,11 +53,12 @@ export interface TransferableMessage<S extends Transferable = Transferable> {
  *
  * @example
  * ```ts
- * import { CountMinSketch, toTransferable } from '@dsys/cms';
+ * import { CountMinSketch, fromTransferable, toTransferable } from '@dsys/cms';
  *
- * declare const worker: { postMessage(message: unknown, transfer: ArrayBufferLike[]): void };
- * const { message, transfer } = toTransferable(CountMinSketch.create({ width: 1024, depth: 4 }));
- * worker.postMessage(message, transfer);
+ * const hits = CountMinSketch.create({ width: 1024, depth: 4 });
+ * hits.add('/home', 3);
+ * const { message, transfer } = toTransferable(hits); // For worker.postMessage(message, transfer).
+ * console.log(fromTransferable(message).total); // → 3
  * ```
  */
 export function toTransferable<S extends Transferable>(sketch: S): TransferableMessage<S> {
@@ -104,10 +105,11 @@ function messageOf(sketch: Transferable): CountMinMessage {
  * @throws TypeError or RangeError if the message is invalid.
  * @example
  * ```ts
- * import { type CountMinMessage, type CountMinSketch, fromTransferable } from '@dsys/cms';
+ * import { CountMinSketch, fromTransferable, toTransferable } from '@dsys/cms';
  *
- * declare const message: CountMinMessage<CountMinSketch>; // received by the worker
- * const sketch = fromTransferable(message);
+ * const { message } = toTransferable(CountMinSketch.create({ width: 1024, depth: 4 }));
+ * const sketch = fromTransferable(message); // In the worker that receives the message.
+ * console.log(sketch.width, sketch.depth); // → 1024 4
  * ```
  */
 export function fromTransferable<S extends Transferable>(message: CountMinMessage<S>): S {

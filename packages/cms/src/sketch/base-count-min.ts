@@ -153,6 +153,7 @@ export abstract class BaseCountMin extends Printable {
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
    * sketch.add('/home');
    * sketch.add('/search', 5);
+   * console.log(sketch.count('/search').estimate, sketch.total); // → 5 6
    * ```
    */
   add(key: Key | HashedKey, n = 1): void {
@@ -174,7 +175,7 @@ export abstract class BaseCountMin extends Printable {
    *
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
    * sketch.add('/home', 3);
-   * sketch.count('/home').estimate; // 3
+   * console.log(sketch.count('/home').estimate); // → 3
    * ```
    */
   count(key: Key | HashedKey): Count {
@@ -193,7 +194,7 @@ export abstract class BaseCountMin extends Printable {
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
    * sketch.add('/home', 10);
    * sketch.decay(0.5);
-   * sketch.count('/home').estimate; // 5
+   * console.log(sketch.count('/home').estimate); // → 5
    * ```
    */
   decay(factor: number): void {
@@ -210,7 +211,7 @@ export abstract class BaseCountMin extends Printable {
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
    * sketch.add('/home');
    * sketch.clear();
-   * sketch.total; // 0
+   * console.log(sketch.total); // → 0
    * ```
    */
   clear(): void {

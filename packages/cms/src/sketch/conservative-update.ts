@@ -18,7 +18,7 @@ import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
  *
  * const hits = ConservativeCountMin.forError({ epsilon: 0.001, delta: 0.001 });
  * hits.add('/index.html', 3);
- * console.log(hits.count('/index.html').estimate); // 3
+ * console.log(hits.count('/index.html').estimate); // → 3
  * ```
  */
 export class ConservativeCountMin extends BaseCountMin {

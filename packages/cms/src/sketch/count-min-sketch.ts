@@ -33,7 +33,7 @@ import { PlainCountMin, plainTable } from './plain-update.js';
  * const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001 });
  * hits.addMany(['/index.html', '/about', '/index.html']);
  * const { estimate, lower, upper } = hits.count('/index.html');
- * console.log({ estimate, lower, upper });
+ * console.log({ estimate, lower, upper }); // → { estimate: 2, lower: 2, upper: 2 }
  * ```
  */
 export class CountMinSketch extends PlainCountMin {
@@ -47,6 +47,7 @@ export class CountMinSketch extends PlainCountMin {
    *
    * // With probability 99 %, an estimate is too high by at most 0.1 % of the total.
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
+   * console.log(sketch.width, sketch.depth); // → 2719 5
    * ```
    */
   static forError(
@@ -125,10 +126,12 @@ export class CountMinSketch extends PlainCountMin {
    *
    * @example
    * ```ts
-   * import { readFile } from 'node:fs/promises';
    * import { CountMinSketch } from '@dsys/cms';
    *
-   * const sketch = CountMinSketch.fromBytes(await readFile('counts.bin'));
+   * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
+   * sketch.add('/home', 3);
+   * const bytes = sketch.toBytes(); // Or the contents of a file.
+   * console.log(CountMinSketch.fromBytes(bytes).count('/home').estimate); // → 3
    * ```
    */
   static fromBytes(bytes: Uint8Array, options?: ReadOptions): CountMinSketch {
@@ -182,11 +185,11 @@ export class CountMinSketch extends PlainCountMin {
    *
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
    * import { CountMinSketch } from '@dsys/cms';
    *
    * const sketch = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
-   * await writeFile('counts.bin', sketch.toBytes());
+   * const bytes = sketch.toBytes(); // Write these to a file, or send them to another process.
+   * console.log(bytes.length); // → 54444
    * ```
    */
   toBytes(): Uint8Array<ArrayBuffer> {

@@ -26,7 +26,7 @@ export interface KOption {
  *
  * const top = CountMinTopK.forError({ k: 10, epsilon: 0.001, delta: 0.001 });
  * top.addMany(['a', 'b', 'a']);
- * console.log(top.top(1)[0]?.key); // a
+ * console.log(top.top(1)[0]?.key); // → a
  * ```
  */
 export class CountMinTopK extends BaseTopK {

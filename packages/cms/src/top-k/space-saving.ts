@@ -33,7 +33,7 @@ export interface SpaceSavingOptions {
  *
  * const top = SpaceSaving.create({ capacity: 1000 });
  * top.addMany(['a', 'b', 'a']);
- * for (const { key, estimate } of top.top(10)) console.log(key, estimate);
+ * console.log(top.top(10).map(({ key, estimate }) => `${key}: ${estimate}`)); // → [ 'a: 2', 'b: 1' ]
  * ```
  */
 export class SpaceSaving extends BaseTopK {

@@ -18,7 +18,7 @@ export type TopK = SpaceSaving | CountMinTopK;
  *
  * const top = TopK.spaceSaving({ capacity: 1000 });
  * top.addMany(['a', 'b', 'a']);
- * console.log(TopK.fromBytes(top.toBytes()).top(1)[0]?.key); // a
+ * console.log(top.top(10).map(({ key, estimate }) => `${key}: ${estimate}`)); // → [ 'a: 2', 'b: 1' ]
  * ```
  */
 export const TopK: {

@@ -69,7 +69,7 @@ const VERSION = 1;
  *
  * const latencies = DyadicCountMin.forError({ bits: 24, epsilon: 0.01, delta: 0.01 });
  * latencies.addMany([120, 340, 95, 2200, 101]);
- * console.log(latencies.quantile(0.5), latencies.range(100, 400).estimate); // 120 3
+ * console.log(latencies.quantile(0.5), latencies.range(100, 400).estimate); // → 120 3
  * ```
  */
 export class DyadicCountMin extends Printable {

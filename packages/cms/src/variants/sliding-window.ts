@@ -62,7 +62,7 @@ const MAX_PANES = 4096;
  * lastHour.followClock(Math.floor(Date.now() / 60_000));
  * lastHour.add('10.0.0.1');
  * const lastFiveMinutes = lastHour.count('10.0.0.1', { last: 5 });
- * console.log(lastFiveMinutes.estimate);
+ * console.log(lastFiveMinutes.estimate); // → 1
  * ```
  */
 export class WindowedCountMin extends Printable {

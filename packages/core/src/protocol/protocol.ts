@@ -41,6 +41,27 @@ export interface Recovered<V extends ProtocolTypes> {
 /**
  * Everything that the driver and the simulator need to run a protocol: serialization and crash recovery. All functions
  * must be pure.
+ *
+ * @example
+ * ```ts
+ * import type { CoreOf, Protocol, ProtocolTypes } from '@dsys/core';
+ * import { Driver } from '@dsys/core/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ *
+ * type Types = ProtocolTypes & { message: string };
+ * declare function createCore(): CoreOf<Types>; // Returns your protocol's state machine.
+ * const protocol: Protocol<Types> = {
+ *   name: 'ping',
+ *   recover: () => ({ core: createCore(), outputs: [] }),
+ *   encodeMessage: (message) => new TextEncoder().encode(message),
+ *   decodeMessage: (bytes) => new TextDecoder().decode(bytes),
+ *   fingerprintMessage: (message) => message,
+ *   encodeRecords: () => [], // This protocol persists nothing.
+ *   fingerprintRecords: () => '',
+ * };
+ * const transport = memoryNetwork().join('n1');
+ * const node = await Driver.start({ protocol, options: {}, id: 'n1', transport });
+ * ```
  */
 export interface Protocol<V extends ProtocolTypes> {
   /** The protocol's name in traces and metrics, such as `raft`. */

@@ -47,7 +47,10 @@ export interface PlanSide {
  *
  * const before = Ring.of(['a', 'b', 'c']);
  * const plan = diff(before, before.with('d'), { replicas: 2 });
- * for (const { from, to, share } of plan.matrix) console.log(`copy ${share} of the keys from ${from} to ${to}`);
+ * console.log(plan.moved.toFixed(2)); // → 0.46
+ * for (const { from, to, share } of plan.matrix) {
+ *   console.log(`copy ${Math.round(100 * share)} % of the keys from ${from} to ${to}`);
+ * }
  * ```
  */
 export function diff(before: PlanSide, after: PlanSide, options: DiffOptions = {}): MigrationPlan {

@@ -78,7 +78,7 @@ interface PlanParts {
  * const ring = Ring.of(['a', 'b', 'c']);
  * const stored = JSON.stringify(diff(ring, ring.without('c')));
  * const plan = MigrationPlan.from(JSON.parse(stored));
- * console.log(plan.moves('user:42')?.copies ?? 'does not move');
+ * console.log(plan.moves('user:42')?.copies ?? 'does not move'); // → does not move
  * ```
  */
 export class MigrationPlan extends Printable {

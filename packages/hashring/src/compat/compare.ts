@@ -63,9 +63,10 @@ export interface Comparison {
  *
  * @example
  * ```ts
- * import { compare, libketama, uhashring } from '@dsys/hashring/compat';
+ * import { compare, libketama, nginx } from '@dsys/hashring/compat';
  *
- * const { moved, sentence } = compare(libketama(), uhashring(), ['10.0.0.1:11211', '10.0.0.2:11211']);
+ * const { moved } = compare(libketama(), nginx(), ['10.0.0.1:11211', '10.0.0.2:11211']);
+ * console.log(moved.toFixed(2)); // → 0.50
  * ```
  */
 export function compare<N extends RingNode>(

@@ -43,6 +43,7 @@ export interface EnvoyMaglevOptions {
  * import { EnvoyMaglev } from '@dsys/hashring/compat';
  *
  * const host = EnvoyMaglev.of(['10.0.0.1:8080', '10.0.0.2:8080']).owner('user:42');
+ * console.log(host); // → 10.0.0.2:8080
  * ```
  */
 export class EnvoyMaglev<N extends RingNode = RingNode> extends Printable implements Removable<N>, Weighted<N> {

@@ -58,6 +58,7 @@ export interface EnvoyRingOptions {
  * import { envoyRing } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['10.0.0.1:8080', '10.0.0.2:8080'], { dialect: envoyRing({ minimumRingSize: 4096 }) });
+ * console.log(ring.owner('user:42')); // → 10.0.0.1:8080
  * ```
  */
 export function envoyRing(options: EnvoyRingOptions = {}): CompatDialect {

@@ -57,6 +57,7 @@ export interface HaproxyOptions {
  * import { haproxy } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['web-1', 'web-2'], { dialect: haproxy({ ids: 'listed' }) });
+ * console.log(ring.owner('/index.html')); // → web-2
  * ```
  */
 export function haproxy(options: HaproxyOptions = {}): CompatDialect {

@@ -38,6 +38,7 @@ const KAFKA_SEED = 0x9747b28c;
  * import { kafkaPartition } from '@dsys/hashring/compat';
  *
  * const partition = kafkaPartition('user:42', 12);
+ * console.log(partition); // → 1
  * ```
  */
 export function kafkaPartition(key: RecordKey, partitions: number, client: KafkaClient = 'java'): number {
@@ -68,6 +69,7 @@ function checkClient(client: unknown): void {
  * import { KafkaPartitions } from '@dsys/hashring/compat';
  *
  * const partition = KafkaPartitions.of(['p0', 'p1', 'p2'], { client: 'librdkafka' }).owner('user:42');
+ * console.log(partition); // → p1
  * ```
  */
 export class KafkaPartitions<N extends RingNode = RingNode> extends Printable implements Placement<N> {

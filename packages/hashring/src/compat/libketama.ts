@@ -23,9 +23,11 @@ import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
  *
  * @example
  * ```ts
+ * import { Ring } from '@dsys/hashring';
  * import { libketama } from '@dsys/hashring/compat';
  *
- * const dialect = libketama(); // pass to Ring.of(servers, { dialect })
+ * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libketama() });
+ * console.log(ring.owner('user:42')); // → 10.0.0.1:11211
  * ```
  */
 export function libketama(): CompatDialect {

@@ -50,6 +50,7 @@ export interface LibmemcachedOptions {
  * import { libmemcached } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libmemcached() });
+ * console.log(ring.owner('user:42')); // → 10.0.0.2:11211
  * ```
  */
 export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
@@ -102,6 +103,7 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
  * import { libmemcachedWeighted } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libmemcachedWeighted() });
+ * console.log(ring.owner('user:42')); // → 10.0.0.1:11211
  * ```
  */
 export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatDialect {

@@ -29,6 +29,7 @@ import { type CompatDialect, fixedPoints } from './rules.js';
  * import { nginx } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['10.0.0.1:8080', '10.0.0.2:8080'], { dialect: nginx() });
+ * console.log(ring.owner('/index.html')); // → 10.0.0.1:8080
  * ```
  */
 export function nginx(): CompatDialect {

@@ -29,9 +29,12 @@ export interface NpmDialectOptions {
  *
  * @example
  * ```ts
+ * import { Ring } from '@dsys/hashring';
  * import { npmHashringDialect } from '@dsys/hashring/compat';
  *
- * const dialect = npmHashringDialect({ defaultPort: 11211 }); // pass to Ring.of(servers, { dialect })
+ * const dialect = npmHashringDialect({ defaultPort: 11211 });
+ * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect });
+ * console.log(ring.owner('user:42')); // → 10.0.0.1:11211
  * ```
  */
 export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDialect {

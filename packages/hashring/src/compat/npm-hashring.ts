@@ -30,6 +30,7 @@ import { npmHashringDigests } from './point-count.js';
  * import { NpmHashring } from '@dsys/hashring/compat';
  *
  * const server = new NpmHashring(['10.0.0.1:11211', '10.0.0.2:11211']).get('user:42');
+ * console.log(server); // → 10.0.0.1:11211
  * ```
  */
 export class NpmHashring extends Printable {

@@ -22,6 +22,7 @@ import { type CompatDialect, fixedPoints } from './rules.js';
  * import { pythonHashRing } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: pythonHashRing() });
+ * console.log(ring.owner('user:42')); // → cache-1
  * ```
  */
 export function pythonHashRing(): CompatDialect {
@@ -62,6 +63,7 @@ export function pythonHashRing(): CompatDialect {
  * import { uhashring } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: uhashring() });
+ * console.log(ring.owner('user:42')); // → cache-1
  * ```
  */
 export function uhashring(): CompatDialect {

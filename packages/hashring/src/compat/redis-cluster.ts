@@ -37,7 +37,7 @@ export interface SlotMove {
  * ```ts
  * import { keySlot } from '@dsys/hashring/compat';
  *
- * console.log(keySlot('{user:42}:name') === keySlot('{user:42}:mail')); // true
+ * console.log(keySlot('{user:42}:name') === keySlot('{user:42}:mail')); // → true
  * ```
  */
 export function keySlot(key: Key): number {
@@ -51,7 +51,7 @@ export function keySlot(key: Key): number {
  * ```ts
  * import { evenSlots } from '@dsys/hashring/compat';
  *
- * evenSlots(3); // [0, 5460], [5461, 10922], [10923, 16383]
+ * console.log(evenSlots(3)); // → [ [ 0, 5460 ], [ 5461, 10922 ], [ 10923, 16383 ] ]
  * ```
  */
 export function evenSlots(masters: number): SlotRange[] {
@@ -83,7 +83,7 @@ export function evenSlots(masters: number): SlotRange[] {
  * import { evenSlots, RedisCluster } from '@dsys/hashring/compat';
  *
  * const cluster = RedisCluster.of(evenSlots(3).map((range, i) => ({ id: `redis-${i}`, slots: [range] })));
- * console.log(cluster.owner('user:42').id);
+ * console.log(cluster.owner('user:42').id); // → redis-2
  * ```
  */
 export class RedisCluster<N extends SlotNode = SlotNode> extends Printable implements Placement<N> {

@@ -47,6 +47,7 @@ export interface SpymemcachedOptions {
  * import { spymemcached } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: spymemcached({ client: 'java' }) });
+ * console.log(ring.owner('user:42')); // → 10.0.0.1:11211
  * ```
  */
 export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {

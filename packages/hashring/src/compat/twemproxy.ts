@@ -60,6 +60,7 @@ export interface TwemproxyOptions {
  * import { twemproxy } from '@dsys/hashring/compat';
  *
  * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: twemproxy({ hashTag: '{}' }) });
+ * console.log(ring.owner('{user:42}:name'), ring.owner('{user:42}:mail')); // → cache-2 cache-2
  * ```
  */
 export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {

@@ -85,6 +85,7 @@ const MAX_CAUSES = 4;
  *
  * // For a client that throws an error with the status of the response.
  * const isFailure = (error: unknown) => isConnectionError(error) || (error as { status?: number }).status === 503;
+ * console.log(isFailure({ status: 503 }), isFailure({ status: 404 })); // → true false
  * ```
  */
 export function isConnectionError(error: unknown): boolean {

@@ -25,9 +25,16 @@ export type PoolErrorCode =
  *
  * @example
  * ```ts
- * import { PoolError } from '@dsys/hashring/pool';
+ * import { openPool, PoolError } from '@dsys/hashring/pool';
  *
- * const httpStatusOf = (error: unknown) => (error instanceof PoolError && error.code === 'timeout' ? 504 : 502);
+ * const pool = openPool({ nodes: ['cache-1'], open: () => new Map<string, string>() });
+ * await pool.close();
+ * try {
+ *   await pool.run('user:42', (client) => client.get('user:42'));
+ * } catch (error) {
+ *   if (!(error instanceof PoolError)) throw error;
+ *   console.log(error.code); // → closed
+ * }
  * ```
  */
 export class PoolError extends BrandedError {

@@ -47,7 +47,7 @@ declare const console: { warn(message: string): void };
  *
  * @throws RangeError or TypeError if an option is invalid or unknown.
  * @example
- * ```ts
+ * ```ts compiled: needs HTTP servers
  * import { openPool } from '@dsys/hashring/pool';
  *
  * const pool = openPool({

@@ -23,7 +23,7 @@ export interface RunContext<N extends RingNode = RingNode> extends CallContext<N
    * `signal`, catch this error and close the stream.
    * @throws TypeError if the callback has already thrown, or returned without a hold.
    * @example
-   * ```ts
+   * ```ts compiled: needs HTTP servers
    * import { openPool } from '@dsys/hashring/pool';
    *
    * const pool = openPool({ nodes: ['http://10.0.0.1:8080', 'http://10.0.0.2:8080'], open: (origin) => origin });
@@ -89,7 +89,21 @@ export interface PoolEvents<N extends RingNode = RingNode> {
   error: { readonly during: 'nodes' | 'open' | 'reset' | 'close'; readonly node?: N; readonly error: unknown };
 }
 
-/** One client of type `C` per node, with calls routed by key. Create it with {@link openPool}. */
+/**
+ * One client of type `C` per node, with calls routed by key. Create it with {@link openPool}.
+ *
+ * @example
+ * ```ts
+ * import { openPool } from '@dsys/hashring/pool';
+ *
+ * // A real `open` returns a client of the node, such as a Redis connection.
+ * const pool = openPool({ nodes: ['cache-1', 'cache-2'], open: () => new Map<string, string>() });
+ * await pool.run('user:42', (client) => client.set('user:42', 'Ada'));
+ * console.log(await pool.run('user:42', (client) => client.get('user:42'))); // → Ada
+ * console.log(pool.owner('user:42')); // → cache-1
+ * await pool.close();
+ * ```
+ */
 export interface Pool<N extends RingNode, C> {
   /**
    * Resolves when the first list has arrived. Calls made earlier wait for it. It also resolves if five polls have
@@ -104,10 +118,12 @@ export interface Pool<N extends RingNode, C> {
    * @throws PoolError if the call timed out or could not be sent. Otherwise, the error of the last attempt.
    * @example
    * ```ts
-   * import type { Pool } from '@dsys/hashring/pool';
+   * import { openPool } from '@dsys/hashring/pool';
    *
-   * declare const pool: Pool<string, { get(key: string): Promise<string | null> }>;
-   * const value = await pool.run('user:42', (client) => client.get('user:42'));
+   * const pool = openPool({ nodes: ['cache-1', 'cache-2'], open: () => new Map<string, string>() });
+   * await pool.run('user:42', (client) => client.set('user:42', 'Ada'));
+   * console.log(await pool.run('user:42', (client) => client.get('user:42'))); // → Ada
+   * await pool.close();
    * ```
    */
   run<T>(key: Key, call: (client: C, context: RunContext<N>) => T, options?: RunOptions): Promise<Awaited<T>>;
@@ -131,10 +147,13 @@ export interface Pool<N extends RingNode, C> {
    * @throws PoolError `closed` if the pool is closed.
    * @example
    * ```ts
-   * import type { Pool } from '@dsys/hashring/pool';
+   * import { openPool } from '@dsys/hashring/pool';
    *
-   * declare const pool: Pool<string, unknown>;
-   * pool.setNodes(['cache-1:6379', 'cache-2:6379']);
+   * const nodes = ['cache-1', 'cache-2'];
+   * const pool = openPool({ nodes, open: (id) => `client of ${id}` });
+   * pool.setNodes(['cache-3', 'cache-4']);
+   * console.log(await pool.run('user:42', (client) => client)); // → client of cache-4
+   * await pool.close();
    * ```
    */
   setNodes(nodes: Iterable<N>): void;

@@ -65,6 +65,7 @@ const CAPABILITIES = {
  * import { Ring } from '@dsys/hashring/lean';
  *
  * const owner = Ring.of(['a', 'b', 'c']).owner('user:42');
+ * console.log(owner); // → a
  * ```
  */
 export class CoreRing<N extends RingNode = RingNode> extends Printable implements Ranked<N>, Removable<N>, Weighted<N> {
@@ -133,7 +134,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    * import { Ring } from '@dsys/hashring';
    *
    * const ring = Ring.of(['a', 'b', 'c']);
-   * const server = ring.owner('user:42');
+   * console.log(ring.owner('user:42')); // → a
    * ```
    */
   owner(key: Key): N {
@@ -158,7 +159,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    * import { Ring } from '@dsys/hashring';
    *
    * const ring = Ring.of(['a', 'b', 'c']);
-   * const [first, second] = ring.ownerMany(['user:1', 'user:2']);
+   * console.log(ring.ownerMany(['user:1', 'user:2'])); // → [ 'c', 'a' ]
    * ```
    */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
@@ -180,6 +181,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    * import { Ring } from '@dsys/hashring';
    *
    * const [primary, backup] = Ring.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+   * console.log(primary, backup); // → a c
    * ```
    */
   owners(key: Key, options: OwnersOptions<N>): N[] {
@@ -221,6 +223,8 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const larger = ring.with('d');
+   * console.log(larger.nodes); // → [ 'a', 'b', 'c', 'd' ]
+   * console.log(ring.nodes); // → [ 'a', 'b', 'c' ]
    * ```
    */
   with<M extends RingNode>(node: M): CoreRing<N | M> {
@@ -237,6 +241,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const smaller = ring.without('b');
+   * console.log(smaller.nodes); // → [ 'a', 'c' ]
    * ```
    */
   without(id: string): CoreRing<N> {
@@ -255,6 +260,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const changed = ring.reweight('a', 2); // 'a' gets about twice as many keys as 'b'.
+   * console.log(changed.weightOf('a'), changed.weightOf('b')); // → 2 1
    * ```
    */
   reweight(id: string, weight: number): CoreRing<N> {
@@ -271,6 +277,7 @@ export class CoreRing<N extends RingNode = RingNode> extends Printable implement
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const changed = ring.apply({ remove: ['a'], add: ['d'], reweight: { b: 2 } });
+   * console.log(changed.nodes, changed.weightOf('b')); // → [ 'b', 'c', 'd' ] 2
    * ```
    */
   apply<M extends RingNode = N>(change: RingChange<M>): CoreRing<N | M> {

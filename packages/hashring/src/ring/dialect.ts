@@ -55,6 +55,7 @@ export interface Bounds {
  *     members.map(({ id, weight }) => Uint32Array.from({ length: count * weight }, (_, i) => position(`${id}-${i}`))),
  * };
  * const ring = Ring.of(['a', 'b', 'c'], { dialect });
+ * console.log(ring.owner('user:42')); // → c
  * ```
  */
 export interface RingDialect {

@@ -31,7 +31,9 @@ export interface RingChanged<N extends RingNode = RingNode> {
  * import { Ring, RingManager } from '@dsys/hashring';
  *
  * const manager = new RingManager(Ring.of(['a', 'b']));
- * manager.on('change', (change) => console.log(change.epoch, change.plan().moved));
+ * manager.on('change', (change) => {
+ *   console.log(change.epoch, change.plan().moved.toFixed(2)); // → 1 0.34
+ * });
  * manager.add('c');
  * ```
  */

@@ -45,9 +45,10 @@ export interface RestoreOptions<N extends RingNode = Member> {
  *   { id: 'cache-1', host: '10.0.0.1' },
  *   { id: 'cache-2', host: '10.0.0.2', weight: 2 },
  * ]);
- * console.log(ring.owner('user:42').host);
- * console.log(ring.owners('user:42', { n: 2 }));
+ * console.log(ring.owner('user:42').host); // → 10.0.0.1
+ * console.log(ring.owners('user:42', { n: 2 }).map(({ id }) => id)); // → [ 'cache-1', 'cache-2' ]
  * const changed = ring.with({ id: 'cache-3', host: '10.0.0.3' }).without('cache-1');
+ * console.log(changed.owner('user:42').host); // → 10.0.0.2
  * ```
  */
 export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
@@ -62,6 +63,8 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    *
    * const equal = Ring.of(['a', 'b', 'c']);
    * const weighted = Ring.of([{ id: 'small' }, { id: 'large', weight: 2 }]);
+   * console.log(equal.owner('user:42')); // → a
+   * console.log(weighted.owner('user:42')); // → { id: 'small' }
    * ```
    */
   static override of(nodes: Iterable<string>, options?: RingOptions): Ring<string>;
@@ -86,10 +89,10 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    * {@link Ring.of}.
    * @example
    * ```ts
-   * import { readFile } from 'node:fs/promises';
    * import { Ring } from '@dsys/hashring';
    *
-   * const ring = Ring.from(await readFile('ring.bin'));
+   * const bytes = Ring.of(['a', 'b', 'c']).toBytes(); // Or the contents of a file.
+   * console.log(Ring.from(bytes).owner('user:42').id); // → a
    * ```
    */
   static from(
@@ -142,6 +145,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    * import { Ring } from '@dsys/hashring';
    *
    * const [primary, backup] = Ring.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+   * console.log(primary, backup); // → a c
    * ```
    */
   override owners(key: Key, options: OwnersOptions<N>): N[] {
@@ -158,6 +162,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const { maxOverMean } = ring.ownership(); // 1 is a perfect balance.
+   * console.log(maxOverMean.toFixed(2)); // → 1.02
    * ```
    */
   ownership(): Ownership<N> {
@@ -207,6 +212,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    *
    * const ring = Ring.of(['a', 'b', 'c']);
    * const { moved } = ring.preview({ add: ['d'] }); // About a quarter of the keys.
+   * console.log(moved.toFixed(2)); // → 0.23
    * ```
    */
   preview<M extends RingNode = N>(change: RingChange<M>): RingPreview {
@@ -238,11 +244,11 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    *
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
    * import { Ring } from '@dsys/hashring';
    *
    * const ring = Ring.of(['a', 'b', 'c']);
-   * await writeFile('ring.bin', ring.toBytes());
+   * const bytes = ring.toBytes(); // Write these to a file, or send them to another process.
+   * console.log(bytes.length); // → 65
    * ```
    */
   toBytes(): Uint8Array<ArrayBuffer> {

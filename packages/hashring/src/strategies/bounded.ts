@@ -113,7 +113,7 @@ interface Place {
  * const balancer = bounded(Ring.of(['a', 'b', 'c']), { epsilon: 0.25 });
  * const lease = balancer.acquire('user:42');
  * try {
- *   console.log(`send the request to ${lease.node}`);
+ *   console.log(`send the request to ${lease.node}`); // → send the request to a
  * } finally {
  *   lease.release();
  * }

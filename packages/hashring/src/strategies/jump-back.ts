@@ -27,6 +27,7 @@ import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from
  * import { jumpBackHashSplitMix64 } from '@dsys/hashring';
  *
  * const shard = jumpBackHashSplitMix64(xxh64('user:42'), 16);
+ * console.log(shard); // → 4
  * ```
  */
 export function jumpBackHashSplitMix64(hash: Hash64 | bigint, buckets: number): number {
@@ -47,6 +48,7 @@ export function jumpBackHashSplitMix64(hash: Hash64 | bigint, buckets: number): 
  * import { jumpBackHashXorshiftL7R9 } from '@dsys/hashring';
  *
  * const shard = jumpBackHashXorshiftL7R9(xxh64('user:42'), 16);
+ * console.log(shard); // → 10
  * ```
  */
 export function jumpBackHashXorshiftL7R9(hash: Hash64 | bigint, buckets: number): number {
@@ -134,6 +136,7 @@ function xorshiftL7R9(): void {
  * import { JumpBack } from '@dsys/hashring';
  *
  * const shard = JumpBack.of(['shard-0', 'shard-1', 'shard-2']).owner('user:42');
+ * console.log(shard); // → shard-1
  * ```
  */
 export class JumpBack<N extends NumberedNode = NumberedNode> extends Numbered<N> {

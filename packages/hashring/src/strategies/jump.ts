@@ -25,6 +25,7 @@ const MAX_BUCKETS = 2 ** 31 - 1;
  * import { jumpHash } from '@dsys/hashring';
  *
  * const shard = jumpHash(xxh64('user:42'), 16);
+ * console.log(shard); // → 12
  * ```
  */
 export function jumpHash(hash: Hash64 | bigint, buckets: number): number {
@@ -62,7 +63,7 @@ export function checkBuckets(buckets: number): void {
  *
  * const shards = Jump.of(['shard-0', 'shard-1']);
  * const shard = shards.with('shard-2').owner('user:42');
- * console.log(shard);
+ * console.log(shard); // → shard-0
  * ```
  */
 export class Jump<N extends NumberedNode = NumberedNode> extends Numbered<N> {

@@ -46,7 +46,7 @@ const CAPABILITIES = {
  * import { Maglev } from '@dsys/hashring';
  *
  * const backend = Maglev.of(['10.0.0.1', '10.0.0.2', '10.0.0.3']).owner('203.0.113.9:51234');
- * console.log(backend);
+ * console.log(backend); // → 10.0.0.2
  * ```
  */
 export class Maglev<N extends RingNode = RingNode> extends Printable implements Ranked<N>, Removable<N>, Weighted<N> {

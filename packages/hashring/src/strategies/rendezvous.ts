@@ -36,7 +36,7 @@ const CAPABILITIES = {
  * import { Rendezvous } from '@dsys/hashring';
  *
  * const replicas = Rendezvous.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
- * console.log(replicas);
+ * console.log(replicas); // → [ 'c', 'a' ]
  * ```
  */
 export class Rendezvous<N extends RingNode = RingNode>

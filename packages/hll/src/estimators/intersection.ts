@@ -73,11 +73,14 @@ export interface Joint {
  *
  * @example
  * ```ts
- * import { type HyperLogLog, intersection } from '@dsys/hll';
+ * import { HyperLogLog, intersection } from '@dsys/hll';
  *
- * declare const monday: HyperLogLog;
- * declare const tuesday: HyperLogLog;
+ * const monday = HyperLogLog.create();
+ * const tuesday = HyperLogLog.create();
+ * for (let id = 0; id < 30_000; id++) monday.add(id);
+ * for (let id = 20_000; id < 40_000; id++) tuesday.add(id); // 10,000 came on both days.
  * const { estimate, error } = intersection(monday, tuesday);
+ * console.log(Math.round(estimate), Math.round(error)); // → 10117 161
  * ```
  */
 export function intersection(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
@@ -89,11 +92,14 @@ export function intersection(a: Joinable | JoinableAsHyperLogLog, b: Joinable | 
  *
  * @example
  * ```ts
- * import { type HyperLogLog, jaccard } from '@dsys/hll';
+ * import { HyperLogLog, jaccard } from '@dsys/hll';
  *
- * declare const monday: HyperLogLog;
- * declare const tuesday: HyperLogLog;
+ * const monday = HyperLogLog.create();
+ * const tuesday = HyperLogLog.create();
+ * for (let id = 0; id < 30_000; id++) monday.add(id);
+ * for (let id = 20_000; id < 40_000; id++) tuesday.add(id); // 10,000 came on both days.
  * const { estimate, error } = jaccard(monday, tuesday);
+ * console.log(estimate.toFixed(3), error.toFixed(3)); // → 0.252 0.004
  * ```
  */
 export function jaccard(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
@@ -109,11 +115,15 @@ export function jaccard(a: Joinable | JoinableAsHyperLogLog, b: Joinable | Joina
  * @throws TypeError if an argument is not a sketch.
  * @example
  * ```ts
- * import { type HyperLogLog, joint } from '@dsys/hll';
+ * import { HyperLogLog, joint } from '@dsys/hll';
  *
- * declare const monday: HyperLogLog;
- * declare const tuesday: HyperLogLog;
+ * const monday = HyperLogLog.create();
+ * const tuesday = HyperLogLog.create();
+ * for (let id = 0; id < 30_000; id++) monday.add(id);
+ * for (let id = 20_000; id < 40_000; id++) tuesday.add(id); // 10,000 came on both days.
  * const { onlyA, onlyB, both, union } = joint(monday, tuesday);
+ * const sizes = [onlyA, onlyB, both, union].map(({ estimate }) => Math.round(estimate));
+ * console.log(sizes); // → [ 19904, 10194, 10117, 40215 ]
  * ```
  */
 export function joint(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Joint {

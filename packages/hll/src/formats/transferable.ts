@@ -60,11 +60,12 @@ export interface TransferableMessage<M = HyperLogLogMessage> {
  *
  * @example
  * ```ts
- * import { HyperLogLog, toTransferable } from '@dsys/hll';
+ * import { fromTransferable, HyperLogLog, toTransferable } from '@dsys/hll';
  *
- * declare const worker: { postMessage(message: unknown, transfer: ArrayBufferLike[]): void };
- * const { message, transfer } = toTransferable(HyperLogLog.create());
- * worker.postMessage(message, transfer);
+ * const sketch = HyperLogLog.create();
+ * sketch.add('alice');
+ * const { message, transfer } = toTransferable(sketch); // For worker.postMessage(message, transfer).
+ * console.log(fromTransferable(message).estimate()); // → 1
  * ```
  */
 export function toTransferable(sketch: HyperLogLog): TransferableMessage;
@@ -106,10 +107,11 @@ function ultraMessage({ precision, hash, parts }: UltraLogLog): UltraLogLogMessa
  * @throws TypeError or RangeError if the message is invalid.
  * @example
  * ```ts
- * import { fromTransferable, type HyperLogLogMessage } from '@dsys/hll';
+ * import { fromTransferable, HyperLogLog, toTransferable } from '@dsys/hll';
  *
- * declare const message: HyperLogLogMessage; // received by the worker
- * console.log(fromTransferable(message).estimate());
+ * const { message } = toTransferable(HyperLogLog.create({ precision: 12 }));
+ * const sketch = fromTransferable(message); // In the worker that receives the message.
+ * console.log(sketch.precision); // → 12
  * ```
  */
 export function fromTransferable(message: HyperLogLogMessage): HyperLogLog;

@@ -48,7 +48,7 @@ const DSYS: Dialect = {
  *
  * const visitors = HyperLogLog.create();
  * visitors.add('203.0.113.9');
- * console.log(visitors.estimate()); // 1
+ * console.log(visitors.estimate()); // → 1
  * ```
  */
 export class CoreHyperLogLog extends Printable {
@@ -137,7 +137,7 @@ export class CoreHyperLogLog extends Printable {
    *
    * const visitors = HyperLogLog.create();
    * for (const name of ['alice', 'bob', 'alice']) visitors.add(name);
-   * Math.round(visitors.estimate()); // 2
+   * console.log(Math.round(visitors.estimate())); // → 2
    * ```
    */
   estimate(estimator: 'best' | 'improved' = 'best'): number {
@@ -168,7 +168,9 @@ export class CoreHyperLogLog extends Printable {
    * import { HyperLogLog } from '@dsys/hll';
    *
    * const visitors = HyperLogLog.create();
+   * for (let i = 0; i < 50_000; i++) visitors.add(`visitor:${i}`);
    * const { lower, upper } = visitors.bounds();
+   * console.log(Math.round(lower), Math.round(upper)); // → 49149 50445
    * ```
    */
   bounds(sigmas = 2): Bounds {
@@ -190,6 +192,7 @@ export class CoreHyperLogLog extends Printable {
    * const today = HyperLogLog.create();
    * today.add('alice');
    * visitors.merge(today);
+   * console.log(visitors.estimate()); // → 1
    * ```
    */
   merge(other: CoreHyperLogLog): this {
@@ -218,7 +221,7 @@ export class CoreHyperLogLog extends Printable {
    * const visitors = HyperLogLog.create();
    * visitors.add('alice');
    * visitors.clear();
-   * visitors.estimate(); // 0
+   * console.log(visitors.estimate()); // → 0
    * ```
    */
   clear(): void {

@@ -33,7 +33,7 @@ import { copyParts, insert, lower, type Parts, registersOf } from './state.js';
  * const tuesday = HyperLogLog.create({ precision: 14 });
  * monday.addMany(['ada', 'bob', 'ada']);
  * tuesday.addMany(['bob', 'eve']);
- * console.log(monday.merge(tuesday).estimate()); // 3
+ * console.log(monday.merge(tuesday).estimate()); // → 3
  * ```
  */
 export class HyperLogLog extends CoreHyperLogLog {
@@ -45,6 +45,8 @@ export class HyperLogLog extends CoreHyperLogLog {
    * import { HyperLogLog } from '@dsys/hll';
    *
    * const visitors = HyperLogLog.create({ precision: 12 });
+   * for (let i = 0; i < 50_000; i++) visitors.add(`visitor:${i}`);
+   * console.log(Math.round(visitors.estimate())); // → 49707
    * ```
    */
   static override create<S extends CoreHyperLogLog>(this: SketchConstructor<S>, options: HyperLogLogOptions = {}): S {
@@ -67,6 +69,7 @@ export class HyperLogLog extends CoreHyperLogLog {
    * import { HyperLogLog } from '@dsys/hll';
    *
    * const visitors = HyperLogLog.forError({ error: 0.01 });
+   * console.log(visitors.precision); // → 14
    * ```
    */
   static forError(options: {
@@ -86,10 +89,12 @@ export class HyperLogLog extends CoreHyperLogLog {
    *
    * @example
    * ```ts
-   * import { readFile } from 'node:fs/promises';
    * import { HyperLogLog } from '@dsys/hll';
    *
-   * const visitors = HyperLogLog.fromBytes(await readFile('visitors.bin'));
+   * const visitors = HyperLogLog.create();
+   * visitors.addMany(['alice', 'bob']);
+   * const bytes = visitors.toBytes(); // Or the contents of a file.
+   * console.log(HyperLogLog.fromBytes(bytes).estimate()); // → 2
    * ```
    */
   static fromBytes(
@@ -125,6 +130,8 @@ export class HyperLogLog extends CoreHyperLogLog {
    *
    * const visitors = HyperLogLog.create();
    * visitors.add('alice');
+   * visitors.add('alice');
+   * console.log(visitors.estimate()); // → 1
    * ```
    */
   override add(key: Key | HashedKey): void {
@@ -149,12 +156,11 @@ export class HyperLogLog extends CoreHyperLogLog {
    *
    * @example
    * ```ts
-   * import { createHash } from 'node:crypto';
    * import { HyperLogLog } from '@dsys/hll';
    *
    * const visitors = HyperLogLog.create({ hash: 'other' });
-   * const digest = createHash('sha256').update('alice').digest();
-   * visitors.addHash(digest.readUInt32LE(0), digest.readUInt32LE(4));
+   * visitors.addHash(0xc906d82b, 0xaf000e7f); // The first 8 bytes of the SHA-256 of 'alice'.
+   * console.log(visitors.estimate()); // → 1
    * ```
    */
   addHash(low: number, high: number): boolean {
@@ -191,11 +197,12 @@ export class HyperLogLog extends CoreHyperLogLog {
    *
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
    * import { HyperLogLog } from '@dsys/hll';
    *
    * const visitors = HyperLogLog.create();
-   * await writeFile('visitors.bin', visitors.toBytes());
+   * visitors.addMany(['alice', 'bob']);
+   * const bytes = visitors.toBytes(); // Write these to a file, or send them to another process.
+   * console.log(bytes.length); // → 53
    * ```
    */
   toBytes(): Uint8Array<ArrayBuffer> {

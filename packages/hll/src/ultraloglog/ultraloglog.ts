@@ -84,7 +84,7 @@ const ULTRA: Dialect = {
  * const visitors = UltraLogLog.create({ precision: 13 });
  * for (let i = 0; i < 50_000; i++) visitors.add(`visitor:${i}`);
  * const { lower, estimate, upper } = visitors.bounds();
- * console.log([lower, estimate, upper].map(Math.round));
+ * console.log([lower, estimate, upper].map(Math.round)); // → [ 48844, 49554, 50286 ]
  * ```
  */
 export class UltraLogLog extends Printable {

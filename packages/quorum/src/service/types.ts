@@ -190,9 +190,11 @@ export interface StoreEvents extends Pick<ServiceEvents, 'closed'> {
  * ```ts
  * import { NotApplied, type QuorumStore } from '@dsys/quorum/service';
  *
- * declare const db: QuorumStore<string[]>;
+ * declare const db: QuorumStore<string[]>; // From openQuorum().
+ * const resolve = (siblings: readonly string[][]) => [...new Set(siblings.flat())];
  * try {
- *   await db.update('tags/7', (tags = []) => [...tags, 'new'], { resolve: (siblings) => [...new Set(siblings.flat())] });
+ *   await db.update('tags/7', (tags = []) => [...tags, 'new'], { resolve });
+ *   console.log(await db.get('tags/7', { resolve }));
  * } catch (error) {
  *   if (error instanceof NotApplied) console.log(`safe to retry: ${error.code}`);
  * }

@@ -78,6 +78,7 @@ const places = /* @__PURE__ */ new Float64Array(MAX_HASHES);
  * const filter = GuavaBloomFilter.create({ expectedInsertions: 1000, fpp: 0.01 });
  * filter.add('user:42');
  * const bytes = filter.toBytes(); // input for BloomFilter.readFrom in Java
+ * console.log(GuavaBloomFilter.fromBytes(bytes).has('user:42')); // → true
  * ```
  */
 export class GuavaBloomFilter extends Printable {

@@ -10,6 +10,7 @@ import { outOfRange } from '@dsys/codec';
  *
  * const filter = GuavaBloomFilter.create({ expectedInsertions: 1000 });
  * filter.add(guavaKey('integerFunnel', 42));
+ * console.log(filter.has(guavaKey('integerFunnel', 42))); // → true
  * ```
  */
 export function guavaKey(funnel: 'integerFunnel', value: number): Uint8Array;

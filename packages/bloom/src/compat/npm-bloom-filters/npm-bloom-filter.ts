@@ -78,7 +78,7 @@ const lanes = /* @__PURE__ */ new Uint32Array(2);
  * same fields as version 2's, and would load and then miss its keys.
  *
  * @example
- * ```ts
+ * ```ts compiled: needs a filter that the other package saved
  * import { NpmBloomFilter } from '@dsys/bloom/npm-bloom-filters';
  *
  * declare const saved: string; // JSON.stringify(filter.saveAsJSON())

@@ -35,10 +35,10 @@ const MAX_BYTES = 2 ** 27;
  *
  * @throws DecodeError if the bytes are invalid, or use an unknown algorithm, hash or compression.
  * @example
- * ```ts
+ * ```ts compiled: needs a Parquet file
  * import { findParquetBloomFilters, parquetKey, readParquetBloomFilter } from '@dsys/bloom/parquet';
  *
- * declare const file: Uint8Array;
+ * declare const file: Uint8Array; // The contents of a Parquet file.
  * for (const { path, type, offset } of findParquetBloomFilters(file)) {
  *   if (path[0] === 'user') console.log(readParquetBloomFilter(file.subarray(offset)).has(parquetKey(type, 'ada')));
  * }
@@ -95,6 +95,7 @@ function readChoice(reader: ByteReader, field: string, known: string): void {
  * const filter = BloomFilter.create({ layout: 'split-block', bitCount });
  * filter.add(parquetKey('INT32', 7));
  * const bytes = writeParquetBloomFilter(filter);
+ * console.log(bytes.length); // → 2064
  * ```
  */
 export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<ArrayBuffer> {
@@ -123,7 +124,7 @@ export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<Arr
  * ```ts
  * import { parquetBitCount } from '@dsys/bloom/parquet';
  *
- * parquetBitCount({ expected: 1000, falsePositiveRate: 0.01 }); // 16384
+ * console.log(parquetBitCount({ expected: 1000, falsePositiveRate: 0.01 })); // → 16384
  * ```
  */
 export function parquetBitCount(options: Pick<ItemOptions, 'expected' | 'falsePositiveRate'>): number {

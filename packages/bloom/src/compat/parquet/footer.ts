@@ -35,10 +35,10 @@ const MAGIC_ENCRYPTED = 'PARE';
  * @throws DecodeError if the file is invalid or its footer is encrypted. If `end` is too short, the code is
  * `decode-truncated` and the error reports the number of bytes needed.
  * @example
- * ```ts
+ * ```ts compiled: needs a Parquet file
  * import { findParquetBloomFilters } from '@dsys/bloom/parquet';
  *
- * declare const file: Uint8Array;
+ * declare const file: Uint8Array; // The contents of a Parquet file.
  * for (const { rowGroup, path, offset } of findParquetBloomFilters(file)) console.log(rowGroup, path, offset);
  * ```
  */

@@ -46,7 +46,7 @@ export type ParquetValue = number | bigint | string | Uint8Array;
  * ```ts
  * import { parquetKey } from '@dsys/bloom/parquet';
  *
- * parquetKey('INT32', 7); // bytes 07 00 00 00
+ * console.log(parquetKey('INT32', 7)); // → Uint8Array(4) [ 7, 0, 0, 0 ]
  * ```
  */
 export function parquetKey(type: ParquetType, value: ParquetValue): Uint8Array {

@@ -85,6 +85,7 @@ const second = /* @__PURE__ */ new Uint32Array(2);
  *
  * const filter = RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 1000 });
  * filter.add('user:42');
+ * console.log(filter.has('user:42')); // → true
  * for (const { iterator, data } of filter.chunks()) console.log('BF.LOADCHUNK', iterator, data.length);
  * ```
  */

@@ -65,9 +65,11 @@ const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
  * ```ts
  * import { DataSketchesCountMin } from '@dsys/cms/datasketches';
  *
- * declare const bytes: Uint8Array; // written by the Java library
+ * const written = DataSketchesCountMin.create({ width: 1024, depth: 4, rows: 'java' });
+ * written.add('user:42', 3);
+ * const bytes = written.toBytes(); // Or bytes that the Java library wrote.
  * const sketch = DataSketchesCountMin.fromBytes(bytes, { rows: 'java' });
- * console.log(sketch.count('user:42').estimate);
+ * console.log(sketch.count('user:42').estimate); // → 3
  * ```
  */
 export class DataSketchesCountMin extends Printable {

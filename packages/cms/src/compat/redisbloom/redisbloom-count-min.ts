@@ -52,6 +52,7 @@ const MAX_COUNTER = 0xffff_ffff;
  * const sketch = RedisBloomCountMin.byDim({ width: 2000, depth: 5 });
  * sketch.add('user:42', 3);
  * const payload = sketch.toDump(); // for RESTORE key 0 payload
+ * console.log(RedisBloomCountMin.fromDump(payload).count('user:42').estimate); // → 3
  * ```
  */
 export class RedisBloomCountMin extends Printable {

@@ -64,6 +64,7 @@ const SEED = 9001;
  * const visitors = DataSketchesHyperLogLog.create({ precision: 12 });
  * visitors.add('203.0.113.9');
  * const bytes = visitors.toBytes({ type: 'HLL_8' }); // input for HllSketch.heapify
+ * console.log(Math.round(DataSketchesHyperLogLog.fromBytes(bytes).estimate())); // → 1
  * ```
  */
 export class DataSketchesHyperLogLog extends Printable {

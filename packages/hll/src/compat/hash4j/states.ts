@@ -28,6 +28,7 @@ export interface Hash4jOptions {
  * import { hash4jState } from '@dsys/hll/hash4j';
  *
  * const state = hash4jState(UltraLogLog.create()); // input for UltraLogLog.wrap in Java
+ * console.log(state.length); // → 8192
  * ```
  */
 export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<ArrayBuffer> {
@@ -44,10 +45,13 @@ export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<Array
  *
  * @example
  * ```ts
- * import { ultraLogLogOfHash4j } from '@dsys/hll/hash4j';
+ * import { UltraLogLog } from '@dsys/hll';
+ * import { hash4jState, ultraLogLogOfHash4j } from '@dsys/hll/hash4j';
  *
- * declare const state: Uint8Array; // from UltraLogLog.getState() in Java
- * console.log(ultraLogLogOfHash4j(state).estimate());
+ * const visitors = UltraLogLog.create();
+ * visitors.addMany(['alice', 'bob']);
+ * const state = hash4jState(visitors); // Or the result of UltraLogLog.getState() in Java.
+ * console.log(Math.round(ultraLogLogOfHash4j(state).estimate())); // → 2
  * ```
  */
 export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): UltraLogLog {
@@ -73,10 +77,13 @@ export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = 
  *
  * @example
  * ```ts
- * import { hyperLogLogOfHash4j } from '@dsys/hll/hash4j';
+ * import { HyperLogLog } from '@dsys/hll';
+ * import { hash4jState, hyperLogLogOfHash4j } from '@dsys/hll/hash4j';
  *
- * declare const state: Uint8Array; // from HyperLogLog.getState() in Java
- * console.log(hyperLogLogOfHash4j(state).estimate());
+ * const visitors = HyperLogLog.create();
+ * visitors.addMany(['alice', 'bob']);
+ * const state = hash4jState(visitors); // Or the result of HyperLogLog.getState() in Java.
+ * console.log(Math.round(hyperLogLogOfHash4j(state).estimate())); // → 2
  * ```
  */
 export function hyperLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): HyperLogLog {

@@ -32,6 +32,7 @@ const POSTGRES: Dialect = {
  * const visitors = PostgresHyperLogLog.create();
  * visitors.add('203.0.113.9');
  * const bytes = visitors.toBytes(); // pass as $1::bytea::hll
+ * console.log(PostgresHyperLogLog.fromBytes(bytes).estimate()); // → 1
  * ```
  */
 export class PostgresHyperLogLog extends Printable {

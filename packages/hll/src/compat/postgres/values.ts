@@ -11,7 +11,9 @@ import { outOfRange, wrongType } from '../../errors.js';
  * ```ts
  * import { integer, PostgresHyperLogLog } from '@dsys/hll/postgres';
  *
- * PostgresHyperLogLog.create().add(integer(42));
+ * const users = PostgresHyperLogLog.create();
+ * users.add(integer(42));
+ * console.log(users.estimate()); // → 1
  * ```
  */
 export function integer(value: number): Uint8Array {
@@ -26,7 +28,9 @@ export function integer(value: number): Uint8Array {
  * ```ts
  * import { PostgresHyperLogLog, smallint } from '@dsys/hll/postgres';
  *
- * PostgresHyperLogLog.create().add(smallint(42));
+ * const shops = PostgresHyperLogLog.create();
+ * shops.add(smallint(42));
+ * console.log(shops.estimate()); // → 1
  * ```
  */
 export function smallint(value: number): Uint8Array {
@@ -41,7 +45,9 @@ export function smallint(value: number): Uint8Array {
  * ```ts
  * import { boolean, PostgresHyperLogLog } from '@dsys/hll/postgres';
  *
- * PostgresHyperLogLog.create().add(boolean(true));
+ * const flags = PostgresHyperLogLog.create();
+ * flags.add(boolean(true));
+ * console.log(flags.estimate()); // → 1
  * ```
  */
 export function boolean(value: boolean): Uint8Array {

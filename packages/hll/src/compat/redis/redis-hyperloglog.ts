@@ -36,10 +36,11 @@ const REDIS: Dialect = {
  * ```ts
  * import { RedisHyperLogLog } from '@dsys/hll/redis';
  *
- * declare const stored: Uint8Array; // the reply to GET visitors
- * const visitors = RedisHyperLogLog.fromBytes(stored);
+ * const visitors = RedisHyperLogLog.create();
  * visitors.add('203.0.113.9');
- * const updated = visitors.toBytes(); // for SET visitors
+ * console.log(visitors.pfcount()); // → 1n
+ * const bytes = visitors.toBytes(); // The value that SET stores and GET returns.
+ * console.log(RedisHyperLogLog.fromBytes(bytes).pfcount()); // → 1n
  * ```
  */
 export class RedisHyperLogLog extends Printable {
