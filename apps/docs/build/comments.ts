@@ -82,7 +82,7 @@ export function table(className: string, headings: readonly string[], rows: read
 
 function tableCell(markdown: string): string {
   return markdown
-    .replace(/```\w*\n([\s\S]*?)\n```/g, '`$1`')
+    .replace(/```.*\n([\s\S]*?)\n```/g, '`$1`')
     .replace(/\s+/g, ' ')
     .replace(/(?<!\\)\|/g, '\\|')
     .trim();

@@ -8,7 +8,7 @@ import {
   type SomeType,
 } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { typesUsedBy } from './symbols.js';
+import { awaited, typesUsedBy } from './symbols.js';
 
 /** A longer declaration gets one line per parameter or alternative. */
 const MAX_LINE_LENGTH = 90;
@@ -66,6 +66,22 @@ export function signatureOf(signature: SignatureReflection): string {
   const oneLine = `${head}(${list.join(', ')}): ${result}`;
   const fits = oneLine.length <= MAX_LINE_LENGTH || list.length === 0;
   return fits ? oneLine : `${head}(\n  ${list.join(',\n  ')},\n): ${result}`;
+}
+
+/** Returns a function's call and the name of its result, such as `replicate(options): Promise<Service>`. */
+export function shortSignatureOf(signature: SignatureReflection): string {
+  const names = parametersOf(signature)
+    .filter((parameter) => !isOverloadGuard(parameter))
+    .map(parameterName);
+  const call = `${calleeOf(signature)}(${names.join(', ')})`;
+  const result = signature.type && awaited(signature.type);
+  if (result?.type !== 'reference' && result?.type !== 'intrinsic') return call;
+  return `${call}: ${result === signature.type ? result.name : `Promise<${result.name}>`}`;
+}
+
+/** Returns whether a parameter takes no argument, and only selects the overload that a compile error describes. */
+export function isOverloadGuard({ type }: ParameterReflection): boolean {
+  return type?.type === 'reference' && type.name === 'OverloadFor';
 }
 
 /** Returns whether a signature has the form `static f<T>(this: Constructor<T>): T`, which returns its own class. */

@@ -2,7 +2,7 @@
 import type { DeclarationReflection } from 'typedoc';
 
 /** By package, most important first. An export of a subpath is written `subpath/name`. */
-const MAIN_EXPORTS: Readonly<Record<string, readonly string[]>> = {
+export const MAIN_EXPORTS: Readonly<Record<string, readonly string[]>> = {
   bloom: ['BloomFilter', 'ScalableBloomFilter', 'RotatingBloomFilter', 'CountingBloomFilter', 'BinaryFuseFilter'],
   chaos: ['experiment', 'cluster', 'record', 'randomFaults', 'registerWorkload'],
   check: ['linearizable', 'checkTransactions', 'explore', 'sequentiallyConsistent', 'sessionGuarantees'],

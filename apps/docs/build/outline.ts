@@ -3,7 +3,8 @@
  * classes and functions of a package, and for the everyday methods of a class.
  */
 import { Comment, type DeclarationReflection, ReflectionGroup, ReflectionKind } from 'typedoc';
-import { commentOf, declarationOf, isDataType, isError } from './symbols.js';
+import { gatherFamilies } from './method-families.js';
+import { awaited, commentOf, declarationOf, isDataType, isError, targetOf } from './symbols.js';
 
 /** The heading of a package's subpaths. */
 export const ENTRY_POINTS = 'Entry points';
@@ -72,6 +73,14 @@ export function exampleOf(symbol: DeclarationReflection): string {
   return Comment.combineDisplayParts(commentOf(symbol).getTag('@example')?.content);
 }
 
+/** Gives the class or interface that a factory returns the factory's example, unless it has its own. */
+export function shareExample(factory: DeclarationReflection): void {
+  const [signature] = factory.signatures ?? [];
+  const example = commentOf(factory).getTag('@example');
+  const result = targetOf(signature?.type && awaited(signature.type));
+  if (example && result && !isDataType(result) && !exampleOf(result)) result.comment?.blockTags.push(example.clone());
+}
+
 /** Base classes such as `CoreBloomFilter` are exported only because others extend them, so they count as types. */
 function isListed(child: DeclarationReflection, kind: ReflectionKind): boolean {
   const symbol = declarationOf(child);
@@ -82,6 +91,7 @@ function isListed(child: DeclarationReflection, kind: ReflectionKind): boolean {
 /**
  * Puts the everyday methods first, whether inherited or not: those in the class's example, and then those in the API
  * section of the README, each in order of appearance. A constructor comes first if the class has no static method.
+ * Each method brings its related methods with it.
  */
 function sortMethods(owner: DeclarationReflection, readme: string): void {
   const { children = [], name } = owner;
@@ -92,9 +102,11 @@ function sortMethods(owner: DeclarationReflection, readme: string): void {
   const rank = (member: DeclarationReflection): number => {
     const isCall = (call: string): boolean =>
       call === member.name || call.endsWith(`${member.flags.isStatic ? name : ''}.${member.name}`);
-    const position = member.signatures ? calls.findIndex(isCall) : -1;
+    const position = calls.findIndex(isCall);
     // The language calls methods such as `[Symbol.iterator]`, so they come last.
     return position >= 0 ? position : calls.length + Number(member.name.startsWith('['));
   };
-  children.sort((a, b) => rank(a) - rank(b));
+  const methods = children.filter((member) => member.signatures).sort((a, b) => rank(a) - rank(b));
+  const properties = children.filter((member) => !member.signatures);
+  if (owner.children) owner.children = [...gatherFamilies(methods), ...properties];
 }

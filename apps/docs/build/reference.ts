@@ -16,11 +16,12 @@ import { changelogPage } from './changelog.js';
 import { undocumentedCodes } from './error-codes.js';
 import { listingsOf } from './listings.js';
 import { mainExports } from './main-exports.js';
-import { arrange } from './outline.js';
+import { arrange, shareExample } from './outline.js';
 import { groupPackages, indexPage } from './package-index.js';
 import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.js';
 import { writePage } from './page-files.js';
 import { DOCS, ROOT } from './paths.js';
+import { declarationOf } from './symbols.js';
 import type { ReferenceRouter } from './typedoc-router.js';
 
 /**
@@ -93,6 +94,7 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
 
 async function writePages(app: Application, project: ProjectReflection): Promise<void> {
   const packages = project.children ?? [];
+  for (const symbol of packages.flatMap(mainExports)) shareExample(declarationOf(symbol));
   for (const pkg of packages) arrange(pkg, readmeOf(pkg), mainExports(pkg));
   let router!: ReferenceRouter;
   app.renderer.on(RendererEvent.BEGIN, () => {

@@ -1,5 +1,11 @@
 /** Lays out a function or method in the order in which a caller needs it: purpose, example, options, result and errors. */
-import { Comment, type DeclarationReflection, type SignatureReflection, type SomeType } from 'typedoc';
+import {
+  Comment,
+  type DeclarationReflection,
+  type ParameterReflection,
+  ReflectionKind,
+  type SignatureReflection,
+} from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
 import { blocks, descriptionOf, fieldNotes, labelled, list, table, tagText, textOf } from './comments.js';
 import {
@@ -8,12 +14,14 @@ import {
   codeSpan,
   headOf,
   isInheritableFactory,
+  isOverloadGuard,
   parametersOf,
+  shortSignatureOf,
   signatureOf,
 } from './declarations.js';
 import type { FieldTables } from './field-tables.js';
 import { fieldsOf, instantiated, optionSets } from './fields.js';
-import { isDataType, targetOf } from './symbols.js';
+import { awaited, isDataType, targetOf } from './symbols.js';
 import { type Alternative, alternativesOf } from './unions.js';
 
 /** A result with more fields or alternatives is only linked. */
@@ -54,10 +62,18 @@ function overloads(
   const part = anchor === undefined ? section : labelled;
   const code = (signature: SignatureReflection): string => codeBlock(context, signature, signatureOf(signature));
   const others = [...new Set(group.map(code))].filter((block) => !shown.map(code).includes(block));
-  const declaration = blocks(
-    ...shown.map(code),
-    others.length > 0 ? blocks('<details><summary>Other overloads</summary>', ...others, '</details>') : '',
-  );
+  const parameters = group.flatMap(parametersOf);
+  const generics = isInheritableFactory(main) ? '' : typeParameters(context, main);
+
+  const isFolded = hasComposedOptions(main);
+  const guards = isFolded ? parameters.filter(isOverloadGuard) : [];
+  const declaration = isFolded
+    ? blocks(
+        ...shown.map((signature) => codeBlock(context, signature, shortSignatureOf(signature))),
+        folded('Exact signature', blocks(...shown.map(code), ...others, parameterNotes(context, guards), generics)),
+      )
+    : blocks(...shown.map(code), folded('Other overloads', blocks(...others)));
+
   const description = descriptionOf(context, comment, ['@example', '@returns', '@throws']);
   const examples = tagText(context, comment, '@example');
   const errors = comment.getTags('@throws').map(({ content }) => textOf(context, content));
@@ -65,12 +81,30 @@ function overloads(
     ...(anchor === undefined
       ? [description, section('Example', examples), section('Signature', declaration)]
       : [declaration, description, examples]),
-    part('Parameters', list([...new Set(group.flatMap((signature) => parameterNotes(context, signature)))])),
+    part(
+      'Parameters',
+      parameterNotes(
+        context,
+        parameters.filter((parameter) => !guards.includes(parameter)),
+      ),
+    ),
     part('Options', options(context, tables, shown, anchor ?? 'options')),
     part('Returns', blocks(tagText(context, comment, '@returns'), result(context, tables, main, anchor ?? 'returns'))),
     part('Throws', errors.length > 1 ? list(errors) : blocks(...errors)),
-    isInheritableFactory(main) ? '' : typeParameters(context, main),
+    isFolded ? '' : generics,
   );
+}
+
+/** Returns whether a function's options combine several types, so that their table is clearer than the signature. */
+function hasComposedOptions(signature: SignatureReflection): boolean {
+  const isComposed = (parameter: ParameterReflection): boolean =>
+    optionSets(parameter).some(({ type }) => (targetOf(type)?.type ?? type).type === 'intersection');
+  return signature.parent.kindOf(ReflectionKind.Function) && parametersOf(signature).some(isComposed);
+}
+
+/** Returns a part that the reader can unfold, or nothing if it would be empty. */
+function folded(title: string, body: string): string {
+  return body && blocks(`<details><summary>${title}</summary>`, body, '</details>');
 }
 
 /** Returns a section of a page, or nothing if it would be empty. */
@@ -94,14 +128,15 @@ export function typeParameters(
 }
 
 /** Describes only what the signature does not show. */
-function parameterNotes(context: MarkdownThemeContext, signature: SignatureReflection): string[] {
-  return parametersOf(signature).flatMap((parameter) => {
+function parameterNotes(context: MarkdownThemeContext, parameters: readonly ParameterReflection[]): string {
+  const notes = parameters.flatMap((parameter) => {
     const { name, comment, type, defaultValue = '...' } = parameter;
     const fallback = ['...', '{}'].includes(defaultValue) ? '' : `Defaults to \`${defaultValue}\`.`;
     const description = `${textOf(context, comment?.summary)} ${fallback}`.trim();
     const fields = optionSets(parameter).length > 0 ? [] : fieldNotes(context, type, `${name}.`);
     return description ? [`\`${name}\`: ${description}`, ...fields] : fields;
   });
+  return list([...new Set(notes)]);
 }
 
 function options(
@@ -149,8 +184,4 @@ function unionTable(
     [textOf(context, description), ...fieldNotes(context, type)].filter(Boolean).join('<br>'),
   ]);
   return table('union-table', ['One of', 'Description'], rows);
-}
-
-function awaited(type: SomeType): SomeType {
-  return type.type === 'reference' && type.name === 'Promise' ? (type.typeArguments?.[0] ?? type) : type;
 }

@@ -74,3 +74,8 @@ export function isDataType(symbol: DeclarationReflection): boolean {
 export function holdsOptions(name: string): boolean {
   return /(options|config|settings|definition)$/i.test(name);
 }
+
+/** Returns the type that `await` gives. */
+export function awaited(type: SomeType): SomeType {
+  return type.type === 'reference' && type.name === 'Promise' ? (type.typeArguments?.[0] ?? type) : type;
+}

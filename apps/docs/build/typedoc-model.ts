@@ -17,6 +17,7 @@ import {
   SignatureReflection,
   type SomeType,
 } from 'typedoc';
+import { withoutDeclarations } from './ambient-declarations.js';
 import { importNames, useExportsAsEntryPoints } from './entry-points.js';
 
 export function adaptModel(app: Application): void {
@@ -25,6 +26,14 @@ export function adaptModel(app: Application): void {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideUnneeded);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideTypeChecks);
   app.on(Application.EVENT_PROJECT_REVIVE, nameModulesByImport, 1000);
+  app.on(Application.EVENT_PROJECT_REVIVE, hideDeclarations);
+}
+
+function hideDeclarations(project: ProjectReflection): void {
+  const examples = Object.values(project.reflections).flatMap(({ comment }) => comment?.getTags('@example') ?? []);
+  for (const part of examples.flatMap(({ content }) => content)) {
+    if (part.kind === 'code') part.text = withoutDeclarations(part.text);
+  }
 }
 
 /** Removes deprecated aliases, the `instanceof` hook of every error, and internal base types of interfaces. */

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { MAIN_EXPORTS } from '../build/main-exports.js';
 import { DOCS } from '../build/paths.js';
 import { axe } from './axe.js';
 import { openPage, openSite, overflow, type Site, visit } from './browser.js';
@@ -42,6 +43,54 @@ test('the page of Service starts with an example of call, and its summary lists 
   const [top] = htmlOf('reference/raft/service/interfaces/Service.html').split('<h2 id="methods"');
   expect(top.replace(/<[^>]*>/g, '')).toContain('db.call.add(2)');
   expect(top).toMatch(/summary-table.*href="#call"/s);
+});
+
+test('every main export, and what a main factory returns, opens with an example and summarizes its properties', () => {
+  const urls = new Map(JSON.parse(readFileSync(join(DOCS, 'reference/exports.json'), 'utf8')));
+  const main = Object.entries(MAIN_EXPORTS).flatMap(([pkg, paths]) => paths.map((path) => `${pkg}/${path}`));
+  const results = ['hashring/pool/Pool', 'raft/service/ServiceClient', 'pbft/service/PbftMember', 'wal/file/FileLog'];
+  for (const symbol of [...main, ...results]) {
+    const url = urls.get(`@dsys/${posix.dirname(symbol)} ${posix.basename(symbol)}`);
+    const page = `reference/${url.replace('.md', '.html')}`;
+    expect(headingsOf(page)[0], symbol).toBe('example');
+
+    const sectionOf = (id) =>
+      htmlOf(page)
+        .split('<h2 ')
+        .find((html) => html.startsWith(`id="${id}"`)) ?? '';
+    for (const [, property] of sectionOf('properties').matchAll(/<h3 id="([^"]+)"/g)) {
+      expect(sectionOf('member-summary'), symbol).toContain(`href="#${property}"`);
+    }
+  }
+});
+
+test.each([
+  ['hashring/classes/Ring', 'with without reweight apply'],
+  ['cms/classes/CountMinSketch', 'add addmany remove'],
+  ['hll/classes/HyperLogLog', 'tobytes frombytes tojson fromjson'],
+  ['paxos/driver/classes/MultiPaxosNode', 'bootstrap restart join'],
+])('%s lists %s together', (symbol, methods) => {
+  expect(headingsOf(`reference/${symbol}.html`).join(' ')).toContain(methods);
+});
+
+test('no example shows a declaration', () => {
+  const pages = pagesIn('reference').filter((path) => !redirectOf(path));
+  expect(pages.filter((path) => /declare (const|function) /.test(textOf(path)))).toEqual([]);
+});
+
+test('every example of the ring and the sketches has a Run button, unless it needs servers, files or Node.js', () => {
+  const count = (path, text) => htmlOf(path).split(text).length;
+  const pages = ['hashring', 'bloom', 'cms', 'hll']
+    .flatMap((pkg) => pagesIn(`reference/${pkg}`))
+    .filter((path) => !path.endsWith('index.html'))
+    .filter((path) => count(path, 'class="language-ts') > count(path, 'class="run-bar"'));
+  expect(pages.map((path) => posix.basename(path, '.html')).sort()).toEqual([
+    'NpmBloomFilter',
+    'RingDialect',
+    'findParquetBloomFilters',
+    'openPool',
+    'readParquetBloomFilter',
+  ]);
 });
 
 test('overloads with one comment are described once, and parameters only if they have a description', () => {
@@ -152,7 +201,7 @@ test('a signature has no type constraints, and an option has the type that the f
   const text = textOf('reference/raft/service/functions/replicate.html');
   expect(text).toContain('function replicate&lt;S, C, Q, P, Given, Async>(\n');
   expect(textOf('reference/raft/service/functions/connect.html')).not.toContain('Extract');
-  expect(text.split('Type parameters')[0]).not.toMatch(/\bNodeOptions\b/);
+  expect(text.split('Overload 2')[0]).not.toMatch(/\bNodeOptions\b/);
 });
 
 test('a factory lists its options', () => {
@@ -202,6 +251,27 @@ describeWith([CHROMIUM], 'a class page', () => {
     expect(await axe(page)).toEqual([]);
     await page.getByRole('link', { name: '@dsys/hashring' }).click();
     await page.waitForSelector('.main-api');
+    await close();
+  });
+
+  test.each([
+    ['raft/service/functions/replicate', 'replicate(options): Promise<Service>'],
+    ['paxos/service/functions/replicate', 'replicate(options): Promise<Service>'],
+    ['pbft/service/functions/replicate', 'replicate(options): Promise<PbftMember>'],
+    ['raft/service/functions/connect', 'connect(options): Promise<ServiceClient>'],
+    ['quorum/service/functions/openQuorum', 'openQuorum(options): Promise<QuorumStore>'],
+  ])('%s shows its options, and its exact signature only when unfolded by keyboard', async (symbol, call) => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 740 } });
+    await visit(page, `${site.url}reference/${symbol}.html`);
+    const exact = page.locator('main details pre').first();
+    expect(await page.locator('#signature + pre').textContent()).toBe(call);
+    expect(await page.locator('#options + .field-table').isVisible()).toBe(true);
+    expect(await exact.isVisible()).toBe(false);
+
+    await page.getByText('Exact signature').first().press('Enter');
+    expect(await exact.isVisible()).toBe(true);
+    expect(await exact.textContent()).toMatch(/^function \w+</);
+    expect(await overflow(page)).toBe(0);
     await close();
   });
 

@@ -11,9 +11,11 @@ import {
 } from 'typedoc';
 import { describe, expect, test } from 'vitest';
 import { withCodeLinks } from '../.vitepress/code-links.js';
+import { withoutDeclarations } from '../build/ambient-declarations.js';
 import { undocumentedCodes } from '../build/error-codes.js';
 import { exportKey, withOwnImports } from '../build/imports.js';
 import { highlighted } from '../build/listings.js';
+import { gatherFamilies } from '../build/method-families.js';
 
 const urls = new Map([
   [exportKey('@dsys/raft/service', 'replicate'), 'raft/replicate.md'],
@@ -88,4 +90,42 @@ test('a code without its own comment is reported, even if its class and its prop
   error.addChild(code);
   project.registerReflection(error);
   expect(undocumentedCodes(project)).toEqual([expect.stringContaining("'closed' of QueueError")]);
+});
+
+describe('declarations in an example', () => {
+  const block = (...lines) => ['```ts', ...lines, '```'].join('\n');
+  const shown = (...lines) =>
+    withoutDeclarations(block(...lines))
+      .split('\n')
+      .slice(1, -1);
+
+  test('they are hidden with the imports that only they use, and the block becomes a fragment', () => {
+    const lines = ["import type { Kv } from '@dsys/kv';", '', 'declare const kv: Kv;', 'kv.close();'];
+    expect(shown(...lines)).toEqual(['kv.close();']);
+    expect(withoutDeclarations(block(...lines))).toMatch(/^```ts fragment: /);
+  });
+
+  test('their comments and the other imports stay', () => {
+    expect(
+      shown(
+        "import { type Run, shrink as cut } from '@dsys/sim';",
+        'declare const run: Run; // A failure.',
+        'cut(run);',
+      ),
+    ).toEqual(["import { shrink as cut } from '@dsys/sim';", '// run: A failure.', 'cut(run);']);
+  });
+
+  test('a complete program is unchanged', () => {
+    const program = block("import { Ring } from '@dsys/hashring';", '', 'console.log(1);');
+    expect(withoutDeclarations(program)).toBe(program);
+  });
+});
+
+test('related methods move to the first of them, and serialization comes last', () => {
+  const methods = ['of', 'without', 'toJSON', 'other', 'with', 'toBytes'].map((name) => ({ name }));
+  expect(
+    gatherFamilies(methods)
+      .map(({ name }) => name)
+      .join(' '),
+  ).toBe('of with without other toBytes toJSON');
 });
