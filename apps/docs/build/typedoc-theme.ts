@@ -96,14 +96,14 @@ class Page {
           member.signatures ? sectionOrigin(this.router, member) : '',
         ]),
       );
+    const sections = [section('Methods', details(methods)), section('Properties', details(properties))];
     const subtypes = [...extendedBy, ...implementedBy].flatMap((type) => targetOf(type) ?? []);
     return blocks(
       descriptionOf(context, commentOf(model), ['@example']),
       section('Example', tagText(context, commentOf(model), '@example')),
       section('Error codes', this.errorCodes(model)),
       methods.length > 1 ? section('Summary {#member-summary}', this.summary(methods, properties)) : '',
-      section('Methods', details(methods)),
-      section('Properties', details(properties)),
+      ...(hasCalls(properties) ? sections.toReversed() : sections),
       model.type ? '' : section('Declaration', codeBlock(context, model, headOf(model))),
       typeParameters(context, model),
       labelled('Subtypes', subtypes.map((type) => this.link(type)).join(', ')),
@@ -117,10 +117,11 @@ class Page {
       firstSentence(context, method) || (method.kindOf(ReflectionKind.Constructor) ? 'Creates an instance.' : ''),
     ]);
     const propertyRows = properties.map((property) => [this.link(property), firstSentence(context, property)]);
-    return blocks(
+    const tables = [
       table('summary-table', ['Method', 'Description'], methodRows),
       table('summary-table', ['Property', 'Description'], propertyRows),
-    );
+    ];
+    return blocks(...(hasCalls(properties) ? tables.toReversed() : tables));
   }
 
   /** Each code has a heading, so that it has a URL and a search result. */
@@ -175,6 +176,11 @@ class Page {
   private link(symbol: Reflection, text = symbol.name): string {
     return `[\`${text}\`](${this.context.urlTo(symbol)})`;
   }
+}
+
+/** A service is used mainly through its property `call`, so its properties come before its methods. */
+function hasCalls(properties: readonly DeclarationReflection[]): boolean {
+  return properties.some(({ name }) => name === 'call');
 }
 
 function titleOf(symbol: DeclarationReflection): string {

@@ -39,10 +39,10 @@ test('the index starts with the main packages', () => {
   expect(textOf('reference/index.html')).toMatch(/Main packages.*transport.*raft.*hll.*Built on.*kv.*Supporting.*wal/s);
 });
 
-test('the page of Service starts with an example of call, and its summary lists properties', () => {
-  const [top] = htmlOf('reference/raft/service/interfaces/Service.html').split('<h2 id="methods"');
+test('the page of Service starts with an example of call, and its summary with call', () => {
+  const [top] = htmlOf('reference/raft/service/interfaces/Service.html').split('<h2 id="properties"');
   expect(top.replace(/<[^>]*>/g, '')).toContain('db.call.add(2)');
-  expect(top).toMatch(/summary-table.*href="#call"/s);
+  expect(top).toMatch(/summary-table.*href="#call".*href="#read"/s);
 });
 
 test('every main export, and what a main factory returns, opens with an example and summarizes its properties', () => {
