@@ -36,6 +36,9 @@ export function stackedTables(md: MarkdownRenderer): void {
           type === 'html_inline' ? content.replace(TAG, '') : content,
         );
         rows.at(-1)!.push({ cell: tokens[i - 1]!, text: parts.join('') });
+
+        // A screen reader must not announce an empty corner as a column's heading.
+        if (parts.length === 0) for (const token of [tokens[i - 1]!, tokens[i + 1]!]) token.tag = 'td';
       }
       if (fitsPhone(rows.map((row) => row.map(({ text }) => text)))) continue;
       table.attrJoin('class', 'stacked');

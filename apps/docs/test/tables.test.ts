@@ -18,3 +18,8 @@ test('a wide table is stacked, and its cells are labelled with the text of their
   expect(html).toContain('class="stacked"');
   expect(html).toContain('<td data-label="&quot;Default&quot;">60,000</td>');
 });
+
+test('an empty corner is not a heading', async () => {
+  const html = await md.renderAsync('| | Raft |\n| --- | --- |\n| Quorum | 2 |');
+  expect(html).toContain('<td></td>\n<th>Raft</th>');
+});
