@@ -41,8 +41,9 @@ export function runnableBlocks(md: MarkdownRenderer): void {
       const firstLine = token.map![0] + 2;
       const snippet = snippets.find(({ lines }) => lines.some(({ line }) => line === firstLine));
       if (snippet === undefined) continue;
-      // Examples of other symbols may need servers, unless they state their output, which the check of snippets verifies.
-      if (isSymbol && !isClass && promises(snippet).length === 0) continue;
+      // Other symbols' examples may need servers, unless the check of snippets verifies their output. It ignores stderr.
+      const statesOutput = promises(snippet).length > 0 && !token.content.includes('console.error');
+      if (isSymbol && !isClass && !statesOutput) continue;
       // A block runs without those that continue it, so they may need Node.js.
       const lines = snippet.lines.filter(({ line }) => line < token.map![1]);
       if (runsInBrowser({ ...snippet, lines })) runnable.add(snippet.line);
