@@ -86,7 +86,7 @@ describe.each([
       'export default { state: { n: 0 }, commands: { add: (s, n) => ({ ...s, n: s.n + n }) } };',
       protocol,
     );
-    expect(narrate(await act(add), protocol)).toContain('returned a changed copy of its state. The log');
+    expect(narrate(await act(add), protocol)).toMatch(/returned a changed copy of its state[^.]*\. The log/);
     expect(narrate(await act(call('add', 'one')), protocol)).toContain('The call failed');
   });
 });

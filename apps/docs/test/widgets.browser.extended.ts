@@ -19,6 +19,7 @@ const DESKTOP = { width: 1400, colorScheme: 'dark' } as const;
 /** Every guide in these groups of the sidebar explains a concept, unless it is listed as a manual. */
 const CONCEPT_GROUPS = ['Hash ring', 'Sketches', 'Transport and consensus', 'Theory', 'Testing'];
 const MANUALS = [
+  'add-or-remove-a-server',
   'chaos',
   'checking-histories',
   'cli',
