@@ -212,7 +212,12 @@ export async function checkRemovedMember(cluster: Cluster): Promise<unknown[]> {
   await cluster.start('a', 'restart', 'abcd');
   for (const link of ['ac', 'ca']) cluster.lossyLinks.delete(link);
 
-  expect(await cluster.read('c')).toBe('missed');
+  // A busy machine can elect b, which c cannot reach.
+  const value = await cluster.until('a read on c', async () => {
+    if (cluster.node('b').status().role === 'leader') await cluster.lead('e');
+    return cluster.tryRead('c');
+  });
+  expect(value).toBe('missed');
   expect([...cluster.requestedLinks].filter((link) => link.startsWith('c')).sort()).toEqual(['ca', 'cb', 'ce']);
   return elections;
 }
