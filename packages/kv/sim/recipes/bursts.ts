@@ -47,7 +47,8 @@ export const bursts: RecipeWorkload = {
         else if (clock.now() - startMs < 3_000 && !situation.mayLoseWrites) violated('A release overtook a write.');
       };
       const calls: Promise<unknown>[] = Array.from({ length: between(random, 1, 10) }, () => isRefused(write()));
-      if (chance(random, 0.1)) calls.push(...Array.from({ length: OVERLOAD }, () => increment(kv)));
+      const isOverload = chance(random, 0.1) && !situation.isProbing;
+      if (isOverload) calls.push(...Array.from({ length: OVERLOAD }, () => increment(kv)));
       await Promise.all([...calls, release()]);
     }
 
