@@ -67,6 +67,7 @@ function overloads(
 
   const isFolded = hasComposedOptions(main);
   const guards = isFolded ? parameters.filter(isOverloadGuard) : [];
+  const passed = parameters.filter((parameter) => !guards.includes(parameter));
   const declaration = isFolded
     ? blocks(
         ...shown.map((signature) => codeBlock(context, signature, shortSignatureOf(signature))),
@@ -81,13 +82,7 @@ function overloads(
     ...(anchor === undefined
       ? [description, section('Example', examples), section('Signature', declaration)]
       : [declaration, description, examples]),
-    part(
-      'Parameters',
-      parameterNotes(
-        context,
-        parameters.filter((parameter) => !guards.includes(parameter)),
-      ),
-    ),
+    part('Parameters', parameterNotes(context, passed)),
     part('Options', options(context, tables, shown, anchor ?? 'options')),
     part('Returns', blocks(tagText(context, comment, '@returns'), result(context, tables, main, anchor ?? 'returns'))),
     part('Throws', errors.length > 1 ? list(errors) : blocks(...errors)),
