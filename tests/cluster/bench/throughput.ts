@@ -4,16 +4,18 @@
  *
  *     npm run bench:throughput -- --baseline FOLDER … [--clusters 3] [--rounds 5] [--callers 256] [SERVICE …]
  *
- * With `--catch-up`, a follower misses two seconds of calls before each round, and catches up during it.
+ * With `--catch-up`, a follower misses a second of calls before each round, and catches up during it.
  */
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { median, ratioSpread, spread } from '@dsys/bench-kit';
 import { startMembers, THIS_CHECKOUT } from './members.js';
 import { SERVICES } from './services.js';
 
 const MIN_RATIO = 0.95;
+const WARM_UP_ROUNDS = 3;
+
+type Side = Awaited<ReturnType<typeof startMembers>>;
 
 interface Round {
   readonly perSecond: number;
@@ -58,27 +60,36 @@ async function measure(service: string): Promise<Round[][]> {
   for (let cluster = 0; cluster < Number(values.clusters); cluster++) {
     // An idle side is not suspended, because it would then elect another leader.
     const sides = await Promise.all(checkouts.map((checkout) => startMembers(service, checkout)));
-    for (const { run } of sides) await run('closedLoop', callers, 3); // Warm-up
+    for (let round = 0; round < WARM_UP_ROUNDS; round++) await runRound(sides, round, false);
     for (let round = 0; round < Number(values.rounds); round++) {
-      for (const [i, side] of sides.entries()) rounds[i]!.push(await runRound(side));
+      const results = await runRound(sides, round, values['catch-up']);
+      for (const [i, result] of results.entries()) rounds[i]!.push(result);
     }
     for (const { close } of sides) await close();
   }
   return rounds;
 }
 
-async function runRound({ run, cpuUs, signalFollower }: Awaited<ReturnType<typeof startMembers>>): Promise<Round> {
-  if (values['catch-up']) {
-    signalFollower('SIGSTOP');
-    await run('closedLoop', callers, 2);
-    signalFollower('SIGCONT');
+/** Gives each side a second in all. The turns are short and their order rotates, because the machine's speed drifts. */
+async function runRound(sides: readonly Side[], round: number, hasCatchUp: boolean): Promise<Round[]> {
+  const turns = hasCatchUp ? 1 : 5;
+  const totals = sides.map(() => ({ calls: 0, seconds: 0, cpuUs: 0 }));
+  for (let step = 0; step < turns * sides.length; step++) {
+    const i = (step + round) % sides.length;
+    const [side, total] = [sides[i]!, totals[i]!];
+    if (hasCatchUp) await leaveFollowerBehind(side);
+
+    const beforeUs = await side.cpuUs();
+    const { calls, perSecond } = await side.run('closedLoop', callers, 1 / turns);
+    total.calls += calls;
+    total.seconds += calls / perSecond;
+    total.cpuUs += (await side.cpuUs()) - beforeUs;
   }
+  return totals.map(({ calls, seconds, cpuUs }) => ({ perSecond: calls / seconds, cpuUs: cpuUs / calls }));
+}
 
-  const beforeUs = await cpuUs();
-  const { calls, perSecond } = await run('closedLoop', callers, 1);
-  const usedUs = (await cpuUs()) - beforeUs;
-
-  // A snapshot that has just started would otherwise slow the next side.
-  await sleep(100);
-  return { perSecond, cpuUs: usedUs / calls };
+async function leaveFollowerBehind({ run, signalFollower }: Side): Promise<void> {
+  signalFollower('SIGSTOP');
+  await run('closedLoop', callers, 1);
+  signalFollower('SIGCONT');
 }
