@@ -70,7 +70,11 @@ export const systems = systemTable(DEFAULTS, {
 
   /** The same, with overlapping rounds and requests, as `RaftNode` has them. */
   'raft-overlap': {
-    system: raftSystem({ workload: readers, options: { ...SLOW_TO_NOTICE, readOverlapMs: 4 }, more: [overlaps] }),
+    system: raftSystem({
+      workload: readers,
+      options: { ...SLOW_TO_NOTICE, readOverlapMs: 4, strictElectionTimer: true },
+      more: [overlaps],
+    }),
     options: LATE_RESPONSES,
   },
 

@@ -172,6 +172,13 @@ export interface RaftOptions {
    */
   readonly idleBytesPerSecond?: number;
   /**
+   * Whether a slow flush restarts the election timer only if this node has voted in its term. `RaftNode` sets it when
+   * `preVote` is off, because a candidate with an outdated log could otherwise keep the others from campaigning.
+   *
+   * @defaultValue `false`
+   */
+  readonly strictElectionTimer?: boolean;
+  /**
    * Duration of a disk write, in ms, after which a leader steps down.
    *
    * @defaultValue `electionTimeoutMs.min`
@@ -224,6 +231,7 @@ export type TuningOptions = Omit<
   | 'readOverlapMs'
   | 'maxChunkBytes'
   | 'idleBytesPerSecond'
+  | 'strictElectionTimer'
 >;
 
 /** The names in {@link TuningOptions}. */
@@ -258,6 +266,7 @@ const RAFT_OPTION_NAMES: OptionNames<RaftOptions> = {
   readOverlapMs: true,
   maxChunkBytes: true,
   idleBytesPerSecond: true,
+  strictElectionTimer: true,
   initialClusterUid: true,
   drawnNumber: 'initialClusterUid',
 };
@@ -315,6 +324,7 @@ export function withDefaults(given: RaftOptions): Settings {
     chunkBytes: integer('chunkBytes', options.chunkBytes, 256 << 10, 1, MAX_ENTRY_BYTES),
     maxChunkBytes: integer('maxChunkBytes', options.maxChunkBytes, 0, 0, MAX_ENTRY_BYTES),
     idleBytesPerSecond: integer('idleBytesPerSecond', options.idleBytesPerSecond, 0, 0),
+    strictElectionTimer: flag('strictElectionTimer', options.strictElectionTimer ?? false),
     hungDiskMs: integer('hungDiskMs', options.hungDiskMs, min, 1),
     maxDiskBackoffMs: integer('maxDiskBackoffMs', options.maxDiskBackoffMs, 10_000, 0),
     acceptLoss: flag('acceptLoss', options.acceptLoss ?? false),

@@ -139,6 +139,7 @@ describe('defaults', () => {
       chunkBytes: 262_144,
       maxChunkBytes: 0,
       idleBytesPerSecond: 0,
+      strictElectionTimer: false,
       hungDiskMs: 300,
       maxDiskBackoffMs: 10_000,
       acceptLoss: false,

@@ -316,6 +316,7 @@ describe('startup', () => {
       'readOverlapMs',
       'maxChunkBytes',
       'idleBytesPerSecond',
+      'strictElectionTimer',
     ];
     const names = Object.keys(withDefaults({ bootstrap: null })).filter((name) => !setByNode.includes(name));
     expect(names.length).toBeGreaterThan(10);

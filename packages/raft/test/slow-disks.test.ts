@@ -4,14 +4,18 @@ import { expect, test } from 'vitest';
 import { Cluster } from './running.js';
 
 /** Starts three nodes whose flushes take the time in `delays`. */
-async function start() {
+async function start(options = {}) {
   const cluster = new Cluster();
   const { clock } = cluster;
   const delays = new Map<string, number>();
   for (const id of ['n1', 'n2', 'n3']) {
     const flushTakes = () =>
       new Promise<void>((resolve) => (delays.get(id) ? clock.wakeAfter(delays.get(id)!, resolve) : resolve()));
-    await cluster.bootstrap(id, { storage: openMemory(undefined, { flushTakes }), seed: Number(id.slice(1)) });
+    await cluster.bootstrap(id, {
+      storage: openMemory(undefined, { flushTakes }),
+      seed: Number(id.slice(1)),
+      ...options,
+    });
   }
   return { cluster, delays };
 }
@@ -51,6 +55,21 @@ test.each([
 
 test('a leader whose disk alone is slow is replaced by a faster node', async () => {
   expect((await run([200, 0, 0])).leaderFlushMs).toBe(0);
+});
+
+test('without pre-vote, a candidate with an outdated log does not keep a node with a slow disk from campaigning', async () => {
+  const { cluster, delays } = await start({ preVote: false });
+  const first = await cluster.leader();
+  const [slow, outdated] = [...cluster.nodes.values()].filter((node) => node !== first);
+  delays.set(slow.id, 40);
+  for (const { id } of [first, slow]) cluster.network.cut(outdated.id, id);
+  for (let i = 0; i < 5; i++) await cluster.during(first.propose(new Uint8Array(0)));
+
+  await cluster.stop(first);
+  cluster.network.heal();
+  for (let ms = 0; ms < 3_000; ms += 10) await cluster.pass(10);
+  expect(slow.status().role).toBe('leader');
+  await cluster.close();
 });
 
 test.each([

@@ -199,6 +199,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
       readOverlapMs: READ_OVERLAP_MS,
       maxChunkBytes: maxChunkBytesOf(options),
       idleBytesPerSecond: IDLE_BYTES_PER_SECOND,
+      strictElectionTimer: options.preVote === false,
     };
 
     const errors = { AlreadyInitialized, NotInitialized };

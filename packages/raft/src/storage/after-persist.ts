@@ -12,8 +12,10 @@ import type { Saved } from './state.js';
 /** Sends the messages that a completed write allows. `before` is the durable state before that write. */
 export function sendAfterPersist(s: RaftState, before: Saved, now: number, out: Outputs): void {
   const { durable } = s;
-  // A slow flush has delayed this node's vote, so give the election time to finish.
-  if (s.diskBackoffMs > 0 && s.leader === null) resetElectionTimer(s, now);
+  // A slow flush has delayed this node's vote, so give the election time to finish. The term of a rejected candidate
+  // is flushed too, but Raft restarts the timer only for a granted vote (Figure 2).
+  const keepsTimer = s.settings.strictElectionTimer && durable.votedFor === null;
+  if (s.diskBackoffMs > 0 && s.leader === null && !keepsTimer) resetElectionTimer(s, now);
 
   if (durable.snapshotIndex > before.snapshotIndex) {
     maybeInstall(s, out);
