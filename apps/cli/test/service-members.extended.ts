@@ -79,12 +79,20 @@ describe.each([
       .toContain('removal-pending');
 
     const run = (call: string) => dsys(`${family} ${call} --yes --url http://${n1.admin},http://${n2.admin}`);
-    expect(await run(`add n1=${n1.address}`)).toMatchObject({ code: 0 });
+    expect(await run(`add n1=${n1.address}`)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('0 nodes of 2'),
+      err: expect.stringContaining(`To cancel it, run dsys ${family} add`),
+    });
     expect(await run('remove n3')).toMatchObject({
       code: 1,
       err: expect.stringContaining(`add "n2" again at ${n2.address}`),
     });
-    expect(await run(`add n2=${n2.address}`)).toMatchObject({ code: 0, err: '' });
+    expect(await run(`add n2=${n2.address}`)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('the removal of n2 was cancelled'),
+      err: '',
+    });
     expect(await removal).toMatchObject({ code: 'aborted' });
     expect(await run('remove n3')).toMatchObject({ code: 0 });
     await db.call.touch();

@@ -19,6 +19,7 @@ test('MemberRemove names the crashed member before its deadline, writes continue
   expect(error.status).toBe(Status.UNAVAILABLE);
   expect(error.message).toContain(`etcdserver: request timed out. The removal of "${healthy.id}" is still pending`);
   expect(error.message).toContain(`It is waiting for ${crashed.id}`);
+  expect(error.message).toMatch(/"Membership changes"\)$/);
   await finish(leader.put('key', 'after'));
 
   expect(await remove(dead)).toMatchObject({

@@ -55,8 +55,10 @@ describe.each(PROTOCOL_NAMES)('on %s', (name) => {
 
     const repeated = db.members.remove(healthy).catch((thrown) => thrown);
     await s.advance(100);
+    await expect(s.run(db.members.add(healthy, 'elsewhere'))).rejects.toThrow(`add it as a voter at ${healthy}`);
     await s.run(db.members.add(healthy, healthy));
     expect(await repeated).toMatchObject({ name: 'OutcomeUnknown', code: 'aborted' });
+    expect((await repeated).message).toContain('because it was added again');
     expect(warnings(db.id)).toEqual([]);
 
     await s.run(db.members.remove(faulty, { timeoutMs: 1_000 }));

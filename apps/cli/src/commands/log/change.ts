@@ -13,8 +13,9 @@ import { shellWord } from '../../shared/shell-word.js';
 import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { Answered, LogFamily, NodeStatus } from './family.js';
-import { cancelRemovals, checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
+import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
 import { membershipLines, namesOf } from './members-text.js';
+import { cancelRemovals, leavingVoters, pendingRemovalText } from './pending-removals.js';
 import { askOrThrow, REPEAT_COMMAND, type RequestContext, refusalText } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
 
@@ -149,15 +150,24 @@ async function change(
   const from = members!; // A leader always knows the members.
   const target = targetOf(new Change(from, family.name), found.status, []);
   const rest = family.restOf?.(from, target) ?? {};
-  if (!json) await context.write(planText(context, { cluster, leader, from, target, hasQuorums: 'quorums' in rest }));
+  const again = retryText(family, from, target);
+  const requestContext = { family, operators, again };
 
+  // Adding a voter cancels its pending removal. The plan shows the members after the other removals.
+  const added = addedOf?.() ?? [];
+  const leaving = await leavingVoters(context, requestContext, found, added);
+  const kept = leaving.filter((voter) => added.some(({ id, address }) => id === voter.id && address === voter.address));
+  const pending = leaving.filter((voter) => !kept.includes(voter));
+  const voters = target.voters.filter((voter) => !pending.some(({ id }) => id === voter.id));
+  const plan = { cluster, leader, from, target: { ...target, voters }, hasQuorums: 'quorums' in rest };
+  if (!json) await context.write(planText(context, plan));
+
+  for (const voter of pending) context.note(`warning: ${pendingRemovalText(family, voter)}`);
   const addressProblem = checkAddresses([...target.voters, ...target.learners]);
   if (addressProblem !== null) context.note(`warning: ${addressProblem.replace('dsys raft', `dsys ${family.name}`)}`);
   if (question !== undefined && !(await confirm(context, question, yes))) return EXIT.finding;
 
-  const again = retryText(family, from, target);
-  const requestContext = { family, operators, again };
-  const refusal = await cancelRemovals(context, requestContext, found, addedOf?.() ?? []);
+  const refusal = await cancelRemovals(context, requestContext, found, kept);
   const joined = refusal ?? (await inviteNewMembers(context, requestContext, found, target));
   const answer = Array.isArray(joined) ? await commit(context, requestContext, found, targetOf, joined) : joined;
   const isDone = answer.outcome === 'changed';
@@ -166,6 +176,8 @@ async function change(
     const { httpStatus: _, configuration, ...said } = answer;
     const head = { kind: `dsys-${family.kind}-change`, version: 1, cluster };
     await context.writeJson({ ...head, members: configuration ?? null, ...said });
+  } else if (isDone && kept.length > 0) {
+    await context.write(`  done: the removal of ${namesOf(kept)} was cancelled\n`);
   } else if (isDone) {
     // The initial membership has no log entry.
     const place = answer.index === 0 ? '' : ` as ${family.place} ${count(answer.index!)}`;

@@ -50,28 +50,6 @@ export async function inviteNewMembers(
   }
 }
 
-/**
- * Calls `members.add` for those of `added` that already vote at that address, which cancels their pending removals.
- * Returns the response to report if that fails, and otherwise null.
- */
-export async function cancelRemovals(
-  context: Context,
-  requestContext: RequestContext,
-  leader: Reached<NodeStatus>,
-  added: readonly Member[],
-): Promise<Answered | null> {
-  const { members, service } = leader.status;
-  if (service === undefined) return null;
-
-  for (const { id, address } of added) {
-    if (!members!.voters.some((voter) => voter.id === id && voter.address === address)) continue;
-    const answer = await askOrThrow(context, requestContext, leader, 'roster', { id, address });
-    if (answer.httpStatus === 404) return null; // An older release.
-    if (answer.outcome !== 'invited') return answer;
-  }
-  return null;
-}
-
 /** A service assigns the incarnations itself, so an existing member keeps the one it has. */
 export function withAssignedDisk(member: Member, { service, members }: NodeStatus): Member {
   const known = service && allOf(members!).find(({ id }) => id === member.id);

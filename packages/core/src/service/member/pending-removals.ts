@@ -140,8 +140,8 @@ export class PendingRemovals implements Task {
     return (
       `The removal of "${id}" is still pending, and ` +
       `${remaining.length} ${remaining.length === 1 ? 'voter' : 'voters'} would remain (${remaining.join(', ')}). ` +
-      `It is waiting for ${faulty || 'voters that are down or cannot write'}: repair ${faulty || 'them'}, ` +
-      `or add "${id}" again at ${address} to cancel it (see the guide "Membership changes")`
+      `It is waiting for ${faulty || 'voters that are down or cannot write'}: start ${faulty || 'them'}, or free disk space there. ` +
+      `To cancel the removal, add "${id}" again at ${address} (see the guide "Membership changes")`
     );
   }
 

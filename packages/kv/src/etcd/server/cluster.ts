@@ -45,7 +45,9 @@ export function clusterHandlers(context: ServerContext): Handlers {
       if (!(error instanceof OutcomeUnknown) || error.code !== 'timeout') throw error;
       if (!(await localList()).some((each) => each.id === id && each.state === 'leaving')) throw error;
       const { status, message } = etcdError('timeout');
-      throw new GrpcError(status, `${message}. ${error.message}`);
+      // The client's own error already says that the outcome is unknown.
+      const detail = error.message.replace('. The command may or may not be applied.', '');
+      throw new GrpcError(status, `${message}. ${detail}`);
     }
   }
 
