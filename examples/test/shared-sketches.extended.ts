@@ -110,7 +110,12 @@ describe('shareSketch', () => {
     );
     const last = share(clients[0]!);
     await last.sync();
-    return { view: last.view() as S, all: filled(create(), keys), fields: await clients[0]!.hlen(name) };
+    const view = last.view().clone() as S;
+
+    // A field that another one includes stays until the sketch next changes.
+    for (const key of idsOf('last', 200)) last.add(key);
+    await last.sync();
+    return { view, all: filled(create(), keys), fields: await clients[0]!.hlen(name) };
   }
 
   testWith([REDIS], 'keeps one Bloom filter with every key after 30 starts', async () => {

@@ -8,9 +8,12 @@ import { QuorumNode } from '@dsys/quorum/driver';
 import { operatorListener } from '@dsys/quorum/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { dsys } from './dsys.js';
 
+// Test files share their modules, and a command that an earlier file has loaded would not see the mock.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 vi.mock('@dsys/quorum', async (importOriginal) => {
   const original = await importOriginal<typeof import('@dsys/quorum')>();
   return { ...original, readDisk: vi.fn(original.readDisk) };

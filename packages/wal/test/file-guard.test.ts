@@ -37,7 +37,7 @@ test('a failed check does not end a suspension', async () => {
   await tick(machine, 2);
   files.failing.set('stat', systemError('EIO'));
   await tick(machine, 2);
-  expect(changes).toEqual(['/log']);
+  expect(changes).toEqual([FOLDER]);
 });
 
 test.each([false, true])('a moved log writes nothing until its files return (copy: %s)', async (leavesCopy) => {
