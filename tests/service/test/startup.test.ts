@@ -26,6 +26,17 @@ describe.each(PROTOCOL_NAMES)('start-up on %s', (protocol) => {
     }
   });
 
+  test('an empty disk whose clock jumps while it waits is not taken for a second process', async () => {
+    const s = await scenario(protocol);
+    const [id] = s.followers() as [string];
+    await s.wipe(id);
+    const { started } = s.startInBackground(id);
+    await s.advance(100);
+    s.faults.jumpMs[id] = 2_000;
+    await s.run(started);
+    expect(await s.run(s.member(id).call.add(1))).toBe(1);
+  });
+
   test('a disk that was replaced cannot return', async () => {
     const s = await scenario(protocol);
     const [id] = s.followers() as [string];
