@@ -9,7 +9,7 @@ test.each([raft, paxos])('a value that is not a boolean is refused (%#)', async 
   await expect(testCluster(options)).rejects.toThrow('avoidLeadership must be a boolean');
 });
 
-test.for(['Raft', 'Multi-Paxos'])('%s: leadership of a shard returns', { tags: 'extended' }, async (protocol) => {
+test.each(['Raft', 'Multi-Paxos'])('%s: leadership of a shard returns', { tags: 'extended' }, async (protocol) => {
   const { cluster, run, advance, balances } = await shardedBank({ shards: 1, members: ['n1', 'n2', 'n3'] }, protocol);
   const shard = cluster.shard(0);
   const distant = await run(shard.restart('n3', { avoidLeadership: true }));
