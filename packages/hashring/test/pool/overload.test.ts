@@ -77,6 +77,18 @@ describe('evidence of overload', () => {
     expect(await failOver()).toBe(served);
   });
 
+  test('with half of the nodes ejected, a single timeout is no evidence, so the call is retried', async () => {
+    const { pool, clock, down, log, keyOf } = await setUpFailover('abcd');
+    down.add('d');
+    await clock.advance(3_000);
+    expect(log).toEqual(expect.arrayContaining(['eject a', 'eject d']));
+
+    const hangOnB = (id: string) => (id === 'b' ? never() : id);
+    const call = pool.run(keyOf('b'), hangOnB, { idempotent: true, timeoutMs: 1 }).catch(codeOf);
+    await clock.advance(1);
+    expect(await call).toBe('c');
+  });
+
   test('a slow node still counts after its ejection', async () => {
     const { clock, down, timeOut, servers } = await setUpFailover('abcde');
     await timeOut('bbb');
