@@ -235,10 +235,10 @@ describe('a counter that outlives its disks', () => {
   test('names the cause and a remedy that keeps the count', () =>
     expectLimit(2, { nodeOptions: { maxValueBytes: 16 } }, 2, 'size-limit'));
 
-  test.for([
+  test.each([
     [2, 256, 'entry-limit'],
     [36, 146, 'size-limit'],
-  ])('with IDs of %i bytes, has room for %i disks', { tags: 'extended' }, ([idBytes, limit, code]) =>
+  ])('with IDs of %i bytes, has room for %i disks', { tags: 'extended' }, (idBytes, limit, code) =>
     expectLimit(idBytes, {}, limit, code),
   );
 });
