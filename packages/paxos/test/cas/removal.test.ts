@@ -131,3 +131,23 @@ test('a delayed vote for an earlier probe does not count', () => {
   harness.full.add('n3');
   expect(runUntilAnswered(change())).toBe('not-caught-up');
 });
+
+test.each([
+  { boot: 'current', bootsAgo: 0, outcome: 'changed' },
+  { boot: 'previous', bootsAgo: 1, outcome: 'not-caught-up' },
+])('a removal ends as $outcome if a required vote is for a ballot of the $boot boot', ({ bootsAgo, outcome }) => {
+  const harness = new Harness();
+  harness.restart('n1');
+  harness.settle();
+  const ref = harness.request('n1', { type: 'changeMembers', target: votersOf('n1', 'n3'), strict: true });
+
+  const vote = harness.runUntil({ from: 'n3', type: 'accepted' });
+  const parts = vote.message.parts.map((part) =>
+    part.type === 'accepted' ? { ...part, ballot: { ...part.ballot, boot: part.ballot.boot - bootsAgo } } : part,
+  );
+  harness.deliver({ ...vote, message: { ...vote.message, parts } });
+  harness.settle();
+
+  harness.wake('n1', harness.now + harness.state('n1').settings.requestTimeoutMs);
+  expect(harness.outcome(ref)).toBe(outcome);
+});

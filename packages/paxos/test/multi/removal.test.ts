@@ -1,6 +1,7 @@
 /** Removals that could stop the cluster, and a leader that cannot commit. The election timeout is 50 to 150 ms. */
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
+import { Harness } from './harness.js';
 import { bytesOf, Cluster } from './running.js';
 
 const DEFAULT_TIMEOUTS = { electionTimeoutMs: undefined, heartbeatMs: undefined };
@@ -86,6 +87,53 @@ test.each(['all voters', 'one remaining voter'])(
     expect(await run(leader.changeMembers({ voters, learners: [] }), load)).toMatchObject({ outcome: 'changed' });
   },
 );
+
+/** Elects n1 on the harness, where a change fails after 6 s (20 election timeouts) without progress. */
+function elected() {
+  const harness = new Harness();
+  harness.elect('n1', ['n2', 'n3']);
+  harness.settle();
+  const change = (...ids: string[]) => {
+    const voters = ids.map((id) => ({ id, incarnation: 1, address: id }));
+    return harness.request('n1', { type: 'changeMembers', target: { voters, learners: [] }, strict: true });
+  };
+  /** Delivers all messages, but completes only the writes of the nodes in `flushing`. */
+  const runFor = (ms: number, flushing: readonly string[]) => {
+    for (const end = harness.now + ms; harness.now < end; ) {
+      harness.wake('n1');
+      while (harness.mail.length > 0) {
+        harness.deliver();
+        for (const id of flushing) harness.flush(id);
+      }
+    }
+  };
+  return { harness, change, runFor };
+}
+
+test('the timeout of a removal restarts when a remaining voter stores a slot before the probe', () => {
+  const { harness, change, runFor } = elected();
+  harness.propose('n1', 'x');
+  runFor(50, ['n1', 'n2']);
+  const ref = change('n1', 'n3');
+  runFor(4_000, ['n1', 'n2']);
+
+  harness.flush('n3', 1);
+  runFor(4_000, ['n1', 'n2']);
+  expect(harness.outcome(ref)).toBeNull();
+
+  runFor(2_500, ['n1', 'n2']);
+  expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n3'] });
+});
+
+test('the timeout of a removal starts only once its probe is chosen', () => {
+  const { harness, change, runFor } = elected();
+  const ref = change('n1', 'n3');
+  runFor(6_500, ['n1']);
+  expect(harness.outcome(ref)).toBeNull();
+
+  runFor(6_500, ['n1', 'n2']);
+  expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n3'] });
+});
 
 test('P26: a leader without a quorum that can write reports not-committing until it commits', async () => {
   const { disks, run, pause, leader, healthy, faulty } = await start();
