@@ -177,6 +177,21 @@ describe('adoption', () => {
     expect(older.status()).toEqual({ ...normal([]), ready: false, unclaimed: ITEMS });
   });
 
+  test("a long hold lasts for its whole duration, however old the adopter's own claims are", async () => {
+    const { join, elapse } = await virtualGroup();
+    const [b, a] = [await join('b', { items: [], ttlSeconds: 60 }), await join('a', { ttlSeconds: 60 })];
+
+    // The hold lasts from 60 s to 240 s. A claim of another instance would have ended it at 211 s.
+    for (let i = 0; i < 2; i++) await elapse(110_000);
+    for (const { group } of [a, b]) group.setItems([...ITEMS, 'new']);
+    await elapse(1_000);
+    expect(a.held()).toEqual(expect.arrayContaining(OF_B));
+
+    for (const { group } of [a, b]) group.setItems(ITEMS);
+    await elapse(21_000);
+    expect([a.status(), b.status()]).toEqual([normal(OF_A), normal(OF_B)]);
+  });
+
   test('adopted items keep their worker during the grace period of their instance', async () => {
     const { join, elapse, finish } = await virtualGroup();
     const [b, a] = [await join('b', { items: [], graceSeconds: 20 }), await join('a', { ttlSeconds: 1 })];
