@@ -149,6 +149,38 @@ test('the timeout of a removal starts only once its probe is committed', () => {
   expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n3'] });
 });
 
+test('a removal fails exactly 20 election timeouts after the last progress of its probe', () => {
+  const { harness, change, runFor } = elected(3);
+  const ref = change('n1 n3');
+  harness.settle(['n1', 'n2']);
+  const timeoutAt = harness.now + 2_000;
+  runFor(1_950, ['n1', 'n2']);
+
+  // The leader checks the timeout at the end of every step.
+  harness.now = timeoutAt - 1;
+  harness.propose('n1', 'x');
+  expect(harness.outcome('n1', ref)).toBeUndefined();
+
+  harness.now = timeoutAt;
+  harness.propose('n1', 'y');
+  expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n3'] });
+});
+
+test('a change that removes voters in two steps fails if a remaining disk fills up between them', () => {
+  const { harness, voters, runFor } = elected(4);
+  // The first step removes the old incarnation of n4, and the second would remove n3.
+  const target = { voters: members('n1 n2'), learners: members('n4/2') };
+  const ref = harness.request('n1', { type: 'changeMembers', target, strict: true });
+  harness.flush('n1');
+  harness.deliver({ to: 'n2' });
+  harness.flush('n2');
+
+  harness.full.add('n2');
+  runFor(STALLED_MS);
+  expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n2'] });
+  expect(voters()).toEqual(['n1', 'n2', 'n3']);
+});
+
 test('a voter that stored the probe and then crashed does not count', () => {
   const { harness, change, voters, runFor } = elected(5);
   change('n1 n2 n3 n4');
