@@ -329,19 +329,22 @@ function installWorkspace(byLockfile, only = []) {
     say(byLockfile ? 'Installing the workspace …' : 'Updating pnpm-lock.yaml and the workspace …');
   }
 
-  // The first install takes over half a minute, so show pnpm's progress unless the output is JSON.
-  const isFirst = !hasFullInstall() && !rest.includes('--json');
-  const frozen = byLockfile ? '--frozen-lockfile' : '--no-frozen-lockfile';
-  const status = run('pnpm', [
+  // The first install downloads hundreds of packages, so show pnpm's progress unless the output is JSON.
+  const showsProgress = !hasFullInstall() && !rest.includes('--json');
+  const args = [
     'install',
-    frozen,
+    byLockfile ? '--frozen-lockfile' : '--no-frozen-lockfile',
     ...only,
-    // With more connections, the first download of a small install can stall for longer.
-    ...(only.length > 0 ? ['--network-concurrency=16'] : []),
     '--prefer-offline',
     '--reporter=append-only',
-    `--loglevel=${isFirst ? 'info' : 'warn'}`,
-  ]);
+    `--loglevel=${showsProgress ? 'info' : 'warn'}`,
+  ];
+
+  // pnpm 12.21 verifies a new lockfile against the registry with about 250 connections, and looks up the host for each.
+  // Its downloads wait for these lookups even after the verification, which takes a minute if the DNS server drops
+  // bursts. A separate process abandons them when it exits, and pnpm caches the verdict for the install.
+  const isFresh = byLockfile && !existsSync(join(root, 'node_modules', '.bin'));
+  const status = (isFresh ? run('pnpm', [...args, '--lockfile-only']) : 0) || run('pnpm', args);
 
   if (status !== 0) {
     stop(

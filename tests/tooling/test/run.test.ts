@@ -207,6 +207,21 @@ describe('every command', () => {
     expect(ended.stderr).toContain('• Installing the workspace …');
   });
 
+  test('verifies the lockfile in a separate process before the first install only', { tags: 'extended' }, async () => {
+    const { root, run } = checkout(() => '');
+    const verifications = () =>
+      readFileSync(join(root, 'asked'), 'utf8')
+        .split('\n')
+        .filter((line) => line.startsWith('pnpm install'))
+        .map((line) => line.endsWith('--lockfile-only'));
+
+    await run('build');
+    expect(verifications()).toEqual([false]);
+    unlinkSync(join(root, 'node_modules'));
+    await run('build');
+    expect(verifications()).toEqual([false, true, false]);
+  });
+
   test('gives a remedy when the installation fails', async () => {
     const { root, run } = checkout(() => '');
     writeFileSync(join(root, '.tools/pnpm-1.2.3/node_modules/.bin/pnpm'), '#!/bin/sh\nexit 3\n');
@@ -243,7 +258,7 @@ describe('a partial install', () => {
 
   test("for tarballs keeps the site's dependencies, and adds the CLI if it is named", async () => {
     expect(await installOf(['tsx', 'vitepress'], 'tarballs', 'out', 'cli')).toContain(
-      '--filter=@dsys/docs... --filter=@dsys/cli... --filter=!./tests/** --network',
+      '--filter=@dsys/docs... --filter=@dsys/cli... --filter=!./tests/** --prefer-offline',
     );
   });
 
