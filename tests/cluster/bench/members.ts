@@ -1,10 +1,11 @@
-/** Starts three member processes of a service. The first leads, and makes the calls. */
-import { type ChildProcess, fork } from 'node:child_process';
+/** Starts three member processes of a service, or four on PBFT. The first leads, and makes the calls. */
+import { type ChildProcess, execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
+import type { ClusterFile } from '@dsys/pbft/service';
 import { build } from 'esbuild';
 import type { Jobs } from './member-process.js';
 import { SERVICES, type Setup } from './services.js';
@@ -21,7 +22,8 @@ export async function startMembers(service: string, checkout: string, execArgv: 
   await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
   const clusters: Setup['clusters'] = [{}, {}];
   for (const addresses of clusters) for (const id of IDS) addresses[id] = `127.0.0.1:${await freePort()}`;
-  const children = IDS.map((id) =>
+  const ids = service.startsWith('pbft') ? await initPbft(checkout, folder) : IDS;
+  const children = ids.map((id) =>
     fork(outfile, [service, JSON.stringify({ checkout, id, dir: join(folder, id), clusters })], { execArgv }),
   );
   const exits = children.map((child) => once(child, 'exit'));
@@ -56,4 +58,17 @@ export async function startMembers(service: string, checkout: string, execArgv: 
   }
   const signalFollower = (signal: NodeJS.Signals): boolean => children[2]!.kill(signal);
   return { run, cpuUs, signalFollower, close };
+}
+
+/** Creates the directories and the cluster file of a PBFT cluster on free ports, and returns the members' IDs. */
+async function initPbft(checkout: string, folder: string): Promise<string[]> {
+  const cli = join(checkout, 'apps/cli/dist/cli.js');
+  execFileSync(process.execPath, [cli, 'pbft', 'init', '--local', '4', '--dir', folder]);
+
+  const path = join(folder, 'cluster.json');
+  const cluster = JSON.parse(await readFile(path, 'utf8')) as ClusterFile;
+  const replicas = [];
+  for (const replica of cluster.replicas) replicas.push({ ...replica, address: `127.0.0.1:${await freePort()}` });
+  await writeFile(path, JSON.stringify({ ...cluster, replicas }));
+  return replicas.map(({ id }) => id);
 }

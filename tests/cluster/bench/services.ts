@@ -1,7 +1,8 @@
 /** The services under load. They come from the `dist` folders of a checkout, so that two releases can be compared. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Kv from '@dsys/kv';
+import type * as Pbft from '@dsys/pbft/service';
 import type * as Quorum from '@dsys/quorum/service';
 import type { RaftNode } from '@dsys/raft/driver';
 import type * as Raft from '@dsys/raft/service';
@@ -30,13 +31,15 @@ const load = <T>({ checkout }: Setup, name: string, entry: string): Promise<T> =
   import(pathToFileURL(join(checkout, 'packages', name, 'dist', `${entry}.js`)).href);
 const optionsOf = ({ id, dir, clusters }: Setup) => ({ name: 'bench', id, dir, members: clusters[0], log() {} });
 
+const COUNTER = {
+  state: { bytes: 0 },
+  commands: { add: (state: { bytes: number }, value: Uint8Array) => (state.bytes += value.length) },
+  queries: { total: (state: { bytes: number }) => state.bytes },
+};
+
 async function counter(setup: Setup, isRemote: boolean, kind: 'call' | 'query', protocol = 'raft'): Promise<Running> {
   const { connect, defineService, replicate } = await load<typeof Raft>(setup, protocol, 'service');
-  const definition = defineService({
-    state: { bytes: 0 },
-    commands: { add: (state, value: Uint8Array) => (state.bytes += value.length) },
-    queries: { total: (state) => state.bytes },
-  });
+  const definition = defineService(COUNTER);
   const db = await replicate({ ...definition, ...optionsOf(setup) });
   return {
     nodes: [db.node],
@@ -58,6 +61,34 @@ async function store(setup: Setup, kind: 'put' | 'get'): Promise<Running> {
       return () => kv.get('key');
     },
     lock: async () => (await kv.lock('held')).signal,
+  };
+}
+
+/** `members.ts` has created the directories and the cluster file. */
+async function pbft(setup: Setup, kind: 'call' | 'query'): Promise<Running> {
+  const { connect, defineService, replicate } = await load<typeof Pbft>(setup, 'pbft', 'service');
+  const definition = defineService(COUNTER);
+  const folder = dirname(setup.dir);
+  const cluster = join(folder, 'cluster.json');
+  await replicate({ ...definition, cluster, dir: setup.dir, accept: () => true, log() {} });
+  return {
+    nodes: [],
+    async caller() {
+      const { call, query } = await connect<typeof definition>({ cluster, dir: join(folder, 'client') });
+      return kind === 'call' ? () => call.add(VALUE) : () => query.total();
+    },
+  };
+}
+
+async function quorum(setup: Setup, kind: 'put' | 'get'): Promise<Running> {
+  const db = await (await load<typeof Quorum>(setup, 'quorum', 'service')).openQuorum(optionsOf(setup));
+  return {
+    nodes: [],
+    async caller() {
+      if (kind === 'put') return (i) => db.put(keyOf(i), VALUE);
+      await db.put('key', VALUE);
+      return () => db.get('key');
+    },
   };
 }
 
@@ -94,8 +125,8 @@ export const SERVICES: Readonly<Record<string, (setup: Setup) => Promise<Running
       },
     };
   },
-  async quorum(setup) {
-    const db = await (await load<typeof Quorum>(setup, 'quorum', 'service')).openQuorum(optionsOf(setup));
-    return { nodes: [], caller: async () => (i) => db.put(keyOf(i), VALUE) };
-  },
+  pbft: (setup) => pbft(setup, 'call'),
+  'pbft-query': (setup) => pbft(setup, 'query'),
+  quorum: (setup) => quorum(setup, 'put'),
+  'quorum-get': (setup) => quorum(setup, 'get'),
 };

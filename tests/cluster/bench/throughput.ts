@@ -19,7 +19,7 @@ type Side = Awaited<ReturnType<typeof startMembers>>;
 
 interface Round {
   readonly perSecond: number;
-  /** Processor time of all three members per call. */
+  /** Processor time of all members per call. */
   readonly cpuUs: number;
 }
 
