@@ -56,6 +56,7 @@ export type {
 } from './protocol/output.js';
 export type { Protocol, Recovered, Recovery } from './protocol/protocol.js';
 export type { ProtocolTypes } from './protocol/protocol-types.js';
+export { SafetyViolation } from './protocol/safety-violation.js';
 export type { StateMachine } from './protocol/state-machine.js';
 export type { Action, Violation, World } from './protocol/world.js';
 export { WrongProtocolLog } from './protocol/wrong-protocol-log.js';

@@ -47,7 +47,7 @@ describe('after phase 1', () => {
   });
 
   test('two values in one classic ballot fail an assertion', () => {
-    expect(() => chosen({ n1: '1x', n2: '1y' })).toThrow('the votes of a classic ballot are for one value');
+    expect(() => chosen({ n1: '1x', n2: '1y' })).toThrow('A classic ballot has votes for two values');
   });
 });
 

@@ -136,4 +136,5 @@ testInvalidMessages<PaxosTypes, Harness>({
   // A node that knows the decision responds to every request with it.
   isRejection: (reply) => reply.type === 'refused' || (reply.type === 'chosen' && textOf(reply.value) === 'a'),
   tables,
+  wrongNumbers: { tags: 'extended' },
 });

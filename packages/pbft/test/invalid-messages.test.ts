@@ -636,4 +636,5 @@ testInvalidMessages<PbftTypes, Harness>({
   isRejection: () => false,
   withFields,
   tables,
+  wrongNumbers: { tags: 'extended' },
 });

@@ -374,4 +374,5 @@ testInvalidMessages({
   isRejection: ({ type }) => ['refused', 'ring', 'decided', 'progress'].includes(type),
   // Any message shows the failure detector that its sender is up.
   tables: tables.map((table) => ({ ...table, mayChange: ['unansweredSince', ...(table.mayChange ?? [])] })),
+  wrongNumbers: { tags: 'extended' },
 });

@@ -340,4 +340,5 @@ testInvalidMessages<RaftTypes, Harness>({
     ('result' in reply && !reply.result.matched) ||
     (reply.type === 'readIndexResult' && reply.index === null),
   tables,
+  wrongNumbers: { tags: 'extended' },
 });

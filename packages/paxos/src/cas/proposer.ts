@@ -133,6 +133,9 @@ export function onPromise(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   if (work === undefined || attempt === null || attempt.vote !== null) return;
   if (attempt.promises.some((each) => each.from === from)) return;
 
+  // No acceptor promises a ballot after voting in a later one. A vote that is based on such a report cannot be decoded.
+  if (vote !== null && compareBallots(vote.ballot, ballot) >= 0) return;
+
   const promises = withOne(attempt.promises, { from, vote, floor });
   attempt.promises = promises;
   const promisers = promises.map((each) => each.from);

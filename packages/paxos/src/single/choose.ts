@@ -17,7 +17,8 @@
  * The rule uses sets because a fixed vote count ("a value with 2 votes") is wrong when more than a minimal quorum
  * responds.
  */
-import { assert, wrongType } from '@dsys/codec';
+import { wrongType } from '@dsys/codec';
+import { SafetyViolation } from '@dsys/core';
 import { highestVotes } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
@@ -45,7 +46,7 @@ export interface Choice {
  * Selects the value to propose in phase 2 (rule P2c of Paxos, and rule O4 of Fast Paxos).
  *
  * @param promises - Each acceptor's latest vote, or `null`. Must include at least a phase 1 quorum.
- * @param fast - The fast quorums. If omitted, two different values in one ballot fail an assertion.
+ * @param fast - The fast quorums. If omitted, two different values in one ballot throw `SafetyViolation`.
  * @example
  * ```ts
  * import { choose, type Vote } from '@dsys/paxos';
@@ -58,11 +59,17 @@ export function choose(promises: ReadonlyMap<NodeId, Vote | null>, fast: QuorumS
   if (typeof promises?.get !== 'function') throw wrongType('promises', 'a Map of acceptors and votes', promises);
   const values = latestVotes(promises);
   if (values.length <= 1) return { isFree: values.length === 0, value: values[0]?.value ?? null };
-  assert(fast !== null, 'the votes of a classic ballot are for one value');
+  if (fast === null) throw contradiction('A classic ballot has votes for two values');
   const possible = possiblyChosen(promises, fast);
-  assert(possible.length <= 1, 'at most one value can have been chosen in a fast round');
+  if (possible.length > 1) throw contradiction('Two values may have been chosen in a fast round');
   return { isFree: possible.length === 0, value: possible[0] ?? mostVoted(values) };
 }
+
+/** Returns the error for votes or decisions that are impossible if every node keeps its promises. */
+export const contradiction = (evidence: string): SafetyViolation =>
+  new SafetyViolation(
+    `${evidence}. A node has lost stored votes, or the nodes have different quorums. Decide again in a new cluster, on empty storage.`,
+  );
 
 /** Returns the values that satisfy O4 in the highest reported ballot. With valid quorum sizes, there is at most one. */
 export function possiblyChosen(promises: ReadonlyMap<NodeId, Vote | null>, fast: QuorumSystem): Uint8Array[] {

@@ -2,12 +2,11 @@
  * The learner. A value is chosen once a quorum has voted for it in one ballot (Paxos Made Simple §2.3). A ballot's
  * proposer collects the votes and notifies the other nodes. Fast-round votes go directly to all learners.
  */
-import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { compareBallots, isFast } from '../ballot.js';
 import { hasQuorum } from '../quorums.js';
-import type { Vote } from './choose.js';
+import { contradiction, type Vote } from './choose.js';
 import { isListener, isSameValue, type Outputs, type PaxosState, refsOf, withEntry } from './state.js';
 
 const NO_VOTES: ReadonlyMap<NodeId, Vote> = new Map();
@@ -35,7 +34,7 @@ export function onAccepted(s: PaxosState, from: NodeId, vote: Vote, out: Outputs
 export function learn(s: PaxosState, value: Uint8Array, out: Outputs): void {
   const { chosen } = s.saved;
   if (chosen !== null) {
-    assert(isSameValue(chosen, value), 'one value is chosen');
+    if (!isSameValue(chosen, value)) throw contradiction('Two values were chosen');
     return;
   }
 

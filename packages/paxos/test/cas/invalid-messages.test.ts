@@ -116,6 +116,8 @@ const tables: Table<CasMessage, Harness>[] = [
     arrange: after(setting, FIVE),
     rows: {
       ...RESPONSE,
+      'a vote in the promised ballot': ({ parts }) => ({ vote: voteIn((parts[0] as { ballot: Ballot }).ballot) }),
+      'a vote in a later ballot': { vote: voteIn({ ...HIGHER, round: 99 }) },
       'a receiver that has started phase 2': (_, harness) => void harness.runUntil({ type: 'accept' }),
     },
   },
@@ -230,4 +232,5 @@ testInvalidMessages<CasTypes, Harness>({
     return { mark, era, parts: [part] } as CasMessage;
   },
   tables,
+  wrongNumbers: { tags: 'extended' },
 });

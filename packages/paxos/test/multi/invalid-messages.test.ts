@@ -308,4 +308,5 @@ testInvalidMessages<MultiPaxosTypes, Harness>({
   declarations: new URL('../../src/multi/message.ts', import.meta.url),
   isRejection: ({ type }) => type === 'refused' || type === 'behind',
   tables,
+  wrongNumbers: { tags: 'extended' },
 });

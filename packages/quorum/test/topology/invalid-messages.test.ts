@@ -213,4 +213,5 @@ testInvalidMessages({
     ...table,
     mayChange: ['unansweredSince', 'versions', ...(table.mayChange ?? [])],
   })),
+  wrongNumbers: { tags: 'extended' },
 });

@@ -3,6 +3,7 @@ import { assert } from '@dsys/codec';
 import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { updatePeers } from '../membership/membership.js';
+import { secondLeader } from '../safety-violations.js';
 import { emitRole } from '../send.js';
 import type { Outputs, RaftState } from '../state.js';
 
@@ -52,7 +53,7 @@ export function enterTerm(s: RaftState, term: number): void {
  * the election timer restarts (Figure 2).
  */
 export function onLeaderContact(s: RaftState, from: NodeId, round: number, now: number, out: Outputs): void {
-  assert(s.role !== 'leader', 'a term has one leader');
+  if (s.role === 'leader') throw secondLeader(s, from);
   if (s.role !== 'follower' || s.leader !== from) {
     becomeFollower(s, s.term, from, 'heard a leader', now, out);
     s.requestedReadNumber = 0;

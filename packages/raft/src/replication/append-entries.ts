@@ -10,6 +10,7 @@ import { onLeaderContact } from '../election/follower.js';
 import { foreignUidIndex, isFirstUnproven, isOtherFirst, relearnUid } from '../membership/cluster-uid.js';
 import { appendEntry } from '../membership/membership.js';
 import type { AppendEntries } from '../message.js';
+import { leaderLacksEntry } from '../safety-violations.js';
 import { acknowledge, matchIndexHere, send, sendRecoveringResult } from '../send.js';
 import { discardObsoleteSnapshot } from '../snapshots/install-snapshot.js';
 import type { Outputs, RaftState } from '../state.js';
@@ -65,7 +66,9 @@ function truncateAtConflict(s: RaftState, { entries }: AppendEntries, out: Outpu
     const entry = entries[i]!;
     const { index, term } = entry;
     if (index > log.lastIndex) return i;
+    if (index === log.baseIndex && term !== log.termAt(index)) throw leaderLacksEntry(s, index);
     if (index <= log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;
+    if (index <= s.commitIndex) throw leaderLacksEntry(s, index);
 
     truncateLog(s, index, out);
     return i;
@@ -112,7 +115,8 @@ function acknowledgeIfDue(s: RaftState, now: number, out: Outputs): void {
  * acknowledges only the round, so it does not wait for the disk.
  */
 function rejectWithHint(s: RaftState, from: NodeId, { prevLogIndex, prevLogTerm }: AppendEntries, out: Outputs): void {
-  assert(prevLogIndex > s.commitIndex, 'a leader has every committed entry');
+  if (prevLogIndex <= s.commitIndex) throw leaderLacksEntry(s, prevLogIndex);
+
   const conflictIndex = prevLogIndex === 1 ? 0 : s.log.findTermAtMost(prevLogIndex, prevLogTerm);
   s.ackedRound = s.receivedRound;
 

@@ -148,7 +148,7 @@ describe('log replication (Raft §5.3)', () => {
     const harness = led();
     harness.propose('n1', 'a');
     const before = termsOf(harness, 'n1');
-    expect(() => inject(harness, 'n2', 'n1', append(2, 1, 1, [2]))).toThrow('a term has one leader');
+    expect(() => inject(harness, 'n2', 'n1', append(2, 1, 1, [2]))).toThrow('n2 and n1 both lead term 2');
     expect(termsOf(harness, 'n1')).toEqual(before);
   });
 });

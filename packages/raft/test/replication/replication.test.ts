@@ -39,10 +39,26 @@ describe('a follower', () => {
     expect(harness.state('n1').durable.lastIndex).toBe(1);
   });
 
-  test('never truncates committed entries', () => {
-    const harness = new Harness();
+  test.each([
+    ['replaces a committed entry', append(3, 1, 1, [3]), false],
+    ['follows another entry at a committed index', append(3, 2, 3, []), false],
+    ['replaces the last entry of its snapshot', append(3, 1, 1, [1, 1]), true],
+  ])('stops if AppendEntries %s', (_, message, hasSnapshot) => {
+    const harness = new Harness(3, { keepBytes: 0 });
     inject(harness, 'n2', 'n1', append(2, 1, 1, [2], { commitIndex: 2 }));
-    expect(() => inject(harness, 'n3', 'n1', append(3, 1, 1, [3]))).toThrow('committed entries are never truncated');
+    harness.flush('n1');
+    if (hasSnapshot) harness.step('n1', { type: 'takeSnapshot' });
+    harness.flush('n1');
+    expect(harness.state('n1').log.baseIndex).toBe(hasSnapshot ? 2 : 0);
+
+    expect(() => inject(harness, 'n3', 'n1', message)).toThrow(
+      expect.objectContaining({
+        name: 'SafetyViolation',
+        code: 'invariant-violation',
+        message: expect.stringContaining('The leader n3 lacks entry 2, which n1 has committed.'),
+      }),
+    );
+    expect(harness.state('n1').log.termAt(2)).toBe(2);
   });
 
   test('on a full disk acknowledges the entries that fit, and still votes', () => {

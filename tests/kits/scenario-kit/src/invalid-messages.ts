@@ -9,8 +9,9 @@ import type { CoreOf, ProtocolTypes } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import { flatten } from './flatten.js';
 import type { Envelope, Scenario } from './scenario.js';
+import { crashesOf } from './wrong-numbers.js';
 
-type AnyScenario<V extends ProtocolTypes> = Scenario<V, CoreOf<V> & { readonly state: unknown }>;
+export type AnyScenario<V extends ProtocolTypes> = Scenario<V, CoreOf<V> & { readonly state: unknown }>;
 
 /** The message fields to replace. */
 export interface Change {
@@ -48,6 +49,8 @@ export interface InvalidMessages<Message, S> {
   /** Returns the message with these fields replaced. By default, they are top-level fields. */
   withFields?(message: Message, fields: Readonly<Record<string, unknown>>, type: string): Message;
   readonly tables: readonly Table<Message, S>[];
+  /** Options of the slow tests in `wrong-numbers.ts`. A tier finds only the tags in a test file's own text. */
+  readonly wrongNumbers: { readonly tags: 'extended' };
 }
 
 /** A row that delivers the valid message first, so that the tested one is a duplicate. */
@@ -59,7 +62,7 @@ export function duplicate<V extends ProtocolTypes>(
   scenario.inject(valid);
 }
 
-/** Defines a test per row, a control test per table, and a test that every message type has a table. */
+/** Defines a test per row, two per table (the control and wrong numbers), and one that every message type has a table. */
 export function testInvalidMessages<V extends ProtocolTypes, S extends AnyScenario<V>>(
   protocol: InvalidMessages<V['message'], S>,
 ): void {
@@ -72,6 +75,10 @@ export function testInvalidMessages<V extends ProtocolTypes, S extends AnyScenar
     describe(table.when === undefined ? table.type : `${table.type} ${table.when}`, () => {
       test('takes effect if it is valid', () => {
         expect(effectsOf<V, S>(protocol, table, {})).not.toEqual([]);
+      });
+      test('triggers no assertion if one number is wrong', protocol.wrongNumbers, () => {
+        const complete = (message: V['message']) => protocol.withFields?.(message, {}, table.type) ?? message;
+        expect(crashesOf<V, S>(table, complete)).toEqual([]);
       });
       for (const [title, row] of Object.entries(table.rows)) {
         test(`has no effect: ${title}`, () => {
@@ -90,7 +97,7 @@ export function declaredTypes(source: string): Set<string> {
 
 /** Delivers the row's message, and lists the receiver's changed state fields and its outputs other than rejections. */
 export function effectsOf<V extends ProtocolTypes, S extends AnyScenario<V>>(
-  protocol: Omit<InvalidMessages<V['message'], S>, 'declarations' | 'tables'>,
+  protocol: Omit<InvalidMessages<V['message'], S>, 'declarations' | 'tables' | 'wrongNumbers'>,
   table: Table<V['message'], S>,
   row: Row<V['message'], S>,
 ): string[] {

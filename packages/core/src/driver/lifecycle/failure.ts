@@ -3,6 +3,7 @@ import type { NodeId } from '@dsys/transport';
 import { errorsWithRemedy } from '../../executor/failure-marks.js';
 import type { Input } from '../../protocol/input.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
+import { SafetyViolation } from '../../protocol/safety-violation.js';
 import { codeOf } from '../storage/load.js';
 
 /** The component of a node that failed. */
@@ -81,7 +82,8 @@ export class NodeFailed extends BrandedError {
   constructor({ node, part, cause, inputs }: Failure) {
     const causeText = isError(cause) ? cause.message : String(cause);
     const remedy = codeOf(cause) === 'snapshot-damaged' ? DAMAGED_SNAPSHOT_REMEDY : REMEDIES[part];
-    const detail = errorsWithRemedy.has(cause as object) ? causeText : `${causeText.replace(/\.$/, '')}. ${remedy}`;
+    const hasRemedy = errorsWithRemedy.has(cause as object) || cause instanceof SafetyViolation;
+    const detail = hasRemedy ? causeText : `${causeText.replace(/\.$/, '')}. ${remedy}`;
     super(`node ${node} has stopped, ${PART_NAMES[part]}: ${detail}`, { cause });
     this.node = node;
     this.part = part;

@@ -1,0 +1,26 @@
+/** A majority of the members starts from old copies of its disks, which Raft's fault model excludes. */
+import { expect, test } from 'vitest';
+import { scenario } from './scenario.js';
+
+test('a member whose committed entry the new leader lacks stops, and names the remedy', async () => {
+  const s = await scenario('Raft');
+  const [intact, others] = [s.leader(), s.followers()];
+  const startOthers = () => s.run(Promise.all(others.map((id) => s.start(id))));
+  await s.run(s.member(intact).call.add(1));
+  await s.run(Promise.all(others.map(s.crash)));
+  const rollBacks = others.map((id) => s.copyDisk(id));
+  await startOthers();
+  await s.run(s.member(intact).call.add(1));
+
+  s.isolate(intact);
+  for (const rollBack of rollBacks) await rollBack();
+  await startOthers();
+  expect(await s.run(s.member(others[0]!).call.add(10))).toBe(11);
+
+  s.heal();
+  await s.until(() => !s.health(intact).live);
+  const error = s.logs.find((line) => line.startsWith('the node has stopped'));
+  expect(error).toMatch(new RegExp(`The leader n\\d lacks entry \\d+, which ${intact} has committed`));
+  expect(error).toContain('dsys raft recover-from-survivor');
+  expect(error).not.toContain('restart the node');
+});
