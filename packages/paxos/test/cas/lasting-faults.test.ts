@@ -1,5 +1,6 @@
 /** The rules of `tolerateLastingFaults`. Each test also shows what a bare core does without the option. */
 import { expect, test } from 'vitest';
+import type { CasPart } from '../../src/index.js';
 import { Harness } from './harness.js';
 import { begun, OLD, until } from './members-harness.js';
 
@@ -66,12 +67,31 @@ test.each([
   },
 );
 
+test('a proposer yields again to a rival that has used its last turn', () => {
+  const harness = new Harness({ tolerateLastingFaults: true });
+  harness.ask('n1', 'set', '1');
+  harness.now += 100;
+  harness.settle();
+
+  const tell = (part: CasPart) => harness.inject({ from: 'n3', to: 'n1', message: { parts: [part] } });
+  const first = { round: 5, incarnation: 1, boot: 1, id: 'n3' };
+  tell({ type: 'prepare', key: 'a', ballot: first });
+  harness.ask('n1', 'set', '2');
+  const vote = { ballot: first, since: 5, value: Uint8Array.of(1), earlier: [], forgotten: null };
+  tell({ type: 'accept', key: 'a', vote });
+  tell({ type: 'prepare', key: 'a', ballot: { ...first, round: 9 } });
+
+  harness.wake('n1');
+  expect(harness.state('n1').proposals.get('a')!.attempt).toBeNull();
+});
+
 test.each([
-  [true, false],
-  [false, true],
-])('with the option %s, a restarted node migrates its last key at once: %s', (tolerateLastingFaults, isAtOnce) => {
+  [true, 'restarted', false],
+  [true, 'running', true],
+  [false, 'restarted', true],
+])('with the option %s, a %s node migrates its last key at once: %s', (tolerateLastingFaults, state, isAtOnce) => {
   const harness = begun({ tolerateLastingFaults });
-  harness.restart('n1');
+  if (state === 'restarted') harness.restart('n1');
   const ref = harness.change('n2', [...OLD, 'n4']);
   until(harness, () => harness.state('n1').members.next !== null);
   expect(harness.state('n1').proposals.has('a')).toBe(isAtOnce);
@@ -101,6 +121,34 @@ test.each([
     expect(harness.outcome(ref)).toBe('1');
   },
 );
+
+test.each([
+  ['a promise', (harness: Harness) => harness.settle(['n1', 'n2'])],
+  [
+    'a higher ballot',
+    (harness: Harness) => {
+      harness.settle(['n1']);
+      harness.done('n2', 'set', '2');
+    },
+  ],
+  [
+    'a rejection',
+    (harness: Harness) => {
+      const ballot = { round: 9, incarnation: 1, boot: 1, id: 'n3' };
+      harness.inject({ from: 'n3', to: 'n2', message: { parts: [{ type: 'prepare', key: 'a', ballot }] } });
+      harness.settle(['n1', 'n2']);
+    },
+  ],
+])('a proposer that has received %s uses a new ballot after its timeout', (_, respond) => {
+  const harness = new Harness({ tolerateLastingFaults: true }, ['n1', 'n2', 'n3', 'n4', 'n5']);
+  const round = () => harness.state('n1').proposals.get('a')!.attempt!.ballot.round;
+  harness.ask('n1', 'set', '1');
+  respond(harness);
+  const before = round();
+
+  harness.wake('n1');
+  expect(round()).toBeGreaterThan(before);
+});
 
 test('a read that arrives after a prepare is not answered from the promises for its repetition', () => {
   const harness = new Harness({ tolerateLastingFaults: true, requestTimeoutMs: 500 });

@@ -91,6 +91,20 @@ test('a target that names a replaced disk is rejected once the leader has heard 
   expect(harness.answerTo(harness.changeMembers('n1', THREE))).toMatchObject({ reason: 'former-incarnation' });
 });
 
+test.each([
+  [true, 'not-caught-up'],
+  [false, 'changed'],
+])('with tolerateLastingFaults %s, the promotion of a stopped learner ends as %s', (tolerateLastingFaults, outcome) => {
+  const harness = joinable({ tolerateLastingFaults });
+  const members = FOUR.map((id) => member(id));
+  change(harness, members.slice(0, 3), members.slice(3));
+  runFor(harness, 200, FOUR, ['n1']);
+
+  const ref = harness.request('n1', { type: 'changeMembers', target: { voters: members, learners: [] }, strict: true });
+  runFor(harness, 7_000, THREE, ['n1']);
+  expect(harness.outcome(ref)).toBe(outcome);
+});
+
 test('only the leader changes members, one change at a time, and not during a transfer', () => {
   const harness = joinable();
   for (const ref of [harness.changeMembers('n2', FOUR), harness.cancelChange('n2')])

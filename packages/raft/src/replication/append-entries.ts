@@ -66,8 +66,7 @@ function truncateAtConflict(s: RaftState, { entries }: AppendEntries, out: Outpu
     const entry = entries[i]!;
     const { index, term } = entry;
     if (index > log.lastIndex) return i;
-    if (index === log.baseIndex && term !== log.termAt(index)) throw leaderLacksEntry(s, index);
-    if (index <= log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;
+    if (index < log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;
     if (index <= s.commitIndex) throw leaderLacksEntry(s, index);
 
     truncateLog(s, index, out);

@@ -203,8 +203,10 @@ function issue(
   out: Outputs,
 ): void {
   const last = lastSaved(s);
-  const mayReplace = last.term === s.term ? last.votedFor === null || last.votedFor === s.votedFor : last.term < s.term;
-  assert(mayReplace, 'a stored vote changes only in a later term');
+  assert(
+    last.term < s.term || (last.term === s.term && (last.votedFor === null || last.votedFor === s.votedFor)),
+    'a stored vote changes only in a later term',
+  );
 
   const id = ++s.lastId;
   const { lastIndex, writtenIndex, snapshotIndex, hasNumber, isEssential } = saved;

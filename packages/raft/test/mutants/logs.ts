@@ -21,7 +21,7 @@ export const logs: readonly Row[] = [
     id: 'R14',
     sentence: 'AppendEntries truncates everything after its previous entry.',
     file: 'src/replication/append-entries.ts',
-    find: 'if (index <= log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;',
+    find: 'if (index < log.baseIndex || (log.termAt(index) === term && !isOtherFirst(s, entry))) continue;',
     replace: 'if (index <= s.commitIndex) continue;',
     killedBy: REPLICATION,
     regression: 'keeps matching entries when AppendEntries is late or duplicated (R14)',
