@@ -49,7 +49,7 @@ export function record(subject: Subject, run: FailingRun): Recording {
 
   const { steps, line, conflicts } = recorder;
   const last = steps.at(-1)!;
-  const rest = i < actions.length ? ' The run goes on, but its later events are not shown.' : '';
+  const rest = i < actions.length ? ' The run continues, but its later events are not shown.' : '';
   const shown = bounded(steps.with(-1, { ...last, text: last.text + rest }));
   const omitted = steps.length - shown.length;
   return {

@@ -7,7 +7,7 @@ import { drawRates, drawRound, type Phase, type Rates, type Round, TAKEOVER } fr
 import type { Scenario } from './scenarios.js';
 
 const CLIENTS = [1, 2, 3];
-/** Each read of a deposed leader has a client of its own, because it may never be answered. */
+/** Each read of a deposed leader has a separate client, because it may never be answered. */
 const FIRST_READING_CLIENT = 10;
 
 interface Election {

@@ -10,7 +10,7 @@ import { type Subject, systemOf } from './system.js';
 
 /** The cost of a search that finds nothing. */
 export const BUDGET = 80_000;
-/** After the first safety violation, the search goes on for this long, to find a simpler one. */
+/** After the first safety violation, the search continues for this long, to find a simpler one. */
 const SECOND_LOOK = 15_000;
 /** The cost of creating a cluster, which also bounds the number of runs. */
 const COST_PER_RUN = 5;

@@ -58,7 +58,7 @@ function shrinkActions(subject: Subject, run: FailingRun, signal: AbortSignal): 
   };
 }
 
-/** Removing a delivery can stall any protocol. So this removes only faults, and runs the fault-free phase anew. */
+/** Removing a delivery can stall any protocol. So this removes only faults, and runs the fault-free phase again. */
 function shrinkFaults(subject: Subject, run: FailingRun, signal: AbortSignal): FailingRun {
   const system = systemOf(subject, run.plan);
 

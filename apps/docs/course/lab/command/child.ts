@@ -1,4 +1,4 @@
-/** Checks one stage in a process of its own, which the command can end if the code hangs. */
+/** Checks one stage in a separate process, which the command can end if the code hangs. */
 import { checkStage } from '../checker/check.js';
 import type { CheckEvent, CheckRequest } from '../model.js';
 
