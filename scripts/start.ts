@@ -88,6 +88,7 @@ async function serveSite(options: Options, fullBuild: FullBuild | null): Promise
   );
   void fullBuild?.serveWhenReady(served);
   await interrupted();
+  fullBuild?.stop();
   await served.close();
   process.stdout.write('\n• Stopped.\n');
   return 0;
@@ -134,7 +135,7 @@ function startFullBuild(): FullBuild {
   const ended = once(work, 'close');
   const printed: string[] = [];
   let progress = 'beginning';
-  let state: 'building' | 'ready' | 'failed' = 'building';
+  let state: 'building' | 'ready' | 'failed' | 'stopped' = 'building';
   createInterface({ input: work.stdout }).on('line', (line) => {
     printed.push(line);
     if (!/^(• | {2}reading )/.test(line)) return;
@@ -147,17 +148,24 @@ function startFullBuild(): FullBuild {
     async serveWhenReady(served) {
       process.stdout.write('• The API reference and the examples are being built, which takes a minute or two …\n');
       const [status, signal] = await ended;
+      // An interrupted turbo can exit with status 0, although it has built nothing.
+      if (state === 'stopped') return;
+
       if (status === 0) {
         state = 'ready';
         served.change(SITE);
         process.stdout.write('• The API reference is ready.\n');
-      } else if (signal === null && !work.killed) {
+      } else if (signal === null) {
         state = 'failed';
         process.stderr.write(`${printed.join('\n')}\n`);
         process.stdout.write('✗ The API reference could not be built: see above.\n');
       }
     },
-    stop: () => void work.kill(),
+    stop() {
+      if (state === 'stopped') return;
+      state = 'stopped';
+      work.kill();
+    },
   };
 }
 
