@@ -30,7 +30,7 @@ import {
   type Work,
   withOne,
 } from './state.js';
-import { pauseMs, phaseTimeoutMs, recordLateResponse, recordPhase, yieldMs } from './timeouts.js';
+import { pauseMs, phase2TimeoutMs, phaseTimeoutMs, recordLateResponse, recordPhase, yieldMs } from './timeouts.js';
 import type { CasAnswer } from './types.js';
 import { type CasVote, nextBallot, voteOn } from './vote.js';
 
@@ -103,6 +103,7 @@ function startPhase2(
 
   const vote = voteOn(base, floor, { ballot, value }, s.settings.basicProposer);
   s.round = Math.max(s.round, ballot.round + 1); // Each vote is also a promise for the next round.
+  const firstSentMs = work.attempt?.firstSentMs;
   work.attempt = {
     ballot,
     sinceMs: t.now,
@@ -113,8 +114,9 @@ function startPhase2(
     voters: NONE,
     answers,
   };
+  if (firstSentMs !== undefined) work.attempt = { ...work.attempt, firstSentMs };
 
-  wakeAt(s, work, t.now + phaseTimeoutMs(s));
+  wakeAt(s, work, t.now + phase2TimeoutMs(s, work.attempt));
   broadcast(t, { type: 'accept', key, vote });
 }
 
@@ -285,7 +287,7 @@ function isUnanswered(s: CasState, key: string, { ballot, vote, promises, refusa
  * timeout would then preempt the other proposers forever.
  */
 function repeatPrepare(s: CasState, t: Turn, key: string, work: Work, attempt: CasAttempt): void {
-  work.attempt = { ...attempt, sinceMs: t.now };
+  work.attempt = { ...attempt, sinceMs: t.now, firstSentMs: attempt.firstSentMs ?? attempt.sinceMs };
   wakeAt(s, work, t.now + phaseTimeoutMs(s));
   broadcast(t, { type: 'prepare', key, ballot: attempt.ballot });
 }

@@ -129,6 +129,8 @@ export interface CasAttempt {
   readonly ballot: Ballot;
   /** When the current phase started. */
   readonly sinceMs: number;
+  /** When its prepare was first sent, if it has been repeated. */
+  readonly firstSentMs?: number;
   /** Number of requests that were pending when it started. */
   readonly requestCount: number;
   promises: readonly {

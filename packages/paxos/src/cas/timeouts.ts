@@ -29,9 +29,21 @@ export interface TimeoutFields {
 /** Returns the timeout for one phase of a ballot. A write may wait for an earlier flush, and then takes twice as long. */
 export const phaseTimeoutMs = ({ settings, backoffMs }: CasState): number => settings.ballotTimeoutMs + 2 * backoffMs;
 
+/**
+ * Returns the timeout for phase 2. The promises for a repeated prepare do not show whether disks are slow or messages were
+ * lost. Their delay therefore extends only this phase, whose duration then decides.
+ */
+export function phase2TimeoutMs(s: CasState, { sinceMs, firstSentMs = sinceMs }: CasAttempt): number {
+  const delayMs = Math.min(sinceMs - firstSentMs, maxBackoffMs(s));
+  return Math.max(phaseTimeoutMs(s), s.settings.ballotTimeoutMs + 2 * delayMs);
+}
+
 /** Updates the estimates after a quorum has responded to a phase. */
-export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs, vote }: CasAttempt): void {
+export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs, firstSentMs, vote }: CasAttempt): void {
   if (s.settings.basicProposer) return;
+
+  // If the votes are as slow as the promises for a repeated prepare, it was not a single stall. So back off at once.
+  if (vote !== null && firstSentMs !== undefined) setBackoff(s, Math.max(s.backoffMs, t.now - sinceMs));
 
   // A phase can outlast its timeout only if this process was paused.
   const durationMs = Math.min(t.now - sinceMs, phaseTimeoutMs(s));
@@ -61,10 +73,12 @@ export function recordLateResponse(s: CasState, t: Turn, work: Work | undefined)
   work.expiredMs = 0;
 }
 
-/** The limit leaves a request time for a second attempt. */
 function setBackoff(s: CasState, backoffMs: number): void {
-  s.backoffMs = Math.min(backoffMs, Math.floor(s.settings.requestTimeoutMs / 4));
+  s.backoffMs = Math.min(backoffMs, maxBackoffMs(s));
 }
+
+/** The limit leaves a request time for a second attempt. */
+const maxBackoffMs = ({ settings }: CasState): number => Math.floor(settings.requestTimeoutMs / 4);
 
 /**
  * Returns the delay after a rejected ballot. It is randomized and grows exponentially, so that dueling proposers do not

@@ -150,6 +150,43 @@ test.each([
   expect(round()).toBeGreaterThan(before);
 });
 
+test.each([
+  [1, 3],
+  [2, 5],
+  [9, 7],
+])('after %i unanswered prepares, only the next phase 2 waits for %i ballot timeouts', (repeats, timeouts) => {
+  const harness = new Harness({ tolerateLastingFaults: true, ballotTimeoutMs: 100, requestTimeoutMs: 1_200 });
+  const remainingMs = () => harness.state('n1').proposals.get('a')!.atMs - harness.now;
+  harness.ask('n1', 'set', '1');
+  for (let i = 0; i < repeats; i++) {
+    harness.settle(['n1']);
+    harness.wake('n1');
+  }
+  const accept = harness.runUntil({ from: 'n1', type: 'accept' });
+  expect(remainingMs()).toBe(100 * timeouts);
+
+  harness.inject(accept);
+  harness.settle();
+  harness.ask('n1', 'set', '2');
+  expect(remainingMs()).toBe(100);
+});
+
+test('slow votes after a repeated prepare extend later timeouts at once', () => {
+  const harness = new Harness({ tolerateLastingFaults: true, ballotTimeoutMs: 100 });
+  harness.ask('n1', 'set', '1');
+  for (let i = 0; i < 8; i++) {
+    harness.settle(['n1']);
+    harness.wake('n1');
+  }
+  const accept = harness.runUntil({ from: 'n1', type: 'accept' });
+  harness.now += 800;
+  harness.inject(accept);
+  harness.settle();
+
+  harness.ask('n1', 'set', '2');
+  expect(harness.state('n1').proposals.get('a')!.atMs - harness.now).toBe(100 + 2 * 800);
+});
+
 test('a read that arrives after a prepare is not answered from the promises for its repetition', () => {
   const harness = new Harness({ tolerateLastingFaults: true, requestTimeoutMs: 500 });
   harness.ask('n1', 'get');
