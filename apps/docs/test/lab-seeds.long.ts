@@ -1,4 +1,4 @@
-/** Checks that the lab's verdicts do not depend on lucky seeds. `DSYS_SCALE` adds further sets. */
+/** Checks that the lab's verdicts do not depend on lucky seeds. It tries ten other sets at a `DSYS_SCALE` of 1. */
 import { expect, test } from 'vitest';
 import { compile } from '../course/lab/checker/compile.js';
 import { Meter } from '../course/lab/checker/meter.js';
@@ -7,7 +7,8 @@ import { search } from '../course/lab/checker/search.js';
 import { STAGES } from '../course/lab/model.js';
 import { ADVISED, CORRECT, MISTAKES } from './lab/solutions.js';
 
-const SEED_SETS = Array.from({ length: 9 + Math.ceil(Number(process.env.DSYS_SCALE ?? 1)) }, (_, i) => i + 1);
+const SCALE = Number(process.env.DSYS_SCALE ?? 1);
+const SEED_SETS = Array.from({ length: Math.ceil(Math.min(10 * SCALE, 9 + SCALE)) }, (_, i) => i + 1);
 
 /** Returns the first violation. `checkStage({ code, stage }, { seedSet })` returns its counterexample. */
 function violationOf(code, stage, seedSet) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { scale } from './properties.js';
 import { codecs } from './serializable.js';
 
-for (let seed = 1; seed <= scale; seed++)
+for (let seed = 1; seed <= Math.ceil(scale); seed++)
   test.each(Object.entries(codecs))(
     `%s: 200,000 byte strings crash, hang and over-allocate nothing (seed ${seed})`,
     (_, codec) => {

@@ -4,7 +4,7 @@ import { messages, stored } from './good-codecs.js';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
-for (let seed = 1; seed <= scale; seed++) {
+for (let seed = 1; seed <= Math.ceil(scale); seed++) {
   test(`a million fuzzed inputs cause no crash, hang or excessive allocation (seed ${seed})`, () => {
     const tally = checkCodec(messages, { seed, runs: 500_000, sampleCount: 200 });
     expect(tally.refused).toBeGreaterThan(500_000);

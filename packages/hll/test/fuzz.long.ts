@@ -6,7 +6,7 @@ import { attack } from './fuzz.js';
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
 // Together a million byte strings and more, at a scale of 1.
-for (let seed = 1; seed <= scale; seed++) {
+for (let seed = 1; seed <= Math.ceil(scale); seed++) {
   test(`HyperLogLog and UltraLogLog: 400,000 byte strings and more crash, hang and over-allocate nothing (seed ${seed})`, () => {
     for (const codec of [hllCodec, ullCodec]) {
       const tally = checkCodec(codec as typeof hllCodec, { seed, runs: 62_500 });

@@ -3,7 +3,7 @@ import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.js';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
-for (let seed = 1; seed <= scale; seed++) {
+for (let seed = 1; seed <= Math.ceil(scale); seed++) {
   test(`a million fuzzed inputs cause no crash, hang or excessive allocation (seed ${seed})`, () => {
     for (const { refused } of attackCodecs({ seed, runs: 170_000 })) expect(refused).toBeGreaterThan(170_000);
   });
