@@ -33,7 +33,7 @@ const inStatus =
 const withOwnChecksum = (info) => ({ ...info, checksum: [...info.checksum].reverse().join('') });
 
 const BROKEN: Record<string, Break> = {
-  'has a snapshot checksum of its own': inStore((store) => ({
+  'uses another snapshot checksum': inStore((store) => ({
     list: async () => (await store.list()).map(withOwnChecksum),
     async create(name) {
       const writer = await store.create(name);
@@ -188,7 +188,7 @@ test.each(Object.entries(BROKEN))('the suite detects a storage that %s', async (
   expect(await failedCases(breakIt)).not.toEqual([]);
 });
 
-test('the suite accepts a storage that rejects an invalid snapshot name with an error of its own', async () => {
+test('the suite accepts a storage that rejects an invalid snapshot name with any error', async () => {
   const ownError = (error) => Promise.reject(error.code === 'bad-option' ? new Error('invalid name') : error);
   expect(await failedCases(inStore((store) => ({ create: (name) => store.create(name).catch(ownError) })))).toEqual([]);
 });
