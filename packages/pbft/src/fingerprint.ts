@@ -18,6 +18,16 @@ const value = structural({
   digest: (digest: Digest | string | null) => `${typeof digest === 'string' ? digest : digest?.hex()}`,
 });
 
+/** Replaces the replica ID at the start of each key with its index. */
+function byReplicaIndex(map: ReadonlyMap<string, unknown>, { cluster: { ids } }: PbftState): Map<string, unknown> {
+  return new Map(
+    Array.from(map, ([key, entry]) => {
+      const index = ids.findIndex((id) => `${key} `.startsWith(`${id} `));
+      return [`${index}:${key.slice(ids[index]?.length)}`, entry];
+    }),
+  );
+}
+
 const state = structural<PbftState>(
   {
     id: omit,
@@ -29,6 +39,8 @@ const state = structural<PbftState>(
     position: omit,
     resumePosition: omit,
     lastId: omit,
+    inTransit: (payloads, at, s) => value(byReplicaIndex(payloads, s), at),
+    links: (links, at, s) => value(byReplicaIndex(links, s), at),
     writesInFlight: (writes, at, { lastId }) =>
       value(
         writes.map((write) => ({ ...write, id: write.id - lastId })),
