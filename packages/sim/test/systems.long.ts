@@ -23,7 +23,7 @@ test('random simulation finds every injected bug', () => {
   for (const [i, { system, options }] of all.entries()) {
     const kills = { harsh: 0, mild: 0 };
     const runs = { harsh: 0, mild: 0 };
-    for (let seed = 1; seed <= 40 * SCALE; seed++) {
+    for (let seed = 1; seed <= 40 * Math.max(1, SCALE); seed++) {
       const { violation, profile } = simulate(system as (typeof BROKEN)[0], { ...options, seed });
       const kind = profile.name as keyof typeof kills;
       runs[kind]++;
