@@ -31,8 +31,11 @@ const PING_INTERVAL_TICKS = 12;
 /** Calls that can be repeated move to another connection at this point. Writes wait longer, in case the server is only busy. */
 const SUSPECT_AFTER_TICKS = 4;
 const DEAD_AFTER_TICKS = 20;
-/** An idle connection cannot be pinged, and a firewall may have dropped it. A write on it would have an unknown outcome. */
-const MAX_IDLE_MS = 30_000;
+/**
+ * A connection is not pinged while it has no calls, or while this process is frozen, as a serverless function is between
+ * invocations. After this long, a firewall may have dropped it, and a write on it would have an unknown outcome.
+ */
+const MAX_UNMONITORED_MS = 30_000;
 /** nghttp2, and so Node.js, closes a connection after a burst of 1,000 stream resets, with all other calls on it. */
 const MAX_RESETS = 500;
 /**
@@ -67,7 +70,8 @@ export class Connection {
   private rejectReady: (failure: Failure) => void = () => undefined;
   private cancelTick: (() => void) | null = null;
   private cancelRetire: (() => void) | null = null;
-  private idleSinceMs: number;
+  /** When the latest tick ran, or the first open call began. */
+  private monitoredAtMs: number;
   private bytesRead = 0;
   private silentTicks = 0;
   private ticksUntilPing = 0;
@@ -79,7 +83,7 @@ export class Connection {
     this.maxResponseBytes = settings.maxResponseBytes;
     this.clock = clock;
     this.onSuspect = onSuspect;
-    this.idleSinceMs = clock.now();
+    this.monitoredAtMs = clock.now();
     this.socket = openSocket(endpoint, settings, () => this.retire());
 
     const onError = (error: Error): void => {
@@ -112,9 +116,9 @@ export class Connection {
     return this.state === 'closed';
   }
 
-  /** Returns whether a new call may use this connection. It closes a connection that was idle for too long. */
+  /** Returns whether a new call may use this connection. It drains a connection that was not monitored for too long. */
   isAvailable(): boolean {
-    if (this.calls.size === 0 && this.clock.now() - this.idleSinceMs > MAX_IDLE_MS) this.drain();
+    this.drainIfUnmonitored();
     return this.state === 'open' && this.calls.size < (this.session.remoteSettings?.maxConcurrentStreams ?? 1);
   }
 
@@ -128,7 +132,11 @@ export class Connection {
       throw new Failure('unavailable', `the connection is closing: ${(error as Error).message}`);
     }
 
-    if (this.calls.size === 0) this.silentTicks = 0;
+    if (this.calls.size === 0) {
+      this.silentTicks = 0;
+      this.monitoredAtMs = this.clock.now();
+    }
+
     this.calls.add(call);
     if ((stream.id ?? 0) > MAX_STREAM_ID) this.drain();
     this.cancelTick ??= this.clock.wakeAfter(TICK_MS, () => this.tick());
@@ -146,7 +154,6 @@ export class Connection {
 
   release(call: OpenCall): void {
     if (!this.calls.delete(call) || this.calls.size > 0) return;
-    this.idleSinceMs = this.clock.now();
     if (this.state === 'draining') this.drain();
   }
 
@@ -185,7 +192,14 @@ export class Connection {
     }
   }
 
+  private drainIfUnmonitored(): void {
+    if (this.clock.now() - this.monitoredAtMs > MAX_UNMONITORED_MS) this.drain();
+  }
+
   private tick(): void {
+    this.drainIfUnmonitored();
+    this.monitoredAtMs = this.clock.now();
+
     this.cancelTick = this.calls.size === 0 ? null : this.clock.wakeAfter(TICK_MS, () => this.tick());
     if (this.cancelTick === null || this.session.destroyed) return;
 
