@@ -18,6 +18,7 @@ async function start(folder: string): Promise<Running> {
       const { requests, ...pace } = await members.run(leader, 'load', what, callers, seconds);
       return { ...pace, costUs: ((await cpuUs()) - before) / requests };
     },
+    leadership: async () => `term ${Math.max(...(await members.statuses()).map(({ term }) => term))}`,
     close: () => members.close(),
   };
 }

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Bench } from '@dsys/bench-kit';
-import { Cluster, compareServed, etcd } from '@dsys/bench-kit/served';
+import { type Cluster, compareServed, etcd, etcdCluster } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
 
 const bench = new Bench('kv-etcd-server', { peers: [], from: import.meta.url });
@@ -17,11 +17,10 @@ async function start(folder: string): Promise<Cluster> {
   const addresses = (): Promise<string[]> => Promise.all(IDS.map(async () => `127.0.0.1:${await freePort()}`));
   const [peers, clients] = [await addresses(), await addresses()];
   const members = JSON.stringify(Object.fromEntries(IDS.map((id, i) => [id, peers[i]])));
-  // The etcd contender has started first, and built the load generator in its own folder.
-  const loader = join(folder, '..', 'etcd', 'etcd-load');
-  return new Cluster(
+  return etcdCluster(
+    folder,
     IDS.map((id, i) => [process.execPath, ...process.execArgv, MEMBER, id, join(folder, id), members, clients[i]!]),
-    (what, callers, seconds) => [loader, what, `${callers}`, `${seconds}`, clients.join()],
+    clients,
   );
 }
 

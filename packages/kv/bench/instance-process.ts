@@ -15,39 +15,46 @@ export interface Job {
   readonly minCalls?: number;
 }
 
-export interface Report {
+export interface Report extends Status {
   readonly calls: number;
   readonly elapsedMs: number;
-  /** Whether the member that this instance embeds or calls is the leader. */
-  readonly isLeader: boolean;
 }
 
-type Store = Record<Job['call'], (key: string) => Promise<unknown>> & { isLeader(): Promise<boolean> };
+/** The state of the member that an instance embeds or calls. */
+export interface Status {
+  readonly isLeader: boolean;
+  readonly term: number;
+}
+
+type Store = Record<Job['call'], (key: string) => Promise<unknown>> & { status(): Promise<Status> };
 
 const VALUE = Buffer.alloc(256, 7);
 const KEYS = 1_000;
 
-const storeOf = (kv: Kv, isLeader: Store['isLeader']): Store => ({
+const storeOf = (kv: Kv, status: Store['status']): Store => ({
   put: (key) => kv.put(key, VALUE),
   get: (key) => kv.get(key),
   lock: () => kv.withLock('lock', () => {}),
-  isLeader,
+  status,
 });
 
 async function open(settings: Settings): Promise<Store> {
   if (settings.client === 'embedded') {
     const { id, dir, members } = settings;
     const kv = await openKv({ name: 'bench', id, dir, members, log() {} });
-    return storeOf(kv, async () => kv.leader === id);
+    return storeOf(kv, async () => ({ isLeader: kv.leader === id, term: kv.node.status().term }));
   }
   const etcd = new Etcd3({ hosts: settings.url });
-  const isLeader = () => etcd.maintenance.status().then(({ leader, header }) => leader === header.member_id);
-  if (settings.client === 'connectKv') return storeOf(await connectKv({ endpoints: [settings.url] }), isLeader);
+  const status = async (): Promise<Status> => {
+    const { leader, header, raftTerm } = await etcd.maintenance.status();
+    return { isLeader: leader === header.member_id, term: Number(raftTerm) };
+  };
+  if (settings.client === 'connectKv') return storeOf(await connectKv({ endpoints: [settings.url] }), status);
   return {
     put: (key) => etcd.put(key).value(VALUE).exec(),
     get: (key) => etcd.get(key).buffer(),
     lock: () => etcd.lock('lock').do(() => {}),
-    isLeader,
+    status,
   };
 }
 
@@ -61,7 +68,7 @@ async function run({ call, callers, ms, minCalls = 0 }: Job): Promise<Report> {
     while (calls < minCalls || performance.now() - startMs < ms);
   }
   await Promise.all(Array.from({ length: callers }, caller));
-  return { calls, elapsedMs: performance.now() - startMs, isLeader: await store.isLeader() };
+  return { calls, elapsedMs: performance.now() - startMs, ...(await store.status()) };
 }
 
 process.on('disconnect', () => process.exit());

@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 import { alternate, Bench, median, ratioSpread, spread } from '@dsys/bench-kit';
 import { etcdMembers } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Job, Report, Settings } from './instance-process.js';
+import type { Job, Report, Settings, Status } from './instance-process.js';
 import { IDS } from './members.js';
 
 interface Load extends Omit<Job, 'ms'> {
@@ -33,7 +33,7 @@ interface Application {
 const ONE_PUT: Load = { title: 'put, 1 caller', call: 'put', callers: 1 };
 const FREE_LOCK: Load = { title: 'lock, 1 caller', call: 'lock', callers: 1 };
 const HANDOVERS: Load = { title: 'lock, 12 callers', call: 'lock', callers: 12 };
-/** One caller per instance, because any instance may be the follower in a later round. */
+/** One caller per instance, so that all of them are warm. */
 const WARMUP: Load = { title: 'put, 3 callers', call: 'put', callers: 3 };
 const LOADS: readonly Load[] = [
   { title: 'put, 63 callers', call: 'put', callers: 63 },
@@ -112,13 +112,24 @@ async function run(instance: ChildProcess, job: Job): Promise<Report> {
   return (await once(instance, 'message'))[0] as Report;
 }
 
-async function followerOf({ instances }: Application): Promise<ChildProcess> {
-  // The reads also wait for a leader, which may have changed while the processes were stopped.
-  const roles = await Promise.all(instances.map((each) => run(each, { call: 'get', callers: 1, ms: 0 })));
-  return instances.find((_, i) => !roles[i]!.isLeader)!;
+/** The reads also wait for a leader. */
+const statusesOf = ({ instances }: Application): Promise<Status[]> =>
+  Promise.all(instances.map((each) => run(each, { call: 'get', callers: 1, ms: 0 })));
+
+async function followerOf(app: Application): Promise<ChildProcess> {
+  const statuses = await statusesOf(app);
+  return app.instances.find((_, i) => !statuses[i]!.isLeader)!;
 }
 
-async function measure(app: Application, { call, callers }: Load, ms: number, minCalls = 0) {
+function sideOf(app: Application, load: Load, ms: number, minCalls = 0) {
+  return {
+    pids: app.pids,
+    run: () => measure(app, load, ms, minCalls),
+    leadership: async () => `term ${Math.max(...(await statusesOf(app)).map(({ term }) => term))}`,
+  };
+}
+
+async function measure(app: Application, { call, callers }: Load, ms: number, minCalls: number) {
   const follower = await followerOf(app);
   const active = callers === 1 ? [follower] : app.instances;
   const job = { call, callers: callers / active.length, ms, minCalls };
@@ -129,7 +140,7 @@ async function measure(app: Application, { call, callers }: Load, ms: number, mi
 
 /** Has each application in turn make a number of calls, divided among the load's callers. */
 async function runOnce(apps: readonly Application[], load: Load, calls: number) {
-  const sides = apps.map((app) => ({ pids: app.pids, run: () => measure(app, load, 0, calls / load.callers) }));
+  const sides = apps.map((app) => sideOf(app, load, 0, calls / load.callers));
   return (await alternate(sides, { warmup: 0, rounds: 1 })).flat();
 }
 
@@ -154,7 +165,7 @@ bench.table(
 await runOnce(apps, WARMUP, plan.warmupPuts);
 
 const sides = apps
-  .flatMap((app) => loads.map((load) => ({ app, load, pids: app.pids, run: () => measure(app, load, plan.ms) })))
+  .flatMap((app) => loads.map((load) => ({ app, load, ...sideOf(app, load, plan.ms) })))
   // The lock of `etcd3` has no queue: it fails if the lock is held.
   .filter(({ app, load }) => app.client !== 'etcd3' || load !== HANDOVERS);
 const results = (await alternate(sides, plan)).map((rounds, i) => ({
@@ -194,8 +205,7 @@ if (!bench.skips(queue.title)) {
   setTimeout(() => {
     throw new Error('The queue has not drained in a minute. Run the benchmark on an idle machine.');
   }, 60_000);
-  const side = { pids: embedded.pids, run: () => measure(embedded, queue, 0) };
-  const { seconds, cores } = (await alternate([side], { warmup: 0, rounds: 1 }))[0]![0]!;
+  const { seconds, cores } = (await alternate([sideOf(embedded, queue, 0)], { warmup: 0, rounds: 1 }))[0]![0]!;
   bench.table(queue.title, [
     { seconds: seconds.toFixed(1), 'processor seconds': cores && (cores * seconds).toFixed(1) },
   ]);

@@ -156,11 +156,10 @@ async function measureThroughput(all: readonly number[]): Promise<void> {
   const clusters: ServedCluster[] = [];
   try {
     for (const slots of all) clusters.push(await startService(await newFolder(), LARGE_RECORDS, slots));
-    const sides = clusters.map(({ pids, measure }) => ({
+    const sides = clusters.map(({ pids, measure, view }) => ({
       pids,
       run: (round: number) => measure(LOAD, bench.isQuick ? 1 : round < 0 ? 3 : 12),
-      // Connections may have timed out while the cluster was stopped.
-      settle: () => measure({ ...LOAD, depth: 1 }, 0.5),
+      leadership: view,
     }));
     const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 3 });
     const rows = measured.map((rounds, i) => ({

@@ -27,7 +27,7 @@ export interface Measurement {
 
 export interface ServedCluster {
   readonly pids: readonly number[];
-  /** The highest view that a replica has reported, or null if the replicas do not report views. */
+  /** The highest view that a replica has reported, or null if none has yet. */
   view(): number | null;
   /** The highest number of stable checkpoints that a replica has reported, if any. */
   checkpoints(): number | null;

@@ -59,12 +59,11 @@ async function compare(): Promise<void> {
     if (bftSmart !== undefined)
       for (const mode of ['signed', 'default'] as const)
         clusters.set(`${mode} BFT-SMaRt`, await startBftSmart(await newFolder(), resolve(bftSmart), mode));
-    const sides = [...clusters.values()].flatMap(({ pids, measure }) =>
+    const sides = [...clusters.values()].flatMap(({ pids, measure, view }) =>
       loads.map((load) => ({
         pids,
         run: (round: number) => measure(load, round < 0 ? warmupSeconds : load.seconds),
-        // Connections may have timed out while the cluster was stopped, so every client sends a few requests.
-        settle: () => measure({ clients: Math.max(...loads.map(({ clients }) => clients)), depth: 1 }, 0.5),
+        leadership: view,
       })),
     );
     report(clusters, await alternate(sides, { rounds }));

@@ -23,11 +23,10 @@ try {
     cluster: await startService(await newFolder(), 100_000),
     seconds: 25,
   });
-  const sides = systems.map(({ cluster: { pids, measure }, seconds }) => ({
+  const sides = systems.map(({ cluster: { pids, measure, view }, seconds }) => ({
     pids,
     run: (round: number) => measure(LOAD, bench.isQuick ? 1 : round < 0 ? 4 : seconds),
-    // Connections may have timed out while the cluster was stopped.
-    settle: () => measure({ ...LOAD, depth: 1 }, 0.5),
+    leadership: view,
   }));
   const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 3 });
   const ratesOf = (i: number) => measured[i]!.map(({ perSecond }) => perSecond);

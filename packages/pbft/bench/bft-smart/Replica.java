@@ -4,6 +4,9 @@ import bftsmart.tom.server.defaultservices.DefaultRecoverable;
 
 /** A BFT-SMaRt replica whose service does nothing. Its argument is its ID. It exits when its standard input closes. */
 public class Replica extends DefaultRecoverable {
+  /** The regency of the latest batch, which is BFT-SMaRt's name for a view. */
+  private int view = -1;
+
   public static void main(String[] args) throws Exception {
     Replica service = new Replica();
     new ServiceReplica(Integer.parseInt(args[0]), service, service);
@@ -14,6 +17,10 @@ public class Replica extends DefaultRecoverable {
 
   @Override
   public byte[][] appExecuteBatch(byte[][] commands, MessageContext[] contexts, boolean fromConsensus) {
+    if (contexts.length > 0 && contexts[0].getRegency() > view) {
+      view = contexts[0].getRegency();
+      System.out.println("view " + view);
+    }
     return new byte[commands.length][0];
   }
 

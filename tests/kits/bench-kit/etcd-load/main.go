@@ -1,12 +1,14 @@
 // The same load as examples/advanced/lin-kv/load.ts, using etcd's Go client. Each caller keeps one 256-byte request in flight
 // for the given number of seconds. Prints one line of JSON. `etcd.ts` builds and runs it.
 //
-//	etcd-load put|get CALLERS SECONDS ENDPOINT,...
+//	etcd-load ENDPOINT,... put|get CALLERS SECONDS
+//	etcd-load ENDPOINT,... leader                     prints the leader and its term instead
 package main
 
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"log"
 	"math/rand"
 	"os"
@@ -23,9 +25,14 @@ import (
 const callersPerConnection = 16
 
 func main() {
-	what := os.Args[1]
-	callers, seconds := number(os.Args[2]), number(os.Args[3])
-	leader := leaderOf(strings.Split(os.Args[4], ","))
+	leader, term := leaderOf(strings.Split(os.Args[1], ","))
+	what := os.Args[2]
+	if what == "leader" {
+		fmt.Printf("%s in term %d", leader, term)
+		return
+	}
+
+	callers, seconds := number(os.Args[3]), number(os.Args[4])
 	clients := make([]*clientv3.Client, 1+(callers-1)/callersPerConnection)
 	for i := range clients {
 		clients[i] = connect(leader)
@@ -77,7 +84,7 @@ func call(client *clientv3.Client, what string, seed int64, end time.Time) (took
 }
 
 // Use the leader, so that no request is forwarded.
-func leaderOf(endpoints []string) string {
+func leaderOf(endpoints []string) (leader string, term uint64) {
 	client := connect(endpoints...)
 	defer client.Close()
 	for {
@@ -86,7 +93,7 @@ func leaderOf(endpoints []string) string {
 			status, err := client.Status(ctx, endpoint)
 			cancel()
 			if err == nil && status.Leader == status.Header.MemberId {
-				return endpoint
+				return endpoint, status.RaftTerm
 			}
 		}
 		time.Sleep(100 * time.Millisecond)

@@ -1,6 +1,6 @@
 /**
- * Alternating rounds for systems that run in other processes. While one side is measured, the others are stopped with
- * SIGSTOP, because an idle server still compiles, collects garbage and sends heartbeats. Each round records the cores
+ * Alternating rounds for systems that run in other processes. The idle sides keep running: a cluster that is stopped
+ * and resumed often elects another leader, whose code the JIT compiler has not optimized. Each round records the cores
  * that its side received, which reveals a round that lost its share of the machine to another program.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,55 +12,55 @@ export interface Side<Result> {
   readonly pids: readonly number[];
   /** Measures one round. Warm-up rounds have negative numbers. */
   readonly run: (round: number) => Promise<Result>;
-  /**
-   * Resolves when the side is ready after SIGCONT. All its overdue timers fire at once, so it may reconnect and elect
-   * another leader. The default waits for one second.
-   */
-  readonly settle?: () => Promise<unknown>;
+  /** Returns a value that changes with the leader, such as the term or the view. A leaderless system omits it. */
+  readonly leadership?: (() => Leadership | Promise<Leadership>) | undefined;
 }
+
+type Leadership = string | number | null;
 
 /** The result of a round. `cores` is the processor time of the side and of this process per second, or null if unknown. */
 export type Round<Result> = Result & { readonly cores: number | null };
 
-const SETTLE_MS = 1_000;
-/** Time for the slowest replica of the previous side to finish. Its pending requests would time out while it is stopped. */
-const DRAIN_MS = 300;
-const EXIT_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+export interface Plan {
+  readonly rounds: number;
+  /** Number of rounds before the measured ones. The default is 1. */
+  readonly warmup?: number;
+  /** Pause before the turn of other processes, in which the slowest replica can finish. The default is 300 ms. */
+  readonly drainMs?: number;
+}
 
-/** Runs the sides in turn, and returns the measured rounds of each. All processes are running again afterwards. */
+/**
+ * Runs the sides in turn, and returns the measured rounds of each. Rejects if a side's leader has changed since the end
+ * of its warm-up.
+ */
 export async function alternate<Result extends object>(
   sides: readonly Side<Result>[],
-  { rounds, warmup = 1 }: { readonly rounds: number; readonly warmup?: number },
+  { rounds, warmup = 1, drainMs = 300 }: Plan,
 ): Promise<Round<Result>[][]> {
-  const all = sides.flatMap(({ pids }) => pids);
   const results = sides.map((): Round<Result>[] => []);
+  const expected = warmup > 0 ? [] : await Promise.all(sides.map((side) => side.leadership?.()));
+  let previous: readonly number[] = [];
 
-  // A stopped process would ignore Ctrl-C, and outlive the benchmark.
-  const resumeAndExit = (name: NodeJS.Signals) => {
-    signal(all, 'SIGCONT');
-    process.kill(process.pid, name);
-  };
+  for (let round = -warmup; round < rounds; round++) {
+    for (const [i, side] of sides.entries()) {
+      if (previous.some((pid) => !side.pids.includes(pid))) await sleep(drainMs);
+      previous = side.pids;
 
-  for (const name of EXIT_SIGNALS) process.once(name, resumeAndExit);
-  let stopped: readonly number[] = [];
-  try {
-    for (let round = -warmup; round < rounds; round++) {
-      for (const [i, side] of sides.entries()) {
-        const resumed = stopped.filter((pid) => side.pids.includes(pid));
-        stopped = all.filter((pid) => !side.pids.includes(pid));
-        if (resumed.length > 0) await sleep(DRAIN_MS);
-        signal(stopped, 'SIGSTOP');
-        signal(resumed, 'SIGCONT');
-        if (resumed.length > 0) await (side.settle?.() ?? sleep(SETTLE_MS));
-        const result = await runRound(side, round);
-        if (round >= 0) results[i]!.push(result);
+      const result = await runRound(side, round);
+      const leadership = await side.leadership?.();
+      if (round < 0) {
+        expected[i] = leadership;
+      } else if (leadership === expected[i]) {
+        results[i]!.push(result);
+      } else {
+        throw new Error(
+          `The leader of side ${i + 1} changed by the end of round ${round + 1}, from ${expected[i]} to ${leadership}. ` +
+            'Run the benchmark on an idle machine.',
+        );
       }
     }
-    return results;
-  } finally {
-    signal(stopped, 'SIGCONT');
-    for (const name of EXIT_SIGNALS) process.off(name, resumeAndExit);
   }
+  return results;
 }
 
 async function runRound<Result>(side: Side<Result>, round: number): Promise<Round<Result>> {
@@ -69,16 +69,4 @@ async function runRound<Result>(side: Side<Result>, round: number): Promise<Roun
   const result = await side.run(round);
   const [afterUs, elapsedUs] = [cpuUsOf(pids), 1_000 * (performance.now() - startMs)];
   return { ...result, cores: beforeUs === null || afterUs === null ? null : (afterUs - beforeUs) / elapsedUs };
-}
-
-function signal(pids: readonly number[], name: 'SIGSTOP' | 'SIGCONT'): void {
-  if (process.platform === 'win32') return; // Windows has neither signal.
-  for (const pid of pids) {
-    try {
-      process.kill(pid, name);
-    } catch (error) {
-      // The side's next round reports a process that has exited.
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
-  }
 }

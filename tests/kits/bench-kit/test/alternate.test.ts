@@ -1,43 +1,52 @@
-import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { alternate } from '../src/alternate.js';
 import { ratioSpread, spread } from '../src/numbers.js';
 
-const hasProc = process.platform === 'linux';
-
-function startProcess(): number {
-  const child = spawn('cat');
-  onTestFinished(() => void child.kill('SIGKILL'));
-  return child.pid!;
-}
-
-const isStopped = (pid: number) => readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') T ');
-const expectRunning = (all: number[], running: number[]) =>
-  expect.poll(() => all.filter((pid) => !isStopped(pid)), { timeout: 30_000 }).toEqual(running);
-
-test.runIf(hasProc)('on Linux, only the measured side runs, and it settles after each SIGCONT', async () => {
-  const [first, second] = [startProcess(), startProcess()];
+test('the sides take turns, warm-up rounds are dropped, and no process receives a signal', async () => {
+  const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  onTestFinished(() => kill.mockRestore());
   const steps: string[] = [];
-  const sides = Object.entries({ a: first, b: first, c: second }).map(([name, pid]) => ({
-    pids: [pid],
-    settle: async () => steps.push('settle'),
+  const sides = Object.entries({ a: [process.pid], b: [] }).map(([name, pids]) => ({
+    pids,
     async run(round: number) {
-      await expectRunning([first, second], [pid]);
       steps.push(`${name}${round}`);
-      return { name };
+      return { round };
     },
   }));
-  const results = await alternate(sides, { rounds: 1 });
-  expect(steps.join(' ')).toBe('a-1 b-1 settle c-1 settle a0 b0 settle c0');
-  expect(results).toEqual(['a', 'b', 'c'].map((name) => [{ name, cores: expect.any(Number) }]));
+
+  const results = await alternate(sides, { rounds: 2, drainMs: 0 });
+
+  expect(steps.join(' ')).toBe('a-1 b-1 a0 b0 a1 b1');
+  expect(results).toMatchObject(sides.map(() => [{ round: 0 }, { round: 1 }]));
+  expect(kill).not.toHaveBeenCalled();
 });
 
-test.runIf(hasProc)('on Linux, a failed round leaves no process stopped', async () => {
-  const pids = [startProcess(), startProcess()];
-  const sides = pids.map((pid) => ({ pids: [pid], run: () => Promise.reject(new Error('no leader')) }));
-  await expect(alternate(sides, { rounds: 1 })).rejects.toThrow('no leader');
-  await expectRunning(pids, pids);
+/** Runs two sides. The second elects a leader during one round of the side `during`. */
+function withElection(during: number, inRound: number, warmup: number) {
+  let term = 1;
+  const sides = [0, 1].map((side) => ({
+    pids: [],
+    leadership: () => (side === 1 ? term : 1),
+    async run(round: number) {
+      if (side === during && round === inRound) term++;
+      return {};
+    },
+  }));
+  return alternate(sides, { rounds: 2, warmup });
+}
+
+test.each([
+  ['in its own round', 1, 1, 1],
+  ['while it is idle, just after its warm-up', 0, 0, 1],
+  ['in its first round, without a warm-up', 1, 0, 0],
+])('a round fails if the side elects a leader %s', async (_, during, round, warmup) => {
+  await expect(withElection(during, round, warmup)).rejects.toThrow(
+    `leader of side 2 changed by the end of round ${round + 1}, from 1 to 2`,
+  );
+});
+
+test('an election during the warm-up fails no round', async () => {
+  expect((await withElection(1, -1, 2)).flat()).toHaveLength(4);
 });
 
 test('a spread shows the median and the range, and ratios are taken per round', () => {

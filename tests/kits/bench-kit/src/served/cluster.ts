@@ -29,8 +29,11 @@ export class Cluster {
   private readonly nodes: readonly ChildProcess[];
   private readonly load: (what: 'put' | 'get', callers: number, seconds: number) => Command;
 
+  /** Returns a value that changes with the leader. A leaderless service has none. */
+  readonly leadership: (() => Promise<string>) | undefined;
+
   /** `load` prints one line of JSON: `requests`, and a `Pace`. */
-  constructor(nodes: readonly Command[], load: Cluster['load']) {
+  constructor(nodes: readonly Command[], load: Cluster['load'], leadership?: () => Promise<string>) {
     this.logs = nodes.map(() => '');
     this.nodes = nodes.map(([program, ...args], i) => {
       const node = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -40,6 +43,7 @@ export class Cluster {
       return node;
     });
     this.load = load;
+    this.leadership = leadership;
   }
 
   get pids(): readonly number[] {

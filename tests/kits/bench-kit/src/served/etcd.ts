@@ -2,10 +2,11 @@
  * etcd from Debian's packages: `apt-get install etcd-server golang-1.19-go golang-etcd-server-dev`. The load generator
  * uses the Go client, because the Node.js clients are slower than the server.
  */
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { freePort } from '@dsys/machine-kit/ports';
 import { Cluster, type Command } from './cluster.js';
 import type { Service } from './index.js';
@@ -23,13 +24,22 @@ export function etcd(): Service[] {
 }
 
 async function start(folder: string): Promise<Cluster> {
+  const { commands, urls } = await etcdMembers(folder);
+  return etcdCluster(folder, commands, urls);
+}
+
+/** Starts servers of etcd's API, and builds their load generator in `folder`. */
+export function etcdCluster(folder: string, commands: readonly Command[], endpoints: readonly string[]): Cluster {
   const loader = join(folder, 'etcd-load');
   execFileSync(GO, ['build', '-o', loader, '.'], {
     cwd: fileURLToPath(new URL('../../etcd-load', import.meta.url)),
     env: { ...process.env, GO111MODULE: 'off', GOPATH: '/usr/share/gocode' },
   });
-  const { commands, urls } = await etcdMembers(folder);
-  return new Cluster(commands, (what, callers, seconds) => [loader, what, `${callers}`, `${seconds}`, urls.join()]);
+  return new Cluster(
+    commands,
+    (what, callers, seconds) => [loader, endpoints.join(), what, `${callers}`, `${seconds}`],
+    async () => (await promisify(execFile)(loader, [endpoints.join(), 'leader'])).stdout,
+  );
 }
 
 /** Returns the commands and client URLs of three members with the default settings, which sync every write. */

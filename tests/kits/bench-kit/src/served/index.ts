@@ -15,11 +15,11 @@ import type { Cluster, Pace, Served } from './cluster.js';
 import { rawSyncs } from './disk.js';
 
 export { Cluster, type Command, type Pace, type Served } from './cluster.js';
-export { etcd, etcdMembers } from './etcd.js';
+export { etcd, etcdCluster, etcdMembers } from './etcd.js';
 export { startLinKv } from './lin-kv.js';
 
 /** A running service and its load generator. */
-export type Running = Pick<Cluster, 'pids' | 'serve' | 'close'>;
+export type Running = Pick<Cluster, 'pids' | 'serve' | 'leadership' | 'close'>;
 
 /** A service that starts with its data in an empty directory. */
 export interface Service {
@@ -68,7 +68,11 @@ export async function compareServed(bench: Bench, comparison: ServedComparison):
     }
 
     const sides = clusters.flatMap((cluster) =>
-      loads.map(({ what, clients }) => ({ pids: cluster.pids, run: () => cluster.serve(what, clients, seconds) })),
+      loads.map(({ what, clients }) => ({
+        pids: cluster.pids,
+        leadership: cluster.leadership,
+        run: () => cluster.serve(what, clients, seconds),
+      })),
     );
     syncs.push(await rawSyncs(join(folder, 'raw')));
     measured = await alternate(sides, { rounds, warmup: bench.isQuick ? 1 : WARMUP_ROUNDS });

@@ -3,12 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
 import { Cluster, type Command } from './cluster.js';
 
-const program = (name: string): string =>
-  fileURLToPath(new URL(`../../../../../examples/advanced/lin-kv/${name}.ts`, import.meta.url));
+const urlOf = (name: string): URL => new URL(`../../../../../examples/advanced/lin-kv/${name}.ts`, import.meta.url);
 const node = (name: string, args: readonly string[]): Command => [
   process.execPath,
   ...process.execArgv,
-  program(name),
+  fileURLToPath(urlOf(name)),
   ...args,
 ];
 
@@ -26,5 +25,18 @@ export async function startLinKv(folder: string, protocol: 'raft' | 'multi-paxos
       ]),
     ),
     (what, callers, seconds) => node('load', [what, `${callers}`, `${seconds}`, clients.join()]),
+    protocol === 'caspaxos' ? undefined : () => leadershipAt(clients[0]!.split('=')[1]!),
   );
+}
+
+/** Returns the leader that one node knows, with Raft's term or the ballot of Multi-Paxos. */
+async function leadershipAt(address: string): Promise<string> {
+  const { Client } = await import(urlOf('client').href);
+  const client = new Client({ nodes: { node: address } });
+  try {
+    const { leader, term, ballot } = await client.order('node', { order: 'status' });
+    return JSON.stringify({ leader, term, ballot });
+  } finally {
+    client.close();
+  }
 }
