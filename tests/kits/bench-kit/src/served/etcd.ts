@@ -4,7 +4,7 @@
  */
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { freePort } from '@dsys/machine-kit/ports';
@@ -30,11 +30,7 @@ async function start(folder: string): Promise<Cluster> {
 
 /** Starts servers of etcd's API, and builds their load generator in `folder`. */
 export function etcdCluster(folder: string, commands: readonly Command[], endpoints: readonly string[]): Cluster {
-  const loader = join(folder, 'etcd-load');
-  execFileSync(GO, ['build', '-o', loader, '.'], {
-    cwd: fileURLToPath(new URL('../../etcd-load', import.meta.url)),
-    env: { ...process.env, GO111MODULE: 'off', GOPATH: '/usr/share/gocode' },
-  });
+  const loader = buildGoClient(fileURLToPath(new URL('../../etcd-load', import.meta.url)), folder);
   return new Cluster(
     commands,
     (what, callers, seconds) => [loader, endpoints.join(), what, `${callers}`, `${seconds}`],
@@ -60,4 +56,12 @@ export async function etcdMembers(folder: string): Promise<{ commands: Command[]
     ]),
     urls: clients,
   };
+}
+
+/** Compiles a folder with a Go program that uses etcd's client into `folder`, and returns the program's path. */
+export function buildGoClient(sources: string, folder: string): string {
+  const program = join(folder, basename(sources));
+  const env = { ...process.env, GO111MODULE: 'off', GOPATH: '/usr/share/gocode' };
+  execFileSync(GO, ['build', '-o', program, '.'], { cwd: sources, env });
+  return program;
 }

@@ -15,7 +15,7 @@ import type { Cluster, Pace, Served } from './cluster.js';
 import { rawSyncs } from './disk.js';
 
 export { Cluster, type Command, type Pace, type Served } from './cluster.js';
-export { etcd, etcdCluster, etcdMembers } from './etcd.js';
+export { buildGoClient, etcd, etcdCluster, etcdMembers } from './etcd.js';
 export { startLinKv } from './lin-kv.js';
 
 /** A running service and its load generator. */
