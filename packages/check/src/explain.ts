@@ -4,9 +4,13 @@
  * Three transformations weaken a history, so that the original is illegal if the weaker one is: truncating it after a
  * response, removing a read, and dropping an operation's response so that it may take effect later or never. Each is
  * applied wherever the result stays illegal.
+ *
+ * These keep every earlier write, which is slow in a long history. If they do not finish quickly, the history is first
+ * cut at an overwrite (`overwrite-cut.ts`). They come first because their witness also shows where a value came from.
  */
-import type { Operation } from './history.js';
+import { type Operation, opened } from './history.js';
 import type { Model } from './model.js';
+import { areOverwritesBlind, cutAtOverwrite } from './overwrite-cut.js';
 import { Search } from './search.js';
 
 /** A set of operations that cannot be linearized. */
@@ -15,6 +19,7 @@ export interface Witness {
   readonly key: string;
   /**
    * The contradicting operations, in invocation order. An operation whose response is irrelevant has `end: Infinity`.
+   * In a long history, they may follow from a blind write that stands for all operations before it.
    */
   readonly operations: readonly Operation[];
   /** The partial linearization that explains the most responses. It cannot be extended. */
@@ -29,6 +34,10 @@ export interface Witness {
 export const EXPLAIN_STEPS = 2_000_000;
 /** The share of the step limit that is reserved for computing `prefix`. */
 const KEPT_SHARE = 1 / 20;
+/** Number of steps that take about a tenth of a second. The history is cut only if its witness needs more. */
+const QUICK_STEPS = 100_000;
+/** The {@link Search.overhead} that takes about as long as a plain step, or as preparing one operation for a search. */
+const OVERHEAD_PER_STEP = 32;
 
 /** The operations of one key, known to be illegal. The history before the response `blockedAt` is linearizable. */
 export interface Contradiction {
@@ -38,15 +47,26 @@ export interface Contradiction {
 }
 
 /** Minimizes a contradiction in about `steps` steps. With 0 steps, the witness contains all operations of the key. */
-export function explain<S>(model: Model<S>, { key, operations, blockedAt }: Contradiction, steps: number): Witness {
+export function explain<S>(model: Model<S>, contradiction: Contradiction, steps: number): Witness {
+  const { key, operations } = contradiction;
   if (steps === 0) return { key, operations, prefix: [], refused: [], isMinimal: false };
+  if (model.isOverwrite === undefined) return minimize(new Trial(model, steps), contradiction);
 
-  const trial = new Trial(model, steps);
+  const uncut = minimize(new Trial(model, Math.min(steps, QUICK_STEPS)), contradiction);
+  if (uncut.isMinimal) return uncut;
+
+  const trial = new Trial(model, Math.max(steps - QUICK_STEPS, steps / 2));
+  const cut = minimize(trial, trial.sinceOverwrite(contradiction));
+  return cut.isMinimal || cut.operations.length < uncut.operations.length ? cut : uncut;
+}
+
+function minimize<S>(trial: Trial<S>, { key, operations, blockedAt }: Contradiction): Witness {
   const needed = trial.weakened(trial.latest(operations, blockedAt));
   const shown = trial.withoutIdle(needed);
   const prefix = trial.longest(shown).order;
-  const left = shown.filter((each) => !prefix.includes(each) && each.end !== Number.POSITIVE_INFINITY);
-  const firstAnswer = Math.min(...left.map(({ end }) => end));
+  const explained = new Set(prefix);
+  const left = shown.filter((each) => !explained.has(each) && each.end !== Number.POSITIVE_INFINITY);
+  const firstAnswer = endsOf(left)[0]!;
 
   return {
     key,
@@ -57,19 +77,49 @@ export function explain<S>(model: Model<S>, { key, operations, blockedAt }: Cont
   };
 }
 
+/** One attempt at minimization. Its searches share a limit on steps, and one on overhead. Together they bound its time. */
 class Trial<S> {
   private readonly model: Model<S>;
   private left: number;
   private readonly kept: number;
+  private overheadLeft: number;
+  private readonly keptOverhead: number;
+  /** The overwrite at which the history was cut. It keeps its response, or the witness would seem to start at `init`. */
+  private anchor: Operation | undefined;
 
   constructor(model: Model<S>, steps: number) {
     this.model = model;
     this.kept = Math.ceil(steps * KEPT_SHARE);
     this.left = steps - this.kept;
+    this.overheadLeft = Math.max(steps, QUICK_STEPS) * OVERHEAD_PER_STEP;
+    this.keptOverhead = this.overheadLeft * KEPT_SHARE;
   }
 
   get isExhausted(): boolean {
-    return this.left <= 0;
+    return this.left <= 0 || this.overheadLeft <= 0;
+  }
+
+  /** Cuts the history at a late overwrite after which it is still illegal. Returns it unchanged if there is none. */
+  sinceOverwrite(contradiction: Contradiction): Contradiction {
+    const { model } = this;
+    const { key, operations, blockedAt } = contradiction;
+
+    // The search has seen only the operations that were invoked before it was blocked, but also their results.
+    const reached = operations.filter(({ start }) => start < blockedAt);
+    if (!areOverwritesBlind(model, reached)) return contradiction;
+    const truncated = cutAfter(operations, endsOf(reached).at(-1)!);
+    const overwrites = reached.filter((each) => each.end < blockedAt && model.isOverwrite?.(each) === true);
+
+    // The latest overwrites are tried one by one, because a later cut gives a shorter witness.
+    for (let age = 1; age <= overwrites.length && !this.isExhausted; age += Math.ceil(age / 4)) {
+      const overwrite = overwrites.at(-age)!;
+      const rest = cutAtOverwrite(model, truncated, overwrite);
+      const search = new Search(model, rest);
+      if (this.run(search, rest, this.left, this.overheadLeft) !== false) continue;
+      this.anchor = overwrite;
+      return { key, operations: rest, blockedAt: search.blockedAt() };
+    }
+    return contradiction;
   }
 
   /**
@@ -123,8 +173,7 @@ class Trial<S> {
   /** Returns the partial linearization that explains the most responses. */
   longest(operations: readonly Operation[]): { readonly order: readonly Operation[]; readonly answersLeft: number } {
     const search = new Search(this.model, operations, { keepDeepest: true });
-    search.run(Math.max(this.left, this.kept));
-    this.left -= search.steps;
+    this.run(search, operations, Math.max(this.left, this.kept), Math.max(this.overheadLeft, this.keptOverhead));
     return search.longest();
   }
 
@@ -132,23 +181,22 @@ class Trial<S> {
   private without(operations: readonly Operation[], some: ReadonlySet<Operation>): Operation[] {
     return operations
       .filter((each) => !some.has(each) || this.model.isRead?.(each) !== true)
-      .map((each) => (some.has(each) ? opened(each) : each));
+      .map((each) => (some.has(each) && each !== this.anchor ? opened(each) : each));
   }
 
   private isIllegal(operations: readonly Operation[]): boolean {
     if (this.isExhausted) return false;
-    const search = new Search(this.model, operations);
-    const found = search.run(this.left);
+    return this.run(new Search(this.model, operations), operations, this.left, this.overheadLeft) === false;
+  }
+
+  /** Runs a new search, and deducts its cost. That includes preparing its operations, even if it ends after one step. */
+  private run(search: Search<S>, operations: readonly Operation[], steps: number, maxOverhead: number): boolean | null {
+    const found = search.run(steps, maxOverhead);
     this.left -= search.steps;
-    return found === false;
+    this.overheadLeft -= search.overhead + operations.length * OVERHEAD_PER_STEP;
+    return found;
   }
 }
-
-const opened = (operation: Operation): Operation => ({
-  ...operation,
-  output: undefined,
-  end: Number.POSITIVE_INFINITY,
-});
 
 const endsOf = (operations: readonly Operation[]): number[] =>
   operations

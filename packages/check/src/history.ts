@@ -47,6 +47,13 @@ export interface Operation {
   readonly end: number;
 }
 
+/** Returns the operation without its response, so that it may take effect at any later time, or never. */
+export const opened = (operation: Operation): Operation => ({
+  ...operation,
+  output: undefined,
+  end: Number.POSITIVE_INFINITY,
+});
+
 /**
  * A history is malformed or inconsistent.
  *

@@ -24,6 +24,7 @@ export interface LinearizableOptions {
   readonly steps?: number;
   /**
    * Maximum number of steps spent minimizing the witness. With 0, the witness contains all operations of the key.
+   * Minimization stops earlier if its steps are expensive, so this also bounds its time.
    *
    * @defaultValue 2,000,000
    */

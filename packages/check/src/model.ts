@@ -21,6 +21,7 @@ export interface Model<State> {
   /**
    * Returns true for blind writes: operations that return nothing and whose resulting state does not depend on the
    * previous one. This greatly prunes the search, because an open write then matters only to the next operation.
+   * It also lets the witness of a long history start at a blind write, and omit the operations before it.
    */
   isOverwrite?(operation: Operation): boolean;
   /**

@@ -28,10 +28,20 @@ interface Choice<S> {
 /** Shared by all cache entries that have used no open operation, to save memory. */
 const NOTHING: readonly bigint[] = [0n];
 
+/** Number of open operations whose bits take as long to process as one comparison of two small sets. */
+const BITS_PER_COMPARISON = 256;
+/** Number of characters of a state, or of choices to copy, that take as long as that comparison. */
+const ITEMS_PER_COMPARISON = 2;
+
 /** An incremental search over one key's operations. */
 export class Search<S> {
   /** Choices tried so far. */
   steps = 0;
+  /**
+   * The work that `steps` does not measure, because it grows with the open operations, the state or the history. Its
+   * unit is one comparison of two small sets of open operations.
+   */
+  overhead = 0;
   private readonly model: Model<S>;
   private readonly operations: readonly Operation[];
   private readonly isRead: readonly boolean[];
@@ -49,11 +59,15 @@ export class Search<S> {
   private readonly done: DoneSet;
   /** Bits of the open operations that have been chosen. */
   private spent = 0n;
+  /** The overhead of one operation on such bits. */
+  private readonly spentCost: number;
   /** Visited pairs of linearized set and state. They are hashed, because there may be tens of millions. */
   private readonly seen = new HashedFingerprints();
   /** For each visited pair, the minimal sets of open operations with which it was reached. */
   private readonly spentAt: (readonly bigint[])[] = [];
   private state: S;
+  /** Length of the latest position's text. It estimates the size of the state, on which the time of a step depends. */
+  private placeLength = 0;
   private at: number;
   private answersLeft: number;
   /** The latest response at which the search had to backtrack. */
@@ -78,6 +92,7 @@ export class Search<S> {
 
     let open = 0;
     this.numbers = operations.map((_, index) => (this.isOpen(index) ? open++ : index - open));
+    this.spentCost = 1 + open / BITS_PER_COMPARISON;
     this.answersLeft = operations.length - open;
     this.done = new DoneSet(this.answersLeft);
     this.state = frozen(model.init);
@@ -86,10 +101,10 @@ export class Search<S> {
   }
 
   /**
-   * Searches for up to `steps` steps. Returns true if a linearization exists, false if none does, and null if that is
-   * still unknown.
+   * Searches for up to `steps` steps, and until `overhead` reaches `maxOverhead`. Returns true if a linearization
+   * exists, false if none does, and null if that is still unknown.
    */
-  run(steps: number): boolean | null {
+  run(steps: number, maxOverhead: number = Number.POSITIVE_INFINITY): boolean | null {
     const { list, choices, operations } = this;
     const stopAt = this.steps + steps;
     while (this.answersLeft > 0) {
@@ -102,9 +117,10 @@ export class Search<S> {
         continue;
       }
 
-      if (this.steps >= stopAt) return null;
+      if (this.steps >= stopAt || this.overhead >= maxOverhead) return null;
 
       this.steps++;
+      this.overhead += this.placeLength / ITEMS_PER_COMPARISON;
       const index = list.operationAt(this.at);
       const next = this.isIdle(index) ? ILLEGAL : stepModel(this.model, this.state, operations[index]!);
       if (next === ILLEGAL || this.wasSeen(index, next)) {
@@ -150,7 +166,9 @@ export class Search<S> {
   /** Copies the best order before the search backtracks from it. */
   private saveBestOrder(): void {
     const { deepest, choices } = this;
-    if (deepest?.order === null && choices.length === deepest.length) deepest.order = this.chosen();
+    if (deepest?.order !== null || choices.length !== deepest.length) return;
+    deepest.order = this.chosen();
+    this.overhead += choices.length / ITEMS_PER_COMPARISON;
   }
 
   private undo({ call, before }: Choice<S>): void {
@@ -215,6 +233,9 @@ export class Search<S> {
     this.unmark(index);
     const id = this.seen.add(place);
     const before = this.spentAt[id] ?? [];
+    // The bits were set and cleared above, and each earlier set is compared up to twice.
+    this.overhead += 2 * (1 + before.length) * this.spentCost;
+    this.placeLength = place.length;
     if (before.some((subset) => (subset & spent) === subset)) return true;
     this.spentAt[id] = spent === 0n ? NOTHING : [...before.filter((more) => (more & spent) !== spent), spent];
     return false;

@@ -1,5 +1,5 @@
 import { below, chance, pick, type Random } from '@dsys/core';
-import type { HistoryEvent } from '../src/index.js';
+import { type HistoryEvent, ILLEGAL, keyValue, type Operation } from '../src/index.js';
 
 /** The ingredients of a random history. */
 export interface Shape {
@@ -34,3 +34,49 @@ export function randomHistory(random: Random, { processes, operations, draw }: S
   }
   return events;
 }
+
+/** The clients of a correct store. */
+export interface Workload {
+  readonly processes: number;
+  readonly operations: number;
+  readonly draw: (random: Random) => { f: string; value?: unknown };
+  /** The share of operations that take effect, but end with `info`. */
+  readonly lostShare?: number;
+}
+
+/** Generates a linearizable history of one key of a `keyValue` store. A `cas` that does not match ends with `fail`. */
+export function correctHistory(
+  random: Random,
+  { processes, operations, draw, lostShare = 0 }: Workload,
+): HistoryEvent[] {
+  const events: HistoryEvent[] = [];
+  const running = new Map<number, HistoryEvent>();
+  let state: unknown = null;
+  for (let started = 0; started < operations || running.size > 0; ) {
+    const process = below(random, processes);
+    const event = running.get(process);
+    if (event === undefined) {
+      if (started === operations) continue;
+      started++;
+      const call: HistoryEvent = { process, type: 'invoke', ...draw(random) };
+      running.set(process, call);
+      events.push(call);
+    } else if (event.type === 'invoke') {
+      const next = keyValue.step(state, { f: event.f, input: event.value } as Operation);
+      if (next !== ILLEGAL) state = next;
+      const type = next === ILLEGAL ? 'fail' : chance(random, lostShare) ? 'info' : 'ok';
+      running.set(process, { ...event, type, value: event.f === 'read' ? state : event.value });
+    } else {
+      events.push(event);
+      running.delete(process);
+    }
+  }
+  return events;
+}
+
+/** Returns the history of one process that completes these calls. */
+export const sequentialHistory = (calls: readonly { f: string; input?: unknown; output?: unknown }[]): HistoryEvent[] =>
+  calls.flatMap(({ f, input, output = input }): HistoryEvent[] => [
+    { process: 0, type: 'invoke', f, value: input },
+    { process: 0, type: 'ok', f, value: output },
+  ]);

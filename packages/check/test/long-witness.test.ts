@@ -1,0 +1,147 @@
+import { below, pick, type Random, seededRandom } from '@dsys/core';
+import { describe, expect, test } from 'vitest';
+import {
+  casRegister,
+  type HistoryEvent,
+  ILLEGAL,
+  LinearizabilitySearch,
+  type Model,
+  register,
+  set,
+  type Witness,
+} from '../src/index.js';
+import { hasOrder } from './brute-force.js';
+import { correctHistory, sequentialHistory } from './random-history.js';
+
+const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 0);
+
+/** Jepsen's register workload. */
+const draw = (random: Random): { f: string; value?: unknown } =>
+  pick(random, [
+    { f: 'read' },
+    { f: 'write', value: below(random, 5) },
+    { f: 'cas', value: [below(random, 5), below(random, 5)] },
+  ]);
+const workload = (seed: number, operations: number): HistoryEvent[] =>
+  correctHistory(seededRandom(seed), { processes: 5, operations, draw });
+const STALE_READ = sequentialHistory([
+  { f: 'write', input: 1 },
+  { f: 'write', input: 2 },
+  { f: 'read', output: 1 },
+]);
+const times = <T>(count: number, each: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => each(i));
+const summaryOf = ({ operations }: Witness): string[] =>
+  operations.map(({ f, input, output }) => `${f} ${input ?? output}`);
+
+/** Explains an illegal history, and counts the model's steps and the operations that searches are prepared for. */
+function explained<S>(history: HistoryEvent[], model: Model<S>, explainSteps = 2_000_000) {
+  const work = { steps: 0, prepared: 0 };
+  const counted: Model<S> = {
+    ...model,
+    step(state, operation) {
+      work.steps++;
+      return model.step(state, operation);
+    },
+    isRead(operation) {
+      work.prepared++;
+      return model.isRead!(operation);
+    },
+  };
+  const search = new LinearizabilitySearch(history, counted, { explainSteps: 0 });
+  const verdict = search.run(50_000_000)!;
+  if (verdict.verdict !== 'illegal') return undefined;
+  Object.assign(work, { steps: 0, prepared: 0 });
+  return { witness: search.explain(explainSteps), verdictSteps: verdict.steps, ...work };
+}
+
+describe('the witness of a stale read', () => {
+  test('after 300 correct operations is the last write and the read', () => {
+    const { witness } = explained([...workload(1, 300), ...STALE_READ, ...workload(2, 20)], casRegister, 2_000)!;
+    expect(summaryOf(witness)).toEqual(['write 2', 'read 1']);
+    expect(witness).toMatchObject({ prefix: [{ f: 'write' }], refused: [{ f: 'read' }], isMinimal: true });
+  });
+
+  test('in a short history also has the write of the stale value', () => {
+    const { witness } = explained([...STALE_READ.slice(2, 4), ...STALE_READ], casRegister)!;
+    expect(summaryOf(witness)).toEqual(['write 1', 'write 2', 'read 1']);
+  });
+
+  test('among 10,000 concurrent operations has at most ten, and takes few steps', { tags: 'extended' }, () => {
+    let found = 0;
+    for (let seed = FIRST_SEED; found < 5; seed++) {
+      const history = workload(seed, 10_000);
+      const at = history.findIndex(({ f, type }, i) => i > 18_000 && f === 'read' && type === 'ok');
+      history[at] = { ...history[at]!, value: (Number(history[at]!.value) + 1) % 5 };
+      const result = explained(history, casRegister);
+      if (result === undefined) continue; // A concurrent write explains the changed value.
+
+      found++;
+      const { witness, steps, verdictSteps } = result;
+      expect(witness.operations.length, `DSYS_SEED=${seed}`).toBeLessThanOrEqual(10);
+      expect(hasOrder(casRegister, witness.operations), `DSYS_SEED=${seed}`).toBe(false);
+      expect(steps, `DSYS_SEED=${seed}`).toBeLessThan(100_000 + 3 * verdictSteps);
+    }
+  });
+});
+
+test('a model whose overwrites keep a part of the state gets a witness with the wrong read', () => {
+  const fields: Model<object> = {
+    ...register,
+    init: {},
+    seen: undefined,
+    step: (state, each) => (each.f === 'write' ? { ...state, ...each.input } : register.step(state, each)),
+  };
+  const history = sequentialHistory([
+    { f: 'write', input: { a: 1 } },
+    ...times(50, (b) => [
+      { f: 'write', input: { b } },
+      { f: 'read', output: { a: 1, b } },
+    ]).flat(),
+    { f: 'read', output: { a: 1, b: 0 } },
+  ]);
+  // After a cut, the correct read before it would seem illegal, because `a` would be missing.
+  expect(explained(history, fields, 400)!.witness.operations.at(-1)).toMatchObject({ id: 101 });
+});
+
+describe('the step limit also bounds', () => {
+  const withoutOverwrites = { ...casRegister, isOverwrite: undefined };
+
+  test('the comparisons of sets of open operations', { tags: 'extended' }, () => {
+    const { some } = Array.prototype;
+    let comparisons = 0;
+    Array.prototype.some = function (this: unknown[], accepts) {
+      comparisons += this.length;
+      return some.call(this, accepts);
+    };
+    try {
+      explained([...workload(1, 1_000), ...STALE_READ], withoutOverwrites, 200_000);
+    } finally {
+      Array.prototype.some = some;
+    }
+    expect(comparisons).toBeLessThan(20 * 200_000);
+  });
+
+  test('the operations that are prepared for searches of few steps', { tags: 'extended' }, () => {
+    const history = sequentialHistory([...times(3_000, () => ({ f: 'read', output: null })), { f: 'read', output: 1 }]);
+    const everyRead = {
+      ...withoutOverwrites,
+      isRead: () => false,
+      step: (state, each) => (each.output === 1 || each.output === undefined ? ILLEGAL : state),
+    };
+    expect(explained(history, everyRead, 100_000)!.prepared).toBeLessThan(4 * 100_000);
+  });
+
+  test('the total size of the states', { tags: 'extended' }, () => {
+    let elements = 0;
+    const measured: typeof set = {
+      ...set,
+      step(state, operation) {
+        elements += state.length;
+        return set.step(state, operation);
+      },
+    };
+    const adds = times(300, (input) => ({ f: 'add', input }));
+    explained(sequentialHistory([...adds, { f: 'read', output: [1] }]), measured, 100_000);
+    expect(elements).toBeLessThan(20 * 100_000);
+  });
+});
