@@ -153,12 +153,28 @@ export class Candidates {
     this.#down(this.#place[slot]!);
   }
 
-  /** Returns all tracked keys in descending order of count. */
-  sorted(): Candidate[] {
-    const slots = Array.from({ length: this.size }, (_, slot) => slot);
-    return slots
-      .sort((a, b) => (this.#isBelow(a, b) ? 1 : -1))
-      .map((slot) => ({ key: wellFormed(this.keys[slot]!), count: this.counts[slot]!, extra: this.extras[slot]! }));
+  /** Returns the `n` tracked keys with the highest counts, or all of them, in descending order of count. */
+  sorted(n: number = this.size): Candidate[] {
+    if (n === 0) return [];
+    const highest = (slots: number[]): number[] => slots.sort((a, b) => (this.#isBelow(a, b) ? 1 : -1)).slice(0, n);
+
+    // Whenever 2n slots are collected, the lower half is dropped. A slot below the rest cannot be among the n highest.
+    let slots: number[] = [];
+    let lowestKept: number | undefined;
+    for (let slot = 0; slot < this.size; slot++) {
+      if (lowestKept !== undefined && this.#isBelow(slot, lowestKept)) continue;
+      slots.push(slot);
+      if (slots.length === 2 * n) {
+        slots = highest(slots);
+        lowestKept = slots.at(-1);
+      }
+    }
+
+    return highest(slots).map((slot) => ({
+      key: wellFormed(this.keys[slot]!),
+      count: this.counts[slot]!,
+      extra: this.extras[slot]!,
+    }));
   }
 
   /**

@@ -74,6 +74,11 @@ export class WindowedCountMin extends Printable {
   /** The table of pane p is at p modulo `panes`; `null` for an empty pane. */
   #tables: (Table | null)[];
   #newest = 0;
+  /**
+   * An upper bound of `total`, so that `add` need not sum all panes to rule out an overflow. Discarding panes does not
+   * lower it. It is recomputed when it leaves the safe integers, and therefore also at the first `add`.
+   */
+  #totalBound = Number.POSITIVE_INFINITY;
 
   private constructor(shape: Omit<Table, 'cells'>, panes: number) {
     super();
@@ -369,6 +374,7 @@ export class WindowedCountMin extends Printable {
     }
 
     this.#tables = merged;
+    this.#totalBound = total;
     this.#newest = newest;
     return this;
   }
@@ -441,7 +447,11 @@ export class WindowedCountMin extends Printable {
   }
 
   #checkTotal(n: number): void {
-    if (!Number.isSafeInteger(this.total + n)) {
+    this.#totalBound += n;
+    if (Number.isSafeInteger(this.#totalBound)) return;
+
+    this.#totalBound = this.total + n;
+    if (!Number.isSafeInteger(this.#totalBound)) {
       throw new CountMinError(
         'counter-overflow',
         `the sum of all counts must stay below 2^53, so ${n} cannot be added to ${this.total}`,
