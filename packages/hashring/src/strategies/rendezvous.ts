@@ -7,6 +7,7 @@ import { checkLists } from '../placement.js';
 import { preferenceList } from '../preference.js';
 import { type Key, RING_SEED } from '../ring/dialect.js';
 import { Roster } from '../roster.js';
+import { BidOrder } from './bid-order.js';
 import { minusLog } from './minus-log.js';
 
 const CAPABILITIES = {
@@ -110,11 +111,9 @@ export class Rendezvous<N extends RingNode = RingNode>
   /** Returns the `n` nodes with the highest scores. On a tie (probability 2^-32 per pair), the lower ID wins. */
   owners(key: Key, options: OwnersOptions<N>): N[] {
     const hash = xxh32(key, RING_SEED);
-    const bids = this.nodes.map((_, i) => this.#bid(hash, i));
-    const order = bids.map((_, i) => i).sort((a, b) => bids[b]! - bids[a]! || a - b);
-    let next = 0;
-    const ranking = { length: order.length, nextNode: (): number => order[next++]! };
-    return preferenceList(this.#roster, ranking, options).map((i) => this.nodes[i]!);
+    const bids = new Array<number>(this.nodes.length);
+    for (let i = 0; i < bids.length; i++) bids[i] = this.#bid(hash, i);
+    return preferenceList(this.#roster, new BidOrder(bids), options).map((i) => this.nodes[i]!);
   }
 
   /**
