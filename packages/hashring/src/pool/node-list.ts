@@ -1,7 +1,7 @@
 /** Follows a source of node lists, and compares one list with the next. */
 import { isUint8Array } from '@dsys/codec';
 import { diff } from '../analysis/diff.js';
-import { idOf, type RingNode, weightOf } from '../node.js';
+import { idOf, type Member, type RingNode, weightOf } from '../node.js';
 import type { Placement } from '../placement.js';
 import { Ring } from '../ring/ring.js';
 import { Attempts } from './attempts.js';
@@ -103,15 +103,23 @@ function flatten(value: unknown, depth: number): unknown[] {
     .flatMap((name) => [name, ...flatten(Reflect.get(value, name), depth + 1)]);
 }
 
+/** Returns the weight with which a node was placed. The node's own object may have been changed since. */
+export function placedWeight(
+  { nodes, members }: Placement & { readonly members?: readonly Member[] },
+  index: number,
+): number {
+  return members?.[index]?.weight ?? weightOf(nodes[index]!);
+}
+
 /** Returns the IDs of the nodes that may gain keys. The result is exact for rings, and otherwise a superset. */
 export function gainingNodes(before: Placement, after: Placement): string[] {
   if (before instanceof Ring && after instanceof Ring) return diff(before, after).matrix.map(({ to }) => to);
   const { minimal, removal } = after.capabilities;
   const known = new Set(before.nodes.map(idOf));
-  const kept = removal === 'any' ? after.nodes.filter((node) => known.has(idOf(node))) : after.nodes;
-  const hasOnlyGrown = before.nodes.every(
-    (node, i) => i < kept.length && idOf(kept[i]!) === idOf(node) && weightOf(kept[i]!) === weightOf(node),
-  );
   const ids = after.nodes.map(idOf);
+  const kept = [...ids.keys()].filter((i) => removal !== 'any' || known.has(ids[i]!));
+  const hasOnlyGrown = before.nodes.every(
+    (node, i) => ids[kept[i] ?? -1] === idOf(node) && placedWeight(after, kept[i]!) === placedWeight(before, i),
+  );
   return hasOnlyGrown && (minimal || after.size === before.size) ? ids.filter((id) => !known.has(id)) : ids;
 }

@@ -2,7 +2,6 @@ import { checkInteger } from '@dsys/codec/schema';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
-import { Ring } from '../ring/ring.js';
 import { type BoundedOptions, epsilonOf } from '../strategies/bounded.js';
 import { isConnectionError } from './connection-errors.js';
 import type { CallContext } from './types.js';
@@ -50,7 +49,8 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly reset?: ((client: C, context: CallContext<N>) => unknown) | undefined;
   /**
-   * Builds the placement for a list, for example `(nodes) => Ring.of(nodes, { dialect })`.
+   * Builds the placement for a list, for example `(nodes) => Ring.of(nodes, { dialect })`. It is not called again if
+   * the source repeats its list. If it depends on anything but the nodes' fields, call `setNodes` when that changes.
    *
    * @defaultValue `Ring.of`
    */
@@ -186,7 +186,7 @@ type WithDefaults<T, Optional extends keyof T> = Pick<T, Optional> & {
 };
 export type Settings<N extends RingNode, C> = WithDefaults<
   PoolOptions<N, C>,
-  'close' | 'probe' | 'reset' | 'addressOf' | 'hashTag' | 'bounded' | 'isUnsent'
+  'close' | 'probe' | 'reset' | 'placement' | 'addressOf' | 'hashTag' | 'bounded' | 'isUnsent'
 >;
 export type RunSettings = WithDefaults<RunOptions, 'signal'>;
 
@@ -254,7 +254,6 @@ export function settingsOf<N extends RingNode, C>(options: PoolOptions<N, C>): S
     clock,
     failover: checkBoolean('failover', failover),
     bounded: bounded && { epsilon: epsilonOf(bounded) },
-    placement: options.placement ?? ((nodes) => Ring.of(nodes)),
     isFailure: options.isFailure ?? isConnectionError,
     maxAttempts: checkInteger('maxAttempts', options.maxAttempts ?? 3, 1),
     unhealthyThreshold: checkInteger('unhealthyThreshold', options.unhealthyThreshold ?? 3, 1),

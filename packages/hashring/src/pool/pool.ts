@@ -11,8 +11,8 @@
 import { Listeners, oncePerListener } from '@dsys/codec';
 import { wrongType } from '../errors.js';
 import { idOf, type RingNode, weightOf } from '../node.js';
-import type { Placement } from '../placement.js';
 import type { Key } from '../ring/dialect.js';
+import { Ring } from '../ring/ring.js';
 import { listed, Roster } from '../roster.js';
 import { captureAsyncContext } from './async-context.js';
 import { Attempts } from './attempts.js';
@@ -31,6 +31,7 @@ import {
   settingsOf,
 } from './options.js';
 import { FailoverThrottle } from './overload.js';
+import { PlacedList } from './placed-list.js';
 import { checkRanked, Router } from './router.js';
 import type { GroupResult, Pool, PoolEvents, PoolStatus, RunContext } from './types.js';
 
@@ -89,7 +90,7 @@ function extended<N extends RingNode, C>(
 
 /** A list of at least one node, by ID. */
 interface NodeList<N extends RingNode, C> {
-  readonly placement: Placement<N>;
+  readonly placed: PlacedList<N>;
   readonly endpoints: ReadonlyMap<string, Endpoint<N, C>>;
   readonly addresses: Addresses;
 }
@@ -134,7 +135,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     });
 
     this.stopSource = follow(settings, {
-      onList: (nodes) => this.setNodes(nodes),
+      onList: (nodes) => this.applyList(nodes, true),
       onError: (error) => this.reportSourceError(error),
       onGiveUp: () => this.becomeReady(),
       hasNodes: () => this.router !== undefined,
@@ -186,16 +187,24 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   }
 
   setNodes(list: Iterable<N>): void {
+    // A caller may repeat the list to apply a change in its own `placement` function.
+    this.applyList(list, this.settings.placement === undefined);
+  }
+
+  private applyList(list: Iterable<N>, mayKeepPlacement: boolean): void {
     if (this.isClosed) throw new PoolError('closed', 'the pool is closed');
 
     // Everything that can throw comes before the first change.
     const { settings, lastList, endpoints: before } = this;
     const nodes = listed('nodes', list, (node) => node);
-    const placement = nodes.length === 0 ? undefined : this.place(nodes);
+    const placed = nodes.length === 0 ? undefined : this.place(nodes, mayKeepPlacement);
     const addresses = new Map(
       nodes.map((node) => [idOf(node), settings.addressOf ? [settings.addressOf(node)] : addressFields(node)]),
     );
-    const gaining = new Set(settings.reset && lastList && placement ? gainingNodes(lastList.placement, placement) : []);
+    const mayMoveKeys = lastList && placed && placed !== lastList.placed;
+    const gaining = new Set(
+      settings.reset && mayMoveKeys ? gainingNodes(lastList.placed.placement, placed.placement) : [],
+    );
 
     const added: N[] = [];
     let isReweighted = false;
@@ -218,8 +227,8 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       this.endpoints.set(id, endpoint);
     }
 
-    if (placement) this.lastList = { placement, endpoints: this.endpoints, addresses };
-    this.router = placement && new Router(placement, this.endpoints, settings, this.host.throttle);
+    if (placed) this.lastList = { placed, endpoints: this.endpoints, addresses };
+    this.router = placed && new Router(placed.placement, this.endpoints, settings, this.host.throttle);
     this.sourceError = undefined;
 
     const removed = [...before].filter(([id, endpoint]) => this.endpoints.get(id) !== endpoint).map(([, each]) => each);
@@ -315,14 +324,17 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     return new PoolError('no-node-up', 'the node list is empty');
   }
 
-  private place(nodes: N[]): Placement<N> {
+  private place(nodes: N[], mayKeepPlacement: boolean): PlacedList<N> {
     const roster = Roster.of(nodes, false);
-    const placement = this.settings.placement([...nodes]);
+    if (mayKeepPlacement && this.lastList?.placed.isRepeatedBy(roster)) return this.lastList.placed;
+
+    const { placement: custom } = this.settings;
+    const placement = custom ? custom([...nodes]) : Ring.of(nodes);
     if (!placement?.nodes?.every((node) => roster.indexOf(idOf(node)) >= 0)) {
       throw wrongType('the result of placement', 'a placement of the given nodes, such as Ring.of(nodes)', placement);
     }
     if (this.settings.failover) checkRanked(placement);
-    return placement;
+    return new PlacedList(roster, placement, custom !== undefined);
   }
 
   private becomeReady(): void {
