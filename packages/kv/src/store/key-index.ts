@@ -19,13 +19,14 @@ export interface Leaf {
   length: number;
   /** Number of keys that are not deleted. It lets a range be counted without visiting its keys. */
   live: number;
-  /** A revision at or after the leaf's last change. `live` holds from this revision on. */
+  /** A revision at or after the last creation or deletion of a key. `live` holds from this revision on. */
   changedAt: number;
   /**
-   * The number of keys at one revision before `changedAt`. Every page of a scan counts the rest of its range at the same
-   * revision. Neither writes nor compaction change a readable revision, so this holds until the leaf's range changes.
+   * The number of keys at some revisions before `changedAt`, by revision. Every page of a scan counts the rest of its
+   * range at that scan's revision. Neither writes nor compaction change a readable revision, so these numbers hold until
+   * the leaf's range changes.
    */
-  pastCount: { readonly revision: number; readonly live: number } | null;
+  pastCounts: Map<number, number> | null;
 }
 
 /** The place of a key, or the place where it would be inserted. It is valid until a key is inserted or removed. */
@@ -114,7 +115,7 @@ export class KeyIndex {
 
     leaf.slots[at] = slot;
     leaf.live += liveChange;
-    leaf.changedAt = revision;
+    if (liveChange !== 0 || replaced === NO_SLOT) leaf.changedAt = revision;
     if (leaf.length < this.leafSize) return;
 
     // After an append, only the new key moves, so that ascending keys fill their leaves.
@@ -160,7 +161,7 @@ export class KeyIndex {
   /** Call it when the leaf's range has changed. */
   private refreshLeaf(i: number): void {
     const leaf = this.leaves[i]!;
-    leaf.pastCount = null;
+    leaf.pastCounts = null;
     leaf.prefixLength = sharedLength(leaf.lowerBound, this.leaves[i + 1]?.lowerBound ?? NO_BYTES);
     for (let at = 0; at < leaf.length; at++) {
       leaf.abbreviations[at] = this.versions.abbreviateKey(leaf.slots[at]!, leaf.prefixLength);
@@ -169,7 +170,7 @@ export class KeyIndex {
 
   private newLeaf(lowerBound: Uint8Array, changedAt: number): Leaf {
     const [slots, abbreviations] = [new Uint32Array(this.leafSize), new Float64Array(this.leafSize)];
-    return { lowerBound, prefixLength: 0, slots, abbreviations, length: 0, live: 0, changedAt, pastCount: null };
+    return { lowerBound, prefixLength: 0, slots, abbreviations, length: 0, live: 0, changedAt, pastCounts: null };
   }
 }
 

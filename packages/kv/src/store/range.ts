@@ -22,6 +22,8 @@ export interface Selection {
 const MAX_PARTIAL_SORT = 8;
 /** Thousands of entries of this size can be copied in one turn of the event loop. */
 const MAX_LOOKUP_BYTES = 4_096;
+/** Number of concurrent scans whose counts a leaf remembers. So many take about as much memory as the leaf itself. */
+const MAX_PAST_COUNTS = 100;
 
 const isFiltered = (request: RangeRequest): boolean =>
   !!(request.minModRevision || request.maxModRevision || request.minCreateRevision || request.maxCreateRevision);
@@ -38,9 +40,16 @@ export function lookUp(store: Store, request: RangeRequest): RangeResponse | nul
 }
 
 /** Returns the number of keys that a leaf had at a revision, or `null` if they have to be counted. */
-function knownCount({ changedAt, live, pastCount }: Leaf, revision: number): number | null {
+function knownCount({ changedAt, live, pastCounts }: Leaf, revision: number): number | null {
   if (changedAt <= revision) return live;
-  return pastCount?.revision === revision ? pastCount.live : null;
+  return pastCounts?.get(revision) ?? null;
+}
+
+/** Remembers a count that `knownCount` lacks. If there are too many, it forgets the one that was remembered first. */
+function rememberCount(leaf: Leaf, revision: number, live: number): void {
+  const counts = (leaf.pastCounts ??= new Map<number, number>());
+  counts.set(revision, live);
+  if (counts.size > MAX_PAST_COUNTS) counts.delete(counts.keys().next().value!);
 }
 
 export function select({ versions, index, revision: latest }: Store, request: RangeRequest): Selection {
@@ -68,7 +77,7 @@ export function select({ versions, index, revision: latest }: Store, request: Ra
       if (slots.length < wanted) slots.push(slot);
     }
 
-    if (isWhole && known === null) leaf.pastCount = { revision, live };
+    if (isWhole && known === null) rememberCount(leaf, revision, live);
     count += live;
     steps += to - from;
     return true;

@@ -106,12 +106,14 @@ test.each(SEEDS)(
           model.usedBytes,
         ]);
 
-      // Like a scan, this counts at one revision repeatedly, while leaves change, split and merge.
-      const scanned = Math.max(1, model.compactRevision);
-      const { count } = onBoth((machine) =>
-        machine.run(range(a, '\0', { revision: scanned, countOnly: true })),
-      ) as RangeResponse;
-      expect(count).toBe(model.read(a, '~', scanned).length);
+      // Like two scans, this counts at two revisions repeatedly, while leaves change, split and merge.
+      const oldest = Math.max(1, model.compactRevision);
+      for (const scanned of [oldest, Math.min(oldest + 3, model.revision)]) {
+        const { count } = onBoth((machine) =>
+          machine.run(range(a, '\0', { revision: scanned, countOnly: true })),
+        ) as RangeResponse;
+        expect(count).toBe(model.read(a, '~', scanned).length);
+      }
 
       // A snapshot that is read while the store changes must equal one that was read at once.
       if (streaming === null && chance(random, 0.1))

@@ -72,10 +72,38 @@ describe.each([false, true])('a page with descending: %s', (descending) => {
     const machine = machineWith(KEYS);
     const { revision } = machine.store;
     for (const steps of [12, 3 + 3]) {
+      machine.run(del('a', 'z'));
       for (const key of KEYS) machine.run(put(key));
       machine.run(range('a', 'z'));
       expect(select(machine.store, page({ revision }))).toMatchObject({ count: 12, steps });
     }
+  });
+
+  test('does not count the keys of leaves that were only overwritten', () => {
+    const machine = machineWith(KEYS);
+    const { revision } = machine.store;
+    for (const key of KEYS) machine.run(put(key));
+    expect(select(machine.store, page({ revision }))).toMatchObject({ count: 12, steps: 3 + 3 });
+  });
+
+  /** Starts scans at different revisions, and then deletes a key of each leaf. Returns the steps of a page of each scan. */
+  function overlappingScans(count: number): () => number[] {
+    const machine = machineWith(KEYS);
+    const revisions = Array.from({ length: count }, () => machine.run(put('a')).revision);
+    for (const key of 'behk') machine.run(del(key));
+    return () => revisions.map((revision) => select(machine.store, page({ revision })).steps);
+  }
+
+  test.each([2, 100])('of each of %i overlapping scans takes as many steps as that of one alone', (count) => {
+    const readPages = overlappingScans(count);
+    expect(readPages()).toEqual(Array(count).fill(12));
+    expect(readPages()).toEqual(Array(count).fill(3 + 3));
+  });
+
+  test('counts again if more than 100 scans overlap, because the remembered counts are bounded', () => {
+    const readPages = overlappingScans(101);
+    readPages();
+    expect(readPages()[0]).toBe(12);
   });
 
   test('skips leaves whose keys are all deleted', () => {
