@@ -1301,6 +1301,57 @@ importers:
         specifier: workspace:^
         version: link:../../packages/wal
 
+  tests/growth:
+    devDependencies:
+      '@dsys/bench-kit':
+        specifier: workspace:^
+        version: link:../kits/bench-kit
+      '@dsys/bloom':
+        specifier: workspace:^
+        version: link:../../packages/bloom
+      '@dsys/check':
+        specifier: workspace:^
+        version: link:../../packages/check
+      '@dsys/cms':
+        specifier: workspace:^
+        version: link:../../packages/cms
+      '@dsys/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@dsys/hash':
+        specifier: workspace:^
+        version: link:../../packages/hash
+      '@dsys/hashring':
+        specifier: workspace:^
+        version: link:../../packages/hashring
+      '@dsys/hll':
+        specifier: workspace:^
+        version: link:../../packages/hll
+      '@dsys/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
+      '@dsys/paxos':
+        specifier: workspace:^
+        version: link:../../packages/paxos
+      '@dsys/pbft':
+        specifier: workspace:^
+        version: link:../../packages/pbft
+      '@dsys/quorum':
+        specifier: workspace:^
+        version: link:../../packages/quorum
+      '@dsys/raft':
+        specifier: workspace:^
+        version: link:../../packages/raft
+      '@dsys/sim':
+        specifier: workspace:^
+        version: link:../../packages/sim
+      '@dsys/transport':
+        specifier: workspace:^
+        version: link:../../packages/transport
+      '@dsys/wal':
+        specifier: workspace:^
+        version: link:../../packages/wal
+
   tests/kits/bench-kit:
     dependencies:
       '@dsys/machine-kit':
