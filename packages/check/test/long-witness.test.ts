@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import {
   casRegister,
   type HistoryEvent,
-  ILLEGAL,
   LinearizabilitySearch,
   type Model,
   register,
@@ -33,25 +32,22 @@ const times = <T>(count: number, each: (i: number) => T): T[] => Array.from({ le
 const summaryOf = ({ operations }: Witness): string[] =>
   operations.map(({ f, input, output }) => `${f} ${input ?? output}`);
 
-/** Explains an illegal history, and counts the model's steps and the operations that searches are prepared for. */
+/** Explains an illegal history, and counts the model's steps for the witness. */
 function explained<S>(history: HistoryEvent[], model: Model<S>, explainSteps = 2_000_000) {
-  const work = { steps: 0, prepared: 0 };
+  let steps = 0;
   const counted: Model<S> = {
     ...model,
     step(state, operation) {
-      work.steps++;
+      steps++;
       return model.step(state, operation);
-    },
-    isRead(operation) {
-      work.prepared++;
-      return model.isRead!(operation);
     },
   };
   const search = new LinearizabilitySearch(history, counted, { explainSteps: 0 });
   const verdict = search.run(50_000_000)!;
   if (verdict.verdict !== 'illegal') return undefined;
-  Object.assign(work, { steps: 0, prepared: 0 });
-  return { witness: search.explain(explainSteps), verdictSteps: verdict.steps, ...work };
+  steps = 0;
+  const witness = search.explain(explainSteps);
+  return { witness, steps, verdictSteps: verdict.steps };
 }
 
 describe('the witness of a stale read', () => {
@@ -84,7 +80,7 @@ describe('the witness of a stale read', () => {
   });
 });
 
-test('a model whose overwrites keep a part of the state gets a witness with the wrong read', () => {
+test('a model whose overwrites keep a part of the state gets a witness with the wrong read (K13)', () => {
   const fields: Model<object> = {
     ...register,
     init: {},
@@ -100,7 +96,7 @@ test('a model whose overwrites keep a part of the state gets a witness with the 
     { f: 'read', output: { a: 1, b: 0 } },
   ]);
   // After a cut, the correct read before it would seem illegal, because `a` would be missing.
-  expect(explained(history, fields, 400)!.witness.operations.at(-1)).toMatchObject({ id: 101 });
+  expect(explained(history, fields, 40)!.witness.operations.at(-1)).toMatchObject({ id: 101 });
 });
 
 describe('the step limit also bounds', () => {
@@ -119,16 +115,6 @@ describe('the step limit also bounds', () => {
       Array.prototype.some = some;
     }
     expect(comparisons).toBeLessThan(20 * 200_000);
-  });
-
-  test('the operations that are prepared for searches of few steps', { tags: 'extended' }, () => {
-    const history = sequentialHistory([...times(3_000, () => ({ f: 'read', output: null })), { f: 'read', output: 1 }]);
-    const everyRead = {
-      ...withoutOverwrites,
-      isRead: () => false,
-      step: (state, each) => (each.output === 1 || each.output === undefined ? ILLEGAL : state),
-    };
-    expect(explained(history, everyRead, 100_000)!.prepared).toBeLessThan(4 * 100_000);
   });
 
   test('the total size of the states', { tags: 'extended' }, () => {

@@ -103,4 +103,12 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (group.write !== null && read.end < 0)',
     killedBy: ['test/unique-writes.test.ts'],
   },
+  {
+    id: 'K13',
+    sentence: 'A history is cut at an overwrite that depends on the previous state.',
+    file: 'src/explain.ts',
+    find: 'if (!areOverwritesBlind(model, reached)) return contradiction;',
+    replace: '',
+    killedBy: ['test/long-witness.test.ts'],
+  },
 ];

@@ -59,6 +59,7 @@ describe('overwrites count as blind', () => {
   );
   const writing = (write: (state: unknown, input: unknown) => unknown): Model<unknown> => ({
     ...register,
+    stateText: (state) => `${state}`, // It throws for ILLEGAL.
     step: (state, each) => (each.f === 'write' ? write(state, each.input) : casRegister.step(state, each)),
   });
   const refusingReads: Model<unknown> = {

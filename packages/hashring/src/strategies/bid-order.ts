@@ -26,7 +26,8 @@ export class BidOrder implements NodeOrder {
     const { bids } = this;
     const rank = this.yielded++;
     if (rank >= MAX_PASSES) {
-      this.rest ??= bids.map((_, i) => i).sort((a, b) => bids[b]! - bids[a]! || a - b);
+      // The sort is stable, so ties keep their order.
+      this.rest ??= bids.map((_, i) => i).sort((a, b) => bids[b]! - bids[a]!);
       return this.rest[rank - MAX_PASSES]!;
     }
 

@@ -94,7 +94,7 @@ export const CHECKER_ROWS: readonly Row[] = [
   {
     operation: 'sim: simulate a service',
     quantity: 'operations',
-    n: 200,
+    n: 5_000,
     expected: 'linear',
     setUp(operations) {
       const echo: ServiceSystem<(value: number) => Promise<number>, number> = {
