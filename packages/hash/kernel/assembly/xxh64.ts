@@ -11,16 +11,20 @@
  * Scalar on purpose. SIMD has a 64-bit multiplication that processors before AVX-512 lack, so that engines put it
  * together from three of 32 bits: two words at once took 3.4 ns each, one after the other 2.1 ns (Node 20, AMD EPYC).
  * The module therefore needs only the 2017 version of WebAssembly.
- *
- * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH64 algorithm description".
  */
 
-// biome-ignore-all lint/correctness/noPrecisionLoss: these are 64-bit integers.
-const P1: u64 = 0x9e3779b185ebca87;
-const P2: u64 = 0xc2b2ae3d27d4eb4f;
-const P3: u64 = 0x165667b19e3779f9;
-const P4: u64 = 0x85ebca77c2b2ae63;
-const P5: u64 = 0x27d4eb2f165667c5;
+import {
+  absorb,
+  absorbFour,
+  absorbOne,
+  absorbTail,
+  avalanche,
+  begin,
+  converge,
+  ofRange,
+  P5,
+  stripes,
+} from './xxh64-steps';
 
 const LANES: usize = 0;
 const ENDS: usize = 16384;
@@ -45,15 +49,7 @@ export function hashRanges(lane: usize, count: usize, shift: usize): void {
   const last = ENDS + 4 * count;
   for (let next: usize = ENDS; next < last; next += 4) {
     const end = (load<u32>(next, 4) as usize) + shift;
-    const length = end - at;
-    let hash: u64 = P5;
-    let rest = at;
-    if (length >= 32) {
-      begin(0);
-      rest = stripes(at, end);
-      hash = converge();
-    }
-    store<u64>(out, finish(hash + (length as u64), rest, length));
+    store<u64>(out, ofRange(STATE, at, end));
     at = end;
     out += 8;
   }
@@ -61,12 +57,12 @@ export function hashRanges(lane: usize, count: usize, shift: usize): void {
 
 /** Step 1, for a key of 32 bytes or more. */
 export function start(seedLow: u32, seedHigh: u32): void {
-  begin(wide(seedLow, seedHigh));
+  begin(STATE, wide(seedLow, seedHigh));
 }
 
 /** Processes `count` bytes of the part, a multiple of 32 and not 0: step 2. */
 export function consume(count: usize): void {
-  stripes(PART, PART + count);
+  stripes(STATE, PART, PART + count);
 }
 
 /**
@@ -80,7 +76,7 @@ export function end(at: usize, totalLow: u32, totalHigh: u32, seedLow: u32, seed
   at += PART;
   const total = wide(totalLow, totalHigh);
   const length = totalLow & 31;
-  let hash = (total < 32 ? wide(seedLow, seedHigh) + P5 : converge()) + total;
+  let hash = (total < 32 ? wide(seedLow, seedHigh) + P5 : converge(STATE)) + total;
   for (let left = length; left >= 8; left -= 8) {
     hash = absorb(hash, wide(load<u32>(at), load<u32>(at, 4)));
     at += 8;
@@ -124,98 +120,4 @@ export function ofWords(length: u32, a: u32, b: u32, c: u32, d: u32): void {
 
 function wide(low: u32, high: u32): u64 {
   return (low as u64) | ((high as u64) << 32);
-}
-
-function begin(seed: u64): void {
-  store<u64>(STATE, seed + P1 + P2);
-  store<u64>(STATE, seed + P2, 8);
-  store<u64>(STATE, seed, 16);
-  store<u64>(STATE, seed - P1, 24);
-}
-
-/** Step 2 for the 32-byte stripes from `at` on, of which there must be at least one. Returns the offset after them. */
-function stripes(at: usize, end: usize): usize {
-  let a = load<u64>(STATE);
-  let b = load<u64>(STATE, 8);
-  let c = load<u64>(STATE, 16);
-  let d = load<u64>(STATE, 24);
-  do {
-    a = round(a, load<u64>(at));
-    b = round(b, load<u64>(at, 8));
-    c = round(c, load<u64>(at, 16));
-    d = round(d, load<u64>(at, 24));
-    at += 32;
-  } while (at + 32 <= end);
-  store<u64>(STATE, a);
-  store<u64>(STATE, b, 8);
-  store<u64>(STATE, c, 16);
-  store<u64>(STATE, d, 24);
-  return at;
-}
-
-/** Step 3. */
-function converge(): u64 {
-  const a = load<u64>(STATE);
-  const b = load<u64>(STATE, 8);
-  const c = load<u64>(STATE, 16);
-  const d = load<u64>(STATE, 24);
-  return merge(merge(merge(merge(rotl(a, 1) + rotl(b, 7) + rotl(c, 12) + rotl(d, 18), a), b), c), d);
-}
-
-/**
- * Steps 5 and 6 for the last `length & 31` bytes, at `at`: 16, 8, 4 and up to 3 single bytes by the bits of the length, 3.7 ns
- * for 16 bytes, against 4.4 in a loop over words of 8.
- */
-function finish(hash: u64, at: usize, length: usize): u64 {
-  if (length & 16) {
-    hash = absorb(absorb(hash, load<u64>(at)), load<u64>(at, 8));
-    at += 16;
-  }
-  if (length & 8) {
-    hash = absorb(hash, load<u64>(at));
-    at += 8;
-  }
-  return avalanche(absorbTail(hash, at, length));
-}
-
-/** Step 5 for the last `length & 7` bytes. Checking for zero first saves 20 % for keys of 8, 16 or 24 bytes. */
-function absorbTail(hash: u64, at: usize, length: usize): u64 {
-  if ((length & 7) === 0) return hash;
-  if (length & 4) {
-    hash = absorbFour(hash, load<u32>(at));
-    at += 4;
-  }
-  for (let left = length & 3; left > 0; left--) {
-    hash = absorbOne(hash, load<u8>(at));
-    at++;
-  }
-  return hash;
-}
-
-function absorbFour(hash: u64, word: u32): u64 {
-  return rotl(hash ^ ((word as u64) * P1), 23) * P2 + P3;
-}
-
-function absorbOne(hash: u64, byte: u32): u64 {
-  return rotl(hash ^ ((byte as u64) * P5), 11) * P1;
-}
-
-function round(accumulator: u64, word: u64): u64 {
-  return rotl(accumulator + word * P2, 31) * P1;
-}
-
-function merge(hash: u64, accumulator: u64): u64 {
-  return (hash ^ round(0, accumulator)) * P1 + P4;
-}
-
-/** Step 5 for 8 bytes. */
-function absorb(hash: u64, word: u64): u64 {
-  return rotl(hash ^ round(0, word), 27) * P1 + P4;
-}
-
-/** Step 6. */
-function avalanche(hash: u64): u64 {
-  hash = (hash ^ (hash >> 33)) * P2;
-  hash = (hash ^ (hash >> 29)) * P3;
-  return hash ^ (hash >> 32);
 }
