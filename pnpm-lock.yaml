@@ -843,6 +843,9 @@ importers:
       '@dsys/bench-kit':
         specifier: workspace:*
         version: link:../../tests/kits/bench-kit
+      '@dsys/kernel-kit':
+        specifier: workspace:^
+        version: link:../../tests/kits/kernel-kit
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/kits/machine-kit

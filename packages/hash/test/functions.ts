@@ -47,6 +47,7 @@ export const others: readonly string[] = [
   'murmur3_x64_128Lanes',
   'murmur3_x86_128Lanes',
   'murmur64aLanes',
+  'wasmExports',
   'xxh32Bytes',
   'xxh32Series',
   'xxh3Lanes',

@@ -56,11 +56,24 @@ describe.each(['wasm', 'typescript'] as const)('with the %s kernel, hashes match
     const keys = [...upTo(140), 4095, 4096, 4097, 65_535, 65_536, 65_537].map((length) => pool.subarray(3, 3 + length));
     expect(firstWrong(keys)?.length).toBeUndefined();
   });
-});
 
-test.each(['', 'a\0', 'größe', ascii(30)])('xxh32Series hashes %j followed by each number', (prefix) => {
-  const numbered = (k: number) => Buffer.concat([Buffer.from(prefix), Uint8Array.of(k & 0xff, k >> 8, 0, 0)]);
-  expect([...xxh32Series(prefix, 300, 7)]).toEqual(upTo(299).map((k) => reference.h32Raw(numbered(k), 7)));
+  // With a prefix of one byte, 16,382 hashes just fit into the module's memory.
+  test.each([
+    ['', 300],
+    ['a\0', 300],
+    ['größe', 300],
+    [ascii(30), 300],
+    ['a', 0],
+    ['a', 16_382],
+    ['a', 16_383],
+  ])('for a series of %j followed by each number below %i', (prefix, count) => {
+    const numbered = Buffer.from(`${prefix}\0\0\0\0`);
+    const expected = Array.from({ length: count }, (_, k) => {
+      numbered.writeUInt32LE(k, numbered.length - 4);
+      return reference.h32Raw(numbered, 7);
+    });
+    expect(withHashKernel(kernel, () => xxh32Series(prefix, count, 7)).join()).toBe(expected.join());
+  });
 });
 
 describe('if WebAssembly is forbidden', () => {

@@ -1,0 +1,8 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { kernel } from '../kernel/kernel.js';
+
+test('the embedded WebAssembly is what its source compiles to', () => {
+  const committed = readFileSync(new URL('../src/ring/kernel.bytes.ts', import.meta.url), 'utf8');
+  expect(kernel.file(), 'run `pnpm kernel` in packages/hashring').toBe(committed);
+});
