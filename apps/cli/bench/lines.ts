@@ -39,6 +39,11 @@ if (flags.baseline !== undefined) programs.push(resolve(String(flags.baseline), 
 for (const program of programs)
   if (!existsSync(program)) throw new Error(`There is no ${program}. Build that checkout, and give its absolute path.`);
 
+// Without the cache, Node.js compiles its own modules in every process, which DuckDB's query does not pay for.
+if (Reflect.get(process.config.variables, 'node_use_node_code_cache') === false) {
+  console.error('This build of Node.js has no code cache, so it starts slowly. Measure with a build that has one.');
+}
+
 const DUCKDB = fileURLToPath(new URL('duckdb.mjs', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-bench-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -90,7 +95,7 @@ function compare(title: string, args: string, rounds: number, aggregate?: string
   const row = (name: string, seconds: number[], own?: Run[]) => ({
     name,
     'processor seconds': spread(seconds),
-    'our speed ÷ theirs': ratioSpread(seconds, secondsOf(runs[0]!)),
+    'our time ÷ this': ratioSpread(secondsOf(runs[0]!), seconds),
     ...(own && { 'elapsed seconds': spread(own.map(({ elapsedSeconds }) => elapsedSeconds)) }),
   });
   const rows = runs.map((own, i) => row(i === 0 ? 'this checkout' : 'baseline', secondsOf(own), own));
@@ -103,11 +108,13 @@ function compare(title: string, args: string, rounds: number, aggregate?: string
 
 writeFileSync(join(folder, 'line.txt'), 'a\n');
 writeLog('log.txt', Number(flags.megabytes) * 1e6);
-run(programs[0]!, 'bloom build --expected 2000000 --keys log.txt --out log.bloom');
+const BUILD = 'bloom build --expected 2000000 --keys log.txt --out log.bloom';
+run(programs[0]!, BUILD);
 
 compare('start-up: distinct of one line', 'distinct --keys line.txt', 5 * rounds);
 compare(`distinct, ${flags.megabytes} MB`, 'distinct --keys log.txt', rounds, 'approx_count_distinct(line)');
 // Both track about 1,000 lines: DuckDB tracks three times as many as it returns (MONITORED_VALUES_RATIO in its source).
 compare(`top, ${flags.megabytes} MB`, 'top -n 333 --keys log.txt', rounds, 'approx_top_k(line,333)');
+compare(`bloom build, ${flags.megabytes} MB`, BUILD, rounds);
 compare(`bloom filter, ${flags.megabytes} MB, every line printed`, 'bloom filter log.bloom --keys log.txt', rounds);
 bench.end();

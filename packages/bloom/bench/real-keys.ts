@@ -36,10 +36,12 @@ await compareOnRealKeys<typeof bloom>(bench, 'bloom', {
 
 compareColdStart(bench, 'bloom', {
   calls: `const it = library.BloomFilter.forItems(${JSON.stringify(size)}); it.add('user:42'); it.has('user:42')`,
-  peer: {
-    name: 'bloomfilter',
-    calls: `const it = new library.BloomFilter(${PEER_BITS}, 7); it.add('user:42'); it.test('user:42')`,
-  },
+  peers: [
+    {
+      name: 'bloomfilter',
+      calls: `const it = new library.BloomFilter(${PEER_BITS}, 7); it.add('user:42'); it.test('user:42')`,
+    },
+  ],
   from: import.meta.url,
 });
 bench.end();

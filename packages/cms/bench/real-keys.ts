@@ -19,10 +19,12 @@ await compareOnRealKeys<typeof cms>(bench, 'cms', {
 
 compareColdStart(bench, 'cms', {
   calls: `const it = library.CountMinSketch.forError(${JSON.stringify(errors)}); it.add('user:42'); it.estimate('user:42')`,
-  peer: {
-    name: 'count-min-sketch',
-    calls: `const it = library.default(${errors.epsilon}, ${errors.delta}); it.update('user:42', 1); it.query('user:42')`,
-  },
+  peers: [
+    {
+      name: 'count-min-sketch',
+      calls: `const it = library.default(${errors.epsilon}, ${errors.delta}); it.update('user:42', 1); it.query('user:42')`,
+    },
+  ],
   from: import.meta.url,
 });
 bench.end();

@@ -37,14 +37,17 @@ await compareOnRealKeys(bench, 'hashring', {
   },
 });
 
-// Each ring has its default number of points per node: 512 in ours, and 40 in the peer.
+// Our ring has its default of 512 points per node. The peer runs with as many, and with its own default.
 const tenNodes = JSON.stringify(nodes.slice(0, 10));
 compareColdStart(bench, 'hashring', {
   calls: `library.Ring.of(${tenNodes}).owner('user:42')`,
-  peer: {
+  peers: [512, 40].map((points) => ({
     name: 'consistent-hash',
-    calls: `const ring = new library.default(); for (const node of ${tenNodes}) ring.add(node); ring.get('user:42')`,
-  },
+    setting: `${points} points`,
+    calls: `const ring = new library.default({ weight: ${points} });
+      for (const node of ${tenNodes}) ring.add(node);
+      ring.get('user:42')`,
+  })),
   from: import.meta.url,
 });
 bench.end();

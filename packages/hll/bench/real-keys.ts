@@ -26,10 +26,12 @@ await compareOnRealKeys<typeof hll>(bench, 'hll', {
 
 compareColdStart(bench, 'hll', {
   calls: "const it = library.HyperLogLog.create({ precision: 14 }); it.add('user:42'); it.estimate()",
-  peer: {
-    name: 'streamcount',
-    calls: `const it = new library.default.HyperLogLog(${ERROR}); it.add('user:42'); it.count()`,
-  },
+  peers: [
+    {
+      name: 'streamcount',
+      calls: `const it = new library.default.HyperLogLog(${ERROR}); it.add('user:42'); it.count()`,
+    },
+  ],
   from: import.meta.url,
 });
 bench.end();
