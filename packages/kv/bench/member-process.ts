@@ -1,6 +1,8 @@
 /** One member of a benchmark's cluster. It runs the jobs that `members.ts` sends. */
+import { once } from 'node:events';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 import { cron, openKv } from '@dsys/kv';
 import { distribute, type Group } from '@dsys/kv/distribute';
 
@@ -44,20 +46,38 @@ let groupLoad = 0;
 const groupEvents = { starts: [] as [string, number][], stops: [] as [string, number][] };
 const sharedNowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
+/** Keeps one call per caller in flight. Returns the latencies in ms. */
+async function closedLoop(call: () => Promise<unknown>, callers: number, seconds: number): Promise<number[]> {
+  const took: number[] = [];
+  const begin = performance.now();
+  const caller = async (): Promise<void> => {
+    for (let since = begin; since < begin + seconds * 1_000; ) {
+      await call();
+      const now = performance.now();
+      took.push(now - since);
+      since = now;
+    }
+  };
+  await Promise.all(Array.from({ length: callers }, caller));
+  return took;
+}
+
+/** Starts a call at each arrival. Returns the latencies in ms, which include the wait for this event loop. */
+async function openLoop(call: () => Promise<unknown>, rate: number, seconds: number): Promise<number[]> {
+  const took: Promise<number>[] = [];
+  const url = new URL('arrivals-thread.mjs', import.meta.url);
+  const arrivals = new Worker(url, { workerData: { rate, seconds }, execArgv: [] });
+  arrivals.on('message', (sinceNs: bigint) => took.push(call().then(() => sharedNowMs() - Number(sinceNs) / 1e6)));
+  await once(arrivals, 'exit');
+  return Promise.all(took);
+}
+
 const jobs = {
-  /** The same closed-loop load as that of etcd's Go client in `tests/kits/bench-kit`. */
-  async load(what: 'put' | 'get', callers: number, seconds: number) {
-    const took: number[] = [];
+  /** The same loads as those of etcd's Go client in `tests/kits/bench-kit`. A `rate` of 0 selects the closed loop. */
+  async load(what: 'put' | 'get', callers: number, seconds: number, rate = 0) {
+    const call = (): Promise<unknown> => (what === 'put' ? kv.put(randomKey(), value) : kv.get(randomKey()));
     const begin = performance.now();
-    const caller = async (): Promise<void> => {
-      for (let since = begin; since < begin + seconds * 1_000; ) {
-        await (what === 'put' ? kv.put(randomKey(), value) : kv.get(randomKey()));
-        const now = performance.now();
-        took.push(now - since);
-        since = now;
-      }
-    };
-    await Promise.all(Array.from({ length: callers }, caller));
+    const took = await (rate > 0 ? openLoop(call, rate, seconds) : closedLoop(call, callers, seconds));
     const perSecond = took.length / ((performance.now() - begin) / 1_000);
     const sorted = Float64Array.from(took).sort();
     const at = (share: number): number => sorted[Math.floor((took.length - 1) * share)]!;

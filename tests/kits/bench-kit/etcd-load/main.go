@@ -1,8 +1,9 @@
 // The same load as examples/advanced/lin-kv/load.ts, using etcd's Go client. Each caller keeps one 256-byte request in flight
-// for the given number of seconds. Prints one line of JSON. `etcd.ts` builds and runs it.
+// for the given number of seconds. If RATE is not 0, that many requests start per second instead, at random times.
+// Prints one line of JSON. `etcd.ts` builds and runs it.
 //
-//	etcd-load ENDPOINT,... put|get CALLERS SECONDS
-//	etcd-load ENDPOINT,... leader                     prints the leader and its term instead
+//	etcd-load ENDPOINT,... put|get CALLERS SECONDS RATE
+//	etcd-load ENDPOINT,... leader                          prints the leader and its term instead
 package main
 
 import (
@@ -16,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"go.etcd.io/etcd/clientv3"
@@ -23,6 +25,10 @@ import (
 
 // Number of callers that share a connection.
 const callersPerConnection = 16
+
+const keyCount = 10_000
+
+var value = strings.Repeat("\x07", 256)
 
 func main() {
 	leader, term := leaderOf(strings.Split(os.Args[1], ","))
@@ -32,30 +38,24 @@ func main() {
 		return
 	}
 
-	callers, seconds := number(os.Args[3]), number(os.Args[4])
+	callers, seconds, rate := number(os.Args[3]), number(os.Args[4]), number(os.Args[5])
 	clients := make([]*clientv3.Client, 1+(callers-1)/callersPerConnection)
 	for i := range clients {
 		clients[i] = connect(leader)
+		// The connection is made by its first request, which is not measured.
+		call(clients[i], "get", 0)
 	}
-
-	took := make([][]float64, callers)
-	begin := time.Now()
-	end := begin.Add(time.Duration(seconds) * time.Second)
-	var all sync.WaitGroup
-	for c := range took {
-		all.Add(1)
-		go func(c int) {
-			defer all.Done()
-			took[c] = call(clients[c%len(clients)], what, int64(c), end)
-		}(c)
-	}
-	all.Wait()
-	elapsed := time.Since(begin).Seconds()
 
 	var ms []float64
-	for _, each := range took {
-		ms = append(ms, each...)
+	begin := time.Now()
+	end := begin.Add(time.Duration(seconds) * time.Second)
+	if rate == 0 {
+		ms = closedLoop(clients, what, callers, end)
+	} else {
+		ms = openLoop(clients, what, float64(rate), end)
 	}
+	elapsed := time.Since(begin).Seconds()
+
 	sort.Float64s(ms)
 	at := func(share float64) float64 { return ms[int(float64(len(ms)-1)*share)] }
 	check(json.NewEncoder(os.Stdout).Encode(map[string]float64{
@@ -63,24 +63,64 @@ func main() {
 	}))
 }
 
-// Runs one caller until the deadline and returns its latencies in milliseconds.
-func call(client *clientv3.Client, what string, seed int64, end time.Time) (took []float64) {
-	random := rand.New(rand.NewSource(seed))
-	value := strings.Repeat("\x07", 256)
-	for since := time.Now(); since.Before(end); {
-		key := "k" + strconv.Itoa(1_000_000+random.Intn(10_000))
-		var err error
-		if what == "get" {
-			_, err = client.Get(context.Background(), key)
-		} else {
-			_, err = client.Put(context.Background(), key, value)
-		}
-		check(err)
-		now := time.Now()
-		took = append(took, now.Sub(since).Seconds()*1000)
-		since = now
+// Runs the callers until the deadline, and returns their latencies in milliseconds.
+func closedLoop(clients []*clientv3.Client, what string, callers int, end time.Time) (ms []float64) {
+	took := make([][]float64, callers)
+	var all sync.WaitGroup
+	for c := range took {
+		all.Add(1)
+		go func(c int) {
+			defer all.Done()
+			random := rand.New(rand.NewSource(int64(c)))
+			for since := time.Now(); since.Before(end); since = time.Now() {
+				call(clients[c%len(clients)], what, random.Intn(keyCount))
+				took[c] = append(took[c], time.Since(since).Seconds()*1000)
+			}
+		}(c)
 	}
-	return took
+	all.Wait()
+
+	for _, each := range took {
+		ms = append(ms, each...)
+	}
+	return ms
+}
+
+// Starts requests as a Poisson process until the deadline, and returns their latencies in milliseconds.
+func openLoop(clients []*clientv3.Client, what string, rate float64, end time.Time) (ms []float64) {
+	var lock sync.Mutex
+	var all sync.WaitGroup
+	random := rand.New(rand.NewSource(time.Now().UnixNano()))
+	for next := time.Now(); next.Before(end); next = next.Add(time.Duration(random.ExpFloat64() / rate * 1e9)) {
+		// A system call keeps the gaps of less than a millisecond, which a timer could round up.
+		for wait := time.Until(next); wait > 0; wait = time.Until(next) {
+			duration := syscall.NsecToTimespec(int64(wait))
+			syscall.Nanosleep(&duration, nil)
+		}
+
+		all.Add(1)
+		go func(key int, since time.Time) {
+			defer all.Done()
+			call(clients[key%len(clients)], what, key)
+			took := time.Since(since).Seconds() * 1000
+			lock.Lock()
+			defer lock.Unlock()
+			ms = append(ms, took)
+		}(random.Intn(keyCount), time.Now())
+	}
+	all.Wait()
+	return ms
+}
+
+func call(client *clientv3.Client, what string, key int) {
+	name := "k" + strconv.Itoa(1_000_000+key)
+	var err error
+	if what == "get" {
+		_, err = client.Get(context.Background(), name)
+	} else {
+		_, err = client.Put(context.Background(), name, value)
+	}
+	check(err)
 }
 
 // Use the leader, so that no request is forwarded.

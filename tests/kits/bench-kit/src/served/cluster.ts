@@ -27,7 +27,7 @@ export class Cluster {
   /** The end of each node's standard error. It is shown only if a load fails, because nodes log routine events. */
   private readonly logs: string[];
   private readonly nodes: readonly ChildProcess[];
-  private readonly load: (what: 'put' | 'get', callers: number, seconds: number) => Command;
+  private readonly load: (what: 'put' | 'get', callers: number, seconds: number, rate: number) => Command;
 
   /** Returns a value that changes with the leader. A leaderless service has none. */
   readonly leadership: (() => Promise<string>) | undefined;
@@ -50,9 +50,9 @@ export class Cluster {
     return this.nodes.flatMap(({ pid }) => pid ?? []);
   }
 
-  /** Runs a closed-loop load with one request in flight per caller. Rejects if a request fails or a node exits. */
-  async serve(what: 'put' | 'get', callers: number, seconds: number): Promise<Served> {
-    const [program, ...args] = this.load(what, callers, seconds);
+  /** Runs a `Load`, which is a closed loop if `rate` is 0. Rejects if a request fails or a node exits. */
+  async serve(what: 'put' | 'get', callers: number, seconds: number, rate = 0): Promise<Served> {
+    const [program, ...args] = this.load(what, callers, seconds, rate);
     const before = cpuUsOf(this.pids);
     const { stdout } = await promisify(execFile)(program, args).catch((cause: unknown) => {
       throw this.failure('the load generator failed', cause);

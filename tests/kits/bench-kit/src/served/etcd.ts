@@ -33,7 +33,7 @@ export function etcdCluster(folder: string, commands: readonly Command[], endpoi
   const loader = buildGoClient(fileURLToPath(new URL('../../etcd-load', import.meta.url)), folder);
   return new Cluster(
     commands,
-    (what, callers, seconds) => [loader, endpoints.join(), what, `${callers}`, `${seconds}`],
+    (what, callers, seconds, rate) => [loader, endpoints.join(), what, `${callers}`, `${seconds}`, `${rate}`],
     async () => (await promisify(execFile)(loader, [endpoints.join(), 'leader'])).stdout,
   );
 }

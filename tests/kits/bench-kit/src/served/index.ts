@@ -27,10 +27,15 @@ export interface Service {
   readonly start: (folder: string) => Promise<Running>;
 }
 
-/** A closed-loop load. Each client has one 256-byte request in flight. */
+/** A load of 256-byte requests. By default it is a closed loop, in which each client has one request in flight. */
 export interface Load {
   readonly what: 'put' | 'get';
   readonly clients: number;
+  /**
+   * Requests per second of an open loop, in which requests start at random times, without waiting for earlier ones.
+   * Only `etcdCluster` and the embedded store support it.
+   */
+  readonly rate?: number;
 }
 
 export interface ServedComparison {
@@ -50,8 +55,8 @@ const WARMUP_ROUNDS = 3;
 /** Prints a table for each load that `--only` selects. */
 export async function compareServed(bench: Bench, comparison: ServedComparison): Promise<void> {
   const { title, contenders, rounds, seconds, baseline } = comparison;
-  const titleOf = ({ what, clients }: Load): string =>
-    `${title}: ${what}, ${clients} client${clients === 1 ? '' : 's'}`;
+  const titleOf = ({ what, clients, rate }: Load): string =>
+    `${title}: ${what}, ${rate ? `${rate} per second` : `${clients} client${clients === 1 ? '' : 's'}`}`;
   const loads = comparison.loads.filter((load) => !bench.skips(titleOf(load)));
   if (loads.length === 0) return;
 
@@ -68,10 +73,10 @@ export async function compareServed(bench: Bench, comparison: ServedComparison):
     }
 
     const sides = clusters.flatMap((cluster) =>
-      loads.map(({ what, clients }) => ({
+      loads.map(({ what, clients, rate }) => ({
         pids: cluster.pids,
         leadership: cluster.leadership,
-        run: () => cluster.serve(what, clients, seconds),
+        run: () => cluster.serve(what, clients, seconds, rate),
       })),
     );
     syncs.push(await rawSyncs(join(folder, 'raw')));
