@@ -48,7 +48,7 @@ const DUCKDB = fileURLToPath(new URL('duckdb.mjs', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'dsys-bench-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-/** Writes paths of about 40 bytes, drawn from ten million pages. */
+/** Writes paths of about 40 bytes, drawn from ten million pages. After 100 MB, the text repeats. */
 function writeLog(file: string, minBytes: number): void {
   let seed = 1;
   const nextLine = (): string => {
@@ -56,10 +56,12 @@ function writeLog(file: string, minBytes: number): void {
     const rank = Math.floor(1e7 ** (seed / 2 ** 32));
     return `/catalogue/${(Math.imul(rank, 0x9e3779b1) >>> 0).toString(16)}/reviews?page=${rank % 50}&l=en\n`;
   };
-  for (let bytes = 0; bytes < minBytes; ) {
-    const text = Array.from({ length: 10_000 }, nextLine).join('');
-    appendFileSync(join(folder, file), text);
-    bytes += text.length;
+  const parts: Buffer[] = [];
+  for (let bytes = 0, i = 0; bytes < minBytes; i++) {
+    if (bytes < 100e6) parts.push(Buffer.from(Array.from({ length: 10_000 }, nextLine).join('')));
+    const part = parts[i % parts.length]!;
+    appendFileSync(join(folder, file), part);
+    bytes += part.length;
   }
 }
 

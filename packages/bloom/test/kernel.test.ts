@@ -32,6 +32,25 @@ describe('the embedded WebAssembly', () => {
   });
 });
 
+test.each([
+  ['split-block', 2048],
+  ['split-block', 2049],
+  ['split-block', 5000],
+  ['classic', 5000],
+] as const)('a %s filter that takes %i hashes keeps its bits, and sets those of their keys', (layout, count) => {
+  const keys = Array.from({ length: count + 1 }, (_, i) => `key-${i}`);
+  const lanes = Uint32Array.from(keys.flatMap((key) => [hash(key).low, hash(key).high]));
+  const [taking, adding] = [0, 1].map(() =>
+    BloomFilter.create({ layout, bitCount: 2 ** 17, ...(layout === 'classic' && { hashCount: 3 }) }),
+  );
+  for (const filter of [taking, adding]) filter.addMany(['earlier']);
+
+  taking.takeHashes(lanes, count);
+  withHashKernel('typescript', () => adding.addMany(keys.slice(0, count)));
+
+  expect(taking.words.join()).toBe(adding.words.join());
+});
+
 test('sets the very bits that TypeScript sets, in filters of any size, one after the other', () => {
   holds(
     fc.property(

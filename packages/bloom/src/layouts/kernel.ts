@@ -48,11 +48,25 @@ function countOf(keys: KeyBatch): number {
  * Adds all keys using SIMD and returns the batch size. Returns `null` without reading any keys if SIMD is unavailable
  * or would not be faster.
  */
-export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null {
+export const insertBySimd = (words: Uint32Array, keys: KeyBatch): number | null =>
+  insertBatches(words, countOf(keys), !Array.isArray(keys), (insert) => hashBatches(keys, insert));
+
+/** Like `insertBySimd`, for keys that are hashed already. It leaves the small batches of deferred keys to the caller. */
+export function insertHashesBySimd(words: Uint32Array, lanes: Uint32Array, count: number): boolean {
+  return count > MAX_KEYS_PER_CALL && insertBatches(words, count, true, (insert) => insert(lanes, count)) !== null;
+}
+
+/** `feed` passes the hashes of `keyCount` keys to its argument. `isQuiet` is whether it runs no user code meanwhile. */
+function insertBatches<Result>(
+  words: Uint32Array,
+  keyCount: number,
+  isQuiet: boolean,
+  feed: (insert: (lanes: Uint32Array, count: number) => void) => Result,
+): Result | null {
   if (words.length === 0) throw moved();
 
   const blockCount = words.length / BLOCK_WORDS;
-  if (!(countOf(keys) >= 2 * blockCount) || words.byteLength > MAX_BYTES || hashKernel() !== 'wasm') return null;
+  if (!(keyCount >= 2 * blockCount) || words.byteLength > MAX_BYTES || hashKernel() !== 'wasm') return null;
 
   const instance = kernelFor(words.byteLength);
   if (instance === null) return null;
@@ -60,12 +74,11 @@ export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null 
   const { buffer } = instance.memory;
   const kernelLanes = new Uint32Array(buffer, 0, 2 * MAX_KEYS_PER_CALL);
   const blocks = new Uint32Array(buffer, BLOCKS, words.length);
-  const isQuiet = !Array.isArray(keys);
   let hasStarted = false;
   kernel = null; // A reentrant call uses the TypeScript fallback.
 
   try {
-    return hashBatches(keys, (lanes, count) => {
+    return feed((lanes, count) => {
       // Copy the words in the first callback and no earlier, because reading packed keys may first run a getter that
       // modifies the filter.
       if (!hasStarted && isQuiet) {
