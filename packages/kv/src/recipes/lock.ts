@@ -13,7 +13,8 @@ import { type Admit, contend, instanceOf, isRecoverable, type Ticket } from './q
 /** Options for acquiring a lock or a leadership. */
 export interface LockOptions extends LeaseTiming {
   /**
-   * Maximum time to wait, in milliseconds.
+   * Maximum time to wait, in milliseconds. The message of the resulting `NotApplied` says whether others held the lock,
+   * or the store did not respond.
    *
    * @defaultValue no limit
    */
@@ -76,6 +77,10 @@ const CALLERS = {
   withPermit: { waits: true, holder: 'callback' },
 } as const;
 
+/** The causes of a timeout. A waiter's watch is silent in an outage too, so it notices one only when its lease ends. */
+const HELD = 'It was held by others when the store last responded.';
+const NO_RESPONSE = 'The store did not respond in time, so it is unknown whether others hold it.';
+
 interface Acquisition {
   readonly caller: keyof typeof CALLERS;
   readonly name: string;
@@ -98,17 +103,23 @@ export async function acquire(
   const startMs = clock.now();
   const failed = `${caller} did not acquire ${JSON.stringify(name)}`;
   const scope = new LightScope(closing, signal);
-  const timeOut = (): void => scope.abort(new NotApplied('timeout', `${failed} within ${timeoutMs} ms.`));
+
+  let cause = NO_RESPONSE;
+  const onWait = (): void => {
+    cause = HELD;
+  };
+  const timeOut = (): void => scope.abort(new NotApplied('timeout', `${failed} within ${timeoutMs} ms. ${cause}`));
   const cancelTimeout = timeoutMs === undefined ? undefined : wakeAt(clock, startMs + timeoutMs, timeOut);
 
   try {
     return await retry(
       context,
       scope.signal,
-      () => contend(context, { name, value, timing, holder, signal: scope.signal, waits }, admit),
+      () => contend(context, { name, value, timing, holder, signal: scope.signal, waits, onWait }, admit),
       (error) => {
         if (!isRecoverable(error)) throw error;
         if (!waits) throw new NotApplied('timeout', `${failed}: ${shared.messageOf(error)}`);
+        cause = NO_RESPONSE;
       },
     );
   } catch (error) {

@@ -44,7 +44,7 @@ export interface Waiter {
   readonly signal: AbortSignal;
   /** Whether to wait for earlier contenders and through outages. */
   readonly waits: boolean;
-  /** Called before each wait for an earlier contender. */
+  /** Called before each wait for an earlier contender, or for a semaphore's slot. */
   readonly onWait?: () => void;
 }
 

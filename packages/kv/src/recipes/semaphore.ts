@@ -125,7 +125,7 @@ class Admission {
   }
 
   /** Idempotent: after an unknown outcome, it finds the slot that has its lease. */
-  async #takeSlot({ value, signal, waits }: Contender, queued: Ticket): Promise<Ticket | null> {
+  async #takeSlot({ value, signal, waits, onWait }: Contender, queued: Ticket): Promise<Ticket | null> {
     const { backend } = this.#context;
     const { lease } = queued;
     const read = [{ type: 'range', ...this.#range }] as const;
@@ -141,6 +141,7 @@ class Admission {
 
       if (holders.size >= limit) {
         if (!waits) return null;
+        onWait?.();
         await withinTtl(this.#context, lease, signal, (stop) => this.#untilChanged(state.revision, stop));
         continue;
       }
