@@ -162,8 +162,8 @@ export class PaxosNode extends ProtocolNode<PaxosTypes, PaxosNodeEvents> {
   }
 
   /**
-   * Proposes a value and resolves with the decision, which may be another node's value. Do not modify `value` after the
-   * call.
+   * Proposes a value and resolves with the decision, which may be another node's value. The node keeps `value`, so
+   * its bytes must not change, even after the call resolves.
    *
    * The call waits until a quorum is reachable or `signal` aborts. The value can still be chosen after an abort.
    *

@@ -375,7 +375,8 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
    * Submits a signed request, and resolves with this replica's result once it has executed the request. Most programs
    * use `PbftClient` and {@link serveClients} instead, which adds admission control.
    *
-   * @param bytes - The output of `encodeRequest`, or a bundle from a `PbftClient`.
+   * @param bytes - The output of `encodeRequest`, or a bundle from a `PbftClient`. The node keeps them, so they must not
+   * change, even after the call resolves.
    */
   async request(bytes: Uint8Array, options: CallOptions = {}): Promise<RequestResult> {
     callOptions('PbftNode.request', options);

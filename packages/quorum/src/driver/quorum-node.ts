@@ -177,8 +177,8 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
   }
 
   /**
-   * Writes a value to W replicas. Do not modify `value` afterwards. Rejects in the same cases as
-   * {@link QuorumNode.get}.
+   * Writes a value to W replicas. The node keeps `value`, so its bytes must not change, even after the call resolves.
+   * Rejects in the same cases as {@link QuorumNode.get}.
    *
    * @throws `DecodeError` if `context` is corrupted or belongs to another key.
    */
