@@ -60,6 +60,9 @@ export interface OwnersOptions<N extends RingNode = RingNode> {
   /**
    * Nodes to leave out, for example because they are down. The ring is not rebuilt.
    *
+   * Without `spread`, a predicate gets the nodes in the key's order, until it has accepted `n` of them by returning false.
+   * With `spread`, it may get them in any order, and may accept nodes that are not returned, so it must not reserve them.
+   *
    * @defaultValue No node is skipped.
    */
   readonly skip?: Skip<N> | undefined;

@@ -137,7 +137,9 @@ describe('a ring of 100 nodes', () => {
     ['a predicate skips a zone', even, { n: 3, spread: 'zone', skip: isInLastZone }, 32],
     ['a list skips a zone', even, { n: 3, spread: 'zone', skip: even.nodes.filter(isInLastZone) }, 32],
     ['a zone has too few nodes', withSmallZone, { n: 6, spread: 'zone' }, 160],
-    ['every node is skipped', even, { n: 1, skip: () => true }, 32],
+    ['a list skips every node', even, { n: 1, skip: even.nodes }, 32],
+    ['a predicate skips every zone', even, { n: 1, spread: 'zone', skip: () => true }, 32],
+    ['a predicate has skipped every node', even, { n: 1, skip: () => true }, 600],
     ['all zones are up', even, { n: 3, spread: 'zone' }, 8],
     ['all zones supply two nodes', even, { n: 6, spread: 'zone' }, 12],
   ] as const)('ends its walk early if %s', (_, ring, options, maxMeanSteps) => {
@@ -151,6 +153,21 @@ describe('a ring of 100 nodes', () => {
       preferenceList(ring.roster, { length: walk.length, nextNode }, options);
     }
     expect(steps / keys.length).toBeLessThan(maxMeanSteps);
+  });
+
+  test('without spread, passes nodes to the predicate in order, and none once it has accepted enough', () => {
+    const cases = fc.tuple(fc.constantFrom(...keys), fc.integer({ min: 1, max: 3 }), fc.array(fc.nat(99)));
+    holds(
+      fc.property(cases, ([key, n, survivors]) => {
+        const isUp = (node) => survivors.some((i) => even.nodes[i] === node);
+        const order = even.owners(key, { n: 100 });
+        const expected = order.filter(isUp).slice(0, n);
+
+        const asked: unknown[] = [];
+        expect(even.owners(key, { n, skip: (node) => asked.push(node) > 0 && !isUp(node) })).toEqual(expected);
+        expect(asked).toEqual(expected.length < n ? order : order.slice(0, order.indexOf(expected.at(-1)!) + 1));
+      }),
+    );
   });
 
   test('with few nodes up gives the list of a complete walk, and passes no node to the predicate twice', () => {
