@@ -126,3 +126,14 @@ test('a large sketch that was loaded empty counts and merges like a new one', ()
   merged.add('a');
   expect([counted.estimate('a'), merged.estimate('a'), merged.total]).toEqual([3, 4, 4]);
 });
+
+test('a sketch whose counts are doubles, as in Python, is refused with that reason', () => {
+  const sketch = DataSketchesCountMin.create({ width: 4, depth: 2 });
+  sketch.add('user:42', 3);
+  const bytes = Buffer.from(sketch.toBytes());
+  for (let at = 16; at < bytes.length; at += 8) bytes.writeDoubleLE(Number(bytes.readBigInt64LE(at)), at);
+
+  expect(() => DataSketchesCountMin.fromBytes(bytes)).toThrow(
+    expect.objectContaining({ code: 'decode-too-large', message: expect.stringMatching(/doubles.*Python/) }),
+  );
+});

@@ -1,5 +1,5 @@
 /**
- * `@dsys/cms/datasketches`: CountMin sketches of Apache DataSketches (Java, C++, Python, Go), which you can read, update and write.
+ * `@dsys/cms/datasketches`: CountMin sketches of Apache DataSketches (Java, C++, Go), which you can read, update and write.
  *
  * @module
  */

@@ -7,7 +7,7 @@
  *     java    java.util.Random.nextLong
  *
  * The caller must supply the seeds for Go, which uses math/rand, and for other C++ standard libraries, such as the one
- * in the `datasketches` Python wheels for macOS.
+ * on macOS.
  */
 
 /** The language whose random number generator produces the row seeds. */
