@@ -86,3 +86,25 @@ test.each([
   const { out } = await dsys('ring nodes --json --nodes -', { stdin });
   expect(JSON.parse(out)).toMatchObject({ kind: 'dsys-ring-nodes', version: 1, ...expected });
 });
+
+test.each([
+  'a 2 east\nb #N/A west\n',
+  '- a 2\n- b #DIV/0!\n',
+  'host,weight\nb, #REF!, west\n',
+  'host\tweight\tzone\nb\t#VALUE!\twest\n',
+  'host\track\tweight\nb\t\t#NAME?\n',
+  'host\track\tweight\nb\t#N/A\t2\n',
+  'weight,host\n#NUM!,b\n2,a\n',
+])("the list %j is refused, because a spreadsheet's error value hides a weight", async (list) => {
+  const { code, err } = await dsys('ring nodes --nodes -', { stdin: list });
+  expect([code === 0, err]).toEqual([false, expect.stringMatching(/stdin:2: the weight .* error value/)]);
+});
+
+test.each([
+  ['a # N/A\nb #TODO!\n#N/A\n', ['a 1', 'b 1']],
+  ['a 2 #N/A\nb=3 #N/A\n', ['a 2', 'b 3']],
+  ['host,weight\na,2 #N/A\n', ['a 2']],
+  ['host\tweight\track\na\t\t#N/A\nb\t2\t#REF!\n', ['a 1', 'b 2']],
+])('in the list %j, a comment hides no weight', async (list, nodes) => {
+  expect(await read(list)).toEqual({ nodes, err: '' });
+});

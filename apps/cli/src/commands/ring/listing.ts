@@ -18,6 +18,8 @@ export interface WrittenLine {
   readonly text: string;
   /** The white space before `text`. In pasted cells, each of its tabs is an empty cell. */
   readonly indent?: string;
+  /** The comment that was removed from the end of `text`, with the white space before it. */
+  readonly comment?: string;
 }
 
 /** How a list was read, as `dsys ring nodes` shows it. */

@@ -12,6 +12,7 @@ import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { type CsvError, parse } from 'csv-parse/sync';
 import { showText } from '../../shared/key.js';
 import { asPort, asTitle } from './ambiguity.js';
+import { checkFirstColumn, type ErrorCell, errorCellOf, hiddenWeight } from './error-values.js';
 import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.js';
 import { misspelt } from './misspellings.js';
 import { isJson } from './node-json.js';
@@ -29,15 +30,13 @@ export function addText(
   lines: readonly string[],
   fail: Fail,
 ): ProxyConfig | undefined {
-  const written = lines
-    .map(
-      (line, i): WrittenLine => ({
-        where: `${source}:${i + 1}`,
-        text: line.replace(/^([^"]*?)\s#.*$/, '$1').trim(),
-        indent: /^\s*/.exec(line)![0],
-      }),
-    )
-    .filter(({ text }) => text !== '' && !text.startsWith('#') && !YAML_MARKER.test(text));
+  const all = lines.map((line, i): WrittenLine => {
+    const content = line.replace(/^([^"]*?)\s#.*$/, '$1').trimEnd();
+    const indent = /^\s*/.exec(line)![0];
+    return { where: `${source}:${i + 1}`, text: content.trim(), indent, comment: line.slice(content.length) };
+  });
+  const written = all.filter(({ text }) => text !== '' && !text.startsWith('#') && !YAML_MARKER.test(text));
+  checkFirstColumn(all, written[0], fail);
 
   const proxy = addServers(listing, written, fail);
   if (proxy === undefined) {
@@ -155,12 +154,14 @@ interface Row {
   readonly isSplitAtSpaces?: boolean;
   /** Whether the row was written as `id=weight`. */
   readonly hasExplicitWeight?: boolean;
+  readonly errorCell?: ErrorCell | undefined;
 }
 
 const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
-  lines.map(({ where, text }) => {
-    const cells = text.replace(/^[-*]\s+/, '').split(/\s+/);
-    return { where, ...weighted(cells), isSplitAtSpaces: true };
+  lines.map((line) => {
+    const text = line.text.replace(/^[-*]\s+/, '');
+    const errorCell = errorCellOf({ ...line, text }, /\s+/);
+    return { where: line.where, ...weighted(text.split(/\s+/)), isSplitAtSpaces: true, errorCell };
   });
 
 /**
@@ -220,7 +221,9 @@ function cellsOf(lines: readonly WrittenLine[], fail: Fail, knownDelimiter?: str
     const cells = record
       .slice(0, record.findLastIndex((cell) => cell !== '') + 1)
       .map((cell) => (delimiter === '\t' ? cell.trim() : cell));
-    return { where: body[info.lines - 1]!.where, ...weighted(cells), hasDecimalComma: delimiter !== ',' };
+    const line = body[info.lines - 1]!;
+    const errorCell = errorCellOf(line, delimiter);
+    return { where: line.where, ...weighted(cells), hasDecimalComma: delimiter !== ',', errorCell };
   });
 }
 
@@ -290,7 +293,10 @@ function checkAligned(head: readonly (Column | undefined)[], rows: readonly Row[
 }
 
 function addRow(listing: Listing, row: Row, head: readonly (Column | undefined)[], fail: Fail): void {
-  const { where, cells } = row;
+  const { where, cells, errorCell } = row;
+  if (errorCell !== undefined && errorCell.column <= head.indexOf('weight') && !row.hasExplicitWeight) {
+    throw hiddenWeight(fail, where, errorCell.value);
+  }
   if (head === NO_HEAD && cells.length > head.length) {
     throw fail(`${where}: a node has at most 3 fields, this line has ${cells.length}`, LINE_HINT);
   }

@@ -72,11 +72,14 @@ export async function readNodes(context: Context, option: string, value: string,
   return list;
 }
 
-/** Finds two strings that differ only in case, surrounding spaces or Unicode normalization: `East` and `east`. */
+/** Returns one form for strings that differ only in case, surrounding spaces or Unicode normalization. */
+export const foldedOf = (text: string): string => text.normalize('NFKC').trim().toLowerCase().replace(/\.$/, '');
+
+/** Finds two strings that look alike, such as `East` and `east`. */
 function lookAlikes(texts: readonly string[]): readonly [string, string] | undefined {
   const seen = new Map<string, string>();
   for (const text of texts) {
-    const folded = text.normalize('NFKC').trim().toLowerCase().replace(/\.$/, '');
+    const folded = foldedOf(text);
     const before = seen.get(folded);
     if (before !== undefined && before !== text) return [before, text];
     seen.set(folded, text);

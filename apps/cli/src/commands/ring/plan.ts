@@ -1,12 +1,15 @@
 import { diff, type MigrationPlan } from '@dsys/hashring';
 import { Option } from 'commander';
 import { type CommandSpec, integerOption, numberOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { EXIT, usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
 import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
 import { count } from '../../shared/table.js';
 import { type ChangeOptions, changeOptions, readChange } from './change.js';
 import { planMoves, sampledMoves } from './moves.js';
 import { movesText } from './moves-text.js';
+import type { NodeList } from './nodes.js';
 import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
 
 interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
@@ -53,6 +56,8 @@ export const planCommand: CommandSpec<Options> = {
 
     const source = await openKeys(context, options);
     const plan = planBetween(before, after, options);
+    if (options.spread !== undefined) warnIfNoZones(context, [listBefore, listAfter]);
+
     const moves =
       plan !== undefined
         ? await planMoves(before, after, plan, source)
@@ -78,6 +83,19 @@ export const planCommand: CommandSpec<Options> = {
     return options.failAbove !== undefined && summary.moved > options.failAbove ? EXIT.finding : EXIT.ok;
   },
 };
+
+/** Warns of the first list in which no node has a zone, probably because its column has another title. */
+function warnIfNoZones(context: Context, lists: readonly NodeList[]): void {
+  const list = lists.find(({ nodes }) => nodes.every(({ zone }) => !zone));
+  if (list === undefined) return;
+
+  const { ignored } = list.reading;
+  const detail = ignored.length === 0 ? '' : `; ignored: ${ignored.map((what) => showText(what)).join(', ')}`;
+  context.printError({
+    message: `${list.source}: no node has a zone, so --spread zone has no effect on this list${detail}`,
+    hint: 'Call the column or field "zone", or write lines of id weight zone. dsys ring nodes shows how a list is read.',
+  });
+}
 
 /** Returns the migration plan if both placements are rings of the same dialect. */
 function planBetween(before: Placed, after: Placed, { replicas, spread }: Options): MigrationPlan | undefined {
