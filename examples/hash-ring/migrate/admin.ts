@@ -31,7 +31,7 @@ const USAGE = `Usage: npx tsx admin.ts COMMAND [OPTIONS]
   --servers FILE          A JSON list of { "id", "address", "weight" }. The default is servers.json.
   --seed HOST:PORT        A server of the current ring, if the file lists none.
   --ignore-client NAME    The name or IP address of a connection that uses no keys. It can be repeated.
-  --skip-save ID          A server that cannot save on request. A crash there can lose moved keys. It can be repeated.`;
+  --skip-save ID          A server that cannot or must not save. A crash there can lose moved keys. It can be repeated.`;
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
@@ -56,10 +56,11 @@ async function main(): Promise<void> {
     ignoreClients: values['ignore-client'],
     skipSave: values['skip-save'],
     onProgress: progressPrinter(),
+    onWarnings: offerToCancel,
   };
 
   if (command === 'init') await initRing(ring, options);
-  if (command === 'move') await moveTo(ring, { ...options, onWarnings: offerToCancel });
+  if (command === 'move') await moveTo(ring, options);
   if (command === 'accept-loss') await acceptLoss(serverId!, options);
 
   // Before `init`, no server has a layout, so `misplaced` judges by the file.
@@ -98,10 +99,12 @@ function readRing(file: string): Ring<Server> {
   return ringOf(servers);
 }
 
-/** A move cannot be aborted, so the operator needs time to read its warnings. */
+/** Neither a move nor a snapshot can be taken back, so the operator needs time to read the warnings. */
 async function offerToCancel(warnings: readonly string[]): Promise<void> {
   printWarnings(warnings);
-  console.warn(`No key has moved yet. The move starts in ${CANCEL_SECONDS} s, unless you press Ctrl+C.`);
+  console.warn(
+    `This command has moved and saved nothing yet. It continues in ${CANCEL_SECONDS} s, unless you press Ctrl+C.`,
+  );
   await sleep(CANCEL_SECONDS * 1_000);
 }
 

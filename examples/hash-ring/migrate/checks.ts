@@ -43,6 +43,20 @@ export function checkSkipSave(servers: readonly Server[], skipSave: readonly str
   }
 }
 
+/** Returns a warning for each server on which saving is impossible or may do harm. */
+export async function findSaveWarnings(
+  router: Router,
+  servers: readonly Server[],
+  skipSave: readonly string[],
+): Promise<Map<Server, string>> {
+  const warnings = new Map<Server, string>();
+  for (const server of servers.filter(({ id }) => !skipSave.includes(id))) {
+    const warning = await router.storeOf(server).checkSave?.();
+    if (warning !== undefined) warnings.set(server, `${describe(server)} ${warning}`);
+  }
+  return warnings;
+}
+
 /** A full server must refuse an import, because the copier cannot tell an evicted copy from a deleted key. */
 export async function checkEviction(router: Router, servers: readonly Server[]): Promise<void> {
   const problems: string[] = [];

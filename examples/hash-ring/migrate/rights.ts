@@ -3,7 +3,7 @@
  * right that only a move needs, or may not exist on a new server.
  */
 import type { Ring } from '@dsys/hashring';
-import { refuse } from './errors.js';
+import { refuse, SKIP_SAVE } from './errors.js';
 import { describe, describeKey, type Server } from './layout.js';
 import type { Router } from './router.js';
 import type { AccessControl, UserDefinition } from './store.js';
@@ -18,14 +18,19 @@ const ADD = 'add that with ACL SETUSER';
 const AS_ADMINISTRATOR =
   "an administrator must make these changes, in this order, and also in each server's configuration";
 
-export async function checkCopierRights(router: Router, servers: readonly Server[]): Promise<void> {
+export async function checkCopierRights(
+  router: Router,
+  servers: readonly Server[],
+  skipSave: readonly string[],
+): Promise<void> {
   const problems: string[] = [];
   for (const [server, access] of accessControls(router, servers)) {
-    const missing = await access.missingForCopier();
+    const missing = await access.missingForCopier(skipSave.includes(server.id));
     if (missing.length > 0) problems.push(`the copier's user lacks ${missing.join(' ')} on ${describe(server)}`);
   }
   const remedy = `${RUN_AS_COPIER}; if you did, an administrator must ${ADD}, and also to each server's configuration`;
-  refuse('unsuitable-server', problems, remedy);
+  const cannotSave = problems.some((problem) => /\+bg(save|rewriteaof)/.test(problem));
+  refuse('unsuitable-server', problems, cannotSave ? `${remedy}; ${SKIP_SAVE}` : remedy);
 }
 
 /** Checks the users of the clients that are connected to `ring`, on all `servers`. Returns the users that it checked. */

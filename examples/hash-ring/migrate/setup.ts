@@ -1,9 +1,9 @@
 /** The two operations that give a server a layout outside a move. An operator runs them; a starting process never does. */
 import type { Ring } from '@dsys/hashring';
-import { checkCommands, checkKeys, checkServers, checkSkipSave } from './checks.js';
+import { checkCommands, checkKeys, checkServers, checkSkipSave, findSaveWarnings } from './checks.js';
 import { ShardError } from './errors.js';
 import { describe, firstLayout, recordOf, type Server, serversOf } from './layout.js';
-import type { MoveOptions } from './move.js';
+import { type MoveOptions, reportWarnings } from './move.js';
 import { type ConnectOptions, Router } from './router.js';
 import type { LayoutRecord } from './store.js';
 
@@ -11,10 +11,7 @@ import type { LayoutRecord } from './store.js';
  * Records the ring that the keys follow today. It changes no other key, so plain ring clients can keep running. It can be
  * repeated with the same ring until the first move.
  */
-export async function initRing(
-  ring: Ring<Server>,
-  options: Omit<MoveOptions, 'seeds' | 'ignoreClients' | 'onWarnings'>,
-) {
+export async function initRing(ring: Ring<Server>, options: Omit<MoveOptions, 'seeds' | 'ignoreClients'>) {
   const { skipSave = [] } = options;
   const layout = firstLayout(ring);
   const servers = serversOf(layout);
@@ -43,6 +40,8 @@ export async function initRing(
       }
     }
 
+    await reportWarnings([...(await findSaveWarnings(router, servers, skipSave)).values()], options);
+
     for (const server of servers) {
       const store = router.storeOf(server);
       checkRecord(server, await store.installLayout(recordOf(layout, server), null));
@@ -57,7 +56,7 @@ export async function initRing(
 /** Puts a server back into service after it was emptied or restored from an old backup. Its lost keys stay lost. */
 export async function acceptLoss(
   serverId: string,
-  options: ConnectOptions & Pick<MoveOptions, 'skipSave'>,
+  options: ConnectOptions & Pick<MoveOptions, 'skipSave' | 'onWarnings'>,
 ): Promise<void> {
   const router = await Router.open(options);
   try {
@@ -72,6 +71,7 @@ export async function acceptLoss(
     }
 
     await checkServers(router, [server]);
+    await reportWarnings([...(await findSaveWarnings(router, [server], options.skipSave ?? [])).values()], options);
     await router.admit(layout, server);
     await router.storeOf(server).persist(undefined, options.skipSave?.includes(server.id));
   } finally {
