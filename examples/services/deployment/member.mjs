@@ -45,7 +45,8 @@ const needsOperator = (error) => error.code === 'removed' || (error.cause ?? err
 
 function exitAfter(error) {
   if (!needsOperator(error)) throw error; // After a disk failure, exit so that the supervisor restarts the member.
-  if (!db) print('error', error.message); // A running member has logged the reason.
+  // A running member has logged the reason.
+  if (!db) for (const line of error.message.split('\n')) print('error', line);
   process.exit(NO_RESTART_STATUS);
 }
 

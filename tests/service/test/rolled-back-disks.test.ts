@@ -21,7 +21,8 @@ test.each(PROTOCOL_NAMES)('%s: a member whose committed entry the new leader lac
   await s.until(() => !s.health(intact).live);
   const error = s.logs.find((line) => line.startsWith('the node has stopped'));
   expect(error).toMatch(new RegExp(`The leader n\\d lacks .* \\d+, which ${intact} (has committed|knows)`));
-  expect(error).toContain(`dsys ${protocol === 'Raft' ? 'raft' : 'paxos'} recover-from-survivor`);
+  const command = `dsys ${protocol === 'Raft' ? 'raft' : 'paxos'} recover-from-survivor`;
+  expect(s.logs.filter((line) => line.includes(command))).toHaveLength(1);
   expect(error).not.toContain('restart the node');
 
   await expect(s.run(s.start(intact))).rejects.toMatchObject({ name: 'SafetyViolation' });

@@ -78,6 +78,8 @@ export interface ServiceNode {
   rescueBackup?(options: CallOptions): Promise<RescueResult>;
   /** @internal Extends the detail of the health reason `directory-missing`. */
   addDirectoryRemedy?(remedy: (directory: string) => string): void;
+  /** @internal Sets the data directory that a `SafetyViolation` names. */
+  setDirectory?(directory: string | undefined): void;
   /** @internal Reports that the whole cluster may be starting. `term` is the node's term at its start. */
   hintStarting?(term: number): void;
   /** Returns the current status. */

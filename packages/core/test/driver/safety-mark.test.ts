@@ -1,14 +1,15 @@
+import { inspect } from 'node:util';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
 import { clearSafetyMark, Driver, ManualClock, type NodeFailed } from '../../src/driver/index.js';
-import { SafetyViolation } from '../../src/index.js';
+import { contradictedHistory, SafetyViolation } from '../../src/index.js';
 
 const VIOLATION = new SafetyViolation('contradicted');
 
 /** Starts a node whose core throws the `error` of each input. */
-async function start(disk: MemoryDisk, family: object = { recoveryFamily: 'raft' }) {
-  const [clock, storage] = [new ManualClock(), openMemory(disk)];
+async function start(disk: MemoryDisk, family: object = { recoveryFamily: 'raft' }, storage = openMemory(disk)) {
+  const clock = new ManualClock();
   const seen = { steps: 0, failures: [] as NodeFailed[], logs: [] as string[] };
   const step = ({ error }: { error: Error }) => {
     seen.steps++;
@@ -43,7 +44,7 @@ test('after a SafetyViolation, every start is refused until the mark is cleared'
   await driver.close();
 
   await expect(start(disk)).rejects.toThrow(SafetyViolation);
-  await expect(start(disk)).rejects.toThrow(/dsys raft recover-from-survivor.*mv DIR.*dsys raft clear-mark/);
+  await expect(start(disk)).rejects.toThrow(/dsys raft recover-from-survivor.*mv DIR.*dsys raft clear-mark/s);
 
   const storage = openMemory(disk);
   expect([await clearSafetyMark(storage), await clearSafetyMark(storage)]).toEqual([true, false]);
@@ -79,6 +80,59 @@ test('a slow mark stops the core at once, and delays both the failure and close(
   await closed;
   expect(seen.failures).toMatchObject([{ cause: VIOLATION }]);
   await expect(start(disk)).rejects.toThrow(SafetyViolation);
+});
+
+test('the failure is reported only once the mark is durable', async () => {
+  const { clock, storage, fail, seen } = await start(new MemoryDisk());
+  const create = storage.snapshots.create.bind(storage.snapshots);
+  storage.snapshots.create = async (name) => {
+    const writer = await create(name);
+    const finish = writer.finish.bind(writer);
+    writer.finish = () => new Promise((resolve) => clock.wakeAfter(100, () => resolve(finish())));
+    return writer;
+  };
+
+  await fail(VIOLATION);
+  await clock.settle();
+  expect(seen.failures).toEqual([]);
+
+  await clock.advance(100);
+  await clock.settle();
+  expect(seen.failures).toMatchObject([{ cause: VIOLATION }]);
+});
+
+test('a damaged mark still refuses the start, and can be cleared', async () => {
+  const disk = new MemoryDisk();
+  const { driver, fail } = await start(disk);
+  await fail(VIOLATION);
+  await driver.close();
+
+  /** A memory disk lists no file as damaged, unlike a directory. */
+  const withDamage = () => {
+    const storage = openMemory(disk);
+    const list = storage.snapshots.list.bind(storage.snapshots);
+    storage.snapshots.list = async () => (await list()).map((file) => ({ ...file, damaged: true }));
+    return storage;
+  };
+
+  await expect(start(disk, undefined, withDamage())).rejects.toThrow(SafetyViolation);
+  expect(await clearSafetyMark(withDamage())).toBe(true);
+});
+
+test.each([
+  [undefined, 'mv DIR DIR.old'],
+  ['/var/lib/n1', 'mv /var/lib/n1 /var/lib/n1.old'],
+  ["/ada's $& data", "mv '/ada'\\''s $& data' '/ada'\\''s $& data'.old"],
+])('with the directory %s, the log and the printed error each have the remedy once', async (directory, command) => {
+  const { driver, fail, seen } = await start(new MemoryDisk());
+  driver.directory = directory;
+  await fail(contradictedHistory('raft', 'n1', 'The leader lacks entry 7'));
+  await driver.ended;
+
+  for (const lines of [seen.logs, inspect(seen.failures[0]).split('\n')]) {
+    expect(lines.filter((line) => line.includes('mv '))).toEqual([expect.stringContaining(`run: ${command}`)]);
+    expect(lines.some((line) => line.includes('Replace DIR'))).toBe(directory === undefined);
+  }
 });
 
 test.each([

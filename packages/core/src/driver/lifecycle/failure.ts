@@ -3,7 +3,7 @@ import type { NodeId } from '@dsys/transport';
 import { errorsWithRemedy } from '../../executor/failure-marks.js';
 import type { Input } from '../../protocol/input.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import { SafetyViolation } from '../../protocol/safety-violation.js';
+import { linesOf, SafetyViolation } from '../../protocol/safety-violation.js';
 import { codeOf } from '../storage/load.js';
 
 /** The component of a node that failed. */
@@ -49,6 +49,18 @@ const PART_NAMES: Record<FailedPart, string> = {
   transport: 'its transport failed',
 };
 
+function detailOf(part: FailedPart, cause: unknown): string {
+  if (cause instanceof SafetyViolation) {
+    const { evidence, remedy } = linesOf(cause);
+    return remedy.length === 0 ? evidence : `${evidence} The remedy is in the log, and in error.cause.`;
+  }
+
+  const causeText = isError(cause) ? cause.message : String(cause);
+  if (errorsWithRemedy.has(cause as object)) return causeText;
+  const remedy = codeOf(cause) === 'snapshot-damaged' ? DAMAGED_SNAPSHOT_REMEDY : REMEDIES[part];
+  return `${causeText.replace(/\.$/, '')}. ${remedy}`;
+}
+
 /**
  * The node stopped because one of its components failed. All pending requests resolved with `unknown`, and the node
  * acknowledges nothing further. `cause` is the component's error.
@@ -80,11 +92,7 @@ export class NodeFailed extends BrandedError {
   readonly inputs: readonly TimedInput<ProtocolTypes>[];
 
   constructor({ node, part, cause, inputs }: Failure) {
-    const causeText = isError(cause) ? cause.message : String(cause);
-    const remedy = codeOf(cause) === 'snapshot-damaged' ? DAMAGED_SNAPSHOT_REMEDY : REMEDIES[part];
-    const hasRemedy = errorsWithRemedy.has(cause as object) || cause instanceof SafetyViolation;
-    const detail = hasRemedy ? causeText : `${causeText.replace(/\.$/, '')}. ${remedy}`;
-    super(`node ${node} has stopped, ${PART_NAMES[part]}: ${detail}`, { cause });
+    super(`node ${node} has stopped, ${PART_NAMES[part]}: ${detailOf(part, cause)}`, { cause });
     this.node = node;
     this.part = part;
     this.inputs = inputs;
