@@ -70,6 +70,7 @@ const state = structural<QuorumState>(
     id: node,
     settings: omit,
     maxStoredValueBytes: omit,
+    lastOversized: omit,
     initialPlacement: omit,
     placement: omit,
     merkleTree: omit,

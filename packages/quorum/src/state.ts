@@ -32,6 +32,8 @@ export interface QuorumFields
   readonly settings: Settings;
   /** Takes the place of `maxValueBytes` for values that are already stored, possibly under a higher limit. */
   readonly maxStoredValueBytes: number;
+  /** The latest record of a peer that was too large to store. Only the driver reads it, to log the record. */
+  lastOversized?: { readonly valueBytes: number };
   readonly random: Random;
 
   /** The ring, which gives each key its preference list (§4.2, §4.3). Requests may also use the next ring. */

@@ -414,7 +414,7 @@ export const rows: readonly Row[] = [
     sentence: 'A replica applies a lowered maxValueBytes to values that are already stored.',
     file: 'src/replication/record-limits.ts',
     find: 's.maxStoredValueBytes',
-    replace: 'settings.maxValueBytes',
+    replace: 's.settings.maxValueBytes',
     killedBy: ['test/service/lowered-limits.test.ts'],
     regression: 'Q17: a replaced disk and a new member receive values above a lowered maxValueBytes',
     systems: OPTIONS,

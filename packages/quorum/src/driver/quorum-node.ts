@@ -27,6 +27,7 @@ import {
   setOf,
 } from './crdt-handles.js';
 import { healthOf } from './health.js';
+import { logOversizedRecords } from './oversized-records.js';
 import { checkChange, checkGet, checkKey, checkList, checkPrefix, checkPut } from './request-checks.js';
 import type {
   AddPrefixResult,
@@ -154,6 +155,7 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
       },
     });
     this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
+    logOversizedRecords(driver);
     this.clock = clock;
   }
 

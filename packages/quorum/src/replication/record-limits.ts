@@ -24,15 +24,18 @@ export function exceededLimit(
     : null;
 }
 
+/** Returns the maximum size of a record's values that this node's storage and transport allow. */
+export const maxRecordValueBytes = (s: QuorumState): number => 2 * s.placement.maxCopies * s.maxStoredValueBytes;
+
 /**
  * Checks the hint limit, and that the merged record can be decoded and fits in a frame (see `maxEncodedRecordBytes`).
  */
 export function isWithinLimits(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged: KeyRecord): boolean {
-  const { settings, placement } = s;
+  const { settings } = s;
   if (home !== s.id && latest === null && hintCountOf(s) >= settings.maxHints) return false;
   return (
     (merged.type === 'register' ? merged.stamp.count <= MAX_COUNT : merged.seen.length <= MAX_NAMES) &&
-    valueBytesOf(merged) <= 2 * placement.maxCopies * s.maxStoredValueBytes &&
+    valueBytesOf(merged) <= maxRecordValueBytes(s) &&
     metadataBytesOf(merged) <= MAX_METADATA_BYTES
   );
 }

@@ -9,7 +9,7 @@ import { isCrdt, isGovernedBy, ruleOf } from '../configuration/prefix-config.js'
 import type { MessageOf, RefusalReason } from '../message.js';
 import { placeOf } from '../rebalancing/ring-transition.js';
 import { isRemoval, withChange } from '../records/crdt.js';
-import { compareStamps, type KeyRecord, mergeRecords, type RequestId } from '../records/record.js';
+import { compareStamps, type KeyRecord, mergeRecords, type RequestId, valueBytesOf } from '../records/record.js';
 import { joinSeen, type Versions, withWrite } from '../records/version-vector.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { replyWhenDurable } from '../storage/durability.js';
@@ -18,7 +18,7 @@ import { durableOf, latestOf, peekLatest, queueWrite } from '../storage/store.js
 import { isFilled } from '../topology/own-disk.js';
 import { diskOf } from '../topology/topology.js';
 import { actorIdOf, maybeChangeActorId } from './actor-id.js';
-import { exceededLimit, isWithinLimits } from './record-limits.js';
+import { exceededLimit, isWithinLimits, maxRecordValueBytes } from './record-limits.js';
 
 /** Responds to a read with the durable record. */
 export function onRead(s: QuorumState, from: NodeId, { ticket, key }: MessageOf<'read'>, out: Outputs): void {
@@ -116,7 +116,11 @@ export function mergeIn(
   const merged = mergeRecords(latest, record)!;
   if (merged === latest) return merged;
 
-  if (!isWithinLimits(s, home, latest, merged)) return 'full';
+  if (!isWithinLimits(s, home, latest, merged)) {
+    const valueBytes = valueBytesOf(merged);
+    if (valueBytes > maxRecordValueBytes(s)) s.lastOversized = { valueBytes };
+    return 'full';
+  }
   if (exceedsQuota(s, latest, merged, origin)) return 'quota';
 
   if (home === s.id && record.type === 'versions') maybeChangeActorId(s, latest, record, out);
