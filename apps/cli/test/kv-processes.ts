@@ -36,6 +36,8 @@ export function start(program: string, args: readonly string[], env: Record<stri
   return { printed, exited, stop };
 }
 
+export const startDsys = (...args: string[]) => start(process.execPath, [...bundles.argv('src/cli.ts'), ...args]);
+
 export function launch(cluster: string, id: string, members: Record<string, string>, ...flags: string[]) {
   const list = Object.entries(members).map(([each, address]) => `${each}=${address}`);
   const args = `kv serve --cluster ${cluster} --id ${id} --members ${list} --listen 127.0.0.1:0`.split(' ');

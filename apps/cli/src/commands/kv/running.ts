@@ -19,6 +19,12 @@ export const logOf =
     io.stderr.write(`${escapeJson(line)}\n`);
   };
 
+/** The remedy of a `SafetyViolation` ends with a recovered folder. This adds the store's own steps. */
+export const recoveryHintOf = (error: unknown): string | undefined =>
+  (error as Error | undefined)?.name === 'SafetyViolation'
+    ? 'After (1), start the new folder with dsys kv serve, and add each other member with dsys kv add.'
+    : undefined;
+
 /** Resolves with the exit code after a signal, or when the member fails or is removed. */
 export function untilStopped(context: Context, member: KvMember): Promise<number> {
   const { signal } = context.io;
@@ -26,7 +32,12 @@ export function untilStopped(context: Context, member: KvMember): Promise<number
     if (signal.aborted) resolve(EXIT.ok);
     signal.addEventListener('abort', () => resolve(EXIT.ok), { once: true });
     member.on('closed', ({ reason, error }) => {
-      if (reason === 'failed') context.printError({ message: `${member.id} has failed: ${error?.message}` });
+      if (reason === 'failed') {
+        context.printError({
+          message: `${member.id} has failed: ${error?.message}`,
+          hint: recoveryHintOf(error?.cause),
+        });
+      }
       resolve(reason === 'failed' ? EXIT.finding : EXIT.ok);
     });
   });

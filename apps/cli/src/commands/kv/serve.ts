@@ -8,7 +8,7 @@ import { commandErrorOf, type Flags } from './errors.js';
 import { addEtcdFlags } from './etcd-flags.js';
 import { checkEtcdVariables } from './etcd-variables.js';
 import { writeDocument } from './output.js';
-import { logOf, untilStopped } from './running.js';
+import { logOf, recoveryHintOf, untilStopped } from './running.js';
 import {
   ENDPOINT_FLAGS,
   endpointOptionsOf,
@@ -27,7 +27,8 @@ export const serveCommand: CommandSpec<ServeOptions> = {
   description:
     'The same command serves the first start, a restart, a new member and an emptied disk. It prints one line when it accepts ' +
     'clients, and logs to stderr. On SIGINT or SIGTERM, it transfers leadership and exits with 0. It also exits with 0 if the ' +
-    'member is removed, and with 1 if the member fails. It reloads certificate files when they change, and on SIGHUP. ' +
+    'member is removed, with 1 if the member fails, and with 3 if it cannot start. A supervisor should restart it after any code but 0, and alert you if 2 or 3 recurs. ' +
+    'It reloads certificate files when they change, and on SIGHUP. ' +
     'It also accepts etcd’s common flags, such as --name and --data-dir.',
   options: serveOptions(),
   addFlags: addEtcdFlags,
@@ -112,6 +113,8 @@ export function startErrorOf(error: unknown, flags: Flags): unknown {
   if (error instanceof StartupFailed) return inputError(error.message, HINTS[error.code]);
   const { code, message } = Object(error) as NodeJS.ErrnoException;
   // Errors of the system and of the log have codes, such as EACCES or that of a locked folder.
-  if (typeof code === 'string' && code !== 'bad-option') return inputError(`the member can't start: ${message}`);
+  if (typeof code === 'string' && code !== 'bad-option') {
+    return inputError(`the member can't start: ${message}`, recoveryHintOf(error));
+  }
   return commandErrorOf(error, flags);
 }

@@ -105,3 +105,7 @@ export function planText(
 
 export const nextStepsText = (into: string, nodeClass: string): string =>
   `\n${into} is written. Start the node with replicate() or ${nodeClass}.restart, then add the other members on empty disks.\n`;
+
+/** The key-value store runs on Raft, and has its own commands to start and add members. */
+export const KV_RECOVERY_STEPS: string =
+  'For the key-value store, start the recovered folder with dsys kv serve, and add each other member with dsys kv add.';

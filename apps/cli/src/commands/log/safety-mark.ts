@@ -6,6 +6,7 @@ import { confirm, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { readNodeDisk } from '../wal/node-disk.js';
+import { KV_RECOVERY_STEPS } from './recover.js';
 
 type Family = 'raft' | 'paxos';
 
@@ -15,7 +16,7 @@ export function safetyMarkText(context: Context, family: Family): string {
     'safety mark: the node stopped with SafetyViolation, and refuses to start. ' +
     `Keep its history with dsys ${family} recover-from-survivor, or discard it by moving the folder aside. ` +
     `If a majority still has its history, see dsys ${family} clear-mark --help.`;
-  return `\n${context.wrapped(text)}`;
+  return `\n${context.wrapped(family === 'raft' ? `${text} ${KV_RECOVERY_STEPS}` : text)}`;
 }
 
 /** `dsys raft clear-mark` and `dsys paxos clear-mark`. Both protocols store the same mark. */

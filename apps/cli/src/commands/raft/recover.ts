@@ -13,6 +13,7 @@ import {
   checkTargetFolder,
   damagedSurvivor,
   firstMember,
+  KV_RECOVERY_STEPS,
   newClusterOptions,
   nextStepsText,
   planText,
@@ -75,7 +76,7 @@ export const recoverCommand: CommandSpec<RaftRecoverOptions> = {
       const summary = { folder: into, cluster, from, kept, newlyCommitted, wasDamaged, acceptDamage };
       await context.writeJson({ kind: 'dsys-raft-recovered', version: 1, ...summary });
     } else {
-      await context.write(nextStepsText(into, 'RaftNode'));
+      await context.write(`${nextStepsText(into, 'RaftNode')}${KV_RECOVERY_STEPS}\n`);
     }
 
     return EXIT.ok;
