@@ -8,13 +8,16 @@ import { json, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { APISERVER, type ApiServer, command, ETCD, OPENSSL, pathOf, startApiServer, testWith } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { expect, onTestFinished } from 'vitest';
-import { KUBERNETES, type PodSpec, type Program, programOfPod, type Variables } from './deployment-platforms.js';
+import { openLog } from '@dsys/wal/file';
+import { expect, onTestFinished, vi } from 'vitest';
+import { KUBERNETES, type PodSpec, type Program, programOfPod, read, type Variables } from './deployment-platforms.js';
 import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.js';
 
 const CONTROLLERS = command('kube-controller-manager', "(not in Debian: use conda-forge's kubernetes-server)");
 const KUBECTL = command('kubectl', "(use conda-forge's kubernetes-client)");
 const DEFAULT = '/api/v1/namespaces/default';
+/** The test runs the commands of this pod itself. */
+const SHELL_POD = 'guests-shell';
 
 interface ApiObject {
   readonly metadata: { readonly name: string; readonly uid: string };
@@ -30,33 +33,36 @@ interface ApiObject {
 const summaryOf = ({ phase, reason, conditions }: ApiObject['status']) =>
   [phase, reason, conditions?.[0]?.status].join();
 
+const listOf = async ({ send }: ApiServer, kind: string) =>
+  ((await json(await send('GET', `${DEFAULT}/${kind}`))) as { items: ApiObject[] }).items;
+
+/** A claim that is created again gets an empty folder. */
+async function resolve(api: ApiServer, { metadata, spec }: ApiObject): Promise<Program> {
+  const sources: Record<string, Variables> = {};
+  for (const { metadata, data } of await listOf(api, 'configmaps')) sources[`configmap/${metadata.name}`] = data;
+  for (const { metadata, data } of await listOf(api, 'secrets'))
+    sources[`secret/${metadata.name}`] = Object.fromEntries(
+      Object.entries(data).map(([key, value]) => [key, atob(value)]),
+    );
+  const program = programOfPod(metadata.name, spec, sources);
+  const claims = new Map(
+    (await listOf(api, 'persistentvolumeclaims')).map(({ metadata }) => [metadata.name, metadata.uid]),
+  );
+  const mounts = Object.entries(program.mounts).map(([path, claim]) => [path, claims.get(claim)]);
+  return { ...program, mounts: Object.fromEntries(mounts) };
+}
+
 /** Returns a function that brings the local processes and the pods' status up to date. */
-function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
-  const list = async (kind: string) =>
-    ((await json(await send('GET', `${DEFAULT}/${kind}`))) as { items: ApiObject[] }).items;
+function kubeletOf(site: Site, api: ApiServer): () => Promise<void> {
   const members = new Map<string, Supervised>();
   const jobPhases = new Map<string, string>();
-
-  /** A claim that is created again gets an empty folder. */
-  async function resolve({ metadata, spec }: ApiObject): Promise<Program> {
-    const sources: Record<string, Variables> = {};
-    for (const { metadata, data } of await list('configmaps')) sources[`configmap/${metadata.name}`] = data;
-    for (const { metadata, data } of await list('secrets'))
-      sources[`secret/${metadata.name}`] = Object.fromEntries(
-        Object.entries(data).map(([key, value]) => [key, atob(value)]),
-      );
-    const program = programOfPod(metadata.name, spec, sources);
-    const claims = new Map((await list('persistentvolumeclaims')).map(({ metadata }) => [metadata.name, metadata.uid]));
-    const mounts = Object.entries(program.mounts).map(([path, claim]) => [path, claims.get(claim)]);
-    return { ...program, mounts: Object.fromEntries(mounts) };
-  }
 
   async function statusOf(pod: ApiObject): Promise<ApiObject['status']> {
     const { name, uid } = pod.metadata;
     const { image, readinessProbe } = pod.spec.containers[0]!;
     if (pod.spec.restartPolicy === 'Never') {
       const run = async () =>
-        site.run(await resolve(pod)).then(
+        site.run(await resolve(api, pod)).then(
           () => 'Succeeded',
           () => 'Failed',
         );
@@ -64,7 +70,7 @@ function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
       return { phase: jobPhases.get(uid)! };
     }
     if (!members.has(uid)) {
-      const program = await resolve(pod);
+      const program = await resolve(api, pod);
       members.set(
         uid,
         site.supervise(() => program, (/edited|held/.exec(image)?.[0] as Release) ?? 'correct'),
@@ -80,12 +86,12 @@ function kubeletOf(site: Site, { send }: ApiServer): () => Promise<void> {
   }
 
   return async () => {
-    const pods = await list('pods');
+    const pods = (await listOf(api, 'pods')).filter(({ metadata }) => metadata.name !== SHELL_POD);
     for (const [uid, member] of members) if (!pods.some(({ metadata }) => metadata.uid === uid)) await member.stop();
     for (const pod of pods) {
       const status = await statusOf(pod);
       if (summaryOf(status) !== summaryOf(pod.status))
-        await text(await send('PUT', `${DEFAULT}/pods/${pod.metadata.name}/status`, { ...pod, status }));
+        await text(await api.send('PUT', `${DEFAULT}/pods/${pod.metadata.name}/status`, { ...pod, status }));
     }
   };
 }
@@ -125,25 +131,30 @@ async function startControlPlane(site: Site): Promise<ApiServer> {
   return api;
 }
 
+async function startKubernetes() {
+  const site = await Site.open();
+  const api = await startControlPlane(site);
+  const sync = kubeletOf(site, api);
+  let isFinished = false;
+  const kubelet = (async () => {
+    for (; !isFinished; await sleep(300)) await sync();
+  })();
+  onTestFinished(() => {
+    isFinished = true;
+    return kubelet;
+  });
+
+  const cwd = join(site.project(), 'kubernetes');
+  const env = { PATH: `${installKubectl(site)}:/usr/bin:/bin`, HOME: site.folder, KUBECONFIG: api.kubeconfig };
+  const shell = async (line: string) => (await execute('sh', ['-c', line], { cwd, env })).stdout;
+  return { site, api, cwd, shell };
+}
+
 testWith(
   [APISERVER, CONTROLLERS, KUBECTL, ETCD, OPENSSL],
   'the scripts create a cluster, stop a bad update, and restore a backup after the loss of all volumes',
   async () => {
-    const site = await Site.open();
-    const api = await startControlPlane(site);
-    const sync = kubeletOf(site, api);
-    let isFinished = false;
-    const kubelet = (async () => {
-      for (; !isFinished; await sleep(300)) await sync();
-    })();
-    onTestFinished(() => {
-      isFinished = true;
-      return kubelet;
-    });
-
-    const cwd = join(site.project(), 'kubernetes');
-    const env = { PATH: `${installKubectl(site)}:/usr/bin:/bin`, HOME: site.folder, KUBECONFIG: api.kubeconfig };
-    const shell = async (line: string) => (await execute('sh', ['-c', line], { cwd, env })).stdout;
+    const { site, cwd, shell } = await startKubernetes();
     const edit = (from: string, to: string) =>
       writeFileSync(join(cwd, 'guests.yaml'), readFileSync(join(cwd, 'guests.yaml'), 'utf8').replaceAll(from, to));
     const add = (CLUSTER: string, ...names: string[]) =>
@@ -200,5 +211,57 @@ testWith(
     await shell('./restore-cluster.sh');
     expect(await add('guests-2', 'cy')).toEqual(['ada', 'cy']);
     expect(await shell('kubectl get configmaps --output=name')).toBe('configmap/guests\n');
+  },
+);
+
+testWith(
+  [APISERVER, CONTROLLERS, KUBECTL, ETCD, OPENSSL],
+  "the README's commands inspect, move and empty the volume of a pod that keeps crashing",
+  async () => {
+    const { site, api, shell } = await startKubernetes();
+    const section = read('README.md').split('### A pod that keeps crashing')[1]!.split('\n#')[0]!;
+    const line = (start: string) => section.slice(section.indexOf(start)).split(/[`\n]/)[0]!;
+    const add = (...names: string[]) => site.runClient(KUBERNETES.member(0, site.secrets), names);
+    const podOf = async (name: string) => (await listOf(api, 'pods')).find(({ metadata }) => metadata.name === name);
+    await shell('./create-cluster.sh');
+    await add('ada');
+
+    const remedies = [
+      (inPod) => inPod(line('dsys raft clear-mark')),
+      (inPod) => inPod(line('mv ')),
+      () => shell(line('kubectl delete persistentvolumeclaim')),
+    ] satisfies ((inPod: (command: string) => Promise<string>) => unknown)[];
+
+    for (const remedy of remedies) {
+      // The member stops while its pod is deleted, and finds the mark when it starts again.
+      await shell(
+        'kubectl scale statefulset/guests --replicas=2 && kubectl wait --for=delete pod/guests-2 --timeout=2m',
+      );
+      await expect.poll(() => site.statusOf(2, KUBERNETES.probes[0]), POLLING).toBe(0);
+      const volume = (await listOf(api, 'persistentvolumeclaims')).find(({ metadata }) =>
+        metadata.name.endsWith('-2'),
+      )!;
+      const dir = join(site.volume(volume.metadata.uid), 'guests');
+      const log = await vi.waitFor(() => openLog(dir), POLLING);
+      await (await log.snapshots.create('safety-violation')).finish();
+      await log.close();
+      await shell('kubectl scale statefulset/guests --replicas=3');
+      await expect.poll(async () => (await podOf('guests-2'))?.status.reason, POLLING).toBe('CrashLoopBackOff');
+
+      // Attaching a terminal needs a kubelet.
+      await shell(line('kubectl debug').replace('-it', '-i --attach=false'));
+      const copy = (await podOf(SHELL_POD))!;
+      expect(copy.metadata).not.toHaveProperty('labels');
+      expect(copy.spec.containers[0]).not.toHaveProperty('livenessProbe');
+      const program = await resolve(api, copy);
+      const inPod = (command: string) => site.run({ ...program, command: [...program.command, '-c', command] });
+
+      // The restarting member holds the directory's lock at times.
+      await expect.poll(() => inPod(`${line('dsys raft inspect')} 2>&1 || true`), POLLING).toContain('safety mark');
+      await vi.waitFor(() => remedy(inPod), POLLING);
+      await shell(line('kubectl delete pod'));
+      await expect.poll(() => site.statusOf(2, KUBERNETES.probes[1]), POLLING).toBe(200);
+      expect(await add()).toEqual(['ada']);
+    }
   },
 );

@@ -121,6 +121,19 @@ test.each(Object.entries(CRASH_LOOPS))('%s: an update stops at a member that exi
   await expect(update).rejects.toThrow(/replay-mismatch\nThe update stopped at guests-2: The member exited/);
 });
 
+test('systemd: an update stops at once at a member that exits and is not restarted', async () => {
+  const cwd = newFolder('failed-unit-');
+  const ssh = CRASH_LOOPS.systemd.ssh.replace(
+    'echo >> restarts; wc -l < restarts',
+    'echo 0 ;; *ActiveState*) echo failed',
+  );
+  for (const [program, script] of Object.entries({ rsync: 'true', sleep: 'exit 1', ssh }))
+    writeScript(join(cwd, program), script);
+  const options = { cwd, env: { PATH: `${cwd}:/usr/bin:/bin` } };
+  const update = execute(join(EXAMPLE, 'systemd/rolling-update.sh'), ['guests-2', 'guests-1'], options);
+  await expect(update).rejects.toThrow('The update stopped at guests-2: The member exited');
+});
+
 test.each([
   ['no pod', 'a b c', true],
   ['only some pods', 'a e f', true],

@@ -10,6 +10,9 @@ gate() { ssh "$1" curl --silent --max-time 10 --write-out '%{http_code}' "http:/
 # NRestarts counts the restarts that Restart= causes (https://github.com/systemd/systemd/pull/6495).
 restarts() { ssh "$host" systemctl show --property=NRestarts --value guests; }
 
+# After the status 78, systemd does not restart the member, and the unit is "failed" (systemctl(1), "Unit ACTIVE states").
+has_failed() { [ "$(ssh "$host" systemctl show --property=ActiveState --value guests)" = failed ]; }
+
 fail() {
   ssh "$host" journalctl --unit=guests --lines=40 --no-pager >&2 || true
   echo "The update stopped at $host: $*" >&2
@@ -25,7 +28,9 @@ await_trial() {
       *409) fail "${answer%409}" ;;
     esac
     now=$(restarts)
-    [ "$now" = "$before" ] || fail 'The member exited. Its log is above. Correct the cause, or roll back.'
+    if [ "$now" != "$before" ] || has_failed; then
+      fail 'The member exited. Its log is above. Correct the cause, or roll back.'
+    fi
     sleep 2
   done
   fail 'The member is not ready after 30 minutes. Its log is above.'
