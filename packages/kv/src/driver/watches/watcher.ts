@@ -1,11 +1,12 @@
-/** One watch: its filter, its position and its bounded queue. `watch-hub.ts` fills the queue. */
+/** One watch: its filter, its position and its bounded queue. The hub fills the queue. */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
 import type { ChangeStream } from '../../backend.js';
 import { WatchStalled } from '../../errors.js';
-import { isOpenEnded, isSingleKey } from '../../keys.js';
+import { isOpenEnded, isSingleKey, NO_BYTES } from '../../keys.js';
 import type { Change, ChangeBatch, WatchRequest } from '../../model.js';
-import { VERSION_OVERHEAD_BYTES, type Versions } from '../../store/versions.js';
+import type { Store } from '../../store/store.js';
+import { NO_SLOT, VERSION_OVERHEAD_BYTES, type Versions } from '../../store/versions.js';
 
 /** The part of the hub that a watcher uses. */
 export interface WatcherOwner {
@@ -18,6 +19,26 @@ export interface WatcherOwner {
   /** Called when the consumer wants more. */
   onDemand(watcher: Watcher): void;
   onEnded(watcher: Watcher): void;
+}
+
+/** The cost of testing a change against a watcher, in the unit of `SLICE_BYTES`. */
+export const MATCH_COST = 16;
+
+/** Returns a copy of the change at a position of the history. */
+export function changeAt({ history, versions }: Store, position: number, withPrevious: boolean): Change {
+  const [slot, modRevision] = [history.slot(position), history.revision(position)];
+  const isDelete = history.isDelete(position);
+  const replaces = withPrevious && (isDelete || versions.version(slot) > 1);
+  const older = replaces ? versions.visibleAt(slot, modRevision - 1) : NO_SLOT;
+  const previous = older === NO_SLOT ? null : versions.read(older);
+  if (!isDelete) return { type: 'put', entry: versions.read(slot), previous };
+
+  const key = versions.keyView(slot).slice();
+  return {
+    type: 'delete',
+    entry: { key, value: NO_BYTES, createRevision: 0, modRevision, version: 0, lease: 0n },
+    previous,
+  };
 }
 
 export const sizeOf = ({ entry, previous }: Change): number =>
@@ -107,9 +128,12 @@ export class Watcher implements ChangeStream {
     this.queueBytes = this.bytes;
   }
 
-  discardStaged(): void {
+  /** Returns the size of the discarded changes. */
+  discardStaged(): number {
+    const stagedBytes = this.bytes - this.queueBytes;
     this.staged = [];
-    this.grow(this.queueBytes - this.bytes);
+    this.grow(-stagedBytes);
+    return stagedBytes;
   }
 
   /** Completes a waiting `next()`, if there is anything to report. */
