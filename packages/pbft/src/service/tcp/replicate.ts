@@ -1,5 +1,7 @@
 /** Assembles a member from a directory, one port and the system clock. */
+
 import { requireOptions, resolveOptions } from '@dsys/codec';
+import type { Log } from '@dsys/core/driver';
 import { systemClock } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { SynchronousCommands } from '@dsys/core/service';
@@ -101,7 +103,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
     const admin = options.admin === undefined ? null : await listenForAdmin(options.admin, adminListener);
     if (admin !== null) opened.push(admin);
     const listen = options.listen ?? defaultListenAddress(address);
-    const { port, clientTransport, consents } = await openPort(file, directory, { id, listen }, () => member);
+    const { port, clientTransport, consents } = await openPort(file, directory, { id, listen, log }, () => member);
     opened.push(clientTransport, port);
 
     const storage = await openLog(directory.pathOf('log'));
@@ -143,7 +145,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
 async function openPort(
   file: CheckedClusterFile,
   directory: Directory,
-  { id: self, listen }: { readonly id: string; readonly listen: string },
+  { id: self, listen, log }: { readonly id: string; readonly listen: string; readonly log: Log },
   member: () => PbftMember | undefined,
 ) {
   const { certificate } = directory;
@@ -171,6 +173,7 @@ async function openPort(
     // A member that is starting has no pins yet, so both sides would report a valid key as wrong.
     acceptsPeers: () => member() !== undefined,
     probe: () => member()?.health() ?? { live: true, ready: false },
+    warn: (message, fields) => log('warn', message, { node: self, ...fields }),
   }).catch((error: unknown) => Promise.reject(listenError(error, 'the cluster file or listen', listen)));
   return { port, clientTransport: clients.transport, consents };
 }

@@ -4,6 +4,9 @@
  *     0            requests from clients and from nodes that are not members yet; see `framing.ts`
  *     G or H       the HTTP probes /live and /ready, which need no credentials and reveal only a status code
  *     any other    the TCP transport
+ *
+ * Each kind has its own limit, so that clients cannot lock out peers and probes. The transport limits its connections,
+ * and a probe counts as a pending handshake until it closes.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
@@ -51,6 +54,8 @@ export interface PortOptions {
   /** While it returns false, the connections of peers are closed, as they are before the transport is open. */
   acceptsPeers?(): boolean;
   readonly probe: Probe;
+  /** Logs a warning. The port reports refused clients at most once per 10 s. */
+  warn?(message: string, fields: { readonly address: string; readonly suppressed: number }): void;
 }
 
 interface Accepted {
@@ -61,7 +66,11 @@ interface Accepted {
   isPinned?(): boolean;
 }
 
-const LIMITS = { maxConnections: 8_192, maxConnectionsPerAddress: 2_048, maxWaiting: 512 };
+const UNLIMITED = Number.POSITIVE_INFINITY;
+/** A connection is pending until the transport takes it over, or until a client has proved its credentials. */
+const HANDSHAKE_LIMITS = { maxConnections: UNLIMITED, maxConnectionsPerAddress: UNLIMITED, maxWaiting: 512 };
+const CLIENT_LIMITS = { maxConnections: 8_192, maxConnectionsPerAddress: 2_048, maxWaiting: UNLIMITED };
+const WARNING_INTERVAL_MS = 10_000;
 /** A connection is not read while it has this many unanswered requests, or bytes in them. */
 const MAX_PENDING_REQUESTS = 2_048;
 const MAX_PENDING_BYTES = 32 * 2 ** 20;
@@ -73,7 +82,9 @@ export class Port {
   private readonly server: Server;
   private readonly secure: TlsServer | null;
   private readonly probes: ReturnType<typeof probeServer>;
-  private readonly admission = new AdmissionControl(LIMITS);
+  private readonly handshakes = new AdmissionControl(HANDSHAKE_LIMITS);
+  private readonly clients = new AdmissionControl(CLIENT_LIMITS);
+  private lastWarning = { atMs: Number.NEGATIVE_INFINITY, suppressed: 0 };
   /** The sockets that the transport does not own, by their addresses. Calling `admit` ends a handshake's timeout. */
   private readonly sockets = new Map<string, Accepted>();
   private transport: TcpTransportImpl | null = null;
@@ -141,7 +152,7 @@ export class Port {
 
   private accept(raw: Socket): void {
     raw.on('error', () => raw.destroy());
-    const admitted = this.admission.enter(raw.remoteAddress ?? '', () => raw.destroy());
+    const admitted = this.handshakes.enter(raw.remoteAddress ?? '', () => raw.destroy());
     if (typeof admitted === 'string') return void raw.destroy();
 
     const key = keyOf(raw);
@@ -149,13 +160,13 @@ export class Port {
 
     const admit = (): void => {
       clearTimeout(timer);
-      this.admission.markEstablished(admitted);
+      this.handshakes.markEstablished(admitted);
     };
 
     const release = (): void => {
       clearTimeout(timer);
       this.sockets.delete(key);
-      this.admission.leave(admitted);
+      this.handshakes.leave(admitted);
     };
 
     this.sockets.set(key, { raw, admit });
@@ -174,6 +185,10 @@ export class Port {
   }
 
   private acceptRequests(raw: Socket, preface: Buffer): void {
+    const admitted = this.clients.enter(raw.remoteAddress ?? '', () => raw.destroy());
+    if (typeof admitted === 'string') return this.refuse(raw, admitted);
+    raw.once('close', () => this.clients.leave(admitted));
+
     const isStream = this.options.onStream !== undefined && preface.equals(prefaceOf(this.requestTls, 'stream'));
     if (isStream) this.sockets.get(keyOf(raw))!.isStream = true;
     if (!isStream && !preface.equals(prefaceOf(this.requestTls))) {
@@ -183,6 +198,24 @@ export class Port {
     } else {
       this.secure.emit('connection', raw);
     }
+  }
+
+  private refuse(raw: Socket, reason: 'too-many' | 'too-many-from-address'): void {
+    const address = raw.remoteAddress ?? '';
+    // A client would take an orderly close for a rejection of its credentials, and would not retry.
+    raw.resetAndDestroy();
+
+    const { atMs, suppressed } = this.lastWarning;
+    if (performance.now() - atMs < WARNING_INTERVAL_MS) return void this.lastWarning.suppressed++;
+    this.lastWarning = { atMs: performance.now(), suppressed: 0 };
+
+    const { maxConnections, maxConnectionsPerAddress } = CLIENT_LIMITS;
+    const limit =
+      reason === 'too-many' ? `${maxConnections} clients` : `${maxConnectionsPerAddress} clients per address`;
+    this.options.warn?.(
+      `Refused a client from ${address}, because the limit of ${limit} is reached. Share one client per process, and close those that are no longer needed.`,
+      { address, suppressed },
+    );
   }
 
   private onSecure(socket: TLSSocket): void {
