@@ -1,0 +1,115 @@
+import { expect, test } from 'vitest';
+import { Cancellation } from '../../src/clients/cancellation.js';
+import { Deadlines } from '../../src/clients/deadlines.js';
+import { SharedBackoff } from '../../src/clients/shared-backoff.js';
+import { ManualClock } from '../../src/driver/time/manual-clock.js';
+import { Connections } from '../../src/shards/connections.js';
+
+function setUp() {
+  const clock = new ManualClock();
+  const backoff = new SharedBackoff(clock);
+  /** The times at which the waits have ended, in the order in which they began. */
+  const ends: number[] = [];
+  let count = 0;
+
+  function start(method: 'wait' | 'backOff', delayMs: number, over = new Cancellation()) {
+    const i = count++;
+    void backoff[method](delayMs, over).then(() => (ends[i] = clock.now()));
+  }
+
+  async function elapse(ms: number) {
+    const endMs = clock.now() + ms;
+    for (await clock.settle(); clock.now() < endMs; await clock.settle()) clock.advance(5);
+  }
+
+  return { clock, backoff, ends, start, elapse };
+}
+
+test('a single call pauses for exactly its own delays', async () => {
+  const { ends, start, elapse } = setUp();
+  for (const delayMs of [25, 50, 10]) {
+    start('backOff', delayMs);
+    await elapse(delayMs);
+  }
+  expect(ends).toEqual([25, 75, 85]);
+});
+
+test('calls take turns, oldest first, at intervals that double up to 500 ms', async () => {
+  const { clock, ends, start, elapse } = setUp();
+  for (let i = 0; i < 5; i++) start('backOff', 100);
+  expect(clock.pending.wakers).toBe(1);
+  await elapse(2_000);
+  expect([ends, clock.pending.wakers]).toEqual([[100, 300, 700, 1_200, 1_700], 0]);
+});
+
+test('a release ends 128 waits per 10 ms, however often it is repeated, and the next outage starts afresh', async () => {
+  const { clock, backoff, ends, start, elapse } = setUp();
+  for (let i = 0; i < 299; i++) start('wait', 500);
+  backoff.release();
+  start('wait', 500);
+  backoff.release();
+  await elapse(20);
+  expect([0, 10, 20].map((atMs) => ends.filter((end) => end === atMs).length)).toEqual([128, 128, 44]);
+  expect(clock.pending.wakers).toBe(0);
+
+  start('wait', 25);
+  await elapse(25);
+  expect(ends.at(-1)).toBe(45);
+});
+
+test('a release does not shorten the own delay of a call that backs off', async () => {
+  const { backoff, ends, start, elapse } = setUp();
+  start('backOff', 100);
+  await elapse(10);
+  backoff.release();
+  await elapse(100);
+  expect(ends).toEqual([100]);
+});
+
+test.each([false, true])('aborted calls end at once, and leave no timer (released: %s)', async (isReleased) => {
+  const { clock, backoff, ends, start, elapse } = setUp();
+  const over = new Cancellation();
+  for (let i = 0; i < 200; i++) start('backOff', 100, over);
+  if (isReleased) backoff.release();
+  await elapse(0);
+  over.abort();
+  start('backOff', 100, over);
+  await elapse(0);
+  expect([ends, clock.pending.wakers]).toEqual([Array(201).fill(0), 0]);
+});
+
+test('the requests of a log or quorum client share their retries, and all follow the first that ends', async () => {
+  const { clock, elapse } = setUp();
+  const deadlines = new Deadlines(clock, 60_000, 1_000);
+  let [retries, ended, isDown] = [0, 0, true];
+  for (let i = 0; i < 100; i++) {
+    void deadlines.request(undefined, async (over) => {
+      for (let tries = 0; isDown; retries++) await deadlines.backOff(tries++, over);
+      ended++;
+    });
+  }
+
+  await elapse(2_000);
+  expect(retries).toBeLessThan(10);
+  isDown = false;
+  await elapse(1_000);
+  expect(ended).toBe(100);
+});
+
+test('calls for a shard that has never been reached do not poll, and are sent once it is', async () => {
+  const { clock, elapse } = setUp();
+  let connect!: (client: unknown) => void;
+  const connections = new Connections(1, clock, 9_000, () => new Promise((resolve) => (connect = resolve)) as never);
+  const request = { kind: 'query', name: 'get', args: [] } as never;
+  for (let i = 0; i < 100; i++) void connections.send(0, request, { atMs: 9_000, signal: undefined });
+
+  let [timers, sent] = [0, 0];
+  const wakeAfter = clock.wakeAfter.bind(clock);
+  clock.wakeAfter = (...args) => (timers++, wakeAfter(...args));
+  await elapse(1_000);
+  expect(timers).toBeLessThan(20);
+
+  connect({ with: () => ({ query: { get: () => sent++ } }) });
+  await elapse(0);
+  expect(sent).toBe(100);
+});
