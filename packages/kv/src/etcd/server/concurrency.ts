@@ -27,7 +27,7 @@ const releaseOptionsOf = ({ timeoutMs, signal }: CallOptions): PriorityOptions =
 
 export function concurrencyHandlers({ member, header }: ServerContext, { maxCalls }: Limits): Handlers {
   const { backend, recipeContext: context } = member;
-  // Waiters must leave room for the call that releases them.
+  // Waiters share their limit with watches, and must leave room for them.
   const queue = new LockQueue(context, Math.ceil(maxCalls / 2));
 
   return {

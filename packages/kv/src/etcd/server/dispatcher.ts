@@ -17,7 +17,16 @@ export interface Route {
   readonly isLongLived: boolean;
   /** Whether its calls renew or release a lock, and so may use the reserve above the limits. */
   readonly usesReserve: boolean;
+  /** It shares the limits with the other routes of its class. */
+  readonly usage: Usage;
   readonly metrics: MethodMetrics;
+}
+
+/** What the calls of one class hold. */
+interface Usage {
+  openCalls: number;
+  runningCalls: number;
+  runningBytes: number;
 }
 
 /** The part of an open call that the dispatcher uses. */
@@ -45,7 +54,13 @@ const MAX_RELEASE_BYTES = 4096;
 const DRAIN_MS = 2000;
 
 /** Whether the calls end by themselves, unlike streams and the wait for a lock. */
-const isBrief = ({ kind, isLongLived }: Route): boolean => kind === 'unary' && !isLongLived;
+const isBrief = ({ kind, isLongLived }: Pick<Route, 'kind' | 'isLongLived'>): boolean =>
+  kind === 'unary' && !isLongLived;
+
+const newUsage = (): Usage => ({ openCalls: 0, runningCalls: 0, runningBytes: 0 });
+
+/** Returns the number of calls that all classes together may have open. */
+export const maxOpenCalls = ({ maxCalls }: Limits): number => maxCalls + 2 * Math.ceil(maxCalls * (1 + RESERVE_SHARE));
 
 const stalled = (): GrpcError => new GrpcError(Status.UNAVAILABLE, STALLED_MEMBER);
 
@@ -60,12 +75,8 @@ export class Dispatcher {
   /** A `Set` would rehash all the time, and its old tables keep finished calls alive until a full garbage collection. */
   readonly calls: OpenCall[] = [];
   private readonly ticker: NodeJS.Timeout;
-  private runningCalls = 0;
-  private runningBytes = 0;
-  private maxCallsFor({ usesReserve }: Route): number {
-    return this.limits.maxCalls * (usesReserve ? 1 + RESERVE_SHARE : 1);
-  }
-
+  /** Each class has the limits to itself, so that idle streams shut out neither brief calls nor renewals. */
+  private readonly usage = { brief: newUsage(), renewals: newUsage(), otherStreams: newUsage() };
   private ticksWithoutLeader = 0;
   private isClosed = false;
   /** Set while `close` waits for the running calls. */
@@ -79,7 +90,9 @@ export class Dispatcher {
     for (const method of Object.keys(handlers) as MethodName[]) {
       const [, request, response, kind, ...paths] = METHODS[method];
       const isLongLived = LONG_LIVED.includes(method);
-      const metrics = this.metrics.forMethod(method, kind === 'unary' && !isLongLived);
+      const isBriefCall = isBrief({ kind, isLongLived });
+      const metrics = this.metrics.forMethod(method, isBriefCall);
+      const usage = this.usage[isBriefCall ? 'brief' : method === 'LeaseKeepAlive' ? 'renewals' : 'otherStreams'];
       const usesReserve = RENEWALS_AND_RELEASES.includes(method);
       const route: Route = {
         method,
@@ -89,6 +102,7 @@ export class Dispatcher {
         handler: handlers[method],
         isLongLived,
         usesReserve,
+        usage,
         metrics,
       };
 
@@ -103,12 +117,17 @@ export class Dispatcher {
   admit(call: OpenCall): void {
     // Unlike `stopped`, this error tells a client that its write had no effect, and may go to another member.
     if (this.isClosed) throw etcdError(isBrief(call.route) ? 'no-leader' : 'stopped');
-    if (this.calls.length >= this.maxCallsFor(call.route)) throw etcdError('too-many-requests');
+    if (call.route.usage.openCalls >= this.maxCallsFor(call.route)) throw etcdError('too-many-requests');
     if (call.requiresLeader && this.member.leader === null && !this.mayAwaitLeader(call.route)) {
       throw etcdError('no-leader');
     }
     if ((call.requiresLeader || call.route.isLongLived) && this.member.backend.isStalled) throw stalled();
     call.slot = this.calls.push(call) - 1;
+    call.route.usage.openCalls++;
+  }
+
+  private maxCallsFor({ usesReserve }: Route): number {
+    return this.limits.maxCalls * (usesReserve ? 1 + RESERVE_SHARE : 1);
   }
 
   /**
@@ -124,21 +143,23 @@ export class Dispatcher {
     const last = this.calls.pop()!;
     if (last !== call) this.calls[(last.slot = call.slot)] = last;
     call.slot = -1;
-    if (this.onDrained !== null && !this.hasBriefCalls()) this.onDrained();
+    call.route.usage.openCalls--;
+    if (this.usage.brief.openCalls === 0) this.onDrained?.();
   }
 
   /** Counts a request until its handler returns. Cancelling the call does not free it: it may already be in the log. */
   beginRequest(route: Route, bytes: number): void {
+    const { usage } = route;
     const hasMemory =
-      this.runningBytes <= this.limits.maxBufferedBytes / 4 || (route.usesReserve && bytes <= MAX_RELEASE_BYTES);
-    if (this.runningCalls >= this.maxCallsFor(route) || !hasMemory) throw etcdError('too-many-requests');
-    this.runningCalls++;
-    this.runningBytes += bytes;
+      usage.runningBytes <= this.limits.maxBufferedBytes / 4 || (route.usesReserve && bytes <= MAX_RELEASE_BYTES);
+    if (usage.runningCalls >= this.maxCallsFor(route) || !hasMemory) throw etcdError('too-many-requests');
+    usage.runningCalls++;
+    usage.runningBytes += bytes;
   }
 
-  endRequest(bytes: number): void {
-    this.runningCalls--;
-    this.runningBytes -= bytes;
+  endRequest({ usage }: Route, bytes: number): void {
+    usage.runningCalls--;
+    usage.runningBytes -= bytes;
   }
 
   /** Refuses new calls, and ends the streams. Running writes may finish, because their outcome would be unknown. */
@@ -146,16 +167,12 @@ export class Dispatcher {
     this.isClosed = true;
     clearInterval(this.ticker);
     for (const call of this.calls.filter(({ route }) => !isBrief(route))) call.end(etcdError('stopped'));
-    if (!this.hasBriefCalls()) return;
+    if (this.usage.brief.openCalls === 0) return;
     const timer = setTimeout(() => this.onDrained!(), DRAIN_MS);
     await new Promise<void>((resolve) => (this.onDrained = resolve));
     clearTimeout(timer);
     this.onDrained = null;
     for (const call of [...this.calls]) call.end(etcdError('stopped'));
-  }
-
-  private hasBriefCalls(): boolean {
-    return this.calls.some(({ route }) => isBrief(route));
   }
 
   private tick(): void {

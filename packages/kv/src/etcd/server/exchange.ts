@@ -256,7 +256,7 @@ export abstract class Exchange implements Outbox<Fields> {
     } catch (error) {
       this.end(error);
     } finally {
-      this.dispatcher.endRequest(bytes);
+      this.dispatcher.endRequest(this.route, bytes);
     }
   }
 

@@ -12,6 +12,7 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { StartupFailed } from '@dsys/core/service';
 import { OpenConnections, type PemCredentials } from '@dsys/transport';
+import { maxOpenCalls } from './dispatcher.js';
 import { acceptHttp2, HANDSHAKE_BYTES } from './http2-handshake.js';
 import type { Settings } from './options.js';
 
@@ -49,7 +50,8 @@ export class Listener {
     const http1 = createHttp1Server({ keepAliveTimeout: 0, requestTimeout: 0 }, protocols.http1);
     const http2 = createHttp2Server({
       ...RESET_LIMITS,
-      settings: { maxConcurrentStreams: limits.maxCalls, maxHeaderListSize: 16_384 },
+      // A client queues its calls at this limit, so one class of calls must not be able to reach it.
+      settings: { maxConcurrentStreams: Math.min(maxOpenCalls(limits), 2 ** 31 - 1), maxHeaderListSize: 16_384 },
       // In megabytes. Above it, Node.js refuses new streams, so the buffer budget must take effect first.
       maxSessionMemory: Math.ceil(limits.maxBufferedBytes / 1e6) + 64,
     });

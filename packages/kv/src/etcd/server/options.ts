@@ -88,8 +88,9 @@ export interface EtcdServerOptions {
    */
   readonly maxConnections?: number | undefined;
   /**
-   * Maximum number of open calls and streams, over all connections. Further calls fail with "too many requests".
-   * Renewals and releases of locks may exceed it by a quarter.
+   * Maximum number of open calls, over all connections. Further calls fail with "too many requests". It applies
+   * separately to brief calls such as reads and writes, to streams of renewals, and to other streams and waits for a
+   * lock. Renewals and releases of locks may exceed it by a quarter.
    *
    * @defaultValue 8,192
    */
