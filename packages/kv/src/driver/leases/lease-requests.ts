@@ -5,6 +5,7 @@ import { type RequestReply, requestReply } from '@dsys/transport';
 import { LightScope } from '../../api/scope.js';
 import { LEASE_ID } from '../../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';
+import { RenewalWindow } from './renewal-window.js';
 
 type Request = { readonly type: 'lease'; readonly id: bigint; readonly renews: boolean };
 
@@ -19,7 +20,9 @@ const ANSWERS = f.kinds<LeaseAnswer>('lease answer', {
 const MAX_IN_FLIGHT = 16_384;
 /** Time after which an unanswered request is sent again. It doubles with each further attempt. */
 const FIRST_RESEND_MS = 500;
-const RETRY_MS = 20;
+/** Pause after a refusal. It quadruples with each further one. */
+const FIRST_PAUSE_MS = 20;
+const MAX_PAUSE_MS = 500;
 const RETRY: LeaseAnswer = { type: 'retry' };
 
 export class LeaseRequests {
@@ -28,11 +31,17 @@ export class LeaseRequests {
   private readonly endpoint: RequestReply;
   /** Aborted when the leader changes or the member stops. */
   private leadership = new AbortController();
+  /** It is closed while there is no leader. */
+  private readonly window: RenewalWindow;
+  /** Requests are numbered in the order in which they are sent. */
+  private lastSent = 0;
+  private highestAnswered = 0;
 
   /** @param nonce - A random integer that differs on every start. */
   constructor(replica: shared.Replica, timers: LeaseTimers, nonce: number) {
     this.replica = replica;
     this.timers = timers;
+    this.window = new RenewalWindow(replica.clock, replica.signal, () => replica.leader !== null);
     this.endpoint = requestReply(replica.channels.channel('leases'), {
       boot: nonce,
       maxOutstanding: MAX_IN_FLIGHT,
@@ -46,6 +55,7 @@ export class LeaseRequests {
     replica.events.on('leader', () => {
       this.leadership.abort();
       this.leadership = new AbortController();
+      this.window.restart();
     });
     replica.signal.addEventListener('abort', () => this.leadership.abort());
   }
@@ -53,42 +63,56 @@ export class LeaseRequests {
   /** Retries until the leader answers. Rejects with `NotApplied` at the deadline. */
   async send(id: bigint, renews: boolean, deadline: shared.Deadline): Promise<Exclude<LeaseAnswer, { type: 'retry' }>> {
     const { clock, signal } = this.replica;
-    // An earlier attempt stays open, because its reply may only be late.
-    const attempts = new Map<LightScope, Promise<LeaseAnswer>>();
-    try {
-      for (let resendMs = FIRST_RESEND_MS; ; ) {
-        const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
-        if (reason !== null) throw shared.interrupted(reason, false, this.replica.admission.timeoutCause());
+    for (let pauseMs = FIRST_PAUSE_MS; ; ) {
+      const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
+      if (reason !== null) throw shared.interrupted(reason, false, this.replica.admission.timeoutCause());
+      if (!(await this.window.enter(deadline))) continue;
 
-        const scope = new LightScope(this.leadership.signal);
-        const attempt = this.attempt({ type: 'lease', id, renews }, scope.signal).then((answer) => {
-          if (answer.type === 'retry') attempts.delete(scope);
-          scope.abort();
-          return answer;
-        });
-        attempts.set(scope, attempt);
-
-        const atMs = Math.min(deadline.atMs, clock.now() + resendMs);
-        const answer = await shared.withRequestSignal(clock, { atMs, signal: deadline.signal }, (over) =>
-          Promise.race([...attempts.values(), retryOnAbort(over)]),
-        );
+      const scope = new LightScope(this.leadership.signal, deadline.signal);
+      const startMs = clock.now();
+      let answer = RETRY;
+      try {
+        answer = await this.exchange({ type: 'lease', id, renews }, deadline.atMs, scope.signal);
         if (answer.type !== 'retry') return answer;
 
-        if (clock.now() >= atMs) {
-          resendMs = Math.min(2 * resendMs, 8 * FIRST_RESEND_MS);
-        } else {
-          await shared.pause(clock, RETRY_MS, deadline.signal);
-        }
+        // The request keeps its place meanwhile, so that a member that refuses all requests receives few.
+        await shared.pause(clock, Math.min(pauseMs, deadline.atMs - clock.now()), scope.signal);
+        pauseMs = scope.signal.aborted ? FIRST_PAUSE_MS : Math.min(4 * pauseMs, MAX_PAUSE_MS);
+      } finally {
+        scope.abort();
+        this.window.leave(answer.type === 'retry' ? null : clock.now() - startMs);
       }
-    } finally {
-      for (const scope of attempts.keys()) scope.abort();
+    }
+  }
+
+  /** Resolves with the leader's first answer. It is `retry` at `atMs`, or when the signal aborts. */
+  private async exchange(request: Request, atMs: number, signal: AbortSignal): Promise<LeaseAnswer> {
+    const { clock } = this.replica;
+    // An earlier attempt stays open, because its reply may only be late.
+    const attempts = [this.attempt(request, signal)];
+    const number = ++this.lastSent;
+
+    for (let resendMs = FIRST_RESEND_MS; ; ) {
+      const answeredBefore = this.highestAnswered;
+      const resend = { atMs: Math.min(atMs, clock.now() + resendMs), signal };
+      const answer = await shared.withRequestSignal(clock, resend, (over) =>
+        Promise.race([...attempts, shared.whenAborted(over).then(() => null)]),
+      );
+      if (answer !== null && answer.type !== 'retry') this.highestAnswered = Math.max(this.highestAnswered, number);
+      if (answer !== null) return answer;
+      if (signal.aborted || clock.now() >= atMs) return RETRY;
+
+      // While the leader is answering earlier requests, this one is in its backlog, and a copy would add to that.
+      if (this.highestAnswered > answeredBefore && this.highestAnswered < number) continue;
+      attempts.push(this.attempt(request, signal));
+      resendMs = Math.min(2 * resendMs, 8 * FIRST_RESEND_MS);
     }
   }
 
   private async attempt(request: Request, signal: AbortSignal): Promise<LeaseAnswer> {
     const { id, leader } = this.replica;
     if (leader === null) return RETRY;
-    if (leader === id) return Promise.race([this.timers.answer(request.id, request.renews), retryOnAbort(signal)]);
+    if (leader === id) return this.timers.answer(request.id, request.renews);
     try {
       const reply = await this.endpoint.request(leader, f.encodeVersioned(REQUESTS, VERSION, request), { signal });
       return f.decodeVersioned(ANSWERS, VERSION, reply);
@@ -97,5 +121,3 @@ export class LeaseRequests {
     }
   }
 }
-
-const retryOnAbort = (signal: AbortSignal): Promise<LeaseAnswer> => shared.whenAborted(signal).then(() => RETRY);

@@ -9,6 +9,11 @@ export interface HeapTimer {
 export class TimerHeap<T extends HeapTimer> {
   private readonly timers: T[] = [];
 
+  /** The earliest timer. */
+  get first(): T | undefined {
+    return this.timers[0];
+  }
+
   /** The time of the earliest timer, or infinity. */
   get dueAt(): number {
     return this.timers[0]?.dueAt ?? Number.POSITIVE_INFINITY;

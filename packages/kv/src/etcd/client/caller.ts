@@ -15,10 +15,8 @@ import { Failure } from './failure.js';
 import type { ClientSettings } from './options.js';
 import { Pool } from './pool.js';
 
-/** How a kind of call is routed and retried. */
+/** How a kind of call is routed and retried. During an outage, the calls of one policy object share their retries. */
 export interface Policy extends Pick<CallSettings, 'isRepeatable' | 'requiresLeader' | 'metadata'> {
-  /** Time after which a repeatable call that has no response tries another endpoint. The default is half of its timeout. */
-  readonly failoverAfterMs?: number;
   /** The only endpoint to use. The call fails as soon as that one does. */
   readonly endpoint?: Endpoint;
   /** Whether to send no token. */
@@ -60,6 +58,7 @@ export class Caller {
   private readonly queues: Readonly<Record<'writes' | 'reads' | 'staleReads', shared.CallQueue>>;
   private readonly pool: Pool;
   private readonly closing = new AbortController();
+  private readonly backoffs = new WeakMap<Policy, shared.SharedBackoff>();
   /** `null` if the server has authentication disabled, and `undefined` if a new one is needed. */
   private token: string | null | undefined;
   private authenticating: Promise<void> | null = null;
@@ -79,6 +78,11 @@ export class Caller {
     this.queues = { writes: queue(), reads: queue(), staleReads: queue() };
     this.pool = new Pool(settings, clock, this.monitor.replacement);
     this.token = settings.user === null ? null : undefined;
+  }
+
+  /** Aborts when the client closes. */
+  get closed(): AbortSignal {
+    return this.closing.signal;
   }
 
   get isClosed(): boolean {
@@ -130,7 +134,7 @@ export class Caller {
       const call = new Call(connection, method, { ...policy, token, signal, timeoutMs: remainingMs });
       if (!policy.isRepeatable || !hasAlternative) return call.exchange(bytes);
       // A member that was just cut off from its leader still responds to pings.
-      const cancel = this.clock.wakeAfter(Math.min(policy.failoverAfterMs ?? remainingMs, remainingMs / 2), () => {
+      const cancel = this.clock.wakeAfter(remainingMs / 2, () => {
         if (!call.hasResponded) call.fail(new Failure('interrupted', 'no response'));
       });
       return call.exchange(bytes).finally(cancel);
@@ -166,6 +170,7 @@ export class Caller {
           const remainingMs = deadline.atMs - this.clock.now();
           const result = await attempt({ connection, token, signal, remainingMs, hasAlternative: tries < count });
           this.monitor.reached();
+          this.backoffs.get(policy)?.release();
           return result;
         } catch (failure) {
           if (!(failure instanceof Failure)) throw failure;
@@ -197,7 +202,7 @@ export class Caller {
             throw new NotApplied('rejected', `No endpoint is usable. ${causes()}.`);
           }
         }
-        if (tries % count === 0) await shared.pause(this.clock, backoffMs(tries / count), signal);
+        if (tries % count === 0) await this.backOff(policy, tries / count, signal);
       }
 
       const code = this.isClosed ? 'closed' : options.signal?.aborted ? 'aborted' : 'timeout';
@@ -207,6 +212,11 @@ export class Caller {
     };
 
     return shared.withSignal(this.clock, deadline, retry, this.closing.signal);
+  }
+
+  /** Sends later attempts to the next endpoint. */
+  demote(endpoint: Endpoint): void {
+    this.pool.demote(endpoint);
   }
 
   setCredentials(credentials: unknown): void {
@@ -221,6 +231,13 @@ export class Caller {
     for (const queue of Object.values(this.queues)) queue.close();
     this.closing.abort();
     this.pool.close();
+  }
+
+  /** Pauses after a round in which every endpoint has failed. */
+  private backOff(policy: Policy, round: number, signal: AbortSignal): Promise<void> {
+    const backoff = this.backoffs.get(policy) ?? new shared.SharedBackoff(this.clock);
+    this.backoffs.set(policy, backoff);
+    return backoff.backOff(backoffMs(round), signal);
   }
 
   /** Concurrent calls share one Authenticate request, because etcd hashes the password for each. */

@@ -20,6 +20,7 @@ import type {
 } from '../../model.js';
 import { IMPLICIT_LEASE } from '../grpc/metadata.js';
 import { type Caller, type Policy, READ, STALE_READ, WRITE } from './caller.js';
+import { Renewals } from './renewals.js';
 import {
   deleteRequestOf,
   deleteResponseOf,
@@ -32,8 +33,6 @@ import {
 } from './translate.js';
 import { RemoteWatch } from './watch.js';
 
-/** A renewal is cheap and urgent, so it leaves a slow member early. */
-const RENEWAL: Policy = { ...READ, failoverAfterMs: 1_000 };
 const IMPLICIT_GRANT: Policy = { ...WRITE, metadata: { [IMPLICIT_LEASE]: 'true' } };
 
 const onlyReads = (request: KvRequest): boolean =>
@@ -43,10 +42,12 @@ const onlyReads = (request: KvRequest): boolean =>
 
 export class RemoteBackend implements KvBackend {
   readonly #caller: Caller;
+  readonly #renewals: Renewals;
   private readonly watches = new Set<RemoteWatch>();
 
   constructor(caller: Caller) {
     this.#caller = caller;
+    this.#renewals = new Renewals(caller);
   }
 
   execute<R extends KvRequest>(request: R, options: ReadOptions = {}): Promise<ResponseTo<R>> {
@@ -79,8 +80,8 @@ export class RemoteBackend implements KvBackend {
   }
 
   async renewLease(id: bigint, options?: CallOptions): Promise<number | null> {
-    const { TTL } = await this.#caller.unary('LeaseKeepAlive', { ID: id }, RENEWAL, options);
-    return TTL > 0 ? TTL : null;
+    const ttlSeconds = await this.#renewals.renew(id, options);
+    return ttlSeconds > 0 ? ttlSeconds : null;
   }
 
   async revokeLease(id: bigint, options?: PriorityOptions): Promise<number> {

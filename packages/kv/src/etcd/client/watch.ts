@@ -11,7 +11,7 @@ import { rangeIncludes, ZERO_BYTE } from '../../keys.js';
 import type { Change, ChangeBatch, KeyRange, WatchRequest } from '../../model.js';
 import { EMPTY_WATCH_RANGE, etcdErrorName, Status } from '../grpc/index.js';
 import { ITEM_BYTES } from './call.js';
-import { type Attempt, backoffMs, type Caller, READ } from './caller.js';
+import { type Attempt, backoffMs, type Caller, type Policy, READ } from './caller.js';
 import type { Connection } from './connection.js';
 import { Failure, failureOfStatus } from './failure.js';
 import { changeOf, watchRequestOf } from './translate.js';
@@ -20,6 +20,9 @@ import { keepsCompactedDeletes, type WatchResponse, WatchStream } from './watch-
 export const MAX_QUEUE_BYTES: number = 8 * 2 ** 20;
 /** A subscription that has lasted this long resets the backoff, as progress does. An idle store makes none. */
 const STABLE_MS = 5_000;
+
+/** A server can refuse watches and still serve reads, so they have their own retries. */
+const WATCH: Policy = { ...READ };
 
 const streams = new WeakMap<Connection, WatchStream>();
 
@@ -73,7 +76,7 @@ export class RemoteWatch implements ChangeStream {
       this.received = this.returned = from > 0 ? from - 1 : this.createdAt;
       this.observed = this.createdAt;
       const timeoutMs = Math.max(1, Math.ceil(endMs - clock.now()));
-      await this.#caller.run(READ, { ...options, timeoutMs }, (attempt) => this.subscribe(attempt));
+      await this.#caller.run(WATCH, { ...options, timeoutMs }, (attempt) => this.subscribe(attempt));
     } catch (error) {
       this.close();
       throw error;
@@ -134,7 +137,7 @@ export class RemoteWatch implements ChangeStream {
     if (delayMs > 0) await shared.pause(this.#caller.clock, delayMs, signal);
     while (!signal.aborted) {
       try {
-        return await this.#caller.run(READ, { signal }, (attempt) => this.subscribe(attempt));
+        return await this.#caller.run(WATCH, { signal }, (attempt) => this.subscribe(attempt));
       } catch (error) {
         if (!(error instanceof NotApplied && error.code === 'timeout')) this.end(error);
       }

@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { memoryNetwork, multiplex } from '@dsys/transport';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { LeaseRequests } from '../../../src/driver/leases/lease-requests.js';
 import type { LeaseAnswer } from '../../../src/driver/leases/lease-timers.js';
 import { track, virtualCluster } from '../../virtual-cluster.js';
@@ -10,23 +10,29 @@ import { track, virtualCluster } from '../../virtual-cluster.js';
 const ALIVE = { type: 'alive', ttlSeconds: 9, remainingSeconds: 9 } as const;
 
 /** Starts a renewal on a member, with a timeout of 4 s. */
-function renewOn(sender: string) {
+function renewOn(sender: string, leader: string | null = 'leader') {
   const [clock, network, stopping] = [new ManualClock(), memoryNetwork(), new AbortController()];
-  const received: { atMs: number; reply(answer: LeaseAnswer): void }[] = [];
-  const timers = { answer: () => new Promise((reply) => received.push({ atMs: clock.now(), reply })) };
+  const received: { id: bigint; atMs: number; reply(answer: LeaseAnswer): void }[] = [];
+  const timers = { answer: (id) => new Promise((reply) => received.push({ id, atMs: clock.now(), reply })) };
   function start(id: string) {
     const [channels, events] = [multiplex(network.join(id)), new shared.Emitter(['leader'])];
     const admission = { timeoutCause: () => null };
-    const replica = { id, leader: 'leader', clock, signal: stopping.signal, channels, events, admission };
-    return new LeaseRequests(replica as never, timers as never, 1);
+    const replica = { id, leader, clock, signal: stopping.signal, channels, events, admission };
+    return { replica, requests: new LeaseRequests(replica as never, timers as never, 1) };
   }
   const members = { leader: start('leader'), follower: start('follower') };
-  const renewal = track(members[sender].send(7n, true, shared.deadlineIn(clock, 4_000)));
+  const { replica, requests } = members[sender];
+  const renew = (id: bigint, timeoutMs = 4_000) => track(requests.send(id, true, shared.deadlineIn(clock, timeoutMs)));
+  const renewal = renew(7n);
+  function elect(id: string | null) {
+    replica.leader = id;
+    replica.events.emit('leader', () => ({ leader: id }));
+  }
   async function elapse(ms: number) {
     const endMs = clock.now() + ms;
     for (await clock.settle(); clock.now() < endMs; await clock.settle()) clock.advance(20);
   }
-  return { renewal, received, elapse, stopping, times: () => received.map(({ atMs }) => atMs) };
+  return { clock, renew, elect, renewal, received, elapse, stopping, times: () => received.map(({ atMs }) => atMs) };
 }
 
 describe.each(['leader', 'follower'])('a renewal on a %s', (sender) => {
@@ -48,6 +54,57 @@ describe.each(['leader', 'follower'])('a renewal on a %s', (sender) => {
     stopping.abort();
     await elapse(20);
     expect(renewal.error).toMatchObject({ name: 'NotApplied', code: 'closed' });
+  });
+
+  test('pauses longer after each refusal, and not at all once the leader changes', async () => {
+    const { received, elapse, elect, times } = renewOn(sender);
+    for (const pauseMs of [0, 20, 80, 320, 500]) {
+      await elapse(pauseMs);
+      received.at(-1)!.reply({ type: 'retry' });
+    }
+    await elapse(100);
+    elect('leader');
+    await elapse(0);
+    expect(times()).toEqual([0, 20, 100, 420, 920, 1_020]);
+  });
+
+  test('waits for a leader with a single timer, and is sent as soon as there is one', async () => {
+    const { clock, elapse, elect, times } = renewOn(sender, null);
+    const wakeAfter = vi.spyOn(clock, 'wakeAfter');
+    await elapse(3_000);
+    expect(wakeAfter).not.toHaveBeenCalled();
+    elect('leader');
+    await elapse(0);
+    expect(times()).toEqual([3_000]);
+  });
+
+  test('that waits for a leader fails at its deadline, or when the member stops', async () => {
+    const { renewal, renew, elapse, stopping } = renewOn(sender, null);
+    const later = renew(8n, 9_000);
+    await elapse(4_000);
+    stopping.abort();
+    await elapse(0);
+    expect([renewal.error, later.error]).toMatchObject([{ code: 'timeout' }, { code: 'closed' }]);
+  });
+
+  test('is not sent again while the leader is answering earlier ones', async () => {
+    const { renew, received, elapse } = renewOn(sender);
+    renew(8n);
+    await elapse(400);
+    received[0]!.reply(ALIVE);
+    await elapse(580);
+    expect(received.map(({ id }) => id)).toEqual([7n, 8n]);
+    await elapse(20);
+    expect(received.map(({ id }) => id)).toEqual([7n, 8n, 8n]);
+  });
+
+  test('is sent again on time if the leader has answered a later one', async () => {
+    const { renew, received, elapse } = renewOn(sender);
+    renew(8n);
+    await elapse(400);
+    received[1]!.reply(ALIVE);
+    await elapse(100);
+    expect(received.map(({ id }) => id)).toEqual([7n, 8n, 7n]);
   });
 });
 

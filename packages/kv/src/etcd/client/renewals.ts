@@ -1,0 +1,172 @@
+/**
+ * Renews leases over a pool of LeaseKeepAlive streams. Reusing a stream costs both sides much less than opening one.
+ *
+ * A stream carries one renewal at a time. etcd handles a stream's renewals in sequence (`leaseKeepAlive` in
+ * etcdserver/api/v3rpc/lease.go), so on a follower, each would wait for the round trips of all earlier ones.
+ */
+import type { Clock } from '@dsys/core/driver';
+import * as shared from '@dsys/core/service/internal';
+import type { CallOptions } from '../../backend.js';
+import { RenewalWindow } from '../../driver/leases/renewal-window.js';
+import { Call, encodeRequest } from './call.js';
+import { type Attempt, type Caller, type Policy, READ } from './caller.js';
+import type { Connection } from './connection.js';
+import { Failure } from './failure.js';
+
+const RENEWAL: Policy = { ...READ };
+/** A renewal is urgent, so it leaves a member that answers no renewal for this long. */
+const SILENCE_MS = 1_000;
+/** An unused stream ends after this time, so that it holds no place among the server's calls. */
+const IDLE_MS = 500;
+
+/** The renewals of one connection. */
+interface StreamPool {
+  /** The stream that was used last comes last, so that the surplus ones stay unused, and end. */
+  readonly idle: RenewalStream[];
+  answers: number;
+}
+
+export class Renewals {
+  private readonly caller: Caller;
+  private readonly window: RenewalWindow;
+  private readonly pools = new WeakMap<Connection, StreamPool>();
+
+  constructor(caller: Caller) {
+    this.caller = caller;
+    this.window = new RenewalWindow(caller.clock, caller.closed);
+  }
+
+  /** Resolves with the lease's time to live, which is not positive if the lease has ended. */
+  async renew(id: bigint, options: CallOptions = {}): Promise<number> {
+    const { caller, window } = this;
+    const { timeoutMs = caller.settings.timeoutMs, signal } = options;
+    const deadline = shared.deadlineIn(caller.clock, timeoutMs, signal);
+    if (!(await window.enter(deadline))) {
+      throw shared.interrupted(caller.closed.aborted ? 'closed' : signal?.aborted ? 'aborted' : 'timeout');
+    }
+
+    const startMs = caller.clock.now();
+    let answeredInMs: number | null = null;
+    try {
+      const ttlSeconds = await caller.run(RENEWAL, { timeoutMs, signal, deadline }, (each) => this.attempt(id, each));
+      answeredInMs = caller.clock.now() - startMs;
+      return ttlSeconds;
+    } finally {
+      window.leave(answeredInMs);
+    }
+  }
+
+  private async attempt(id: bigint, attempt: Attempt): Promise<number> {
+    const { connection, token, signal } = attempt;
+    if (signal.aborted) throw new Failure('unavailable', 'the request was not sent');
+
+    const pool = this.pools.get(connection) ?? { idle: [], answers: 0 };
+    this.pools.set(connection, pool);
+    let stream = pool.idle.pop();
+    // The server checks each renewal against the token that opened its stream.
+    while (stream !== undefined && stream.token !== token) stream = pool.idle.pop();
+    stream ??= new RenewalStream(connection, token, this.caller.clock, pool.idle);
+
+    const giveUp = (): void => stream.fail(new Failure('interrupted', 'no response'));
+    const cancelTimer = this.onSilence(pool, attempt, giveUp);
+    signal.addEventListener('abort', giveUp);
+    try {
+      const ttlSeconds = await stream.renew(id);
+      pool.answers++;
+      return ttlSeconds;
+    } catch (failure) {
+      this.window.restart();
+      throw failure;
+    } finally {
+      cancelTimer();
+      signal.removeEventListener('abort', giveUp);
+    }
+  }
+
+  /**
+   * A member that was just cut off from its leader still responds to pings. One that answers other renewals is only
+   * busy, and moving the backlog would overload the next one. A renewal that has tried all members stays, in case they
+   * are all slow, but sends the later ones elsewhere.
+   */
+  private onSilence(pool: StreamPool, attempt: Attempt, giveUp: () => void): () => void {
+    const { connection, remainingMs, hasAlternative } = attempt;
+
+    const watch = (answers: number): (() => void) =>
+      this.caller.clock.wakeAfter(Math.min(SILENCE_MS, remainingMs / 2), () => {
+        if (pool.answers > answers) {
+          cancel = watch(pool.answers);
+        } else if (hasAlternative) {
+          giveUp();
+        } else {
+          this.caller.demote(connection.endpoint);
+        }
+      });
+
+    let cancel = watch(pool.answers);
+    return () => cancel();
+  }
+}
+
+/** One LeaseKeepAlive call. It is in `idle` between renewals. */
+class RenewalStream {
+  readonly token: string | null;
+  private readonly clock: Clock;
+  private readonly call: Call<'LeaseKeepAlive'>;
+  private readonly idle: RenewalStream[];
+  private pending: { readonly id: bigint; resolve(ttlSeconds: number): void; reject(failure: unknown): void } | null =
+    null;
+  private cancelIdleTimer: (() => void) | undefined;
+
+  constructor(connection: Connection, token: string | null, clock: Clock, idle: RenewalStream[]) {
+    this.token = token;
+    this.clock = clock;
+    this.idle = idle;
+    this.call = new Call(connection, 'LeaseKeepAlive', { ...RENEWAL, token });
+    void this.receive();
+  }
+
+  renew(id: bigint): Promise<number> {
+    this.cancelIdleTimer?.();
+    return new Promise((resolve, reject) => {
+      this.pending = { id, resolve, reject };
+      this.call.send(encodeRequest('LeaseKeepAlive', { ID: id }));
+    });
+  }
+
+  fail(failure: Failure): void {
+    this.call.fail(failure);
+  }
+
+  private async receive(): Promise<void> {
+    let failure: unknown = new Failure('interrupted', 'the server ended the stream of renewals');
+    try {
+      for (let response = await this.call.next(); response !== null; response = await this.call.next()) {
+        // A holder must never count the answer to another renewal as its own.
+        if (response.ID !== this.pending?.id) throw new Failure('unreadable', 'the server answered for another lease');
+        this.pending.resolve(response.TTL);
+        this.becomeIdle();
+      }
+    } catch (error) {
+      failure = error;
+    }
+
+    this.call.cancel();
+    this.leavePool();
+    this.pending?.reject(failure);
+  }
+
+  private becomeIdle(): void {
+    this.pending = null;
+    this.idle.push(this);
+    this.cancelIdleTimer = this.clock.wakeAfter(IDLE_MS, () => {
+      this.leavePool();
+      this.call.send(new Uint8Array(0), true);
+    });
+  }
+
+  private leavePool(): void {
+    this.cancelIdleTimer?.();
+    const at = this.idle.indexOf(this);
+    if (at !== -1) this.idle.splice(at, 1);
+  }
+}

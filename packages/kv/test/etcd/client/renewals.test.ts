@@ -1,0 +1,123 @@
+/** The renewals of a client, against scripted servers, on a clock that the test advances. */
+import { ManualClock } from '@dsys/core/driver';
+import { expect, onTestFinished, test } from 'vitest';
+import { Caller } from '../../../src/etcd/client/caller.js';
+import { clientSettingsOf } from '../../../src/etcd/client/options.js';
+import { Renewals } from '../../../src/etcd/client/renewals.js';
+import { type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.js';
+
+/** Starts a server that answers at once, or when the test says so. */
+async function server(answers: boolean) {
+  const received: { call: ScriptedCall<'LeaseKeepAlive'>; answer(): void }[] = [];
+  const { url } = await scriptedEtcd({
+    LeaseKeepAlive(call, { ID }) {
+      received.push({ call, answer: () => call.send({ ID, TTL: 9 }) });
+      if (answers) received.at(-1)!.answer();
+    },
+  });
+  return { url, received, streams: () => new Set(received.map(({ call }) => call)).size };
+}
+
+function clientOf(...servers: { url: string }[]) {
+  const clock = new ManualClock();
+  const caller = new Caller(clientSettingsOf({ endpoints: servers.map(({ url }) => url), timeoutMs: 60_000 }), clock);
+  onTestFinished(() => {
+    caller.close();
+    return clock.settle();
+  });
+  const renewals = new Renewals(caller);
+  return { clock, caller, renew: (id: number, options?) => renewals.renew(BigInt(id), options) };
+}
+
+test('renewals reuse streams, and an unused stream ends after 500 ms', async () => {
+  const member = await server(true);
+  const { clock, renew } = clientOf(member);
+  expect(await Promise.all(Array.from({ length: 100 }, (_, i) => renew(i)))).toEqual(Array(100).fill(9));
+  expect(member.streams()).toBeLessThanOrEqual(32);
+
+  clock.advance(500);
+  await until(() => member.received.every(({ call }) => call.stream.readableEnded));
+  const streams = member.streams();
+  expect([await renew(1), member.streams()]).toEqual([9, streams + 1]);
+});
+
+test('a renewal does not wait behind another on its stream', async () => {
+  const member = await server(false);
+  const { renew } = clientOf(member);
+  const renewed = [renew(1), renew(2)];
+  await until(() => member.received.length === 2);
+  for (const { answer } of member.received) answer();
+  expect([await Promise.all(renewed), member.streams()]).toEqual([[9, 9], 2]);
+});
+
+test('a renewal leaves a silent member after a second', async () => {
+  const [silent, other] = [await server(false), await server(true)];
+  const { clock, renew } = clientOf(silent, other);
+  const renewed = renew(1);
+  await until(() => silent.received.length === 1);
+  clock.advance(1_000);
+  expect([await renewed, other.received.length]).toEqual([9, 1]);
+});
+
+test('a renewal stays with a member that is answering others', async () => {
+  const [busy, other] = [await server(false), await server(true)];
+  const { clock, renew } = clientOf(busy, other);
+  const renewed = [renew(1), renew(2)];
+  await until(() => busy.received.length === 2);
+  busy.received[0]!.answer();
+  await Promise.race(renewed);
+
+  clock.advance(1_000);
+  busy.received[1]!.answer();
+  expect([await Promise.all(renewed), other.received]).toEqual([[9, 9], []]);
+});
+
+test('a renewal that has tried all members stays with the last, and later renewals go elsewhere', async () => {
+  const [first, last] = [await server(false), await server(false)];
+  const { clock, renew } = clientOf(first, last);
+  const renewed = renew(1);
+  for (const { received } of [first, last]) {
+    await until(() => received.length === 1);
+    clock.advance(1_000);
+  }
+
+  const later = renew(2);
+  await until(() => first.received.length === 2);
+  for (const { received } of [first, last]) received.at(-1)!.answer();
+  expect(await Promise.all([renewed, later])).toEqual([9, 9]);
+});
+
+test('the answer for another lease renews nothing', async () => {
+  const member = await scriptedEtcd({ LeaseKeepAlive: (call) => call.send({ ID: 2n, TTL: 9 }) });
+  await expect(clientOf(member).renew(1)).rejects.toThrow('the server answered for another lease');
+});
+
+test('a late answer to an abandoned renewal is not taken for that of the next one', async () => {
+  const member = await server(false);
+  const { renew } = clientOf(member);
+  const abandoning = new AbortController();
+  const abandoned = renew(1, { signal: abandoning.signal });
+  await until(() => member.received.length === 1);
+  abandoning.abort();
+  await expect(abandoned).rejects.toMatchObject({ code: 'aborted' });
+
+  const next = renew(1);
+  await until(() => member.received.length === 2);
+  member.received[0]!.answer();
+  member.received[1]!.call.send({ ID: 1n, TTL: 0 });
+  expect(await next).toBe(0);
+});
+
+test('renewals that wait for their turn end at their timeout, and when the client closes', async () => {
+  const member = await server(false);
+  const { clock, caller, renew } = clientOf(member);
+  const codeOf = (options?) => renew(1, options).catch(({ code }) => code);
+  const others = Array.from({ length: 33 }, () => codeOf());
+  const brief = codeOf({ timeoutMs: 100 });
+  await until(() => member.received.length === 32);
+
+  clock.advance(100);
+  expect(await brief).toBe('timeout');
+  caller.close();
+  expect(await Promise.all(others)).toEqual(Array(33).fill('closed'));
+});
