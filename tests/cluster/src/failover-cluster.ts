@@ -11,7 +11,7 @@ import type { Jobs, Setup } from './failover-member.js';
 import { until } from './waiting.js';
 
 export const IDS = ['n1', 'n2', 'n3'];
-const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
+export const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
 
 type Shared = Pick<Setup, 'service' | 'checkout' | 'members' | 'secret'>;
 
@@ -63,9 +63,9 @@ export class FailoverCluster {
     return this.processes.get(id)!.child.pid!;
   }
 
-  async kill(id: string): Promise<void> {
+  async kill(id: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const running = this.processes.get(id);
-    running?.child.kill('SIGKILL');
+    running?.child.kill(signal);
     await running?.exited;
   }
 

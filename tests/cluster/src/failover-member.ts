@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Kv from '@dsys/kv';
+import type * as EtcdServer from '@dsys/kv/etcd-server';
 import type * as Raft from '@dsys/raft/service';
 import { sleep, until } from './waiting.js';
 
@@ -35,7 +36,7 @@ async function open() {
   const options = { ...given, name: 'failover', log() {} };
   if (service === 'kv') {
     const kv = await (await load<typeof Kv>('index')).openKv(options);
-    return { node: kv.node, write: (value = 'value'): Promise<unknown> => kv.put('key', value) };
+    return { kv, node: kv.node, write: (value = 'value'): Promise<unknown> => kv.put('key', value) };
   }
   const { replicate } = await load<typeof Raft>('service');
   const db = await replicate({
@@ -46,7 +47,8 @@ async function open() {
   return { node: db.node, write: (value = ''): Promise<unknown> => db.call.add(value) };
 }
 
-const { node, write } = await open();
+const { kv, node, write } = await open();
+const leases: Kv.Lease[] = [];
 let electionsWon = 0;
 let blocking: NodeJS.Timeout | undefined;
 node.on('role', ({ role }) => {
@@ -60,6 +62,21 @@ const jobs = {
     const { leader, term, ballot } = node.status() as { leader: string | null; term?: number; ballot?: object };
     return { leader, epoch: JSON.stringify(term ?? ballot), electionsWon };
   },
+
+  /** On kv: serves etcd's API, and closes gracefully at SIGTERM. */
+  async serveEtcd(listen: string) {
+    await (await load<typeof EtcdServer>('etcd-server')).serveEtcd(kv!, { listen });
+    process.on('SIGTERM', () => kv!.close().then(() => process.exit(0)));
+  },
+
+  /** On kv: keeps this many leases alive from now on. */
+  async holdLeases(count: number) {
+    while (leases.length < count) {
+      const batch = Array.from({ length: Math.min(100, count - leases.length) }, () => kv!.lease());
+      leases.push(...(await Promise.all(batch)));
+    }
+  },
+  lostLeases: async () => leases.filter(({ signal }) => signal.aborted).length,
 
   /** Writes continuously, kills or freezes the leader meanwhile, and returns the duration of the longest write. */
   async writeThroughKill(pid: number, signal: 'SIGKILL' | 'SIGSTOP' = 'SIGKILL') {

@@ -156,7 +156,17 @@ export class WideArea {
 
   private at(atMs: number, task: () => void): () => void {
     const event: Event = { atMs, task };
-    this.events.splice(this.events.findLastIndex((other) => other.atMs > atMs) + 1, 0, event);
+    const { events } = this;
+    let low = 0;
+    for (let high = events.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (events[middle]!.atMs > atMs) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    events.splice(low, 0, event);
     return () => void (event.task = null);
   }
 }
