@@ -52,6 +52,7 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'upgrades from the latest release',
       'seeded tests',
       'twin table',
+      'table of crowds',
       'old clusters',
       expect.stringMatching(/^seeds \d+\/16$/),
       expect.stringMatching(/^(extended|generated mutants of|known bugs|soak|released data) /),

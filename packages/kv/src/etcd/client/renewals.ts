@@ -75,7 +75,8 @@ export class Renewals {
       pool.answers++;
       return ttlSeconds;
     } catch (failure) {
-      this.window.restart();
+      // The next attempts go to another member, unless this one was only cancelled.
+      if (!signal.aborted) this.window.restart();
       throw failure;
     } finally {
       cancelTimer();
