@@ -21,6 +21,8 @@ export interface Leaf {
   live: number;
   /** A revision at or after the last creation or deletion of a key. `live` holds from this revision on. */
   changedAt: number;
+  /** A revision at or after the last put, which may have been an overwrite. */
+  putAt: number;
   /**
    * The number of keys at some revisions before `changedAt`, by revision. Every page of a scan counts the rest of its
    * range at that scan's revision. Neither writes nor compaction change a readable revision, so these numbers hold until
@@ -49,7 +51,7 @@ export class KeyIndex {
   constructor(versions: Versions, leafSize: number) {
     this.versions = versions;
     this.leafSize = leafSize;
-    this.leaves = [this.newLeaf(NO_BYTES, 0)];
+    this.leaves = [this.newLeaf(NO_BYTES, 0, 0)];
   }
 
   seek(key: Uint8Array): Cursor {
@@ -115,6 +117,7 @@ export class KeyIndex {
 
     leaf.slots[at] = slot;
     leaf.live += liveChange;
+    leaf.putAt = revision;
     if (liveChange !== 0 || replaced === NO_SLOT) leaf.changedAt = revision;
     if (leaf.length < this.leafSize) return;
 
@@ -137,6 +140,7 @@ export class KeyIndex {
     left.length += right.length;
     left.live += right.live;
     left.changedAt = Math.max(left.changedAt, right.changedAt);
+    left.putAt = Math.max(left.putAt, right.putAt);
     leaves.splice(first + 1, 1);
     this.refreshLeaf(first);
   }
@@ -145,7 +149,7 @@ export class KeyIndex {
     const { versions } = this;
     const left = this.leaves[i]!;
     const [last, first] = [versions.keyView(left.slots[at - 1]!), versions.keyView(left.slots[at]!)];
-    const right = this.newLeaf(first.slice(0, sharedLength(last, first) + 1), left.changedAt);
+    const right = this.newLeaf(first.slice(0, sharedLength(last, first) + 1), left.changedAt, left.putAt);
     for (const slot of left.slots.subarray(at, left.length)) {
       right.slots[right.length++] = slot;
       if (versions.endRevision(slot) === NEVER) right.live++;
@@ -168,9 +172,19 @@ export class KeyIndex {
     }
   }
 
-  private newLeaf(lowerBound: Uint8Array, changedAt: number): Leaf {
+  private newLeaf(lowerBound: Uint8Array, changedAt: number, putAt: number): Leaf {
     const [slots, abbreviations] = [new Uint32Array(this.leafSize), new Float64Array(this.leafSize)];
-    return { lowerBound, prefixLength: 0, slots, abbreviations, length: 0, live: 0, changedAt, pastCounts: null };
+    return {
+      lowerBound,
+      prefixLength: 0,
+      slots,
+      abbreviations,
+      length: 0,
+      live: 0,
+      changedAt,
+      putAt,
+      pastCounts: null,
+    };
   }
 }
 

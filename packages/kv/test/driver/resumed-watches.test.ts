@@ -112,7 +112,8 @@ async function compareWithModel(seed: number) {
     }
   }
 
-  while (watches.some(({ isReading, error }) => !isReading && !error) || clock.pending.turns > 0) {
+  await clock.settle();
+  while (watches.some(({ isReading, error }) => !isReading && !error)) {
     for (const watch of watches) read(watch);
     await clock.settle();
   }

@@ -53,8 +53,9 @@ export function* missedRevisions(store: Store, positions: Iterable<Position>): S
 /** Adds the revisions that changed a range to `found`. Returns its steps, which exceed `maxSteps` if it gave up. */
 function search({ index, versions }: Store, { request, from }: Position, maxSteps: number, found: Set<number>): number {
   let steps = 0;
-  index.visit(request, ({ slots, changedAt }, start, end) => {
-    for (let at = start; at < end && changedAt >= from; at++) {
+  index.visit(request, ({ slots, changedAt, putAt }, start, end) => {
+    const hasChanged = Math.max(changedAt, putAt) >= from;
+    for (let at = start; at < end && hasChanged; at++) {
       steps++;
       for (let slot = slots[at]!; slot !== NO_SLOT && versions.endRevision(slot) >= from; slot = versions.older(slot)) {
         if (++steps > maxSteps) return false;

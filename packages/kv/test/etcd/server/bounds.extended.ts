@@ -99,15 +99,16 @@ test('the server stops reading a stream whose responses are not read', async () 
   expect(stream.writableLength).toBeGreaterThan(0);
 });
 
-test('streams beyond maxCalls are refused, and cancelled calls leave nothing behind', async () => {
-  const { open, url, metric } = await serve({ maxCalls: 200 });
+test('calls beyond maxCalls are refused, and cancelled calls leave nothing behind', async () => {
+  const { open, url, metric } = await serve({ maxCalls: 100 });
   const other = clientOf(url);
   const before = liveBytes();
   for (let round = 0; round < 4; round++) {
     const calls = Array.from({ length: 200 }, (_, i) => open(i % 2 ? 'Watch' : 'Put'));
     for (const { stream } of calls) stream.write(Uint8Array.of(0, 0, 16, 0, 0, 1));
     await eventually(() => metric(OPEN_CALLS)).toBe(200);
-    expect(await other.put('a')).toEqual({ code: 8, message: 'etcdserver: too many requests' });
+    const refusal = { code: 8, message: 'etcdserver: too many requests' };
+    expect([await other.put('a'), await other.open('Watch').status()]).toEqual([refusal, refusal]);
     // Each call has announced 1 MiB, and sent one byte.
     expect(liveBytes() - before).toBeLessThan(32 * MIB);
     for (const { cancel } of calls) cancel();
