@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Cancellation } from '../../src/clients/cancellation.js';
 import { Deadlines } from '../../src/clients/deadlines.js';
 import { SharedBackoff } from '../../src/clients/shared-backoff.js';
@@ -103,12 +103,11 @@ test('calls for a shard that has never been reached do not poll, and are sent on
   const request = { kind: 'query', name: 'get', args: [] } as never;
   for (let i = 0; i < 100; i++) void connections.send(0, request, { atMs: 9_000, signal: undefined });
 
-  let [timers, sent] = [0, 0];
-  const wakeAfter = clock.wakeAfter.bind(clock);
-  clock.wakeAfter = (...args) => (timers++, wakeAfter(...args));
+  const wakeAfter = vi.spyOn(clock, 'wakeAfter');
   await elapse(1_000);
-  expect(timers).toBeLessThan(20);
+  expect(wakeAfter.mock.calls.length).toBeLessThan(20);
 
+  let sent = 0;
   connect({ with: () => ({ query: { get: () => sent++ } }) });
   await elapse(0);
   expect(sent).toBe(100);

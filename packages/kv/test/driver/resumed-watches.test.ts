@@ -173,7 +173,10 @@ function busyStore() {
   let reads = 0;
   const { history } = machine.store;
   const slot = history.slot.bind(history);
-  history.slot = (position) => (reads++, slot(position));
+  history.slot = (position) => {
+    reads++;
+    return slot(position);
+  };
 
   async function resume(ranges: [string, string][]) {
     const batches = ranges.map(([key, end]) => hub.open({ key: bytes(key), end: bytes(end), fromRevision: 2 }).next());

@@ -41,7 +41,7 @@ test('a full port still answers probes and accepts peers', async () => {
   const n2 = await other.port.openTransport({ ...common, peers: new Map([['n1', address]]) });
   const frames: string[] = [];
   n1.receive((from) => frames.push(from));
-  await vi.waitUntil(() => (n2.send('n1', Uint8Array.of(1)), frames.length > 0), { timeout: 60_000, interval: 5 });
+  await vi.waitUntil(() => n2.send('n1', Uint8Array.of(1)) && frames.length > 0, { timeout: 60_000, interval: 5 });
   expect(frames[0]).toBe('n2');
 });
 

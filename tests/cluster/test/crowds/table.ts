@@ -1,6 +1,5 @@
 /** The table of crowds: each kind of waiter under each fault, in virtual time. `DSYS_SEED` changes the elections. */
 import { describe, expect, test } from 'vitest';
-import { History } from '../../../../packages/kv/src/store/history.js';
 import { type Crowd, OTHER_CHANGES } from './crowds.js';
 import { FAULTS, type Fault, OUTAGE_MS, Testbed } from './testbed.js';
 
@@ -14,20 +13,18 @@ const MAX_FRAMES_BEFORE_WRITE = 1_000;
 /** A search for one revision reads about 15 changes, and a run of a job needs several. */
 const MAX_READS_PER_WAITER = 300;
 
-/** Returns the result of some work, and the number of times that it read the history of a store. */
-async function countingReads<T>(work: () => Promise<T>): Promise<[T, number]> {
-  const { slot } = History.prototype;
+/** Returns the result of some work, and the number of changes that it read from the holder's store, if there is one. */
+async function countingReads<T>({ holder }: Testbed, work: () => Promise<T>): Promise<[T, number]> {
   let reads = 0;
-  History.prototype.slot = function (position) {
-    reads++;
-    return slot.call(this, position);
-  };
-
-  try {
-    return [await work(), reads];
-  } finally {
-    History.prototype.slot = slot;
+  if ('backend' in holder) {
+    const { history } = holder.backend.parts.local.store;
+    const slot = history.slot.bind(history);
+    history.slot = (position: number) => {
+      reads++;
+      return slot(position);
+    };
   }
+  return [await work(), reads];
 }
 
 export async function gather(crowd: Crowd, size: number, roundTripMs = ROUND_TRIP_MS) {
@@ -65,7 +62,7 @@ async function disturb(crowd: Crowd, size: number, fault: Fault) {
     const during = area.sleep(OUTAGE_MS).then(() => bed.work - before);
     const [work, frames] = await Promise.all([during, framesBeforeWrite(), fault(bed)]);
     await area.sleep(SETTLE_MS);
-    const [lost, historyReads] = await countingReads(waiting.finish);
+    const [lost, historyReads] = await countingReads(bed, waiting.finish);
     return { work, frames, lost, historyReads };
   });
 }

@@ -118,7 +118,12 @@ export const serveOptions = (): Option[] => [
     new Option('--insecure-clients', 'accept clients without certificates from other machines'),
     listOption('--allowed-hosts <names>', 'further host names that plaintext HTTP requests may use'),
     integerOption('--max-connections <n>', 'maximum number of connections (default: 8192)', 1, MAX_INT32),
-    integerOption('--max-calls <n>', 'maximum number of open calls, and separately of streams (default: 8192)', 1, MAX_INT32),
+    integerOption(
+      '--max-calls <n>',
+      'maximum number of open calls, and separately of streams (default: 8192)',
+      1,
+      MAX_INT32,
+    ),
     integerOption('--max-watches <n>', 'maximum number of watches (default: 100000)', 1, ANY),
     integerOption(
       '--progress-interval-ms <n>',

@@ -22,7 +22,7 @@ export interface Route {
   readonly metrics: MethodMetrics;
 }
 
-/** What the calls of one class hold. */
+/** The resources that the calls of one class hold. */
 interface Usage {
   openCalls: number;
   runningCalls: number;
