@@ -11,6 +11,9 @@ import { describeError, PoolError } from './errors.js';
 import type { Settings } from './options.js';
 import type { FailoverThrottle } from './overload.js';
 
+/** Number of rejected nodes after which a lookup checks whether any node qualifies. */
+const LONG_WALK = 16;
+
 export function checkRanked({ capabilities }: Placement): void {
   if (!capabilities.owners) {
     throw outOfRange('placement', 'a strategy with owners(), such as Ring, to use failover', capabilities.strategy);
@@ -123,9 +126,17 @@ export class Router<N extends RingNode, C> {
   }
 
   private firstOf(key: Key, accepts: (endpoint: Endpoint<N, C>) => boolean): Endpoint<N, C> | undefined {
-    const skip = (node: N): boolean => !accepts(this.endpointOf(node));
+    // If no node qualifies, the walk would take about N ln N steps to meet them all. A long one therefore checks the list.
+    let rejected = 0;
+    let isHopeless = false;
+    const skip = (node: N): boolean => {
+      if (accepts(this.endpointOf(node))) return false;
+      isHopeless = ++rejected === LONG_WALK && !this.list.some(accepts);
+      return !isHopeless;
+    };
+
     const [node] = (this.placement as Ranked<N>).owners(this.hashedPart(key), { n: 1, skip });
-    return node === undefined ? undefined : this.endpointOf(node);
+    return node === undefined || isHopeless ? undefined : this.endpointOf(node);
   }
 
   private endpointOf(node: N): Endpoint<N, C> {
