@@ -146,6 +146,7 @@ const GENERATED = new Set([
   '.results',
   '.reference',
   '.snippets',
+  '.programs',
   'coverage',
 ]);
 

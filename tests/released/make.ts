@@ -7,7 +7,7 @@
  * installed checkout instead. Data that has its own commit is written only with `--only data`.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +16,7 @@ import { gzipSync } from 'node:zlib';
 import { type BuildOptions, type BuildResult, build } from 'esbuild';
 import ts from 'typescript';
 import { extract } from '../../scripts/check/snippets/extract.js';
-import { archiveBundle, archiveData, type BundleName } from './test/archive.js';
+import { archiveBundle, archiveData, archivePrograms, type BundleName, frozenPrograms, UNPACKED, unpackPrograms } from './test/archive.js';
 import { listExports } from './test/list-exports.js';
 import {
   COMMITS,
@@ -56,13 +56,13 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
   '0.0.0-alpha': {
     parts: ['node', 'data', 'programs', 'exports'],
     node: { program: 'examples/lin-kv/main.ts' },
-    dataWriter: ['write-data-0.0.0-alpha.ts', 'vectors/0.0.0-alpha/examples/http-kv/store.ts'],
+    dataWriter: ['write-data-0.0.0-alpha.ts', 'vectors/.programs/0.0.0-alpha/examples/http-kv/store.ts'],
     compiledSnippets: false,
   },
   '0.0.0-beta': {
     parts: ['node', 'clients', 'data', 'programs', 'exports'],
     node: { module: 'node-api.ts' },
-    dataWriter: ['write-data-0.0.0-beta.ts', 'clusters-0.0.0-beta.ts', 'vectors/0.0.0-beta/examples/http-kv/store.ts'],
+    dataWriter: ['write-data-0.0.0-beta.ts', 'clusters-0.0.0-beta.ts', 'vectors/.programs/0.0.0-beta/examples/http-kv/store.ts'],
     compiledSnippets: true,
   },
   '0.1.0': {
@@ -73,7 +73,7 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
       'clusters-0.1.0.ts',
       'clusters-0.0.0-beta.ts',
       'service-api-0.1.0.ts',
-      'vectors/0.1.0/examples/http-kv/store.ts',
+      'vectors/.programs/0.1.0/examples/http-kv/store.ts',
     ],
     compiledSnippets: true,
   },
@@ -224,6 +224,8 @@ function entryOf(module: string): BuildOptions {
 
 async function writeData(): Promise<void> {
   const { dataWriter } = recipe;
+  // The oldest writers import a frozen example.
+  unpackPrograms(release);
   // A writer finds the release's `dsys` command by a relative path, so its copy must be at the same depth as `test/`.
   mkdirSync(join(tree, 'tests/released'), { recursive: true });
   const scratch = mkdtempSync(join(tree, 'tests/released/scratch-'));
@@ -235,55 +237,62 @@ async function writeData(): Promise<void> {
     await bundle({ entryPoints, outfile, nodePaths: [join(tree, 'examples/node_modules')] });
     const { signal } = spawnSync(process.execPath, [outfile, folder], { stdio: 'inherit' });
     if (signal !== 'SIGKILL') throw new Error(`${dataWriter[0]} exited before it had written all data.`);
-    cleared('data');
+    rmSync(join(vectors, 'data'), { recursive: true, force: true });
     await archiveData(release, folder);
   } finally {
     for (const each of [scratch, folder]) rmSync(each, { recursive: true, force: true });
   }
 }
 
-function writePrograms(): void {
+/** Replaces the release's programs in the archive, except for those in `usage/`, which are written by hand. */
+async function writePrograms(): Promise<void> {
   const files = git('ls-files').split('\n');
   const example = /^examples\/(?!test\/)(?:.+\.ts|services\/deployment\/.+\.mjs)$/;
-  writeExamples(files.filter((name) => example.test(name) && !name.endsWith('.config.ts')));
-  writeSnippets(files.filter((name) => /(?:^|\/)README\.md$|^apps\/docs\/guide\/.+\.md$/.test(name)));
+  const programs = new Map([
+    ...newExamples(files.filter((name) => example.test(name) && !name.endsWith('.config.ts'))),
+    ...newSnippets(files.filter((name) => /(?:^|\/)README\.md$|^apps\/docs\/guide\/.+\.md$/.test(name))),
+  ]);
+
+  const kept = [...frozenPrograms()].filter(
+    ([path]) => !path.startsWith(`${release}/`) || path.startsWith(`${release}/usage/`),
+  );
+  const added = [...programs].map(([path, contents]) => [`${release}/${path}`, contents] as const);
+  await archivePrograms(new Map([...kept, ...added]));
+  rmSync(join(UNPACKED, release), { recursive: true, force: true });
 }
 
-/** Copies the example files that are new or changed, and every file that they import. */
-function writeExamples(files: readonly string[]): void {
-  cleared('examples');
+/** Returns the example files that are new or changed, and every file that they import. */
+function newExamples(files: readonly string[]): Map<string, Buffer> {
+  const frozen = frozenPrograms();
+  const read = (file: string): Buffer => readFileSync(join(tree, file));
   const isFrozen = (file: string): boolean =>
-    earlierReleases.some((earlier) => {
-      const path = join(VECTORS[earlier], file);
-      return existsSync(path) && readFileSync(path).equals(readFileSync(join(tree, file)));
-    });
+    earlierReleases.some((earlier) => frozen.get(`${earlier}/${file}`)?.equals(read(file)));
   const needed = new Set(files.filter((file) => !isFrozen(file)));
   // Iterating over a Set also visits the elements that the loop adds.
   for (const file of needed) {
-    cpSync(join(tree, file), join(vectors, file));
-    for (const { fileName } of ts.preProcessFile(readFileSync(join(tree, file), 'utf8')).importedFiles)
+    for (const { fileName } of ts.preProcessFile(`${read(file)}`).importedFiles)
       if (fileName.startsWith('.')) needed.add(posix.join(posix.dirname(file), fileName.replace(/\.js$/, '.ts')));
   }
+  return new Map([...needed].map((file) => [file, read(file)]));
 }
 
-/** Extracts the programs of Markdown pages. Duplicates are found by content, because names include a line number. */
-function writeSnippets(pages: readonly string[]): void {
-  const [runnable, compiled] = [cleared('pages'), cleared('compiled')];
+/** Extracts the new programs of Markdown pages. Duplicates are found by content, because names include a line number. */
+function newSnippets(pages: readonly string[]): Map<string, Buffer> {
   const frozen = new Set(
-    earlierReleases.flatMap((earlier) => {
-      const folder = join(VECTORS[earlier], 'pages');
-      return readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'));
-    }),
+    [...frozenPrograms()]
+      .filter(([path]) => earlierReleases.some((earlier) => path.startsWith(`${earlier}/pages/`)))
+      .map(([, contents]) => `${contents}`),
   );
+  const snippets = new Map<string, Buffer>();
   for (const page of pages) {
     for (const { run, line, language, lines } of extract(page, readFileSync(join(tree, page), 'utf8')).snippets) {
       const text = `${lines.map((each) => each.text).join('\n')}\n`;
       if (frozen.has(text) || !(run || (recipe.compiledSnippets && language === 'ts'))) continue;
-      const folder = run ? runnable : compiled;
-      mkdirSync(folder, { recursive: true });
-      writeFileSync(join(folder, `${page.replace(/\.md$/, '').replaceAll('/', '-')}-${line}.${language}`), text);
+      const name = `${page.replace(/\.md$/, '').replaceAll('/', '-')}-${line}.${language}`;
+      snippets.set(`${run ? 'pages' : 'compiled'}/${name}`, Buffer.from(text));
     }
   }
+  return snippets;
 }
 
 /** Lists the names that no earlier release has. */
@@ -291,13 +300,6 @@ function writeExports(): void {
   const frozen = new Set(earlierReleases.flatMap(frozenExports));
   const added = listExports(tree).filter((name) => !frozen.has(name));
   writeFileSync(join(vectors, EXPORTS_FILE), gzipSync(`${added.join('\n')}\n`, { level: 9 }));
-}
-
-/** Deletes one of the release's vector directories and returns its path. */
-function cleared(name: string): string {
-  const folder = join(vectors, name);
-  rmSync(folder, { recursive: true, force: true });
-  return folder;
 }
 
 function bundle(options: BuildOptions): Promise<BuildResult> {

@@ -2,7 +2,8 @@
  * Frozen data is stored in tar archives with Brotli compression. Most of it is the preallocated space of log segments,
  * so each cluster has its own archive, and a test decompresses only the cluster that it opens.
  */
-import { readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
@@ -17,6 +18,12 @@ const LOOSE_FILES = 'files';
 
 /** The bundles of all releases share one archive, so that a release adds little more than the code that it changed. */
 const BUNDLES = join(import.meta.dirname, 'vectors', 'bundles.tar.br');
+
+/** The programs of all releases share one archive too, which also keeps their outdated code out of searches. */
+const PROGRAM_ARCHIVE = join(import.meta.dirname, 'vectors', 'programs.tar.br');
+
+/** The directory into which the programs are unpacked. Git ignores it. */
+export const UNPACKED: string = join(import.meta.dirname, 'vectors', '.programs');
 
 export type BundleName = 'node' | 'clients' | 'pbft';
 
@@ -71,6 +78,32 @@ export function frozenBundle(release: Release, name: BundleName): Buffer {
 export async function archiveBundle(release: Release, name: BundleName, source: Uint8Array): Promise<void> {
   const bundles = new Map(readArchive(BUNDLES)).set(`${release}/${name}.mjs`, Buffer.from(source));
   await writeArchive(BUNDLES, bundles, constants.BROTLI_MAX_QUALITY);
+}
+
+/** Returns the programs of all releases, by paths such as `0.9.0/examples/sketches/heavy-hitters.ts`. */
+export const frozenPrograms = (): Files => readArchive(PROGRAM_ARCHIVE);
+
+/** Replaces the programs of all releases. */
+export function archivePrograms(programs: Files): Promise<void> {
+  const sorted = [...programs].sort(([a], [b]) => (a < b ? -1 : 1));
+  return writeArchive(PROGRAM_ARCHIVE, new Map(sorted), constants.BROTLI_MAX_QUALITY);
+}
+
+/**
+ * Returns the directory of a release's programs, after writing those that are missing or differ there. The type check and
+ * several test files may do so at the same time, so each file appears at once, by a rename.
+ */
+export function unpackPrograms(release: Release): string {
+  const partial = join(UNPACKED, `${randomUUID()}.partial`);
+  for (const [path, contents] of frozenPrograms()) {
+    const file = join(UNPACKED, path);
+    if (!path.startsWith(`${release}/`) || (existsSync(file) && readFileSync(file).equals(contents))) continue;
+
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(partial, contents);
+    renameSync(partial, file);
+  }
+  return join(UNPACKED, release);
 }
 
 async function writeArchive(file: string, contents: Files, quality: number): Promise<void> {

@@ -7,8 +7,9 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { extractCluster } from './archive.js';
-import { decode, encode, Store } from './vectors/0.0.0-alpha/examples/http-kv/store.js';
+import { extractCluster, unpackPrograms } from './archive.js';
+
+const { decode, encode, Store } = await import(join(unpackPrograms('0.0.0-alpha'), 'examples/http-kv/store.ts'));
 
 let folder: string;
 beforeEach(async () => {

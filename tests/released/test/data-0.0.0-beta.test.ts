@@ -16,7 +16,7 @@ import { type MemoryNetwork, memoryNetwork, type Transport } from '@dsys/transpo
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
-import { extractCluster, frozenBackup } from './archive.js';
+import { extractCluster, frozenBackup, unpackPrograms } from './archive.js';
 import {
   bytes,
   CLIENT_KEYS,
@@ -33,7 +33,8 @@ import {
   text,
   until,
 } from './clusters-0.0.0-beta.js';
-import { decode, encode, Store } from './vectors/0.0.0-beta/examples/http-kv/store.js';
+
+const { decode, encode, Store } = await import(join(unpackPrograms('0.0.0-beta'), 'examples/http-kv/store.ts'));
 
 /** Long enough that no request times out on a slow machine. */
 const NO_TIMEOUT_MS = 600_000;

@@ -2,6 +2,7 @@
  * The current code reads exactly what release 0.1.0 read from the directories and backups that it wrote. The members
  * restart at their recorded addresses.
  */
+import { join } from 'node:path';
 import { type KvMember, restoreKv } from '@dsys/kv';
 import { PbftClient } from '@dsys/pbft/clients';
 import { openBackup, PbftNode, type PbftNodeOptions, restoreReplica, serveClients } from '@dsys/pbft/driver';
@@ -10,6 +11,7 @@ import { restoreStore } from '@dsys/quorum/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
+import { unpackPrograms } from './archive.js';
 import { CLIENT_KEYS, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, replicaKey, THREE, until } from './clusters-0.0.0-beta.js';
 import {
   ADDED_CLIENT_KEY,
@@ -30,7 +32,8 @@ import {
 import { useReleasedData } from './released-data.js';
 import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 import { openKv, openQuorum } from './service-api-0.1.0.js';
-import { decode, encode, Store } from './vectors/0.1.0/examples/http-kv/store.js';
+
+const { decode, encode, Store } = await import(join(unpackPrograms('0.1.0'), 'examples/http-kv/store.ts'));
 
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.1.0');
 

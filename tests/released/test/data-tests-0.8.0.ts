@@ -1,10 +1,11 @@
 /** Tests of the samples that `write-data-0.8.0.ts` writes. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { unpackPrograms } from './archive.js';
 import { THREE } from './clusters-0.0.0-beta.js';
 import { LIST, upTo } from './clusters-0.8.0.js';
 import { useReleasedData } from './released-data.js';
-import { type Release, VECTORS } from './releases.js';
+import type { Release } from './releases.js';
 import { replicateOnPaxos } from './service-api-0.7.0.js';
 import { TAGGED_VALUES } from './sqlite-example.js';
 import { testSqlite } from './sqlite-tests.js';
@@ -37,7 +38,7 @@ export function testData(release: Release): void {
     {
       name: 'sqlite-snapshot',
       description: 'a snapshot, and one member that keeps the example of 0.8.0',
-      exampleOfN1: join(VECTORS['0.8.0'], 'examples/advanced/sqlite'),
+      exampleOfN1: join(unpackPrograms('0.8.0'), 'examples/advanced/sqlite'),
     },
   ]);
 }

@@ -7,16 +7,17 @@ import { text } from 'node:stream/consumers';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { program } from '../../../scripts/check/program.js';
+import { unpackPrograms } from './archive.js';
 import { until } from './clusters-0.0.0-beta.js';
-import { type Release, VECTORS } from './releases.js';
+import type { Release } from './releases.js';
 import { freeAddresses } from './rolling-upgrade.js';
 
 export function testDeploymentExample(release: Release): void {
   test("the deployment example's member serves its client, and stops cleanly", async () => {
-    const root = join(VECTORS[release], 'examples/services/deployment');
+    const root = join(unpackPrograms(release), 'examples/services/deployment');
     const bundles = new Bundles(root, ['member.mjs']);
     // Only 0.6.0 has the client, because a release's directory omits unchanged programs.
-    const clients = new Bundles(join(VECTORS['0.6.0'], 'examples/services/deployment'), ['client.mjs']);
+    const clients = new Bundles(join(unpackPrograms('0.6.0'), 'examples/services/deployment'), ['client.mjs']);
     // The member hashes the source of its application.
     copyFileSync(join(root, 'guests.mjs'), join(bundles.folder, 'guests.mjs'));
     const { n1, ...listeners } = await freeAddresses(['n1', 'ADMIN', 'GATE']);

@@ -3,9 +3,9 @@
  * little, need a database server, or take long.
  */
 import { expect, test } from 'vitest';
+import { unpackPrograms } from './archive.js';
 import { testCompilation, testPrograms } from './program-tests.js';
 import { ReleasedPrograms } from './released-programs.js';
-import { VECTORS } from './releases.js';
 
 testPrograms('0.5.0', {
   examples: {
@@ -19,7 +19,7 @@ testPrograms('0.5.0', {
 });
 
 test.each(['usage/pool.ts', 'usage/custom-transport.ts'])('%s prints its documented output', async (file) => {
-  const programs = new ReleasedPrograms(VECTORS['0.5.0'], [file]);
+  const programs = new ReleasedPrograms(unpackPrograms('0.5.0'), [file]);
   expect(await programs.runPages([file])).toEqual({ mismatches: [], unknownOptions: [] });
 });
 

@@ -11,7 +11,7 @@ import { encodeCommand, withSessions } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { encode, Store } from './vectors/0.0.0-alpha/examples/http-kv/store.js';
+import { encode, Store } from './vectors/.programs/0.0.0-alpha/examples/http-kv/store.js';
 
 const folder = process.argv[2]!;
 const text = (line: string): Uint8Array => new TextEncoder().encode(line);

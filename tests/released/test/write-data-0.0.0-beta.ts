@@ -29,7 +29,7 @@ import {
   THREE,
   until,
 } from './clusters-0.0.0-beta.js';
-import { encode, Store } from './vectors/0.0.0-beta/examples/http-kv/store.js';
+import { encode, Store } from './vectors/.programs/0.0.0-beta/examples/http-kv/store.js';
 
 const folder = process.argv[2]!;
 /** Segments are preallocated. This size is small but fits the largest record of every protocol. */

@@ -42,7 +42,7 @@ import {
   valueOfEveryType,
 } from './clusters-0.1.0.js';
 import { connect, openKv, openQuorum } from './service-api-0.1.0.js';
-import { encode, Store } from './vectors/0.1.0/examples/http-kv/store.js';
+import { encode, Store } from './vectors/.programs/0.1.0/examples/http-kv/store.js';
 
 const folder = process.argv[2]!;
 type Application = ReturnType<typeof ledgerWith>;

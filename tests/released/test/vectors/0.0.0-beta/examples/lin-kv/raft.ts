@@ -1,9 +1,0 @@
-import { startLog } from './log.js';
-import type { Protocol } from './service.js';
-
-/** A log that its leader writes, and that a majority has. */
-export const raft: Protocol = {
-  name: 'raft',
-  number: 1,
-  start: async (parts) => startLog((await import('@dsys/raft/driver')).RaftNode, parts),
-};
