@@ -79,6 +79,12 @@ test('the log is compacted once per 64 rounds, and keeps the vote and the promis
   for (const round of [63, 64, 65]) receive(harness, prepare(ballotOf(round)));
   expect(pendingWrites(harness)).toEqual([['vote'], ['promise'], ['identity', 'vote', 'promise'], ['promise']]);
   expect(harness.node('n1').writing.map((write) => 'compactTo' in write)).toEqual([false, false, true, false]);
+});
+
+test('in a bare core, a promise is essential even behind a vote, unless its compaction rewrites the vote', () => {
+  const harness = new Harness({}, { tolerateLastingFaults: undefined });
+  receive(harness, accept(ballotOf(3)));
+  for (const round of [63, 64, 65]) receive(harness, prepare(ballotOf(round)));
   expect(harness.node('n1').writing.map(({ essential }) => essential)).toEqual([false, true, false, true]);
 });
 

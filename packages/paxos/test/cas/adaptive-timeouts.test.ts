@@ -68,10 +68,12 @@ test.each([
 test.each(['promise', 'accepted'] as const)(
   'only a late %s extends the timeout, and only after one expired',
   (type) => {
-    const harness = new Harness();
+    const harness = new Harness({}, ['n1', 'n2', 'n3', 'n4', 'n5']);
     const respond = (round: number) =>
       receive(harness, 'n2', { type, key: 'a', ballot: ballotOf(round, 'n1'), vote: null, floor: null });
     harness.ask('n1', 'set', '1');
+    // Without any response, the timeout would repeat the first ballot instead of starting the second.
+    receive(harness, 'n3', { type: 'promise', key: 'a', ballot: ballotOf(1, 'n1'), vote: null, floor: null });
     respond(9);
     harness.wake('n1');
     respond(2);

@@ -1,8 +1,8 @@
 /** The scenario harness for CASPaxos. A filter's `type` matches a message that has a part of that type. */
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import {
+  type CasCoreOptions,
   type CasMessage,
-  type CasOptions,
   type CasPaxosCore,
   type CasTypes,
   casPaxos,
@@ -12,9 +12,13 @@ import {
 const append = (value: Uint8Array | null, more: Uint8Array) => new Uint8Array([...(value ?? []), ...more]);
 
 export class Harness extends Scenario<CasTypes, CasPaxosCore> {
-  constructor(options: CasOptions = {}, ids = ['n1', 'n2', 'n3']) {
+  constructor(options: CasCoreOptions = {}, ids = ['n1', 'n2', 'n3']) {
     const members = ids.map((id) => ({ id, address: `at ${id}` }));
-    super(casPaxos({ cluster: 'test', members, changes: { append } }), { retryMs: { min: 1, max: 1 }, ...options });
+    super(casPaxos({ cluster: 'test', members, changes: { append } }), {
+      tolerateLastingFaults: true,
+      retryMs: { min: 1, max: 1 },
+      ...options,
+    });
     this.join(...ids);
   }
 

@@ -155,11 +155,14 @@ test.each([
   expect(harness.outcome(ref)).toBe(outcome);
 });
 
-test('a chosen change completes once a majority of the target has persisted it, however long that takes', () => {
-  const harness = new Harness({ requestTimeoutMs: 1_000 });
+test.each([
+  ['within requestTimeoutMs', {}, 500],
+  ['however late in a bare core', { tolerateLastingFaults: undefined }, 3_000],
+])('a chosen change completes once a majority of the target has persisted it, %s', (_, options, silenceMs) => {
+  const harness = new Harness({ requestTimeoutMs: 1_000, ...options });
   const ref = harness.change('n1', TARGET);
   receive(harness, 'n2', configuration(3, TARGET, null));
-  runFor(harness, 3_000, ['n1']);
+  runFor(harness, silenceMs, ['n1']);
   expect([harness.outcome(ref), isProposing(harness)]).toEqual([null, false]);
   receive(harness, 'n4', adopted());
   expect(harness.outcome(ref)).toBe('changed');

@@ -6,6 +6,9 @@ import { accept, ballotOf, commit, flushed, led, pendingRecords, prepare, receiv
 const FIRST = ballotOf(1, 'n1');
 const SECOND = ballotOf(2, 'n2');
 
+/** In a new ballot, a follower also requests its last chosen slot, to compare it with the leader's. */
+const HISTORY_CHECK = { missing: 1 };
+
 test('an acceptor ignores candidates for exactly one election timeout after it hears the leader', () => {
   const harness = led();
   harness.now += 299;
@@ -104,7 +107,8 @@ test('a vote from an older ballot is neither acknowledged nor applied until the 
   receive(harness, 'n1', 'n3', accept(FIRST, 2, ['old']));
   harness.flush('n3');
   receive(harness, 'n2', 'n3', { ...accept(SECOND, 2), chosenIndex: 2 });
-  expect(flushed(harness, 'n3')).toMatchObject([{ type: 'accepted', ballot: SECOND, index: 1 }]);
+  const response = { type: 'accepted', ballot: SECOND, index: 1 };
+  expect(flushed(harness, 'n3')).toMatchObject([{ ...response, ...HISTORY_CHECK }, response]);
   expect(harness.applied('n3')).toEqual(['a']);
   expect(receive(harness, 'n2', 'n3', { ...accept(SECOND, 2, ['new']), chosenIndex: 2 })).toEqual([]);
   expect(harness.applied('n3')).toEqual(['a']);
@@ -116,7 +120,8 @@ test('a heartbeat in a new ballot is acknowledged only after the promise is dura
   const harness = led();
   expect(receive(harness, 'n2', 'n3', accept(SECOND, 2))).toEqual([]);
   expect(pendingRecords(harness, 'n3')).toEqual(['promise']);
-  expect(flushed(harness, 'n3')).toMatchObject([{ type: 'accepted', ballot: SECOND, round: 1 }]);
+  const response = { type: 'accepted', ballot: SECOND, round: 1 };
+  expect(flushed(harness, 'n3')).toMatchObject([{ ...response, ...HISTORY_CHECK }, response]);
 });
 
 test('a flush that does not include the latest promise sends nothing', () => {

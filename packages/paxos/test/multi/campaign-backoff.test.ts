@@ -33,7 +33,8 @@ describe('a candidate that is always defeated', () => {
   });
 
   test('never pauses in a bare core by default, so that recordings replay', () => {
-    expect(waitsOf(new Harness(), 5)).toEqual(Array(5).fill(TIMEOUT_MS));
+    const harness = new Harness(undefined, { tolerateLastingFaults: undefined });
+    expect(waitsOf(harness, 5)).toEqual(Array(5).fill(TIMEOUT_MS));
   });
 
   test('stops pausing once a slot is chosen', () => {

@@ -204,7 +204,9 @@ test('a chunk is not acknowledged in a ballot whose promise is not durable', () 
   const chunk = nextChunk(harness).message as Extract<ReturnType<typeof sent>[0], { type: 'chunk' }>;
   for (const _ of ['first', 'duplicate'])
     expect(receive(harness, 'n2', 'n3', { ...chunk, ballot: SECOND })).toEqual([]);
-  expect(flushed(harness, 'n3')).toMatchObject([{ ballot: SECOND, offset: 2 }]);
+  // In the new ballot, n3 also requests its last chosen slot for the history check.
+  const response = { ballot: SECOND, offset: 2 };
+  expect(flushed(harness, 'n3')).toMatchObject([{ ...response, missing: 1 }, response]);
 });
 
 test('a snapshot keeps the votes after it', () => {

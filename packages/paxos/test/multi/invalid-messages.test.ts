@@ -1,6 +1,6 @@
 /** For every Multi-Paxos message, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, type Row, snapshotInfo, type Table, testInvalidMessages } from '@dsys/scenario-kit';
-import type { Ballot, LogMessage, MultiPaxosOptions, MultiPaxosTypes } from '../../src/index.js';
+import type { Ballot, LogMessage, MultiPaxosCoreOptions, MultiPaxosTypes } from '../../src/index.js';
 import { otherBallots } from '../ballot-rows.js';
 import { Harness } from './harness.js';
 
@@ -11,7 +11,7 @@ const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Returns a function that calls `act` on a new cluster, in which n1 leads in round 2 and one command is chosen. */
 const after =
-  (act: (harness: Harness) => unknown, ids = FIVE.slice(0, 3), options: MultiPaxosOptions = {}) =>
+  (act: (harness: Harness) => unknown, ids = FIVE.slice(0, 3), options: MultiPaxosCoreOptions = {}) =>
   (): Harness => {
     const harness = new Harness(ids, options);
     for (const leader of ['n3', 'n1']) {
@@ -267,11 +267,23 @@ const tables: Table<LogMessage, Harness>[] = [
     rows: {
       ...ANY,
       'a duplicate': duplicate,
-      'a later request while the round for the previous one is in flight': (_, harness, valid) => {
+      'a receiver that has restarted': (_, harness) => harness.restart('n1'),
+    },
+  },
+  {
+    type: 'readIndex',
+    from: 'n2',
+    to: 'n1',
+    arrange: after((harness) => harness.read('n2'), undefined, { readOverlapMs: null }),
+    rows: {
+      'without readOverlapMs, a later request while the round for the previous one is in flight': (
+        _,
+        harness,
+        valid,
+      ) => {
         harness.inject(valid);
         return { number: 2 };
       },
-      'a receiver that has restarted': (_, harness) => harness.restart('n1'),
     },
   },
   {

@@ -42,7 +42,8 @@ test('an unanswered request is repeated every heartbeat interval, and each read 
   harness.now += 1;
   const second = harness.read('n2');
   harness.drop();
-  for (const afterMs of [70, 140, 210, 280]) {
+  // The second read gets its own request after `readOverlapMs`, which also covers the first.
+  for (const afterMs of [4, 74, 144, 214, 284]) {
     harness.wake('n2');
     expect([harness.now - start, sent(harness)]).toMatchObject([afterMs, [{ type: 'readIndex', number: 2 }]]);
     receive(harness, 'n1', 'n2', accept(ballotOf(1, 'n1'), 2));

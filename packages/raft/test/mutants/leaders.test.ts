@@ -102,6 +102,8 @@ test('R16: acknowledged entries are not resent', () => {
   harness.drop();
   inject(harness, 'n2', 'n1', matched(term, last, round));
   expect(harness.state('n1').progress.get('n2')).toMatchObject({ matchIndex: last, nextIndex: last + 1 });
+  // The probe did not include the last entry, so the leader sends it once for comparison (`sendSkippedEntries`).
+  expect(harness.take({ from: 'n1', to: 'n2' })).toMatchObject([{ message: { entries: [{ index: last }] } }]);
   harness.propose('n1', 'c');
   expect(harness.take('n1', 'n2').message).toMatchObject({ prevLogIndex: last, entries: [{ index: last + 1 }] });
 });

@@ -204,7 +204,8 @@ describe('replication', () => {
   });
 
   test('a lagging follower is throttled to a quarter more than was committed, for one heartbeat interval', () => {
-    const harness = leading({ windowBytes: 1000, appendBytes: 40 });
+    // A node would count four small commands per interval as idle.
+    const harness = leading({ windowBytes: 1000, appendBytes: 40, idleBytesPerSecond: 0 });
     const nextInterval = () => {
       harness.wake('n1', harness.now + 20);
       harness.settle(['n1', 'n2']);

@@ -7,9 +7,12 @@ const TERM = 2;
 const HINT = { type: 'read', slowLinks: [{ type: 'slowLink', peer: 'n2', maxSilenceMs: 1_000 }] };
 const message = (type: string, term = TERM) => ({ type: 'receive', from: 'n2', message: { type, term } });
 
-/** Returns whether the monitor accepts a heartbeat from a leader that was elected at time 0 and had these inputs. */
+/**
+ * Returns whether the monitor accepts a heartbeat from a leader that was elected at time 0 and had these inputs. Its reads
+ * do not overlap, because the monitor would then allow a few late rounds for them.
+ */
 function acceptsHeartbeat(inputsByTime: Record<number, object>, heartbeatAt: number): boolean {
-  const harness = new Harness(3, { electionTimeoutMs: { min: 300, max: 300 }, heartbeatMs: 50 });
+  const harness = new Harness(3, { electionTimeoutMs: { min: 300, max: 300 }, heartbeatMs: 50, readOverlapMs: null });
   harness.elect('n1');
   expect(harness.state('n1').term).toBe(TERM);
   const { core } = harness.node('n1');
