@@ -10,7 +10,7 @@ import { startHighlighter } from './highlighting.js';
 import { hashesForSearch, trimPageHashes } from './lazy-metadata.js';
 import { devListingPages, writeListingPages } from './listing-pages.js';
 import { writeLlmsTxt } from './llms-txt.js';
-import { sectionRedirects, writeRedirects } from './redirects.js';
+import { writeRedirects } from './redirects.js';
 import { repositoryLinks } from './repository-links.js';
 import { runnableBlocks } from './runnable-blocks.js';
 import { sandboxBundles } from './sandbox-bundles.js';
@@ -94,7 +94,6 @@ export default defineConfig({
     search: { provider: 'local', options: search },
     footer: { message: 'MIT licence. This site has no tracking and makes no requests to other hosts.' },
   },
-  transformHead: ({ page }) => sectionRedirects(page),
   buildEnd(site) {
     writeListingPages(site);
     writeLlmsTxt(site);

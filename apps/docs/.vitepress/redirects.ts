@@ -1,52 +1,17 @@
-/** Keeps old URLs working. */
+/** Writes pages that redirect, mainly from the address that TypeDoc would give a symbol to the page that shows it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { HeadConfig, SiteConfig } from 'vitepress';
-import { DOCS } from '../build/paths.js';
+import type { SiteConfig } from 'vitepress';
 
-/** Returns a script that goes to the new address of the URL's section, or else to `url` if there is one. */
-function redirectScript(url: string | undefined, sections: readonly string[][]): string {
-  const toPage = url === undefined ? '' : `location.replace('${url}'${url.includes('#') ? '' : ' + location.hash'})`;
-  if (sections.length === 0) return toPage;
-  const lookup = `const to = new Map(${JSON.stringify(sections)}).get(location.hash);`;
-  return `{ ${lookup} if (to) location.replace(to); else { ${toPage} } }`;
-}
-
-const redirectTo = (url: string, sections: readonly string[][] = []): string => `<!doctype html>
+const redirectTo = (url: string): string => `<!doctype html>
 <html lang="en">
 <title>Moved · dsys</title>
-<script>${redirectScript(url, sections)}</script>
+<script>location.replace('${url}'${url.includes('#') ? '' : ' + location.hash'})</script>
 <a href="${url}">This page has moved.</a>
 </html>
 `;
 
-/** Pairs of an old and a new address. Each is a guide's name, or a path from `guide/`, with an optional fragment. */
-const MOVES = Object.entries<string>(JSON.parse(readFileSync(join(DOCS, '.vitepress/moved-guides.json'), 'utf8')));
-
-/** Returns the URL of the address `to`, relative to the page at the address `from`. */
-function urlOf(to: string, from: string): string {
-  return posix.relative(posix.dirname(`/guide/${from}`), `/guide/${to.replace(/#|$/, '.html$&')}`);
-}
-
-/** Returns the fragments of a page that have moved, each with its new URL. */
-function movedSections(address: string): string[][] {
-  const moves = MOVES.filter(([from]) => from.startsWith(`${address}#`));
-  return moves.map(([from, to]) => [encodeURI(from.slice(address.length)), urlOf(to, address)]);
-}
-
-/** Returns the script for a page that still exists, but has lost sections. Only the browser sees a URL's fragment. */
-export function sectionRedirects(page: string): HeadConfig[] {
-  const sections = movedSections(posix.relative('/guide', `/${page.replace(/\.md$/, '')}`));
-  return sections.length > 0 ? [['script', {}, redirectScript(undefined, sections)]] : [];
-}
-
 export function writeRedirects({ pages, srcDir, outDir }: SiteConfig): void {
-  for (const [from, to] of MOVES.filter(([address]) => !address.includes('#'))) {
-    const page = posix.join('guide', from);
-    if (pages.includes(`${page}.md`)) throw new Error(`${page}.md exists; remove it from moved-guides.json`);
-    mkdirSync(dirname(join(outDir, page)), { recursive: true });
-    writeFileSync(join(outDir, `${page}.html`), redirectTo(urlOf(to, from), movedSections(from)));
-  }
   mkdirSync(join(outDir, 'demos/page-views'), { recursive: true });
   writeFileSync(join(outDir, 'demos/page-views/index.html'), redirectTo('../playground/'));
   // A package's README used to be `manual.html`, and is now its front page.
