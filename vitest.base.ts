@@ -111,12 +111,7 @@ function settingsOf(tier: Tier, filters: readonly string[], overrides: Overrides
     return Object.assign(common, own, ...overridesFor(['test']));
   }
 
-  const {
-    DSYS_PART,
-    DSYS_SHARE,
-    npm_lifecycle_event: script,
-    DSYS_SCALE = script === 'soak' ? '20' : '1',
-  } = process.env;
+  const { DSYS_PART, DSYS_SHARE, DSYS_SCALE = '1' } = process.env;
   const include = slowFiles(tier, DSYS_PART, DSYS_SHARE);
   const isNamed = (file: string): boolean =>
     filters.some((filter) => resolve(file).includes(join(filter.replace(/:\d+$/, ''))));

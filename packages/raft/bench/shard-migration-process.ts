@@ -1,7 +1,8 @@
 /** One process of `shard-migration.ts`. It runs a member of each shard, and deploys or activates the next release on request. */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { type DefinedSharded, replicateShard } from '@dsys/raft/shards';
+import type { DefinedSharded } from '@dsys/core/shards';
+import { replicateShard } from '@dsys/raft/shards';
 import { shardedBank, shardedBankWithCurrency } from './shards-services.js';
 
 const [id, folder, json] = process.argv.slice(2) as [string, string, string];
