@@ -93,7 +93,7 @@ describe('dsys check --model list-append', () => {
   );
 });
 
-// Elle's histories are not part of this repository. See "Third-party test files" in CONTRIBUTING.md.
+// Elle's histories are not part of this repository. See "Third-party test files" in tests/README.md.
 const vectors = process.env['DSYS_VECTORS'];
 if (vectors !== undefined)
   test.each([
