@@ -84,7 +84,7 @@ describe('single-decree Paxos', () => {
 });
 
 describe('Multi-Paxos', () => {
-  const start = (cluster: string, store: Store, resources: Resources) =>
+  const start = (cluster: string, store: InstanceType<typeof Store>, resources: Resources) =>
     MultiPaxosNode.restart({ cluster, commandBytes: 1000, stateMachine: withSessions(store), ...resources });
 
   /** Proposes on whichever node leads. Session commands are safe to retry. */

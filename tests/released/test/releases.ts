@@ -23,6 +23,7 @@ export const COMMITS = {
   '0.7.0': { commit: '943de70d' },
   '0.8.0': { commit: 'e72558ae' },
   '0.9.0': { commit: 'b903048a' },
+  '0.10.0': { commit: 'a33e5788' },
 } as const satisfies Record<string, Commits>;
 
 export type Release = keyof typeof COMMITS;
