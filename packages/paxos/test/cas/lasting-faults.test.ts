@@ -67,6 +67,25 @@ test.each([
   },
 );
 
+test.each([true, false])(
+  'with the option %s, a proposer yields only once to the same ballot',
+  (tolerateLastingFaults) => {
+    const harness = new Harness({ tolerateLastingFaults });
+    harness.ask('n1', 'set', '1');
+    harness.now += 100;
+    harness.settle();
+    const isYielding = () => harness.state('n1').proposals.get('a')!.attempt === null;
+
+    const ballot = { round: 5, incarnation: 1, boot: 1, id: 'n3' };
+    harness.inject({ from: 'n3', to: 'n1', message: { parts: [{ type: 'prepare', key: 'a', ballot }] } });
+    harness.ask('n1', 'set', '2');
+    expect(isYielding()).toBe(true);
+
+    harness.wake('n1');
+    expect(isYielding()).toBe(false);
+  },
+);
+
 test('a proposer yields again to a rival that has used its last turn', () => {
   const harness = new Harness({ tolerateLastingFaults: true });
   harness.ask('n1', 'set', '1');
