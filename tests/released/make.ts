@@ -16,7 +16,15 @@ import { gzipSync } from 'node:zlib';
 import { type BuildOptions, type BuildResult, build } from 'esbuild';
 import ts from 'typescript';
 import { extract } from '../../scripts/check/snippets/extract.js';
-import { archiveBundle, archiveData, archivePrograms, type BundleName, frozenPrograms, UNPACKED, unpackPrograms } from './test/archive.js';
+import {
+  archiveBundle,
+  archiveData,
+  archivePrograms,
+  type BundleName,
+  frozenPrograms,
+  UNPACKED,
+  unpackPrograms,
+} from './test/archive.js';
 import { listExports } from './test/list-exports.js';
 import {
   COMMITS,
@@ -62,7 +70,11 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
   '0.0.0-beta': {
     parts: ['node', 'clients', 'data', 'programs', 'exports'],
     node: { module: 'node-api.ts' },
-    dataWriter: ['write-data-0.0.0-beta.ts', 'clusters-0.0.0-beta.ts', 'vectors/.programs/0.0.0-beta/examples/http-kv/store.ts'],
+    dataWriter: [
+      'write-data-0.0.0-beta.ts',
+      'clusters-0.0.0-beta.ts',
+      'vectors/.programs/0.0.0-beta/examples/http-kv/store.ts',
+    ],
     compiledSnippets: true,
   },
   '0.1.0': {
