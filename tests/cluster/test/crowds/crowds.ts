@@ -81,7 +81,10 @@ const queue = (acquire: (kv: KvMember) => Promise<() => Promise<void>>): Crowd =
 const onClient = (replicateIn, gather: (client, bed: Testbed, size: number) => Promise<Waiting['finish']>): Crowd => ({
   open: (machine) => replicateIn(machine, { ...BLOBS, log }),
   async gather(bed, size) {
-    const client = await connect(bed.area, 'client', MEMBERS, MEMBERS.indexOf(bed.holderId));
+    const { transport, ...machine } = bed.area.machine('client');
+    const send = (to: string, frame: Uint8Array) => (bed.refusesClients ? 'closed' : transport.send(to, frame));
+    const area = { machine: () => ({ ...machine, transport: { ...transport, send } }) };
+    const client = await connect(area, 'client', MEMBERS, MEMBERS.indexOf(bed.holderId));
     return { write: () => client.call.put('other', Uint8Array.of(1)), finish: await gather(client, bed, size) };
   },
 });

@@ -17,6 +17,8 @@ export class Testbed<M extends Member = Member> {
   holderId!: string;
   leaderId!: string;
   timers = 0;
+  /** Whether a client's attempts fail at once, as they do when no member is listening. */
+  refusesClients = false;
   private readonly open: (machine: WideAreaMachine) => Promise<M>;
   private readonly members = new Map<string, M>();
   /** The timers and frames of a frozen member. */

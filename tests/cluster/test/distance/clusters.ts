@@ -51,7 +51,7 @@ export async function startCluster(area: WideArea, name: ServiceName, nodeOption
 }
 
 /** Connects a client of `replicate()` that lists these members. `choice` replaces its random number. */
-export function connect(area: WideArea, id: string, listed: readonly string[], choice = 0) {
+export function connect(area: Pick<WideArea, 'machine'>, id: string, listed: readonly string[], choice = 0) {
   const { transport, clock } = area.machine(id);
   const members = listed.map((member) => ({ id: member, address: member }));
   const network = networkOver(transport, 1);
