@@ -120,6 +120,11 @@ export class Deadlines {
     return this.backoff.backOff(retryDelayMs(retries, Math.random()), over);
   }
 
+  /** @deprecated Use `backOff`. */
+  pause(ms: number, over: CancelSignal): Promise<void> {
+    return new SharedBackoff(this.clock).wait(ms, over);
+  }
+
   /** Aborts the requests in flight and all later ones. */
   close(): void {
     this.isClosed = true;
