@@ -129,6 +129,9 @@ export const KV_CROWDS: Record<string, Crowd> = {
 
   'reads on a member': onKv((kv, bed, size) => callers(bed, size, () => kv.get('k'))),
   'writes on a member': onKv((kv, bed, size) => callers(bed, size, () => kv.put('k', 'v'))),
+};
+
+export const RECIPE_CROWDS: Record<string, Crowd> = {
   // The candidates of an election wait in the same kind of queue.
   'lock waiters': queue(async (kv) => (await kv.lock('name')).release),
   'semaphore waiters': queue(async (kv) => (await kv.semaphore('name', 1).acquire()).release),
