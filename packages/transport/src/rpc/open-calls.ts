@@ -10,7 +10,9 @@ interface OpenCall {
 /** Pending requests, by sequence number. */
 export class OpenCalls {
   private readonly max: number;
-  private readonly calls = new Map<number, OpenCall>();
+  /** The tables that a busy `Map` outgrows would keep finished requests alive until a full garbage collection. */
+  private readonly calls: Record<number, OpenCall> = Object.create(null);
+  private size = 0;
   /** Requests may share a signal, which then has one listener for all of them. */
   private readonly signals = new Map<AbortSignal, { readonly numbers: Set<number>; readonly onAbort: () => void }>();
   private latest = 0;
@@ -20,11 +22,11 @@ export class OpenCalls {
   }
 
   get count(): number {
-    return this.calls.size;
+    return this.size;
   }
 
   has(number: number): boolean {
-    return this.calls.has(number);
+    return this.calls[number] !== undefined;
   }
 
   /**
@@ -32,7 +34,7 @@ export class OpenCalls {
    * limit.
    */
   open(to: NodeId, signal: AbortSignal): { readonly number: number; readonly reply: Promise<Uint8Array> } {
-    if (this.calls.size >= this.max) {
+    if (this.size >= this.max) {
       throw new CallError('too-many', `${this.max} requests are already in flight; wait, or raise maxOutstanding`);
     }
 
@@ -41,11 +43,13 @@ export class OpenCalls {
       this.listen(signal, number);
 
       const end = (): void => {
-        this.calls.delete(number);
+        delete this.calls[number];
+        this.size--;
         this.unlisten(signal, number);
       };
 
-      this.calls.set(number, {
+      this.size++;
+      this.calls[number] = {
         to,
         settle(bytes) {
           end();
@@ -55,36 +59,36 @@ export class OpenCalls {
           end();
           reject(error);
         },
-      });
+      };
     });
     return { number, reply };
   }
 
   /** Resolves a request. Returns `false` if it is not pending or was sent to a different node. */
   settle(from: NodeId, number: number, reply: Uint8Array): boolean {
-    const call = this.calls.get(number);
+    const call = this.calls[number];
     if (call?.to !== from) return false;
     call.settle(reply);
     return true;
   }
 
   failFrom(from: NodeId, number: number, error: unknown): boolean {
-    const call = this.calls.get(number);
+    const call = this.calls[number];
     if (call?.to !== from) return false;
     call.fail(error);
     return true;
   }
 
   fail(number: number, error: unknown): void {
-    this.calls.get(number)?.fail(error);
+    this.calls[number]?.fail(error);
   }
 
   failPeer(to: NodeId, error: unknown): void {
-    for (const call of [...this.calls.values()]) if (call.to === to) call.fail(error);
+    for (const call of Object.values(this.calls)) if (call.to === to) call.fail(error);
   }
 
   failAll(error: unknown): void {
-    for (const call of [...this.calls.values()]) call.fail(error);
+    for (const call of Object.values(this.calls)) call.fail(error);
   }
 
   private listen(signal: AbortSignal, number: number): void {

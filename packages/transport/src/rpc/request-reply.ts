@@ -117,8 +117,8 @@ export class RequestReply {
   private readonly maxServing: number;
   private readonly writer: ByteWriter;
   private readonly calls: OpenCalls;
-  /** Incoming requests in progress. `stop` aborts the handler's signal. */
-  private readonly serving = new Map<string, { readonly from: NodeId; stop(reason: CallError): void }>();
+  /** Incoming requests in progress. */
+  private readonly serving = new Map<string, IncomingRequest>();
   private readonly stops: (() => void)[] = [];
   private ignored = 0;
   private isClosed = false;
@@ -195,7 +195,7 @@ export class RequestReply {
     this.isClosed = true;
     for (const stop of this.stops) stop();
     this.calls.failAll(new CallError('closed', 'the RPC endpoint is closed'));
-    for (const { stop } of this.serving.values()) stop(new CallError('closed', 'the RPC endpoint is closed'));
+    for (const request of this.serving.values()) request.stop(new CallError('closed', 'the RPC endpoint is closed'));
     this.serving.clear();
   }
 
@@ -242,12 +242,12 @@ export class RequestReply {
       return this.refuse(from, id, new CallError('busy', `already handling ${this.maxServing} requests (maxServing)`));
     }
 
-    const controller = new AbortController();
-    this.serving.set(key, { from, stop: (reason) => controller.abort(reason) });
-    const isWanted = (): boolean => !this.isClosed && !controller.signal.aborted;
+    const request = new IncomingRequest(from);
+    this.serving.set(key, request);
+    const isWanted = (): boolean => !this.isClosed && !request.isStopped;
     let reply: CallMessage;
     try {
-      const answer = await this.onRequest(body, { from, signal: controller.signal });
+      const answer = await this.onRequest(body, request.context);
       checkBytes('the result of onRequest', answer);
       reply =
         answer.length > this.maxBodyBytes
@@ -290,9 +290,36 @@ export class RequestReply {
 
   private lose(peer: NodeId): void {
     this.calls.failPeer(peer, new CallError('lost', `the connection to ${peer} was lost`));
-    for (const { from, stop } of this.serving.values()) {
-      if (from === peer) stop(new CallError('lost', `the connection to ${peer} was lost`));
+    for (const request of this.serving.values()) {
+      if (request.from === peer) request.stop(new CallError('lost', `the connection to ${peer} was lost`));
     }
+  }
+}
+
+/** Creates its signal only if the handler uses it, because that costs more than the rest of a small request. */
+class IncomingRequest {
+  readonly from: NodeId;
+  isStopped = false;
+  private controller: InstanceType<typeof AbortController> | undefined;
+
+  constructor(from: NodeId) {
+    this.from = from;
+  }
+
+  get context(): RequestContext {
+    const signal = (): AbortSignal => (this.controller ??= new AbortController()).signal;
+    return {
+      from: this.from,
+      get signal() {
+        return signal();
+      },
+    };
+  }
+
+  /** Aborts the handler's signal. */
+  stop(reason: CallError): void {
+    this.isStopped = true;
+    (this.controller ??= new AbortController()).abort(reason);
   }
 }
 
