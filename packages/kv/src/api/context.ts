@@ -63,6 +63,9 @@ export interface Context {
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 1000;
 
+/** Returns the pause after a failed attempt. `retries` is the number of earlier pauses. */
+export const retryDelayMs = (retries: number): number => Math.min(FIRST_RETRY_MS * 2 ** retries, MAX_RETRY_MS);
+
 export const isClosed = (error: unknown): boolean =>
   (error instanceof NotApplied || error instanceof OutcomeUnknown) && error.code === 'closed';
 
@@ -91,7 +94,7 @@ export async function retry<T>(
   attempt: () => Promise<T>,
   onFailure?: (error: unknown) => void,
 ): Promise<T> {
-  for (let delayMs = FIRST_RETRY_MS; ; delayMs = Math.min(2 * delayMs, MAX_RETRY_MS)) {
+  for (let retries = 0; ; retries++) {
     signal.throwIfAborted();
     try {
       return await attempt();
@@ -100,6 +103,6 @@ export async function retry<T>(
       if (isClosed(error)) throw error;
       onFailure?.(error);
     }
-    await shared.pause(clock, delayMs, signal);
+    await shared.pause(clock, retryDelayMs(retries), signal);
   }
 }

@@ -18,7 +18,7 @@ import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';
-import { type Backend, type Context, retry } from './context.js';
+import { type Backend, type Context, isClosed, retry, retryDelayMs } from './context.js';
 import { LightScope, Scope, wakeAt } from './scope.js';
 
 /** The timing of a lease, including the lease behind a lock or registration. */
@@ -231,7 +231,11 @@ export class HeldLease implements Lease {
   /** Resolves once the writes from before the call of `revoke` have ended. It is null if there are none. */
   #earlierWrites: Promise<void> | null = null;
   #deadlineMs = Number.NEGATIVE_INFINITY;
-  #cancelDeadline: (() => void) | undefined;
+  #renewAtMs = Number.POSITIVE_INFINITY;
+  /** The number of renewals in a row that have failed. */
+  #failures = 0;
+  /** One timer serves the next renewal and the deadline, because a process may hold thousands of leases. */
+  #cancelTimer: (() => void) | undefined;
   #revoked: Promise<boolean> | undefined;
   #lastRevocation: Promise<boolean> | undefined;
   readonly id: bigint;
@@ -245,10 +249,9 @@ export class HeldLease implements Lease {
     this.id = id;
     this.ttlSeconds = timing.ttlSeconds;
     this.#extend(startMs, timing.ttlSeconds);
+    this.#schedule(keepAlive ? startMs + renewalIntervalMs(timing.ttlSeconds) : Number.POSITIVE_INFINITY);
     this.#unsubscribe = shared.onAbort(context.closing, () => this.end('closed'));
-    if (!keepAlive) return;
-    context.leases.add(this);
-    this.#keepAlive(startMs).catch(() => this.end('closed'));
+    if (keepAlive) context.leases.add(this);
   }
 
   /** Reads the clock, because after a pause other callbacks may run before the overdue timer. */
@@ -362,43 +365,52 @@ export class HeldLease implements Lease {
   }
 
   #stopRenewing(): void {
-    this.#cancelDeadline?.();
+    this.#cancelTimer?.();
     this.#renewing.abort();
   }
 
   #extend(startMs: number, ttlSeconds: number): void {
     // Replies can arrive out of order.
     this.#deadlineMs = Math.max(this.#deadlineMs, startMs + ttlSeconds * 1000 * (1 - this.#maxClockDrift));
-    this.#cancelDeadline?.();
-    this.#cancelDeadline = wakeAt(this.#context.clock, this.#deadlineMs, () => this.end('not-renewed'));
   }
 
-  /** Rejects once the lease has ended or the store has closed. */
-  async #keepAlive(grantedMs: number): Promise<void> {
-    const { clock } = this.#context;
+  #schedule(renewAtMs: number): void {
+    this.#renewAtMs = renewAtMs;
+    this.#cancelTimer?.();
+    this.#cancelTimer = wakeAt(this.#context.clock, Math.min(renewAtMs, this.#deadlineMs), this.#onTimer);
+  }
+
+  readonly #onTimer = (): void => {
+    if (this.#renewing.signal.aborted) return;
+
+    const now = this.#context.clock.now();
+    if (now >= this.#deadlineMs) {
+      this.end('not-renewed');
+    } else if (now >= this.#renewAtMs) {
+      void this.#renew(now);
+    } else {
+      this.#schedule(this.#renewAtMs); // A renewal has moved the deadline.
+    }
+  };
+
+  async #renew(startMs: number): Promise<void> {
+    const { backend, clock } = this.#context;
     const { signal } = this.#renewing;
     const intervalMs = renewalIntervalMs(this.ttlSeconds);
-    for (let startMs = grantedMs; ; ) {
-      await shared.pause(clock, startMs + intervalMs - clock.now(), signal);
-      await retry(this.#context, signal, () => {
-        startMs = clock.now();
-        // After two intervals, the previous renewal has run out.
-        const renewed = this.#renew(startMs, 2 * intervalMs);
-        return shared.withRequestSignal(clock, shared.deadlineIn(clock, intervalMs, signal), (nextIsDue) =>
-          Promise.race([renewed, shared.whenAborted(nextIsDue)]),
-        );
-      });
-    }
-  }
+    const nextAtMs = startMs + intervalMs;
+    this.#schedule(nextAtMs);
 
-  async #renew(startMs: number, timeoutMs: number): Promise<void> {
-    const { signal } = this.#renewing;
-    if (startMs >= this.#deadlineMs) return this.end('not-renewed');
-    const ttlSeconds = await this.#context.backend.renewLease(this.id, { signal, timeoutMs });
-    if (ttlSeconds === null) {
-      this.end('expired');
-    } else if (!signal.aborted) {
+    try {
+      // After two intervals, the previous renewal has run out.
+      const ttlSeconds = await backend.renewLease(this.id, { signal, timeoutMs: 2 * intervalMs });
+      if (ttlSeconds === null) return this.end('expired');
       this.#extend(startMs, ttlSeconds);
+      this.#failures = 0;
+    } catch (error) {
+      const isLatest = this.#renewAtMs === nextAtMs;
+      if (signal.aborted || !isLatest) return;
+      if (isClosed(error)) return this.end('closed');
+      this.#schedule(clock.now() + retryDelayMs(this.#failures++));
     }
   }
 }

@@ -64,11 +64,7 @@ export function startEmbedded(
   );
 
   const assemble = (replica: shared.Replica<RaftNode>): Embedded => {
-    const leadingTerm = (): number => {
-      if (replica.leader !== replica.id) return 0;
-      const { role, term } = replica.node.status();
-      return role === 'leader' ? term : 0;
-    };
+    const leadingTerm = (): number => (replica.leader === replica.id ? replica.node.leadingTerm() : 0);
 
     local.isRepairing = () => replica.replaceable.isReplacing;
     const proposer = new Proposer(settings, local, replica);

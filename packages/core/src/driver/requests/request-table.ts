@@ -2,6 +2,8 @@
  * Requests in flight, by their increasing number. A `Map` with this much turnover keeps finished requests alive through
  * V8's young-generation collections, because each table that it outgrows still refers to them. That cost about 6 % of
  * the processor time of a write.
+ *
+ * @internal
  */
 export class RequestTable<T> {
   size = 0;

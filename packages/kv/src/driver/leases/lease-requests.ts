@@ -2,7 +2,6 @@
 import * as f from '@dsys/codec/schema';
 import * as shared from '@dsys/core/service/internal';
 import { type RequestReply, requestReply } from '@dsys/transport';
-import { LightScope } from '../../api/scope.js';
 import { LEASE_ID } from '../../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';
 import { RenewalWindow } from './renewal-window.js';
@@ -23,14 +22,21 @@ const FIRST_RESEND_MS = 500;
 /** Pause after a refusal. It quadruples with each further one. */
 const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
+/** An attempt without a reply is cancelled after one to two such periods. */
+const ATTEMPT_PERIOD_MS = 10_000;
+/** A timer that is later than this shows that the process was blocked, and may have replies to read. */
+const LATE_MS = 100;
 const RETRY: LeaseAnswer = { type: 'retry' };
 
 export class LeaseRequests {
   private readonly replica: shared.Replica;
   private readonly timers: LeaseTimers;
   private readonly endpoint: RequestReply;
-  /** Aborted when the leader changes or the member stops. */
-  private leadership = new AbortController();
+  /** The attempts of one period share a signal, which is much cheaper than one each. */
+  private period = { controller: new AbortController(), endsAtMs: Number.NEGATIVE_INFINITY };
+  private previousPeriod = this.period;
+  /** A function for each request in the window, which ends its turn. */
+  private readonly turns = new shared.RequestTable<() => void>();
   /** It is closed while there is no leader. */
   private readonly window: RenewalWindow;
   /** Requests are numbered in the order in which they are sent. */
@@ -52,72 +58,116 @@ export class LeaseRequests {
       },
     });
 
-    replica.events.on('leader', () => {
-      this.leadership.abort();
-      this.leadership = new AbortController();
-      this.window.restart();
-    });
-    replica.signal.addEventListener('abort', () => this.leadership.abort());
+    replica.events.on('leader', () => this.restart());
+    replica.signal.addEventListener('abort', () => this.restart());
   }
 
   /** Retries until the leader answers. Rejects with `NotApplied` at the deadline. */
   async send(id: bigint, renews: boolean, deadline: shared.Deadline): Promise<Exclude<LeaseAnswer, { type: 'retry' }>> {
     const { clock, signal } = this.replica;
-    for (let pauseMs = FIRST_PAUSE_MS; ; ) {
+    for (let refusals = 0; ; refusals++) {
       const reason = signal.aborted ? 'closed' : shared.interruptionOf(clock, deadline);
       if (reason !== null) throw shared.interrupted(reason, false, this.replica.admission.timeoutCause());
       if (!(await this.window.enter(deadline))) continue;
 
-      const scope = new LightScope(this.leadership.signal, deadline.signal);
       const startMs = clock.now();
+      const pauseMs = Math.min(FIRST_PAUSE_MS * 4 ** refusals, MAX_PAUSE_MS);
       let answer = RETRY;
       try {
-        answer = await this.exchange({ type: 'lease', id, renews }, deadline.atMs, scope.signal);
+        answer = await this.takeTurn({ type: 'lease', id, renews }, deadline, pauseMs);
         if (answer.type !== 'retry') return answer;
-
-        // The request keeps its place meanwhile, so that a member that refuses all requests receives few.
-        await shared.pause(clock, Math.min(pauseMs, deadline.atMs - clock.now()), scope.signal);
-        pauseMs = scope.signal.aborted ? FIRST_PAUSE_MS : Math.min(4 * pauseMs, MAX_PAUSE_MS);
       } finally {
-        scope.abort();
         this.window.leave(answer.type === 'retry' ? null : clock.now() - startMs);
       }
     }
   }
 
-  /** Resolves with the leader's first answer. It is `retry` at `atMs`, or when the signal aborts. */
-  private async exchange(request: Request, atMs: number, signal: AbortSignal): Promise<LeaseAnswer> {
-    const { clock } = this.replica;
-    // An earlier attempt stays open, because its reply may only be late.
-    const attempts = [this.attempt(request, signal)];
-    const number = ++this.lastSent;
-
-    for (let resendMs = FIRST_RESEND_MS; ; ) {
-      const answeredBefore = this.highestAnswered;
-      const resend = { atMs: Math.min(atMs, clock.now() + resendMs), signal };
-      const answer = await shared.withRequestSignal(clock, resend, (over) =>
-        Promise.race([...attempts, shared.whenAborted(over).then(() => null)]),
-      );
-      if (answer !== null && answer.type !== 'retry') this.highestAnswered = Math.max(this.highestAnswered, number);
-      if (answer !== null) return answer;
-      if (signal.aborted || clock.now() >= atMs) return RETRY;
-
-      // While the leader is answering earlier requests, this one is in its backlog, and a copy would add to that.
-      if (this.highestAnswered > answeredBefore && this.highestAnswered < number) continue;
-      attempts.push(this.attempt(request, signal));
-      resendMs = Math.min(2 * resendMs, 8 * FIRST_RESEND_MS);
-    }
+  /** Abandons the attempts in flight, because the leader has changed or the member has stopped. */
+  private restart(): void {
+    for (const end of this.turns.values()) end();
+    this.previousPeriod.controller.abort();
+    this.period.controller.abort();
+    this.period.endsAtMs = Number.NEGATIVE_INFINITY;
+    this.window.restart();
   }
 
-  private async attempt(request: Request, signal: AbortSignal): Promise<LeaseAnswer> {
+  /**
+   * Resolves with the leader's first answer, or with `retry` at the deadline or a restart. After a refusal, it pauses
+   * first. The request keeps its place in the window meanwhile, so that a member that refuses all requests receives few.
+   */
+  private takeTurn(request: Request, { atMs, signal }: shared.Deadline, pauseMs: number): Promise<LeaseAnswer> {
+    const { clock } = this.replica;
+    if (signal?.aborted || this.replica.signal.aborted) return Promise.resolve(RETRY);
+
+    return new Promise((resolve, reject) => {
+      const number = ++this.lastSent;
+      let cancelTimer: (() => void) | undefined;
+
+      const end = (answer = RETRY): void => {
+        cancelTimer?.();
+        unsubscribe?.();
+        this.turns.delete(number);
+        resolve(answer);
+      };
+
+      const after = (delayMs: number, task: () => void): void => {
+        const remainingMs = Math.max(0, Math.ceil(atMs - clock.now()));
+        cancelTimer?.();
+        cancelTimer = clock.wakeAfter(Math.min(delayMs, remainingMs), delayMs < remainingMs ? task : () => end());
+      };
+
+      const onAnswer = (answer: LeaseAnswer): void => {
+        if (this.turns.get(number) === undefined) return;
+        if (answer.type === 'retry') return after(pauseMs, () => end());
+        this.highestAnswered = Math.max(this.highestAnswered, number);
+        end(answer);
+      };
+
+      // An earlier attempt stays open, because its reply may only be late.
+      const attempt = (resendMs: number): void => {
+        this.attempt(request).then(onAnswer, (error: unknown) => {
+          reject(error);
+          end();
+        });
+        resendAfter(resendMs);
+      };
+
+      const resendAfter = (resendMs: number): void => {
+        const [answeredBefore, dueMs] = [this.highestAnswered, clock.now() + resendMs];
+        after(resendMs, () => {
+          // While the leader is answering earlier requests, this one is in its backlog, and a copy would add to that.
+          const isQueued = this.highestAnswered > answeredBefore && this.highestAnswered < number;
+          if (isQueued || clock.now() > dueMs + LATE_MS) return resendAfter(resendMs);
+          attempt(Math.min(2 * resendMs, 8 * FIRST_RESEND_MS));
+        });
+      };
+
+      const unsubscribe = signal && shared.onAbort(signal, () => end());
+      this.turns.add(number, () => end());
+      attempt(FIRST_RESEND_MS);
+    });
+  }
+
+  private async attempt(request: Request): Promise<LeaseAnswer> {
     const { id, leader } = this.replica;
     if (leader === null) return RETRY;
     if (leader === id) return this.timers.answer(request.id, request.renews);
     try {
-      const reply = await this.endpoint.request(leader, f.encodeVersioned(REQUESTS, VERSION, request), { signal });
+      const body = f.encodeVersioned(REQUESTS, VERSION, request);
+      const reply = await this.endpoint.request(leader, body, { signal: this.attemptSignal() });
       return f.decodeVersioned(ANSWERS, VERSION, reply);
     } catch {
       return RETRY;
     }
+  }
+
+  private attemptSignal(): AbortSignal {
+    const now = this.replica.clock.now();
+    if (now >= this.period.endsAtMs) {
+      this.previousPeriod.controller.abort();
+      this.previousPeriod = this.period;
+      this.period = { controller: new AbortController(), endsAtMs: now + ATTEMPT_PERIOD_MS };
+    }
+    return this.period.controller.signal;
   }
 }

@@ -10,6 +10,7 @@
  */
 import type { Clock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
+import { wakeAt } from '../../api/scope.js';
 import { type HeapTimer, TimerHeap } from './timer-heap.js';
 
 const INITIAL_SIZE = 32;
@@ -18,7 +19,7 @@ const MAX_SIZE = 2_048;
 const RENEWALS_PER_MS = 10;
 
 interface Waiter extends HeapTimer {
-  admit(): void;
+  finish(isAdmitted: boolean): void;
 }
 
 export class RenewalWindow {
@@ -28,6 +29,8 @@ export class RenewalWindow {
   private readonly waiting = new TimerHeap<Waiter>();
   private size = INITIAL_SIZE;
   private inFlight = 0;
+  /** One timer serves the deadlines of all waiters. It may be set for one that has left. */
+  private timer: { readonly atMs: number; cancel(): void } | null = null;
 
   /**
    * @param stopped - Ends all waits.
@@ -37,33 +40,32 @@ export class RenewalWindow {
     this.clock = clock;
     this.stopped = stopped;
     this.isOpen = isOpen;
+    shared.onAbort(stopped, () => this.expire(Number.POSITIVE_INFINITY));
   }
 
   /** Resolves with true once the caller has a place, which it must `leave`. Resolves with false at the deadline. */
-  enter(deadline: shared.Deadline): Promise<boolean> {
+  enter({ atMs, signal }: shared.Deadline): Promise<boolean> {
+    if (this.stopped.aborted || signal?.aborted) return Promise.resolve(false);
+
     this.admitWaiting();
     if (this.hasRoom) {
       this.inFlight++;
       return Promise.resolve(true);
     }
 
-    const wait = (over: AbortSignal): Promise<boolean> =>
-      new Promise((resolve) => {
-        const finish = (isAdmitted: boolean): void => {
-          this.waiting.remove(waiter);
-          resolve(isAdmitted);
-        };
+    return new Promise((resolve) => {
+      const finish = (isAdmitted: boolean): void => {
+        unsubscribe?.();
+        this.waiting.remove(waiter);
+        if (this.waiting.first === undefined) this.resetTimer();
+        resolve(isAdmitted);
+      };
 
-        const admit = (): void => {
-          unsubscribe();
-          finish(true);
-        };
-
-        const waiter: Waiter = { dueAt: deadline.atMs, position: 0, admit };
-        this.waiting.add(waiter);
-        const unsubscribe = shared.onAbort(over, () => finish(false));
-      });
-    return shared.withRequestSignal(this.clock, deadline, wait, this.stopped);
+      const waiter: Waiter = { dueAt: atMs, position: 0, finish };
+      const unsubscribe = signal && shared.onAbort(signal, () => finish(false));
+      this.waiting.add(waiter);
+      if (this.timer === null || atMs < this.timer.atMs) this.resetTimer();
+    });
   }
 
   /** @param answeredInMs - The time that the answer took, or null if there was none. */
@@ -90,7 +92,19 @@ export class RenewalWindow {
   private admitWaiting(): void {
     while (this.waiting.first !== undefined && this.hasRoom) {
       this.inFlight++;
-      this.waiting.first.admit();
+      this.waiting.first.finish(true);
     }
+  }
+
+  private expire(now: number): void {
+    while (this.waiting.first !== undefined && this.waiting.dueAt <= now) this.waiting.first.finish(false);
+    this.resetTimer();
+  }
+
+  private resetTimer(): void {
+    const { clock } = this;
+    const atMs = this.waiting.dueAt;
+    this.timer?.cancel();
+    this.timer = Number.isFinite(atMs) ? { atMs, cancel: wakeAt(clock, atMs, () => this.expire(clock.now())) } : null;
   }
 }
