@@ -161,7 +161,8 @@ async function measureThroughput(all: readonly number[]): Promise<void> {
       run: (round: number) => measure(LOAD, bench.isQuick ? 1 : round < 0 ? 3 : 12),
       leadership: view,
     }));
-    const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 3 });
+    // A slot carries many requests, so a slow machine needs more than a minute to fill the longest interval.
+    const measured = await alternate(sides, { rounds: bench.isQuick ? 1 : 8 });
     const rows = measured.map((rounds, i) => ({
       checkpointSlots: all[i]!,
       'requests/s': Math.round(overallRate(rounds)),

@@ -31,6 +31,8 @@ export interface ServedCluster {
   view(): number | null;
   /** The highest number of stable checkpoints that a replica has reported, if any. */
   checkpoints(): number | null;
+  /** Sends a signal to all processes that have not exited. */
+  kill(signal: NodeJS.Signals): void;
   measure(load: Load, seconds: number): Promise<Measurement>;
   close(): Promise<void>;
 }
@@ -67,6 +69,9 @@ export async function startProcesses(programs: Programs): Promise<ServedCluster>
     pids: all.map(({ child }) => child.pid!),
     view: () => highest.get('view') ?? null,
     checkpoints: () => highest.get('checkpoints') ?? null,
+    kill(signal) {
+      for (const { child } of all) child.kill(signal);
+    },
     async measure(load, seconds) {
       clients.child.stdin.write(`${load.clients} ${load.depth} ${seconds}\n`);
       return JSON.parse(await clients.nextLine('{')) as Measurement;

@@ -13,6 +13,9 @@ const JARS = [...NETTY, 'jctools-core', 'bcprov', 'commons-codec', 'slf4j-api', 
 );
 const PACKAGES = 'default-jdk-headless libnetty-java libbcprov-java libcommons-codec-java libslf4j-java';
 
+/** Time in which the slowest replica can finish a load. */
+const DRAIN_MS = 300;
+
 /** The lines that each mode appends to the `system.config` of the checkout. */
 const SETTINGS = {
   default: [],
@@ -51,9 +54,38 @@ export async function startBftSmart(
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
   ];
   const java = ['java', '-Xmx1g', ...properties, '-cp', classPath] as const;
-  return await startProcesses({
+  const cluster = await startProcesses({
     replicas: ids.map((id) => [...java, 'Replica', id]),
     clients: [...java, 'Client'],
     cwd: folder,
   });
+  return suspendedWhileIdle(cluster);
+}
+
+/**
+ * Suspends the processes after each load, because they would take processor time from the other systems: the 16 reply
+ * threads of an idle replica wake up every 10 ms (`ReplyManager.java`), and the JIT compiler keeps working. The view
+ * does not change meanwhile, because only a pending request can time out (`RequestsTimer.java`).
+ */
+function suspendedWhileIdle(cluster: ServedCluster): ServedCluster {
+  let suspension: NodeJS.Timeout | undefined;
+
+  function resume(): void {
+    clearTimeout(suspension);
+    cluster.kill('SIGCONT');
+  }
+
+  return {
+    ...cluster,
+    async measure(load, seconds) {
+      resume();
+      const measurement = await cluster.measure(load, seconds);
+      suspension = setTimeout(() => cluster.kill('SIGSTOP'), DRAIN_MS);
+      return measurement;
+    },
+    async close() {
+      resume();
+      await cluster.close();
+    },
+  };
 }
