@@ -78,6 +78,17 @@ test.each([false, true])('aborted calls end at once, and leave no timer (release
   expect([ends, clock.pending.wakers]).toEqual([Array(201).fill(0), 0]);
 });
 
+test.each([false, true])('an aborted call does not hold up the others (released: %s)', async (isReleased) => {
+  const { backoff, ends, start, elapse } = setUp();
+  const over = new Cancellation();
+  for (let i = 0; i < (isReleased ? 129 : 1); i++) start('wait', 100);
+  start('wait', 100, over);
+  if (isReleased) backoff.release();
+  over.abort();
+  await elapse(100);
+  expect(ends.at(-2)).toBe(isReleased ? 10 : 100);
+});
+
 test('the requests of a log or quorum client share their retries, and all follow the first that ends', async () => {
   const { clock, elapse } = setUp();
   const deadlines = new Deadlines(clock, 60_000, 1_000);

@@ -1,6 +1,7 @@
 /** Watches that start in the past: their events, compared with a plain list of all changes, and their cost. */
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { ManualClock } from '@dsys/core/driver';
+import { xxh32 } from '@dsys/hash';
 import { expect, test, vi } from 'vitest';
 import { Scheduler } from '../../src/driver/scheduler.js';
 import { WatchHub } from '../../src/driver/watches/watch-hub.js';
@@ -210,4 +211,15 @@ test('more watches than fit into one pass are all served', async () => {
   expect(watchers.filter(({ state }) => state === 'synced')).toHaveLength(2_048);
   clock.turn();
   expect(await watchers.at(-1)!.next()).toMatchObject({ revision: 2, changes: [{ type: 'put' }] });
+});
+
+test('a watch does not receive the changes of another key with the same hash', async () => {
+  const { machine, clock, hub } = setUp();
+  const [watched, other] = ['key-28590', 'key-206528'];
+  expect(xxh32(watched)).toBe(xxh32(other));
+
+  machine.run(txn(put(other), put(watched)));
+  const batch = hub.open({ key: bytes(watched), fromRevision: 1 }).next();
+  await clock.settle();
+  expect((await batch)!.changes.map(({ entry }) => text(entry.key))).toEqual([watched]);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { RenewalWindow } from '../../../src/driver/leases/renewal-window.js';
 
 function setUp() {
-  // No test lets a wait time out.
+  // These waits never time out.
   const clock = Object.assign(new ManualClock(), { wakeAfter: () => () => undefined });
   const state = { isOpen: true };
   const window = new RenewalWindow(clock, new AbortController().signal, () => state.isOpen);
@@ -71,4 +71,31 @@ test('if the window opens unannounced, the next renewal admits those that wait',
   state.isOpen = true;
   await enter(1, 2_000);
   expect(admitted.toSorted()).toEqual([1_000, 2_000]);
+});
+
+function closedWindow() {
+  const [clock, stopped] = [new ManualClock(), new AbortController()];
+  return { clock, stopped, window: new RenewalWindow(clock, stopped.signal, () => false) };
+}
+
+test('each wait ends at its own deadline, with one timer for all', async () => {
+  const { clock, window } = closedWindow();
+  const ends = [300, 100, 200].map(async (atMs) => [await window.enter({ atMs }), clock.now()]);
+  for (let i = 0; i < 3; i++) {
+    expect(clock.pending.wakers).toBe(1);
+    clock.advance(100);
+    await clock.settle();
+  }
+  expect(clock.pending.wakers).toBe(0);
+  expect(await Promise.all(ends)).toEqual([300, 100, 200].map((atMs) => [false, atMs]));
+});
+
+test.each(['the caller aborts', 'the window stops'])('if %s, waits end at once and leave no timer', async (event) => {
+  const { clock, stopped, window } = closedWindow();
+  const caller = new AbortController();
+  const earlier = window.enter({ atMs: 100, signal: caller.signal });
+  (event === 'the caller aborts' ? caller : stopped).abort();
+  const later = window.enter({ atMs: 100, signal: caller.signal });
+  expect(clock.pending.wakers).toBe(0);
+  expect([await earlier, await later]).toEqual([false, false]);
 });
