@@ -1,6 +1,6 @@
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
+import { program, ROOT } from '../../../scripts/check/program.js';
 import { readRepository } from '../../../scripts/check/workspace.js';
 import { invocation, toolEnvironment } from '../../../scripts/spawn.mjs';
 import { type Files, folder } from './fixture.js';
@@ -49,6 +49,12 @@ describe('on Windows', () => {
     const paths = Object.entries(toolEnvironment(ROOT)).filter(([name]) => name.toUpperCase() === 'PATH');
     expect(paths).toEqual([['PATH', expect.stringContaining(process.env['PATH']!)]]);
   });
+});
+
+test('tsx runs TypeScript without a deprecated API of Node.js', async () => {
+  const cwd = folder({ 'main.mts': 'enum Result { ok }\nconsole.log(Result[0]);' });
+  const ended = await program('tsx', ['--throw-deprecation', 'main.mts'], { cwd });
+  expect(ended).toMatchObject({ status: 0, stdout: 'ok\n' });
 });
 
 test('no script starts a process without spawn.mjs', { tags: 'extended' }, () => {
