@@ -15,6 +15,12 @@ export function invocation(
 export function pnpmHome(root: string): { spec: string; folder: string };
 
 /**
+ * Returns the paths at which npm may have installed pnpm's native binary, in order of preference. The scripts avoid
+ * `.bin/pnpm`, because turbo cannot start it unless pnpm's install script has run, which npm 12 skips by default.
+ */
+export function pnpmBinaries(root: string, platform?: string, arch?: string): string[];
+
+/**
  * Returns the environment for the checkout's tools. It puts them first on the search path, disables telemetry, and
  * removes npm's own variables, which would change how pnpm resolves its settings.
  */

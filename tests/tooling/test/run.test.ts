@@ -1,8 +1,9 @@
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
 import { published, readMembers } from '../../../scripts/check/workspace.js';
+import { pnpmBinaries, pnpmHome } from '../../../scripts/spawn.mjs';
 import { type Files, folder } from './fixture.js';
 
 beforeEach(({ skip }) => skip(process.platform === 'win32', 'the fake pnpm and turbo are shell scripts'));
@@ -15,6 +16,9 @@ function results(root: string, file: string, ...statuses: string[]): string {
   return JSON.stringify({ testResults: [{ name: join(root, file), status, assertionResults, ...times }] });
 }
 
+/** The first folder on the search path of `run.mjs`. */
+const fakeTools = (root: string): string => dirname(pnpmBinaries(root)[0]!);
+
 /**
  * Runs `run.mjs` with a no-op pnpm and a fake turbo, which records its arguments in `asked` and writes result files.
  */
@@ -25,14 +29,13 @@ function checkout(
   const root = folder({ 'package.json': { packageManager: 'pnpm@1.2.3' }, 'packages/a/package.json': {}, ...more });
   for (const file of ['run.mjs', 'spawn.mjs', 'test-report.mjs', 'turbo-progress.mjs'])
     cpSync(join(ROOT, 'scripts', file), join(root, 'scripts', file));
-  const command = (path: string, text: string): void => {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), `#!/bin/sh\n${text}\n`);
-    chmodSync(join(root, path), 0o755);
-  };
-  command('.tools/pnpm-1.2.3/node_modules/.bin/pnpm', 'echo "pnpm $*" >> asked');
+  const command = (name: string, text: string): void =>
+    writeFileSync(join(fakeTools(root), name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  mkdirSync(fakeTools(root), { recursive: true });
+  mkdirSync(join(pnpmHome(root).folder, 'node_modules/.bin'), { recursive: true });
+  command('pnpm', 'echo "pnpm $*" >> asked');
   command(
-    '.tools/pnpm-1.2.3/node_modules/.bin/turbo',
+    'turbo',
     `echo "turbo $*" >> asked\necho "$DSYS_RUNTIME|$DSYS_FOUND|$DSYS_SCALE" > environment\n${turbo(root)}`,
   );
   return {
@@ -149,7 +152,7 @@ exit 5`,
     const printed: string[] = [];
     const status = await runTurbo(['run'], {
       root,
-      env: { ...process.env, PATH: `${root}/.tools/pnpm-1.2.3/node_modules/.bin:${process.env['PATH']}` },
+      env: { ...process.env, PATH: `${fakeTools(root)}:${process.env['PATH']}` },
       folders: [join(root, 'packages/a')],
       everyMs: 10,
       say(line: string) {
@@ -224,7 +227,7 @@ describe('every command', () => {
 
   test('gives a remedy when the installation fails', async () => {
     const { root, run } = checkout(() => '');
-    writeFileSync(join(root, '.tools/pnpm-1.2.3/node_modules/.bin/pnpm'), '#!/bin/sh\nexit 3\n');
+    writeFileSync(join(fakeTools(root), 'pnpm'), '#!/bin/sh\nexit 3\n');
     const ended = await run('test');
     expect(ended.status).toBe(3);
     expect(ended.stdout).toContain('npm run lock');
