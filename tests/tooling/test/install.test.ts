@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { oneInstallCommand } from '../../../scripts/check/conventions/install-instructions.js';
@@ -60,6 +60,29 @@ describe('add.mjs', () => {
     const cwd = folder({});
     expect(await add(cwd, ...args)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
     expect(readdirSync(cwd)).toEqual(['node_modules']);
+  });
+
+  test.each([
+    ['is vendor/dsys', 'vendor/dsys'],
+    ['is vendor', 'vendor'],
+    ['is linked as vendor/dsys', 'elsewhere'],
+  ])('refuses if the clone %s, and leaves no file behind', async (_, clone) => {
+    const cwd = folder({
+      [`${clone}/packages/hash/package.json`]: { name: '@dsys/hash' },
+      [`${clone}/apps/cli/package.json`]: { name: '@dsys/cli' },
+    });
+    cpSync(join(ROOT, 'scripts'), join(cwd, clone, 'scripts'), { recursive: true });
+    if (clone === 'elsewhere') {
+      mkdirSync(join(cwd, 'vendor'));
+      symlinkSync(join(cwd, clone), join(cwd, 'vendor/dsys'), 'junction');
+    }
+    const files = () => [readdirSync(cwd), readdirSync(join(cwd, clone))];
+    const before = files();
+
+    const ended = await program('node', [join(clone, 'scripts/add.mjs'), 'hash'], { cwd });
+
+    expect(ended).toMatchObject({ status: 2, stderr: expect.stringContaining('Move the clone') });
+    expect(files()).toEqual(before);
   });
 
   test('refuses to install into the clone', async () => {
