@@ -15,6 +15,7 @@ import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';
 import { changelogPage } from './changelog.js';
 import { commandLinks, commandPages } from './command-pages.js';
 import { undocumentedCodes } from './error-codes.js';
+import { pathProblem } from './glob-characters.js';
 import { listingsOf } from './listings.js';
 import { mainExports } from './main-exports.js';
 import { arrange, shareExample } from './outline.js';
@@ -26,10 +27,16 @@ import { declarationOf } from './symbols.js';
 import type { ReferenceRouter } from './typedoc-router.js';
 
 /**
- * Writes the reference of the named packages, or of all if none is named. Returns false if an export or an error code
- * is undocumented, or a link is broken.
+ * Writes the reference of the named packages, or of all if none is named. Returns false if a package cannot be read,
+ * an export or an error code is undocumented, or a link is broken.
  */
 export async function writeReference(packages: readonly string[]): Promise<boolean> {
+  const problem = pathProblem(ROOT, 'absolute');
+  if (problem !== undefined) {
+    process.stderr.write(`✗ ${problem}\n`);
+    return false;
+  }
+
   const app = await typedoc(packages.length > 0 ? packages : ['*']);
   const project = await app.convert();
   if (!project) {

@@ -18,7 +18,7 @@ import {
   type SomeType,
 } from 'typedoc';
 import { withoutDeclarations } from './ambient-declarations.js';
-import { importNames, useExportsAsEntryPoints } from './entry-points.js';
+import { entryFiles, importNames, useExportsAsEntryPoints } from './entry-points.js';
 
 export function adaptModel(app: Application): void {
   useExportsAsEntryPoints(app);
@@ -72,7 +72,7 @@ function useModuleComments({ project, converter }: Context): void {
   for (const reflection of modules.length > 0 ? (modules as DeclarationReflection[]) : [project]) {
     const file =
       ('sources' in reflection ? reflection.sources?.[0]?.fullFileName : undefined) ??
-      converter.application.options.getValue('entryPoints')[0];
+      entryFiles(converter.application)[0];
     if (reflection.comment !== undefined || file === undefined) continue;
     const [, comment] = /^\s*\/\*\*([\s\S]*?)\*\//.exec(readFileSync(file, 'utf8')) ?? [];
     if (comment === undefined) continue;

@@ -3,4 +3,12 @@ import { register } from 'tsx/esm/api';
 
 register();
 
+const { pathProblem } = await import('./glob-characters.js');
+const { ROOT } = await import('./paths.js');
+const problem = pathProblem(ROOT, 'relative');
+if (problem !== undefined) {
+  process.stderr.write(`✗ ${problem}\n`);
+  process.exit(1);
+}
+
 export const { adaptModel: load } = await import('./typedoc-model.js');

@@ -1,7 +1,8 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { output, program, ROOT } from '../../../scripts/check/program.js';
+import { folder } from './fixture.js';
 
 const REFERENCE = join(ROOT, '.reference');
 const TIMEOUT_MS = 600_000;
@@ -23,4 +24,38 @@ test('`npx typedoc` documents the packages without a warning, in an ignored fold
   expect(page('classes/_dsys_hashring.Ring.html')).toContain('owners');
   expect(page('functions/_dsys_raft.service.replicate.html')).toContain('Example');
   expect(await changes()).toBe(before);
+});
+
+/** Returns a checkout in a folder with parentheses. It has the real TypeDoc plugins, and one tiny package. */
+function secondDownload(): string {
+  const files = {
+    'package.json': '{ "name": "dsys", "type": "module" }',
+    'packages/tiny/package.json': '{ "name": "@dsys/tiny", "exports": { ".": { "@dsys/source": "./src/index.ts" } } }',
+    'packages/tiny/tsconfig.json': '{ "include": ["src"] }',
+    'packages/tiny/src/index.ts': '/** The introduction. */\nexport const answer = 42;',
+    'main.ts': `
+      import { Application, normalizePath } from 'typedoc';
+      import { adaptModel } from './apps/docs/build/typedoc-model.js';
+      const entryPoints = [normalizePath(process.cwd()) + '/packages/*'];
+      const app = await Application.bootstrap({ entryPointStrategy: 'packages', entryPoints });
+      adaptModel(app);
+      const { comment, children } = await app.convert();
+      console.log(comment.summary[0].text, children[0].name);`,
+  };
+  const root = join(folder({}), 'dsys-main (1)');
+  renameSync(folder(files), root);
+  for (const path of ['apps/docs/build', 'typedoc.json'])
+    cpSync(join(ROOT, path), join(root, path), { recursive: true });
+  return root;
+}
+
+test("in a folder with parentheses, the site's TypeDoc reads a package and its introduction", async () => {
+  const root = secondDownload();
+  rmSync(join(root, 'typedoc.json'));
+  expect(await output(root, 'tsx', 'main.ts')).toContain('The introduction. answer');
+});
+
+test('in a folder with parentheses, `npx typedoc` names the character and the remedy', async () => {
+  const ended = await program('typedoc', [], { cwd: secondDownload() });
+  expect(ended).toMatchObject({ status: 1, stderr: expect.stringContaining('contains "(". Move the folder') });
 });
