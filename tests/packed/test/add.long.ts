@@ -1,4 +1,7 @@
-/** Runs the documented install command in empty projects and workspaces, with each package manager. */
+/**
+ * Runs the documented install command in empty projects and workspaces, with each package manager. The clone's build
+ * tools are already installed here. `.ci/newcomer` runs the command in a clone without them.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
