@@ -171,6 +171,12 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     dataWriter: ['write-data-0.10.0.ts', 'safety-mark-writer.ts', ...DATA_WRITER_OF_0_8],
     compiledSnippets: true,
   },
+  '0.11.0': {
+    parts: ['node', 'data', 'programs', 'exports'],
+    node: { module: 'service-api-0.7.0.ts' },
+    dataWriter: ['write-data-0.10.0.ts', 'safety-mark-writer.ts', ...DATA_WRITER_OF_0_8],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));

@@ -24,6 +24,7 @@ export const COMMITS = {
   '0.8.0': { commit: 'e72558ae' },
   '0.9.0': { commit: 'b903048a' },
   '0.10.0': { commit: 'a33e5788' },
+  '0.11.0': { commit: '5ef8ec5e' },
 } as const satisfies Record<string, Commits>;
 
 export type Release = keyof typeof COMMITS;

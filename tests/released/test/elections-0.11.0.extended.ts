@@ -1,9 +1,9 @@
-/** Elections and the peer exchange among nodes of release 0.10.0 and current ones, in virtual time. */
+/** Elections and the peer exchange among nodes of release 0.11.0 and current ones, in virtual time. */
 import { ManualClock } from '@dsys/core/driver';
 import { logProtocol, type Protocol } from '@dsys/scenario-kit/membership';
 import { describe, expect, test } from 'vitest';
 import { addWithoutC, Cluster } from '../../cluster/test/missed-members.js';
-import { apis } from './apis-0.10.0.js';
+import { apis } from './apis-0.11.0.js';
 import type { Version } from './rolling-upgrade.js';
 
 /** Starts the voters a, b and c. */

@@ -1,6 +1,6 @@
-/** Upgrades the node classes of release 0.10.0, and rolls them back. */
+/** Upgrades the node classes of release 0.11.0, and rolls them back. */
 import { test } from 'vitest';
-import { apis } from './apis-0.10.0.js';
+import { apis } from './apis-0.11.0.js';
 import { checkNodes } from './node-upgrade.js';
 import { PROTOCOLS } from './upgrade-protocols.js';
 

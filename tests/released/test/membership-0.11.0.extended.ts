@@ -1,10 +1,10 @@
-/** Membership changes in a cluster that mixes release 0.10.0 with the current code, under load, over TLS and on files. */
+/** Membership changes in a cluster that mixes release 0.11.0 with the current code, under load, over TLS and on files. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { newScratch } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { apis } from './apis-0.10.0.js';
+import { apis } from './apis-0.11.0.js';
 import { until } from './clusters-0.0.0-beta.js';
 import type { Protocol } from './clusters-0.1.0.js';
 import { createLog, freeAddresses, NO_TIMEOUT_MS, type Version, Writes } from './rolling-upgrade.js';
