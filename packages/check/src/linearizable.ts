@@ -183,7 +183,7 @@ export class LinearizabilitySearch<S> {
         if (sorted !== null) {
           this.spent += operations.length;
           if ('contradiction' in sorted) {
-            return this.illegal(key, sorted.contradiction, lastAnswer(sorted.contradiction));
+            return this.illegal({ key, operations: sorted.contradiction, blockedAt: lastAnswer(sorted.contradiction) });
           }
           this.order.set(key, sorted.order);
           continue;
@@ -194,7 +194,9 @@ export class LinearizabilitySearch<S> {
       const before = search.steps;
       const found = search.run(allowed);
       this.spent += search.steps - before;
-      if (found === false) return this.illegal(key, operations, search.blockedAt());
+      if (found === false) {
+        return this.illegal({ key, operations, blockedAt: search.blockedAt(), deadEnd: search.deadEnd() });
+      }
 
       if (found) {
         this.order.set(key, search.order());
@@ -203,8 +205,8 @@ export class LinearizabilitySearch<S> {
     }
   }
 
-  private illegal(key: string, operations: readonly Operation[], blockedAt: number): Verdict {
-    this.contradiction = { key, operations, blockedAt };
+  private illegal(contradiction: Contradiction): Verdict {
+    this.contradiction = contradiction;
     return { verdict: 'illegal', steps: this.spent, witness: this.explain(this.explainSteps) };
   }
 }

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   casRegister,
   type HistoryEvent,
+  ILLEGAL,
   LinearizabilitySearch,
   type Model,
   register,
@@ -97,6 +98,52 @@ test('a model whose overwrites keep a part of the state gets a witness with the 
   ]);
   // After a cut, the correct read before it would seem illegal, because `a` would be missing.
   expect(explained(history, fields, 40)!.witness.operations.at(-1)).toMatchObject({ id: 101 });
+});
+
+describe('a witness that reaches the step limit', () => {
+  test.each([1, 30, 1_000])('of %i blames the wrong read, and none of the adds before it', (limit) => {
+    const adds = times(60, (input) => ({ f: 'add', input }));
+    const history = sequentialHistory([...adds, { f: 'contains', input: 7, output: false }]);
+    expect(explained(history, set, limit)!.witness).toMatchObject({ refused: [{ f: 'contains' }], isMinimal: false });
+  });
+
+  test('blames the stale read of a register with distinct writes', () => {
+    expect(explained(STALE_READ, register, 1)!.witness.refused).toMatchObject([{ f: 'read' }]);
+  });
+
+  test('does not blame an early operation that slow ones could overtake', () => {
+    const slow = (type: 'invoke' | 'ok'): HistoryEvent[] => [
+      { process: 1, type, f: 'cas', value: [null, 2] },
+      { process: 2, type, f: 'cas', value: [2, 3] },
+    ];
+    const quick = sequentialHistory([
+      { f: 'cas', input: [null, 1] },
+      { f: 'read', output: 9 },
+      { f: 'write', input: null },
+    ]);
+    const { refused } = explained([...slow('invoke'), ...quick, ...slow('ok')], casRegister, 1)!.witness;
+    expect(refused.filter(({ process }) => process === 0)).toMatchObject([{ f: 'read' }]);
+  });
+
+  test('refuses the wrong read of a random history, and only operations that the model rejects', () => {
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + 40; seed++) {
+      const random = seededRandom(seed);
+      const history = correctHistory(random, { processes: 4, operations: 60, draw, lostShare: 0.05 });
+      const at = history.findLastIndex(({ f, type }) => f === 'read' && type === 'ok');
+      history[at] = { ...history[at]!, value: 'never written' };
+
+      const { prefix, refused } = explained(history, casRegister, 2 ** below(random, 10))!.witness;
+      const state = prefix.reduce((before, each) => casRegister.step(before, each), casRegister.init);
+      expect(
+        refused.map(({ end }) => end),
+        `DSYS_SEED=${seed}`,
+      ).toContain(at);
+      expect(
+        refused.filter((each) => casRegister.step(state, each) !== ILLEGAL),
+        `DSYS_SEED=${seed}`,
+      ).toEqual([]);
+    }
+  });
 });
 
 describe('the step limit also bounds', () => {

@@ -28,7 +28,7 @@ export const mutants: readonly Mutant[] = [
     sentence: 'An open operation must take effect.',
     file: 'src/search.ts',
     find: 'while (this.answersLeft > 0) {',
-    replace: 'while (this.answersLeft > 0 || this.choices.length < this.operations.length) {',
+    replace: 'while (this.answersLeft > 0 || this.order().length < this.operations.length) {',
     killedBy: LINEARIZABLE,
   },
   {
