@@ -193,3 +193,43 @@ describe('dsys check', () => {
     for (const call of calls) expect((await dsys(call)).code).toBe(3);
   });
 });
+
+describe('a long counterexample', () => {
+  const call = (process: number, f: string): string =>
+    lines(event(process, 'invoke', f), event(process, 'ok', f, true));
+  const rounds = (call(1, 'acquire') + call(1, 'release')).repeat(200);
+  const twoHolders = rounds + call(2, 'acquire') + call(3, 'acquire') + rounds;
+  const check = (stdin: string, ...flags: string[]) =>
+    dsys(['check', '--model', 'lock', '--explain-steps', '1', ...flags, '-'], { stdin });
+
+  test('is printed as an excerpt that ends with the contradiction', async () => {
+    const { out } = await check(twoHolders);
+    expect(out.length).toBeLessThan(1_500);
+    expect(out).toMatch(
+      /process 2 {2}acquire.*┤\n {2}process 3 {2}acquire.*can’t come next\n {2}… and 792 other operations/,
+    );
+    expect(out).toContain('These can come first: 396 operations, then acquire');
+  });
+
+  test('is complete in JSON', async () => {
+    const { operations, prefix, refused } = JSON.parse((await check(twoHolders, '--json')).out);
+    expect([operations.length, prefix.length, refused]).toEqual([802, 401, [401]]);
+  });
+
+  test('is summarized in HTML', async () => {
+    const { out } = await check(twoHolders, '--html', '-');
+    expect(out.length).toBeLessThan(20_000);
+    expect(out).toMatch(
+      /After 391 other operations, .{0,200} is held by 2; that is not what “acquire” of process 3 got/,
+    );
+  });
+
+  test('stays short if hundreds of concurrent operations are refused', async () => {
+    const all = (type: string): string =>
+      lines(...Array.from({ length: 400 }, (_, i) => event(2 + i, type, 'acquire')));
+    const { out } = await check(call(1, 'acquire') + all('invoke') + all('ok'), '--html', '-');
+    expect(out.length).toBeLessThan(20_000);
+    expect(out).toContain('process 1  acquire');
+    expect(out).toContain('and 390 other operations got');
+  });
+});

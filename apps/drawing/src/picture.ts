@@ -54,6 +54,15 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
   };
 }
 
+/** Maximum number of operations that a sentence names in one list. */
+const MAX_NAMED = 10;
+
+/** Returns the list item that counts the remaining operations, if there are any. */
+function unnamed({ length }: readonly Operation[]): string[] {
+  const count = length - MAX_NAMED;
+  return count > 0 ? [`${count.toLocaleString('en-US')} other operation${count === 1 ? '' : 's'}`] : [];
+}
+
 /** One sentence for a verdict. `nameOf` names a process. */
 export function verdictSentence(
   verdict: Verdict,
@@ -70,13 +79,14 @@ export function verdictSentence(
       return 'Undecided: the search was given up before it had tried every order.';
     case 'illegal': {
       const { prefix, refused, key, operations } = verdict.witness;
-      const describe = (each: Operation): string => `“${callText({ ...each, key: '' })}” of ${nameOf(each.process)}`;
+      const quoted = (each: Operation): string => `“${callText({ ...each, key: '' })}”`;
+      const describe = (each: Operation): string => `${quoted(each)} of ${nameOf(each.process)}`;
       const held = statesOf(model, prefix).at(-1) ?? stateText(model, model.init);
       const object = key === '' ? 'one copy' : `one copy of ${key}`;
       const before =
         prefix.length === 0
           ? `At the beginning ${object} is ${held}`
-          : `After ${listed(prefix.map((each) => `“${callText({ ...each, key: '' })}”`))} ${object} is ${held}`;
+          : `After ${listed([...unnamed(prefix), ...prefix.slice(-MAX_NAMED).map(quoted)])} ${object} is ${held}`;
       const next =
         refused.length === 1
           ? 'so it can’t come next, and by its time nothing else can'
@@ -84,7 +94,8 @@ export function verdictSentence(
       if (refused.length === 0) {
         return `These ${operations.length} operations have no order that gives all their answers.`;
       }
-      return `${before}; that is not what ${listed(refused.map(describe))} got, ${next}.`;
+      const blamed = listed([...refused.slice(0, MAX_NAMED).map(describe), ...unnamed(refused)]);
+      return `${before}; that is not what ${blamed} got, ${next}.`;
     }
   }
 }
