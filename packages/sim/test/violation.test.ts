@@ -1,5 +1,7 @@
 /** Built-in invariants keep their released names, and are described in standard terms wherever people read them. */
+import { type HistoryEvent, linearizable, set } from '@dsys/check';
 import { expect, test } from 'vitest';
+import { violationOf } from '../src/batch/seed-report.js';
 import {
   describeInvariant,
   NO_FAULTS,
@@ -67,3 +69,14 @@ test.each(['at most one leader is elected in a term', 'constructor', ''])(
     expect(describeInvariant(name)).toBe(name);
   },
 );
+
+test('the detail of a long witness is cut, but names the refused operation', () => {
+  const call = (f: string, input: number, output: unknown): HistoryEvent[] => [
+    { process: 0, type: 'invoke', f, value: input },
+    { process: 0, type: 'ok', f, value: output },
+  ];
+  const history = [...Array.from({ length: 60 }, (_, i) => call('add', i, i)).flat(), ...call('contains', 7, false)];
+  const { detail } = violationOf(linearizable(history, set, { explainSteps: 1 }))!;
+  expect(detail).toHaveLength(2_000);
+  expect(detail).toMatch(/^\{"refused":\[\{[^}]*"f":"contains"/);
+});
