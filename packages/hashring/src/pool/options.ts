@@ -50,7 +50,8 @@ export interface PoolOptions<N extends RingNode, C> {
   readonly reset?: ((client: C, context: CallContext<N>) => unknown) | undefined;
   /**
    * Builds the placement for a list, for example `(nodes) => Ring.of(nodes, { dialect })`. It is not called again if
-   * the source repeats its list. If it depends on anything but the nodes' fields, call `setNodes` when that changes.
+   * the source repeats its list. Only changes to a node's plain data fields are noticed. If the placement depends on
+   * anything else, such as the state of a class instance, call `setNodes` when that changes.
    *
    * @defaultValue `Ring.of`
    */

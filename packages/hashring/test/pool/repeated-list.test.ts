@@ -151,3 +151,17 @@ describe('owners and resets are those of a placement that is rebuilt at every po
   test('for 10 random sources', () => compareWithRebuilding(10));
   test('for 1,000 random sources', { tags: 'extended' }, () => compareWithRebuilding(1_000));
 });
+
+test.each<[string, (value: number) => object]>([
+  ['a field next to href', (value) => ({ href: '/servers/a', value })],
+  ['a nested field next to href', (value) => ({ link: { href: '/servers/a', value } })],
+  ['a URL', (value) => ({ url: new URL(`redis://a:${value}`) })],
+])('the placement is built again only if %s changes', async (_, fieldsOf) => {
+  const list = (value: number): Server[] => [{ id: 'a', ...fieldsOf(value) }];
+  const place = vi.fn(smallRing);
+  const { poll } = await polling(list(1), place);
+  await poll(list(1));
+  expect(place).toHaveBeenCalledTimes(1);
+  await poll(list(2));
+  expect(place).toHaveBeenCalledTimes(2);
+});
