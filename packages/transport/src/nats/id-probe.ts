@@ -17,7 +17,7 @@ const MAX_UNANSWERED = 4;
 
 export interface IdProbeParts {
   readonly machine: Machine;
-  /** Publishes to this node's own ID. Returns `false` if there is no connection to the broker. */
+  /** Publishes to this node's own ID. Returns `false` if there is no connection or no subscription. */
   publish(bytes: Uint8Array): boolean;
   /** Called when `isTaken` has changed. */
   onChange(): void;

@@ -19,7 +19,7 @@ export const PIPE_REASONS = [
   'unknown-node',
   /** Both ends of the connection have the same node ID. */
   'own-id',
-  /** `authorize` rejected the node. */
+  /** `authorize` rejected the node, or the NATS broker denied its subscription. */
   'token',
   /** Both sides dialed simultaneously, and the other connection was kept. */
   'duplicate',

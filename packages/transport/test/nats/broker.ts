@@ -27,6 +27,8 @@ export class MemoryBroker implements Broker {
   readonly lossesTo = new Map<string, number>();
   /** Subjects of all messages so far. */
   readonly subjects: string[] = [];
+  /** The subject to which no client may subscribe. */
+  denied: string | null = null;
   maxPayload = 1 << 20;
   /** Schedules the delivery of a message. */
   delay: (deliver: () => void, subject: string, bytes: number) => void = (deliver) => queueMicrotask(deliver);
@@ -51,6 +53,12 @@ export class MemoryBroker implements Broker {
 
   async close(): Promise<void> {
     for (const client of this.clients.values()) await client.close();
+  }
+
+  /** Reloads the permissions. */
+  deny(subject: string | null): void {
+    this.denied = subject;
+    for (const client of this.clients.values()) client.enforcePermissions();
   }
 
   pass(subject: string, data: Uint8Array): void {
@@ -95,7 +103,19 @@ export class MemoryClient implements NatsConnectionLike {
   subscribe(subject: string, options: NatsSubscribeOptions): { unsubscribe(): void } {
     if (this.isClosed) throw new Error('the connection is closed');
     this.subscriptions.set(subject, options);
+    void Promise.resolve().then(() => this.enforcePermissions());
     return { unsubscribe: () => this.subscriptions.delete(subject) };
+  }
+
+  /** Discards a denied subscription and reports it twice, as the real client does. */
+  enforcePermissions(): void {
+    for (const [subject, { callback }] of this.subscriptions) {
+      if (this.isCut || subject !== this.broker.denied) continue;
+      const error = new Error(`Permissions Violation for Subscription to "${subject}"`);
+      callback(error, {} as never);
+      this.subscriptions.delete(subject);
+      this.tell({ type: 'error', error });
+    }
   }
 
   async *status(): AsyncIterable<Status> {
@@ -110,6 +130,7 @@ export class MemoryClient implements NatsConnectionLike {
   }
 
   async flush(): Promise<void> {
+    if (this.isCut) throw new Error('the connection was lost');
     if (this.isFrozen) await new Promise(() => undefined);
   }
 
@@ -176,5 +197,6 @@ export class MemoryClient implements NatsConnectionLike {
   mend(): void {
     this.isCut = false;
     this.tell({ type: 'reconnect' });
+    this.enforcePermissions();
   }
 }

@@ -57,6 +57,31 @@ describeWith([{ name: 'nats-server', aptPackage: 'nats-server', path: NATS_SERVE
     },
   );
 
+  test('a node names a denied subscription and recovers, at start-up and later', { tags: 'extended' }, async () => {
+    const right = guardedBy(['a', 'b']);
+    const wrong = right.replace('dsys.default.a.*', 'other');
+    const server = await NatsServer.start(NATS_SERVER!, { config: wrong });
+    const broker = new ServedBroker(server, true);
+    const openNode = (self: string, peer: string) =>
+      openNats({ self, peers: new Map([[peer, '']]), handshakeTimeoutMs: 500, connection: () => broker.connect(self) });
+    const [a, b] = await Promise.all([openNode('a', 'b'), openNode('b', 'a')]);
+    const got = new Set<number>();
+    a.receive((_from, frame) => got.add(frame[0]!));
+    try {
+      for (const round of [1, 2]) {
+        if (round === 2) server.reload(wrong);
+        await until(() => a.warnings!().some(({ detail }) => detail.includes('Permissions Violation')), 'the denial');
+        server.reload(right);
+        await until(() => b.send('a', Uint8Array.of(round)) === 'queued' && got.has(round), 'a frame');
+        expect(a.warnings!()).toEqual([]);
+      }
+    } finally {
+      await Promise.all([a.close(), b.close()]);
+      await broker.close();
+      await server.stop();
+    }
+  });
+
   test('nodes reconnect after a server restart, and frames sent in between are not delivered', async () => {
     const first = await NatsServer.start(NATS_SERVER!);
     const port = Number(first.address.split(':')[1]);

@@ -42,6 +42,12 @@ export class NatsServer {
     return new NatsServer(child, folder, address);
   }
 
+  /** Replaces the configuration, which the server applies a moment later. */
+  reload(config: string): void {
+    writeFileSync(join(this.folder, 'nats.conf'), `${config}\n`);
+    this.child.kill('SIGHUP');
+  }
+
   /** Stops responding but keeps its sockets open, as after a power failure. */
   freeze(): void {
     this.child.kill('SIGSTOP');
