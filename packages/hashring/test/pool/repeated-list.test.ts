@@ -152,9 +152,12 @@ describe('owners and resets are those of a placement that is rebuilt at every po
   test('for 1,000 random sources', { tags: 'extended' }, () => compareWithRebuilding(1_000));
 });
 
+const AGENTS = [new Map(), new Map(), new Map()];
+
 test.each<[string, (value: number) => object]>([
   ['a field next to href', (value) => ({ href: '/servers/a', value })],
   ['a nested field next to href', (value) => ({ link: { href: '/servers/a', value } })],
+  ['the identity of another instance', (value) => ({ agent: AGENTS[value] })],
   ['a URL', (value) => ({ url: new URL(`redis://a:${value}`) })],
 ])('the placement is built again only if %s changes', async (_, fieldsOf) => {
   const list = (value: number): Server[] => [{ id: 'a', ...fieldsOf(value) }];
