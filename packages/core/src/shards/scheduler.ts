@@ -10,7 +10,7 @@
 import { NotApplied } from '../replicated/errors.js';
 import { type Admission, refuse, withoutStack } from '../service/client/admission.js';
 import { CallQueue } from '../service/client/call-queue.js';
-import { type Deadline, interrupted } from '../service/deadline.js';
+import type { Deadline } from '../service/deadline.js';
 
 /**
  * The calls in flight on one shard. Transactions divide as many among the other shards. Calls that start together take each
@@ -95,7 +95,7 @@ export class Scheduler {
 
   /** Settles as `call.start` does, or rejects with `NotApplied` and never starts the call. */
   run(call: Call): Promise<unknown> {
-    if (this.isClosed) return Promise.reject(interrupted('closed'));
+    if (this.isClosed) return Promise.reject(this.admission.closedError());
     const group = this.groupOf(call.shards);
     const refusal = this.admission.refusal(group.bytes * Math.max(1, this.groups.size / GUARANTEED_GROUPS));
     if (refusal !== null) return refuse(refusal);

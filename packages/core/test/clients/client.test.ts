@@ -202,7 +202,8 @@ describe('a client', () => {
     cluster.answers = Array(100).fill('lose');
     expect((await propose('c')).outcome).toBe('unknown');
     one.close();
-    expect(await propose('d')).toEqual({ outcome: 'failed', reason: 'given up' });
+    expect(await propose('d')).toEqual({ outcome: 'failed', reason: 'the client is closed' });
+    expect(await read()).toEqual({ outcome: 'failed', reason: 'the client is closed' });
     expect(cluster.words).toEqual(['a', 'c']);
   });
 

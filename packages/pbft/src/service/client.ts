@@ -9,6 +9,7 @@ import {
   ClientMonitor,
   type CredentialMonitor,
   callsOf,
+  clientClosed,
   type Deadline,
   deadlineIn,
   type Handlers,
@@ -50,6 +51,7 @@ export interface ClientParts {
 export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, Q> {
   const { client, clock, log, metrics, credentials } = parts;
   const admission = new Admission(clock, parts.maxQueuedBytes);
+  admission.closedError = clientClosed;
   const queue = new CallQueue(admission, { maxCalls: SPAN });
   const monitor = new ClientMonitor({
     log,
@@ -74,7 +76,7 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
     if (result.outcome === 'applied') return explained(kind, name, result.answer);
 
     const mayBeApplied = kind === 'commands' && result.outcome === 'unknown';
-    if (closing !== undefined) throw interrupted('closed', mayBeApplied);
+    if (closing !== undefined) throw clientClosed(mayBeApplied);
     if (deadline.signal?.aborted) throw interrupted('aborted', mayBeApplied);
     if (kind === 'queries' && result.reason === RESULTS_DIFFER && attempt < QUERY_ATTEMPTS) {
       return order(kind, name, bytes, deadline, attempt + 1);

@@ -9,6 +9,7 @@ import { heapLimitBytes } from '../../driver/configuration/heap.js';
 import type { HealthIssue } from '../../driver/telemetry/health.js';
 import { type Clock, isSystemClock } from '../../driver/time/clock.js';
 import { NotApplied } from '../../replicated/errors.js';
+import { interrupted } from '../deadline.js';
 import type { MetricSet } from '../telemetry/metric-set.js';
 
 /** Heap that the record and the promises of a waiting call take, without its arguments. */
@@ -39,6 +40,8 @@ export class Admission {
   readonly clock: Clock;
   /** Returns why waiting calls expire, if that is known. */
   readonly timeoutCause: () => string | null;
+  /** Returns the error for the calls of a closed queue. A client sets it to `clientClosed`. */
+  closedError: () => Error = () => interrupted('closed');
   private readonly budget: Budget;
   private readonly refusalMessage: string;
   /** The calls of one synchronous run share it. */

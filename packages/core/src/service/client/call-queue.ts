@@ -98,7 +98,7 @@ export class CallQueue {
    * @param sentBytes - The bytes that it sends over the network. They count towards the {@link CongestionWindow}.
    */
   run<T>(start: () => Promise<T>, deadline: Deadline, bytes: number, calls = 1, sentBytes = 0): Promise<T> {
-    if (this.isClosed) return Promise.reject(interrupted('closed'));
+    if (this.isClosed) return Promise.reject(this.admission.closedError());
     if (this.isReady) return this.launch(start, bytes, calls, sentBytes);
 
     const reason = interruptionOf(this.clock, deadline);
@@ -142,7 +142,7 @@ export class CallQueue {
   /** Rejects the waiting calls, and all later ones. */
   close(): void {
     this.isClosed = true;
-    this.rejectWaiting(() => withoutStack(() => interrupted('closed')));
+    this.rejectWaiting(() => withoutStack(this.admission.closedError));
     this.cancelSweep?.();
   }
 
