@@ -10,8 +10,10 @@ import { sleep, until } from '../../src/waiting.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const options = { timeoutMs: 120_000, log() {} };
-/** A client's waiters of one kind together make at most four rounds per second, after the first few. */
+/** A client's reads, or its watches, together make at most four rounds per second, after the first few. */
 const CALLS_PER_SECOND = 4 * IDS.length;
+/** Renewals make ten rounds per second, and the calls of two members count. */
+const RENEWALS_PER_SECOND = 10 * 2;
 const FIRST_ROUNDS = 10 * IDS.length;
 
 const times = <T>(count: number, each: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => each(i));
@@ -85,14 +87,15 @@ describe.each([100, 1_000])('%i renewals, reads and watches of connectKv', (size
     expect(await Promise.all(reads)).toHaveLength(size);
     for (const watch of watches) expect((await watch.next())?.changes).toHaveLength(1);
 
-    const retries = FIRST_ROUNDS + (CALLS_PER_SECOND * (performance.now() - sinceMs)) / 1_000;
+    const seconds = (performance.now() - sinceMs) / 1_000;
+    const retries = FIRST_ROUNDS + CALLS_PER_SECOND * seconds;
     const counts = {
       renewals: await calls('LeaseKeepAlive'),
       reads: await calls('Txn'),
       watches: await calls('Watch'),
     };
     // Each waiter may try both followers before it joins the shared retries.
-    expect.soft(counts.renewals).toBeLessThan(2 * size + retries);
+    expect.soft(counts.renewals).toBeLessThan(3 * size + FIRST_ROUNDS + RENEWALS_PER_SECOND * seconds);
     expect.soft(counts.reads).toBeLessThan(3 * size + retries);
     expect.soft(counts.watches).toBeLessThan(2 * size + retries);
   });

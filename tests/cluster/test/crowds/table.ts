@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type Crowd, OTHER_CHANGES } from './crowds.js';
 import { FAULTS, type Fault, OUTAGE_MS, Testbed } from './testbed.js';
 
-const seed = Number(process.env['DSYS_SEED'] ?? 1);
+export const seed = Number(process.env['DSYS_SEED'] ?? 1);
 export const replay = `DSYS_SEED=${seed} npx vitest run --project extended crowds/`;
 
 const ROUND_TRIP_MS = 10;

@@ -6,7 +6,12 @@ function setUp() {
   // These waits never time out.
   const clock = Object.assign(new ManualClock(), { wakeAfter: () => () => undefined });
   const state = { isOpen: true };
-  const window = new RenewalWindow(clock, new AbortController().signal, () => state.isOpen);
+  const window = new RenewalWindow(
+    clock,
+    new AbortController().signal,
+    () => state.isOpen,
+    () => 0,
+  );
   /** The deadlines of the renewals that have a place. */
   const admitted: number[] = [];
 
@@ -28,7 +33,7 @@ function setUp() {
 test.each([
   ['doubles per round trip up to 2,048', 300, [64, 128, 256, 512, 1_024, 2_048, 2_048]],
   ['stops growing at 10,000 renewals per second', 10, [64, 100, 100]],
-  ['stays small while nothing is answered', null, [32, 32]],
+  ['stays small while renewals are refused', null, [32, 32]],
 ])('the window %s', async (_, answeredInMs, sizes) => {
   const { enter, round } = setUp();
   await enter(sizes.reduce((sum, size) => sum + size, 40));
@@ -75,7 +80,16 @@ test('if the window opens unannounced, the next renewal admits those that wait',
 
 function closedWindow() {
   const [clock, stopped] = [new ManualClock(), new AbortController()];
-  return { clock, stopped, window: new RenewalWindow(clock, stopped.signal, () => false) };
+  return {
+    clock,
+    stopped,
+    window: new RenewalWindow(
+      clock,
+      stopped.signal,
+      () => false,
+      () => 100,
+    ),
+  };
 }
 
 test('each wait ends at its own deadline, with one timer for all', async () => {
@@ -98,4 +112,36 @@ test.each(['the caller aborts', 'the window stops'])('if %s, waits end at once a
   const later = window.enter({ atMs: 100, signal: caller.signal });
   expect(clock.pending.wakers).toBe(0);
   expect([await earlier, await later]).toEqual([false, false]);
+});
+
+test('without answers, 32 further renewals enter every 10 ms up to the limit, also after a restart', async () => {
+  const clock = new ManualClock();
+  const window = new RenewalWindow(
+    clock,
+    new AbortController().signal,
+    () => true,
+    () => 100,
+  );
+  let admitted = 0;
+  for (let i = 0; i < 200; i++) void window.enter({ atMs: 9_000 }).then(() => admitted++);
+  for (const expected of [64, 96, 100]) {
+    clock.advance(10);
+    await clock.settle();
+    expect(admitted).toBe(expected);
+    window.restart();
+  }
+  expect(clock.pending.wakers).toBe(1); // That of the deadlines.
+});
+
+test('a window that stops while it is widening leaves no timer', () => {
+  const [clock, stopped] = [new ManualClock(), new AbortController()];
+  const window = new RenewalWindow(
+    clock,
+    stopped.signal,
+    () => true,
+    () => 100,
+  );
+  for (let i = 0; i < 40; i++) void window.enter({ atMs: 9_000 });
+  stopped.abort();
+  expect(clock.pending.wakers).toBe(0);
 });

@@ -125,3 +125,24 @@ test('a reply that arrives after the next renewal has started counts from the st
   expect(clock.now() - starts[0]!).toBe(2_700);
   expect(leader.status().leases).toBe(1);
 });
+
+test.each(['it answers one', 'the leader changes'])(
+  'a refusing leader gets 32 renewals at a time until %s',
+  async (event) => {
+    const { renew, received, elapse, elect } = renewOn('follower');
+    const leases = () => new Set(received.map(({ id }) => id)).size;
+    for (let id = 101n; id < 200n; id++) renew(id);
+    await elapse(0);
+    for (const { reply } of received) reply({ type: 'retry' });
+    await elapse(100);
+    expect(received).toHaveLength(2 * 32); // Each place is used again after its pause.
+
+    if (event === 'it answers one') {
+      received.at(-1)!.reply(ALIVE);
+    } else {
+      elect('leader');
+    }
+    await elapse(100);
+    expect(leases()).toBe(100);
+  },
+);

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { describeWith, ETCD, ETCDCTL, newFolder, pathOf } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
@@ -27,12 +28,27 @@ describeWith([ETCD, ETCDCTL], 'the client with a real etcd', () => {
     return { lines, interrupt: () => child.kill('SIGINT') && once(child, 'exit') };
   }
 
-  test('through etcd grpc-proxy, each of many concurrent watches gets its own events', async () => {
+  async function connectThroughProxy() {
     const address = `127.0.0.1:${await freePort()}`;
     const flags = [`--endpoints=${etcd.url}`, `--listen-addr=${address}`, `--data-dir=${await newFolder('proxy-')}`];
     const proxy = spawn(pathOf(ETCD), ['grpc-proxy', 'start', ...flags], { stdio: 'ignore', env: {} });
     onTestFinished(() => void proxy.kill('SIGKILL'));
-    const kv = await connectTo([{ url: address }]);
+    return connectTo([{ url: address }]);
+  }
+
+  test('through etcd grpc-proxy, a lock outlives its time to live, and is free after its release', async () => {
+    const [kv, direct] = [await connectThroughProxy(), await connectTo([etcd])];
+    const lock = await kv.lock('proxied-lock', { ttlSeconds: 15 });
+    const unrenewed = await direct.backend.grantLease(16, 0n);
+    while ((await direct.backend.leaseStatus(unrenewed.id, false)) !== null) await sleep(200);
+    expect([lock.signal.aborted, await direct.tryLock('proxied-lock')]).toEqual([false, null]);
+
+    await lock.release();
+    expect(await direct.tryLock('proxied-lock')).not.toBeNull();
+  });
+
+  test('through etcd grpc-proxy, each of many concurrent watches gets its own events', async () => {
+    const kv = await connectThroughProxy();
     const keys = Array.from({ length: 40 }, (_, i) => `proxied/${i % 20}`);
     const watches = keys.map((key) => kv.watch({ key }));
     await Promise.all(watches.map(({ ready }) => ready));

@@ -1,7 +1,8 @@
 /** The renewals of a client, against scripted servers, on a clock that the test advances. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test } from 'vitest';
-import { Caller } from '../../../src/etcd/client/caller.js';
+import { Caller, READ } from '../../../src/etcd/client/caller.js';
+import { Failure } from '../../../src/etcd/client/failure.js';
 import { clientSettingsOf } from '../../../src/etcd/client/options.js';
 import { Renewals } from '../../../src/etcd/client/renewals.js';
 import { type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.js';
@@ -20,7 +21,10 @@ async function server(answers: boolean) {
 
 function clientOf(...servers: { url: string }[]) {
   const clock = new ManualClock();
-  const caller = new Caller(clientSettingsOf({ endpoints: servers.map(({ url }) => url), timeoutMs: 60_000 }), clock);
+  const caller = new Caller(
+    clientSettingsOf({ endpoints: servers.map(({ url }) => url), timeoutMs: 60_000, log() {} }),
+    clock,
+  );
   onTestFinished(() => {
     caller.close();
     return clock.settle();
@@ -113,11 +117,84 @@ test('renewals that wait for their turn end at their timeout, and when the clien
   const { clock, caller, renew } = clientOf(member);
   const codeOf = (options?) => renew(1, options).catch(({ code }) => code);
   const others = Array.from({ length: 33 }, () => codeOf());
-  const brief = codeOf({ timeoutMs: 100 });
+  const brief = codeOf({ timeoutMs: 5 });
   await until(() => member.received.length === 32);
 
-  clock.advance(100);
+  clock.advance(5);
   expect(await brief).toBe('timeout');
   caller.close();
   expect(await Promise.all(others)).toEqual(Array(33).fill('closed'));
+});
+
+test('a renewal that the other members have refused still leaves a silent one', async () => {
+  const [refusing, silent] = [await server(false), await server(false)];
+  const { clock, renew } = clientOf(refusing, silent);
+  const renewed = renew(1);
+  await until(() => refusing.received.length === 1);
+  refusing.received[0]!.call.refuse(14, 'etcdserver: no leader');
+  await until(() => silent.received.length === 1);
+
+  // A second of silence, and the pause after a round.
+  for (const ms of [1_000, 50]) {
+    clock.advance(ms);
+    await clock.settle();
+  }
+  silent.received[0]!.call.send({ ID: 1n, TTL: 1 });
+  const retried = until(() => refusing.received[1]).then(({ answer }) => answer());
+  expect(await renewed).toBe(9);
+  await retried;
+});
+
+test('a renewal that has waited for a second per member stays, although its busy member falls silent', async () => {
+  const [slow, other] = [await server(false), await server(true)];
+  const { clock, renew } = clientOf(slow, other);
+  const renewed = [renew(1), renew(2)];
+  await until(() => slow.received.length === 2);
+  slow.received[0]!.answer();
+  await Promise.race(renewed);
+
+  for (let i = 0; i < 2; i++) clock.advance(1_000);
+  slow.received[1]!.answer();
+  expect([await Promise.all(renewed), other.received.length]).toEqual([[9, 9], 0]);
+});
+
+/** Starts 100 renewals, and lets a second pass. Every attempt fails at once, because no stream can be opened. */
+async function duringOutage() {
+  const { clock, caller, renew } = clientOf(await server(false));
+  const connection = await caller.run(READ, {}, async (attempt) => attempt.connection);
+  let attempts = 0;
+  connection.request = (_, headers) => {
+    if (String(headers[':path']).endsWith('LeaseKeepAlive')) attempts++;
+    throw new Failure('unavailable', 'no leader');
+  };
+
+  async function attemptsIn(ms: number) {
+    const [before, endMs] = [attempts, clock.now() + ms];
+    for (await clock.settle(); clock.now() < endMs; await clock.settle()) clock.advance(20);
+    return attempts - before;
+  }
+
+  const lease = new AbortController();
+  for (let i = 0; i < 100; i++) renew(i, i === 0 ? { signal: lease.signal } : {}).catch(() => undefined);
+  return { lease, attemptsIn, first: await attemptsIn(1_000) };
+}
+
+test('during an outage, the window stays small, and one renewal retries every 100 ms', async () => {
+  const { first, attemptsIn } = await duringOutage();
+  expect(first).toBeLessThan(32 + 12);
+  expect(await attemptsIn(1_000)).toBe(10);
+});
+
+test('once a lease ends during an outage, the other renewals no longer wait for their turn', async () => {
+  const { lease, attemptsIn } = await duringOutage();
+  lease.abort();
+  expect(await attemptsIn(200)).toBeGreaterThanOrEqual(32);
+});
+
+test('renewals and queued calls of a closed client name the client', async () => {
+  const { caller, renew } = clientOf(await server(false));
+  const calls = Array.from({ length: 513 }, () => caller.queued('Range', {}, READ));
+  caller.close();
+  const messages = await Promise.all([...calls, renew(1)].map((call) => call.catch(({ message }) => message)));
+  expect(new Set(messages)).toEqual(new Set(['The client was closed.']));
 });
