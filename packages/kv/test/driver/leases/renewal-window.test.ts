@@ -141,7 +141,25 @@ test('a window that stops while it is widening leaves no timer', () => {
     () => true,
     () => 100,
   );
-  for (let i = 0; i < 40; i++) void window.enter({ atMs: 9_000 });
+  for (let i = 0; i < 33; i++) void window.enter({ atMs: 9_000 });
+  expect(clock.pending.wakers).toBe(2);
   stopped.abort();
   expect(clock.pending.wakers).toBe(0);
+});
+
+test('a full window widens again once it is restarted after refusals', async () => {
+  const clock = new ManualClock();
+  let [maxUnanswered, admitted] = [0, 0];
+  const window = new RenewalWindow(
+    clock,
+    new AbortController().signal,
+    () => true,
+    () => maxUnanswered,
+  );
+  for (let i = 0; i < 40; i++) void window.enter({ atMs: 9_000 }).then(() => admitted++);
+  maxUnanswered = 100;
+  window.restart();
+  clock.advance(10);
+  await clock.settle();
+  expect(admitted).toBe(40);
 });
