@@ -146,3 +146,21 @@ test.each(['it answers one', 'the leader changes'])(
     expect(leases()).toBe(100);
   },
 );
+
+test.each([
+  [128, 128],
+  [129, 1],
+])(
+  'of %i renewals, a silent leader gets %i again, and the others once it has answered a copy',
+  async (count, copies) => {
+    const { renew, received, elapse } = renewOn('follower');
+    for (let i = 1; i < count; i++) renew(BigInt(100 + i));
+    await elapse(900);
+    expect(received).toHaveLength(count + copies);
+
+    received.at(-1)!.reply(ALIVE);
+    const before = received.length;
+    await elapse(200);
+    expect(received.length - before).toBe(count - copies);
+  },
+);

@@ -139,10 +139,40 @@ test('a renewal that the other members have refused still leaves a silent one', 
     clock.advance(ms);
     await clock.settle();
   }
-  silent.received[0]!.call.send({ ID: 1n, TTL: 1 });
-  const retried = until(() => refusing.received[1]).then(({ answer }) => answer());
+  (await until(() => refusing.received[1])).answer();
   expect(await renewed).toBe(9);
-  await retried;
+});
+
+/** Starts a renewal that leaves its first member after a second, and waits until the second one has it. */
+async function movedRenewal() {
+  const members = [await server(false), await server(false)];
+  const { clock, renew } = clientOf(...members);
+  const renewed = renew(1);
+  const first = await until(() => members[0]!.received[0]);
+  clock.advance(1_000);
+
+  // The client resets a stream in a later turn of its clock.
+  const closed = ({ call }) => until(() => clock.settle().then(() => call.stream.closed));
+  return { renewed, closed, attempts: [first, await until(() => members[1]!.received[0])] };
+}
+
+test.each([0, 1])(
+  'a renewal that has moved on takes the answer of member %i, and cancels its other call',
+  async (i) => {
+    const { renewed, closed, attempts } = await movedRenewal();
+    attempts[i]!.answer();
+    expect(await renewed).toBe(9);
+    await closed(attempts[1 - i]);
+    expect(attempts[i]!.call.stream.closed).toBe(false);
+  },
+);
+
+test('a late refusal from the member that a renewal has left does not end its current attempt', async () => {
+  const { renewed, closed, attempts } = await movedRenewal();
+  attempts[0]!.call.refuse(14, 'etcdserver: no leader');
+  await closed(attempts[0]);
+  attempts[1]!.answer();
+  expect(await renewed).toBe(9);
 });
 
 test('a renewal that has waited for a second per member stays, although its busy member falls silent', async () => {
