@@ -3,7 +3,7 @@
  * list, so the list is append-only. Reasons shared with the TCP transport have the same meaning.
  */
 export const PIPE_REASONS = [
-  /** The transport was closed, on either side. */
+  /** The transport was closed, on either side, or the NATS broker denied its subscription. */
   'closed',
   /** The first message is not a hello of this protocol. */
   'not-dsys',
@@ -19,7 +19,7 @@ export const PIPE_REASONS = [
   'unknown-node',
   /** Both ends of the connection have the same node ID. */
   'own-id',
-  /** `authorize` rejected the node, or the NATS broker denied its subscription. */
+  /** `authorize` rejected the node. */
   'token',
   /** Both sides dialed simultaneously, and the other connection was kept. */
   'duplicate',

@@ -73,7 +73,7 @@ test('the warning about a stopped peer names the denial only while that lasts', 
   const { network, broker, a, b } = await pair(SUBJECT);
   await b.close();
   await network.pass(5000);
-  expect(a.warnings!()).toMatchObject([{ detail: DENIAL }]);
+  expect(a.warnings!()).toMatchObject([{ reason: 'closed', detail: DENIAL }]);
   broker.deny(null);
   await network.pass(5000);
   expect(a.warnings!()).toMatchObject([{ detail: expect.not.stringContaining('denied') }]);
