@@ -1,6 +1,6 @@
 /** The renewals of a client, against scripted servers, on a clock that the test advances. */
 import { ManualClock } from '@dsys/core/driver';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Caller, READ } from '../../../src/etcd/client/caller.js';
 import { Failure } from '../../../src/etcd/client/failure.js';
 import { clientSettingsOf } from '../../../src/etcd/client/options.js';
@@ -227,4 +227,25 @@ test('renewals and queued calls of a closed client name the client', async () =>
   caller.close();
   const messages = await Promise.all([...calls, renew(1)].map((call) => call.catch(({ message }) => message)));
   expect(new Set(messages)).toEqual(new Set(['The client was closed.']));
+});
+
+test('after a member was silent, the window grows only to 96 until a renewal ends', async () => {
+  const [silent, slow] = [await server(false), await server(false)];
+  const { clock, caller, renew } = clientOf(silent, slow);
+  const run = vi.spyOn(caller, 'run');
+  const renewed = renew(1);
+  await until(() => silent.received[0]);
+  clock.advance(1_000);
+  await until(() => slow.received[0]);
+
+  for (let id = 2; id <= 99; id++) renew(id).catch(() => undefined);
+  async function admitted() {
+    for (let step = 0; step < 10; step++) await clock.settle().then(() => clock.advance(10));
+    return run.mock.calls.length;
+  }
+  expect(await admitted()).toBe(96);
+
+  slow.received[0]!.answer();
+  await renewed;
+  expect(await admitted()).toBe(99);
 });
