@@ -3,17 +3,18 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { bundleForBrowser, CHROMIUM, NEWER, openBrowser, testWith } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { OWN_ERRORS } from './run-endings.js';
 
 const isDemanded = process.env['DSYS_DEMAND'] === '1';
+let bundle = '';
+
+beforeAll(async () => {
+  bundle = await bundleForBrowser(new URL('browser.entry.ts', import.meta.url), { fromSources: true });
+});
 
 describe('traces agree', () => {
   const read = (name: string) => JSON.parse(readFileSync(new URL(name, import.meta.url), 'utf8')) as unknown;
   const frozen = { cores: read('trace-hashes.json'), services: read('service-hashes.json') };
-  let bundle = '';
-
-  beforeAll(async () => {
-    bundle = await bundleForBrowser(new URL('browser.entry.ts', import.meta.url), { fromSources: true });
-  });
 
   test('in this Node, bundled', () => {
     expect(run(process.execPath)).toEqual(frozen);
@@ -39,5 +40,21 @@ describe('traces agree', () => {
   function run(node: string): unknown {
     const program = `${bundle};all().then((found) => console.log(JSON.stringify(found)))`;
     return JSON.parse(execFileSync(node, ['-'], { input: program, encoding: 'utf8' }));
+  }
+});
+
+testWith([CHROMIUM], 'in Chromium, an error fails only its own run, and none reaches the page', async () => {
+  const browser = await openBrowser();
+  try {
+    const page = await browser.newPage();
+    const escaped: string[] = [];
+    page.on('pageerror', ({ message }) => escaped.push(message));
+    await page.addScriptTag({ content: bundle });
+
+    expect(await page.evaluate('errorsOfOverlappingRuns()')).toEqual(OWN_ERRORS);
+    await page.evaluate('new Promise((resolve) => setTimeout(resolve))');
+    expect(escaped).toEqual([]);
+  } finally {
+    await browser.close();
   }
 });
