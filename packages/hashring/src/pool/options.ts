@@ -57,9 +57,11 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly placement?: ((nodes: N[]) => Placement<NoInfer<N>>) | undefined;
   /**
-   * Returns a node's address. A node gets a new client when its address changes.
+   * Returns a node's address. A node gets a new client when its address changes, and `reset` runs. Set it if nodes
+   * have other fields that change, such as the time of a heartbeat.
    *
-   * @defaultValue All fields except `weight` and `zone`.
+   * @defaultValue All fields except `weight` and `zone`. Plain data, bytes, URLs and dates are compared by value, and so
+   * is a decimal or ID whose `toJSON` returns text with a digit. Other class instances are compared by identity.
    */
   readonly addressOf?: ((node: N) => string) | undefined;
   /**

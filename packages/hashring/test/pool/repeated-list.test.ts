@@ -1,3 +1,5 @@
+import { Agent } from 'node:http';
+import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Jump, Maglev, type Placement, Rendezvous, Ring, type RingNode } from '../../src/index.js';
 import { idOf } from '../../src/node.js';
@@ -32,7 +34,7 @@ const READING_ORDER: Record<string, Place> = {
 const byCores: Place = (nodes) => smallRing(nodes.map((node) => ({ ...node, weight: node.cores ?? 1 })));
 
 /** Opens a pool that polls. `poll` delivers a list, and returns the IDs of the nodes that were reset. */
-async function polling(first: RingNode[], placement?: Place) {
+async function polling(first: RingNode[], placement?: Place, options = {}) {
   let list = first;
   const resets: string[] = [];
   const { pool, clock, log } = await setUp({
@@ -41,6 +43,7 @@ async function polling(first: RingNode[], placement?: Place) {
     addressOf: idOf,
     probe: undefined,
     reset: (id) => resets.push(id),
+    ...options,
   });
   async function poll(next: RingNode[]): Promise<string[]> {
     list = next;
@@ -150,6 +153,44 @@ async function compareWithRebuilding(seeds: number): Promise<void> {
 describe('owners and resets are those of a placement that is rebuilt at every poll', () => {
   test('for 10 random sources', () => compareWithRebuilding(10));
   test('for 1,000 random sources', { tags: 'extended' }, () => compareWithRebuilding(1_000));
+});
+
+/** An instance with private state, as a driver's decimals and IDs are. */
+class Serializable {
+  #serialize;
+
+  constructor(serialize: () => unknown) {
+    this.#serialize = serialize;
+  }
+
+  toJSON() {
+    return this.#serialize();
+  }
+}
+
+test.each<[string, (value: number) => unknown]>([
+  ['a date', (value) => new Date(value)],
+  ['an invalid date', (value) => new Date(value === 1 ? Number.NaN : value)],
+  ['a date of another realm', (value) => runInNewContext(`new Date(${value})`)],
+  ['a date in an array', (value) => [new Date(value)]],
+  ['a decimal', (value) => new Serializable(() => `${value}.50`)],
+])('a node with %s is reset only if the value changes', async (_, create) => {
+  const list = (value: number) => [{ id: 'a', field: create(value) }];
+  const { poll } = await polling(list(1), smallRing, { addressOf: undefined });
+  expect(await poll(list(1))).toEqual([]);
+  expect(await poll(list(2))).toEqual(['a']);
+});
+
+test.each<[string, () => object]>([
+  ['an HTTP agent', () => new Agent()],
+  ['a redacted secret', () => new Serializable(() => '[redacted]')],
+  ['changing statistics', (calls = 0) => new Serializable(() => ({ calls: calls++ }))],
+  ['an instance whose toJSON throws', () => new Serializable(() => JSON.stringify(1n))],
+])('a node with %s is reset only if it gets another instance', async (_, create) => {
+  const field = create();
+  const { poll } = await polling([{ id: 'a', field }], smallRing, { addressOf: undefined });
+  expect(await poll([{ id: 'a', field }])).toEqual([]);
+  expect(await poll([{ id: 'a', field: create() }])).toEqual(['a']);
 });
 
 const AGENTS = [new Map(), new Map(), new Map()];
