@@ -108,3 +108,47 @@ test.each([
 ])('in the list %j, a comment hides no weight', async (list, nodes) => {
   expect(await read(list)).toEqual({ nodes, err: '' });
 });
+
+const TABLE = 'name,weight,zone\na,1,east\nb,2,west\n';
+
+test.each([
+  ['Servers,,\n,,\n', ',', '"Servers"'],
+  ['Server,,\n', ',', '"Server"'],
+  ['Server list\n', ',', '"Server list"'],
+  ['Cache servers in May,,\nExported,2026-05-01,\n', ',', '"Cache servers in May", "Exported,2026-05-01"'],
+  ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
+  ['"Caches, May"\n', ';', '"Caches, May"'],
+  ['sep=;\n;Cache servers;\n;;\n', ';', '"Cache servers"'],
+  ['Cache servers\t\t\n\t\t\n', '\t', '"Cache servers"'],
+  ['Cache servers in May\n\n', ' ', '"Cache servers in May"'],
+])('the title %j above a header with the separator %j is skipped with a warning', async (title, separator, quoted) => {
+  expect(await read(title + TABLE.replaceAll(',', separator))).toEqual({
+    nodes: ['a 1', 'b 2'],
+    err: expect.stringContaining(`skipped ${quoted} above the header`),
+  });
+});
+
+test.each(['# Servers,,\n,,\n', ',,\n', 'servers:\n', 'sep=,\n', '; Caches\n[caches]\n'])(
+  '%j above a header causes no warning',
+  async (text) => {
+    expect(await read(text + TABLE)).toEqual({ nodes: ['a 1', 'b 2'], err: '' });
+  },
+);
+
+test.each([
+  [`c,3,east\n${TABLE}`, 'stdin:1: "c,3,east" is above the header'],
+  [`Servers,,\ncache-1,,\n${TABLE}`, 'stdin:2: "cache-1" is above the header'],
+  [`Servers,,\n${TABLE}c,heavy\n`, 'stdin:5: the weight must be a number'],
+  ['Servers,\nweight,name\n1,a\n#N/A,b\n', "stdin:4: the weight can't be read"],
+])('the list %j is refused, and the error names the row', async (stdin, message) => {
+  const { code, err } = await dsys('ring nodes --nodes -', { stdin });
+  expect(code).not.toBe(0);
+  expect(err).toContain(message);
+});
+
+test('a title that is also a valid header stays the header, with a warning', async () => {
+  expect(await read('Node list\nname weight\na 2\n')).toEqual({
+    nodes: ['name 1', 'a 1'],
+    err: expect.stringContaining('stdin:2: "name weight" was read as a node, but may be a header below "Node list"'),
+  });
+});

@@ -1,0 +1,55 @@
+/** Skips the title rows that a spreadsheet may have above the header of a table of nodes. */
+import { showText } from '../../shared/key.js';
+import type { Fail, Listing, WrittenLine } from './listing.js';
+
+/** The parts of the reader of node lists that tell a title from a node. */
+export interface TableReader {
+  isHeader(line: WrittenLine): boolean;
+  /** Whether the line has its own meaning above a header, as an INI section does. */
+  isPreamble(line: WrittenLine): boolean;
+  /** Returns the locations of the nodes in these lines, or undefined if they are not a valid list. */
+  locateNodes(lines: readonly WrittenLine[]): readonly string[] | undefined;
+}
+
+const MAX_TITLE_ROWS = 20;
+
+/** A row's text without the quotes and empty cells around it. */
+const contentOf = ({ text }: WrittenLine): string => /[^\s,;"](?:.*[^\s,;"])?/s.exec(text)?.[0] ?? '';
+
+const quoted = (line: WrittenLine): string => `"${showText(contentOf(line))}"`;
+
+/** Returns the lines without the titles, and warns of them. Throws the error of `fail` if a title may be a node. */
+export function withoutTitles(
+  listing: Listing,
+  lines: readonly WrittenLine[],
+  { isHeader, isPreamble, locateNodes }: TableReader,
+  fail: Fail,
+): readonly WrittenLine[] {
+  const start = lines.slice(0, MAX_TITLE_ROWS + 1).findIndex(isHeader);
+  const above = lines.slice(0, Math.max(start, 0));
+  const titles = above.filter((line) => contentOf(line) !== '' && !isPreamble(line));
+  if (titles.length === 0) return lines;
+
+  const header = lines[start]!;
+  const warn = (message: string): void => listing.warn({ kind: 'title', message, hint: 'Put # before a title.' });
+
+  // A valid list keeps its meaning. For example, the title "Server list" is also a header of two columns.
+  const locations = locateNodes(lines);
+  if (locations?.includes(header.where)) {
+    warn(`${header.where}: ${quoted(header)} was read as a node, but may be a header below ${quoted(titles[0]!)}`);
+  }
+  if (locations !== undefined) return lines;
+
+  // A single word, such as "Servers", is a valid node too, but far more likely a title.
+  const node = titles.find((line) => !/^\p{L}+$/u.test(contentOf(line)) && locateNodes([header, line])?.length);
+  if (node !== undefined) {
+    throw fail(
+      `${node.where}: ${quoted(node)} is above the header, and may be a title or a node`,
+      'Put # before a title, or move a node below the header.',
+    );
+  }
+
+  warn(`${titles[0]!.where}: skipped ${titles.map(quoted).join(', ')} above the header`);
+  for (const line of titles) listing.ignored.push(`the title ${quoted(line)} at ${line.where}`);
+  return [...above.filter(isPreamble), ...lines.slice(start)];
+}
