@@ -65,7 +65,7 @@ export function testLifeCycle({ system, options, judge }: SystemModule): void {
     let unmet = service.invariants!.map(({ sometimes = [] }) => sometimes).filter((cases) => cases.length > 0);
     for (let seed = 1; seed <= MAX_LIFE_CYCLE_SEEDS && unmet.length > 0; seed++) {
       const { violation, sometimes } = reportOf(await simulateService(service, { ...options, seed }), judge);
-      expect(violation, `npm run sim -- ${system.name} --seed ${seed} --trace`).toBeNull();
+      expect(violation, `npm run sim -- ${system.name} --seed ${seed} --trace --no-shrink`).toBeNull();
       unmet = unmet.filter((cases) => cases.every((name) => sometimes[name] === 0));
     }
     expect(unmet).toEqual([]);

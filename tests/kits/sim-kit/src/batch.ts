@@ -171,7 +171,7 @@ export function again(name: string, { variant, profile, operations }: Options, s
     profile === null ? '' : ` --profile ${profile}`,
     operations === null ? '' : ` --operations ${operations}`,
   ];
-  return `npm run sim -- ${name}${more.join('')} --seed ${seed} --trace`;
+  return `npm run sim -- ${name}${more.join('')} --seed ${seed} --trace --no-shrink`;
 }
 
 function shown(result: BatchResult): string {

@@ -11,12 +11,16 @@ import type { Place } from './systems.js';
 /** Runs one seed, and prints its trace if that is wanted. The exit code. */
 export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Options): Promise<number> {
   const job = jobOf(options, options.seed!);
+
+  // The trace comes first, because shrinking a failure, or finding the options that it needs, may take minutes.
+  const text = options.trace ? await bundle.engine.trace(job, options.clocks) : null;
+  if (text !== null && !options.json) io.stdout.write(text);
+
   const startedAt = io.now();
   const ran = await bundle.engine.run(job);
   if (ran.report === null) throw new BadInput('there is no such profile for this protocol');
 
   const { report } = ran;
-  const text = options.trace ? await bundle.engine.trace(job, options.clocks) : null;
   const summary = new Summary();
   summary.add(report);
 
@@ -27,7 +31,6 @@ export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Opt
       `${JSON.stringify({ system: place.name, variant: job.variant, ...report, outcome: totals.outcome, failure, ...(text !== null && { trace: text }) })}\n`,
     );
   } else {
-    if (text !== null) io.stdout.write(text);
     const lines = [...summaryLines(totals, io.now() - startedAt), `${'trace hash'.padEnd(13)} ${report.traceHash}`];
     io.stdout.write(`${[...lines, ...failureLines(failure, totals.violations)].join('\n')}\n`);
   }

@@ -213,7 +213,7 @@ describe('a failing seed', async () => {
   test('is saved and reported with its seed, a replay command and the shrunk run as a test', () => {
     expect(code).toBe(1);
     expect(stderr).toContain(`Seed ${seed} failed; shrinking it`);
-    expect(stdout).toContain(`Rerun:   npm run sim -- lock --variant by-clock --seed ${seed} --trace\n`);
+    expect(stdout).toContain(`Rerun:   npm run sim -- lock --variant by-clock --seed ${seed} --trace --no-shrink\n`);
     expect(stdout).toContain(`npm run sim -- lock --replay ${file} --trace\n`);
     expect(stdout).toContain("import { variants } from '../packages/lock/sim/system.js';");
     expect(stdout).toContain(`Shrunk to ${saved().actions.length} actions:`);
@@ -221,8 +221,9 @@ describe('a failing seed', async () => {
   });
 
   test('is seen again by each of the two lines', async () => {
-    const again = await checkout.sim('lock', '--variant', 'by-clock', '--seed', seed!, '--trace');
+    const again = await checkout.sim('lock', '--variant', 'by-clock', '--seed', seed!, '--trace', '--no-shrink');
     expect(again.code).toBe(1);
+    expect(again.stderr).not.toContain('shrinking');
     expect(again.stdout).toMatch(/ broken .*no older holder writes after a newer one: Token/);
     const replayed = await checkout.sim('lock', '--replay', file, '--trace', '--clocks');
     expect(replayed.code).toBe(1);
