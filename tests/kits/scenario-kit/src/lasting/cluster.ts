@@ -96,6 +96,11 @@ export class Cluster {
     return this.run.nodes.get(id)?.isReady === true;
   }
 
+  /** Returns the members inside the core that take calls, including those that the operator has added. */
+  readyCore(): string[] {
+    return this.run.chosenCore!.core.filter((id) => this.isReady(id) && !this.removed.has(id));
+  }
+
   /** Runs a task from a timer in a machine's process. Resolves with null if that is not ready, or fails first. */
   call<T>(id: string, task: (handle: Handle, env: ServiceEnv) => Promise<T>): Promise<T | null> {
     if (!this.isReady(id)) return Promise.resolve(null);

@@ -3,17 +3,12 @@
  * history of random faults, clients keep reading and writing, and in some seeds an operator changes the cluster.
  */
 import { chance, pick, shuffle } from '@dsys/core';
-import {
-  disruptsSlowElections,
-  type LivenessPlan,
-  type Profile,
-  type ServiceOutcome,
-  type ServiceSystem,
-  type SystemModule,
-} from '@dsys/sim';
+import type { Profile, ServiceOutcome, ServiceSystem, SystemModule } from '@dsys/sim';
 import { isDiskError } from '../life-cycle/process.js';
 import { reporter } from '../life-cycle/system.js';
 import { CLIENT, Cluster, chooseCore, FOUNDERS, type Process, SPARES } from './cluster.js';
+import { Failover } from './failover.js';
+import { hasKnownStall } from './known-stalls.js';
 import { CALLS_END, CHANGES_END, casesOf, OPTIONS_CHANGE, Operator } from './operator.js';
 import type { Handle, Subject } from './types.js';
 
@@ -27,8 +22,11 @@ interface Op {
 
 /** A machine's process, with the state of its run. */
 interface Endpoint extends Process {
+  readonly id: string;
   readonly cluster: Cluster;
   readonly operator: Operator;
+  /** Null if the subject has no leader that a member of the core could fail to reach. */
+  readonly failover: Failover | null;
 }
 
 /** The lasting faults start within 10 s. A stall extends a run by itself, so most runs can end soon afterwards. */
@@ -41,18 +39,6 @@ const OPTIONS_CHANGE_SHARE = 0.3;
 
 const FAST: Partial<Profile> = { latencyUs: [500, 10_000], flushUs: [200, 5_000], bandwidth: null };
 const OUTAGES = { everyUs: [500_000, 2_000_000], forUs: [500_000, 3_000_000] } as const;
-
-/** Whether the known stall of Raft and Multi-Paxos is possible, with any of the spares that the operator may add as voters. */
-function hasRestartingCandidate(plan: LivenessPlan): boolean {
-  const founders = plan.core.filter((id) => !SPARES.includes(id));
-  const spares = plan.core.filter((id) => SPARES.includes(id));
-  const additions = [[], ...spares.map((id) => [id]), spares];
-  return additions.some((added) => disruptsSlowElections({ ...plan, core: [...founders, ...added] }));
-}
-
-/** A leader cannot add a voter to which it has no link. With a long election timeout, such a leader rarely changes. */
-const cutsOffSpare = ({ faults }: LivenessPlan): boolean =>
-  faults.some((fault) => fault.kind === 'partial-links' && fault.peers.some((id) => SPARES.includes(id)));
 
 async function operate(operator: Operator, cluster: Cluster, { steps, drawsOptions }: Subject): Promise<void> {
   const { random, chosenCore } = cluster.run;
@@ -68,13 +54,16 @@ async function operate(operator: Operator, cluster: Cluster, { steps, drawsOptio
   if (drawsOptions) await operator.expectCallsToEnd();
 }
 
-async function perform({ handle, cluster, operator }: Endpoint, op: Op): Promise<ServiceOutcome> {
+async function perform({ id, handle, cluster, operator, failover }: Endpoint, op: Op): Promise<ServiceOutcome> {
   if (op.isLasting) cluster.lastingSinceMs ??= cluster.nowMs();
   if (operator.holdsClients) return { type: 'fail' };
 
+  const target = op.isLasting && failover ? failover.choose(op.f, [id, ...cluster.readyCore()], cluster.nowMs()) : id;
   const request = (on: Handle) => (op.f === 'get' ? on.get(op.key) : on.put(op.key, op.value!));
   try {
-    const { type, value } = (await cluster.redirected(await request(handle!), request)) ?? { type: 'info' };
+    const first = await (target === id ? request(handle!) : cluster.call(target, request));
+    const { type, value } = (first && (await cluster.redirected(first, request))) ?? { type: 'info' };
+    if (type === 'ok') failover?.succeeded(op.f, target);
     if (type === 'ok' && op.f === 'put') cluster.acknowledgedWrites++;
     return { type, value };
   } catch (error) {
@@ -93,9 +82,7 @@ export function lastingFaultsSystem(name: string, subject: Subject): SystemModul
     enforcesPeers: true,
     ...(globals !== undefined && { globals }),
     chooseCore: (random) => chooseCore(random, subject),
-    excludesPlan: (plan) =>
-      subject.hasElections === true &&
-      (hasRestartingCandidate(plan) || (subject.drawsOptions === true && cutsOffSpare(plan))),
+    excludesPlan: (plan) => hasKnownStall(plan, subject),
     prepare(run) {
       const cluster = new Cluster(run, subject);
       const operator = new Operator(cluster);
@@ -103,12 +90,12 @@ export function lastingFaultsSystem(name: string, subject: Subject): SystemModul
         () => run.finish(),
         (error: Error) => operator.note(CHANGES_END, error.message),
       );
-      return { cluster, operator };
+      return { cluster, operator, failover: subject.hasElections ? new Failover() : null };
     },
     async start(env) {
-      const shared = env.shared as Omit<Endpoint, 'handle'>;
+      const shared = env.shared as Omit<Endpoint, 'id' | 'handle'>;
       if (env.id === CLIENT) shared.operator.useProcess(env);
-      return { ...shared, ...(await shared.cluster.boot(env)) };
+      return { ...shared, id: env.id, ...(await shared.cluster.boot(env)) };
     },
     invariants: [
       reporter({ invariant: CHANGES_END, cases: steps.flatMap(casesOf) }),
