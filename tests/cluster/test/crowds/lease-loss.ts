@@ -74,7 +74,7 @@ export function shareLost({ holder, leases, roundTripMs }: Row, fault: Fault, se
 }
 
 /** Puts the global timers on the virtual clock, and gives loopback sockets several turns of the event loop per step. */
-async function runWithSockets<T>(area: WideArea, script: () => Promise<T>): Promise<T> {
+export async function runWithSockets<T>(area: WideArea, script: () => Promise<T>): Promise<T> {
   const timers = (repeats: boolean) => (task, ms: number, argument?: unknown) => {
     const start = () =>
       area.clock.wakeAfter(ms, () => {
