@@ -1,7 +1,9 @@
 /** Short runs of the seeds that follow the one in `seeds.test.ts`. `seeds.long.ts` has long runs. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
+import { simulate } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { BRIEF, CLUSTERS } from './seeds.js';
+import { RUN } from '../../sim/cluster.js';
+import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.js';
 
 describe('simulation with faults', () => {
   test.each(CLUSTERS)('%s hold all invariants, with three more seeds', (_name, system, run) => {
@@ -9,5 +11,20 @@ describe('simulation with faults', () => {
     expect(failure).toBeNull();
     expect(totals.acknowledged).toBeGreaterThan(300);
     expect(totals.sometimes['a leader is elected']).toBeGreaterThan(3);
+  });
+});
+
+describe('the recovery bound of raft-growing-chunks', () => {
+  const { system, options } = SYSTEMS['raft-growing-chunks'];
+  const run = { ...options, seed: 31000029 };
+
+  test('allows a whole transfer in the smallest chunks', () => {
+    expect(simulate(system, { ...run, recoveryUs: RUN.recoveryUs }).violation?.detail).toMatch(/is behind/);
+    expect(simulate(system, run).violation).toBeNull();
+  });
+
+  test('rejects the endless series of snapshots that results if chunks never grow', () => {
+    const broken = { ...system, options: (...args) => ({ ...system.options(...args), maxChunkBytes: 4 }) };
+    expect(simulate(broken, run).violation?.detail).toMatch(/is behind/);
   });
 });
