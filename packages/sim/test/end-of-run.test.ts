@@ -41,6 +41,22 @@ test('an abort listener that throws at the end of a run is ignored', async () =>
   expect((await simulateService(system, BRIEF)).violation).toBeNull();
 });
 
+test('cleanup code cannot outlast its run by waiting for the real event loop', async () => {
+  const start = ({ clock, signal }) => void clock.sleep(1e9, { signal }).finally(wait);
+  const wait = () => setImmediate().then(() => setImmediate());
+  for (const system of [{ ...ticker(), start }, ticker()]) {
+    expect((await simulateService(system, BRIEF)).violation).toBeNull();
+  }
+});
+
+test('the caller may use a real timer and change its options just after it starts a run', async () => {
+  const options = { ...BRIEF };
+  const run = simulateService(ticker(), options);
+  options.seed++;
+  await setImmediate();
+  expect(await run).toMatchObject({ seed: BRIEF.seed, violation: null });
+});
+
 test('a call that the end of a run aborts gets no outcome in the history', async () => {
   const system = {
     ...ticker(),

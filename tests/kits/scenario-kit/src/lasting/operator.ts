@@ -41,8 +41,6 @@ export class Operator {
   private readonly spares = [...SPARES];
   /** The members that get the operator's requests. */
   private contacts: readonly string[];
-  /** The contacts whose requests have failed. The others go first, because these may have no link to the leader. */
-  private readonly failedContacts = new Set<string>();
   private members: Membership;
   private lastResult = 'none';
   private env: ServiceEnv | null = null;
@@ -262,15 +260,10 @@ export class Operator {
   }
 
   private async request(change: Change): Promise<ChangeResult> {
-    const { cluster, contacts, failedContacts } = this;
-    if (contacts.every((id) => failedContacts.has(id))) failedContacts.clear();
-    const untried = contacts.filter((id) => !failedContacts.has(id));
-    const contact = pick(this.random, untried);
-
+    const { cluster } = this;
     const ask = (handle: Handle) => handle.change!(change);
-    const first = await cluster.call(contact, ask);
+    const first = await cluster.call(pick(this.random, this.contacts), ask);
     const result = (first && (await cluster.redirected(first, ask))) ?? { type: 'failed' };
-    if (result.type !== 'changed') failedContacts.add(contact);
     this.lastResult = result.detail ?? result.type;
     return result;
   }
