@@ -60,8 +60,9 @@ export interface PoolOptions<N extends RingNode, C> {
    * Returns a node's address. A node gets a new client when its address changes, and `reset` runs. Set it if nodes
    * have other fields that change, such as the time of a heartbeat.
    *
-   * @defaultValue All fields except `weight` and `zone`. Plain data, bytes, URLs and dates are compared by value, and so
-   * is a decimal or ID whose `toJSON` returns text with a digit. Other class instances are compared by identity.
+   * @defaultValue All fields except `weight` and `zone`. Up to four levels deep, plain data, bytes, URLs and dates are
+   * compared by value, and so is an instance whose `toJSON` returns a decimal, a hexadecimal ID or an ISO date as text.
+   * Other class instances are compared by identity.
    */
   readonly addressOf?: ((node: N) => string) | undefined;
   /**

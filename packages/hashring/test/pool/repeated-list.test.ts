@@ -174,6 +174,8 @@ test.each<[string, (value: number) => unknown]>([
   ['a date of another realm', (value) => runInNewContext(`new Date(${value})`)],
   ['a date in an array', (value) => [new Date(value)]],
   ['a decimal', (value) => new Serializable(() => `${value}.50`)],
+  ['an object ID', (value) => new Serializable(() => `${value}`.padStart(24, 'a'))],
+  ['a date of a library', (value) => new Serializable(() => new Date(value).toJSON())],
 ])('a node with %s is reset only if the value changes', async (_, create) => {
   const list = (value: number) => [{ id: 'a', field: create(value) }];
   const { poll } = await polling(list(1), smallRing, { addressOf: undefined });
@@ -183,7 +185,8 @@ test.each<[string, (value: number) => unknown]>([
 
 test.each<[string, () => object]>([
   ['an HTTP agent', () => new Agent()],
-  ['a redacted secret', () => new Serializable(() => '[redacted]')],
+  ['a masked password', () => new Serializable(() => 'redis://user:***@cache:6379')],
+  ['a secret that serializes as null', () => new Serializable(() => null)],
   ['changing statistics', (calls = 0) => new Serializable(() => ({ calls: calls++ }))],
   ['an instance whose toJSON throws', () => new Serializable(() => JSON.stringify(1n))],
 ])('a node with %s is reset only if it gets another instance', async (_, create) => {
