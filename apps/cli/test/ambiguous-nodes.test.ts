@@ -114,6 +114,7 @@ const TABLE = 'name,weight,zone\na,1,east\nb,2,west\n';
 test.each([
   ['Servers,,\n,,\n', ',', '"Servers"'],
   ['Server,,\n', ',', '"Server"'],
+  ['Host name list\n', ',', '"Host name list"'],
   ['Server list\n', ',', '"Server list"'],
   ['Cache servers in May,,\nExported,2026-05-01,\n', ',', '"Cache servers in May", "Exported,2026-05-01"'],
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
@@ -136,6 +137,7 @@ test.each(['# Servers,,\n,,\n', ',,\n', 'servers:\n', 'sep=,\n', '; Caches\n[cac
 );
 
 test.each([
+  [`alpha,,\n${TABLE}`, 'stdin:1: "alpha" is above the header'],
   [`c,3,east\n${TABLE}`, 'stdin:1: "c,3,east" is above the header'],
   [`Servers,,\ncache-1,,\n${TABLE}`, 'stdin:2: "cache-1" is above the header'],
   [`Servers,,\n${TABLE}c,heavy\n`, 'stdin:5: the weight must be a number'],

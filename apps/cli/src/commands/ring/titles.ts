@@ -4,7 +4,8 @@ import type { Fail, Listing, WrittenLine } from './listing.js';
 
 /** The parts of the reader of node lists that tell a title from a node. */
 export interface TableReader {
-  isHeader(line: WrittenLine): boolean;
+  /** Returns the number of known columns that a line names, or 0 if it cannot be a header. */
+  countColumns(line: WrittenLine): number;
   /** Whether the line has its own meaning above a header, as an INI section does. */
   isPreamble(line: WrittenLine): boolean;
   /** Returns the locations of the nodes in these lines, or undefined if they are not a valid list. */
@@ -18,15 +19,17 @@ const contentOf = ({ text }: WrittenLine): string => /[^\s,;"](?:.*[^\s,;"])?/s.
 
 const quoted = (line: WrittenLine): string => `"${showText(contentOf(line))}"`;
 
-/** Returns the lines without the titles, and warns of them. Throws the error of `fail` if a title may be a node. */
+/** Returns the lines without the titles, and warns of them. Throws the error of `fail` if one looks like a node. */
 export function withoutTitles(
   listing: Listing,
   lines: readonly WrittenLine[],
-  { isHeader, isPreamble, locateNodes }: TableReader,
+  { countColumns, isPreamble, locateNodes }: TableReader,
   fail: Fail,
 ): readonly WrittenLine[] {
-  const start = lines.slice(0, MAX_TITLE_ROWS + 1).findIndex(isHeader);
-  const above = lines.slice(0, Math.max(start, 0));
+  // A title may name a column too, so the header is the first line that names the most.
+  const counts = lines.slice(0, MAX_TITLE_ROWS + 1).map(countColumns);
+  const start = counts.indexOf(Math.max(...counts));
+  const above = lines.slice(0, start);
   const titles = above.filter((line) => contentOf(line) !== '' && !isPreamble(line));
   if (titles.length === 0) return lines;
 
@@ -40,8 +43,8 @@ export function withoutTitles(
   }
   if (locations !== undefined) return lines;
 
-  // A single word, such as "Servers", is a valid node too, but far more likely a title.
-  const node = titles.find((line) => !/^\p{L}+$/u.test(contentOf(line)) && locateNodes([header, line])?.length);
+  // A capitalized word, such as "Servers", is a valid node too, but far more likely a title.
+  const node = titles.find((line) => !/^\p{Lu}\p{L}+$/u.test(contentOf(line)) && locateNodes([header, line])?.length);
   if (node !== undefined) {
     throw fail(
       `${node.where}: ${quoted(node)} is above the header, and may be a title or a node`,
