@@ -1,4 +1,5 @@
 /** Exhaustive model checking of the smallest log. Larger ones are in `explore.long.ts`. */
+import { SafetyViolation } from '@dsys/core';
 import { expect, test } from 'vitest';
 import type { MultiPaxosCore } from '../../src/index.js';
 import { exploreSpace } from './exploring.js';
@@ -38,14 +39,30 @@ function selfish(core: MultiPaxosCore): MultiPaxosCore {
   });
 }
 
-test('the model checker finds a counterexample if leaders ignore reported votes', () => {
-  const { violation } = exploreSpace({
-    ballots: 2,
-    commands: 2,
-    spoil: selfish,
-    maxStates: 20_000,
-    isInProgress: true,
+/** Ignores an input that contradicts the node's history, instead of stopping, so that only the monitor can detect a bug. */
+function unchecked(core: MultiPaxosCore): MultiPaxosCore {
+  const step = core.step.bind(core);
+  return Object.assign(core, {
+    step(input, now) {
+      try {
+        return step(input, now);
+      } catch (error) {
+        if (error instanceof SafetyViolation) return [];
+        throw error;
+      }
+    },
   });
+}
+
+const TWO_LEADERS = { ballots: 2, commands: 2, maxStates: 20_000, isInProgress: true };
+
+test('a node that knows the chosen value stops if leaders ignore reported votes', () => {
+  const { violation } = exploreSpace({ ...TWO_LEADERS, spoil: selfish });
+  expect(violation?.detail).toMatch(/^n1: SafetyViolation: The leader n3 lacks the value of slot 1/);
+});
+
+test('the model checker finds a counterexample if leaders ignore reported votes', () => {
+  const { violation } = exploreSpace({ ...TWO_LEADERS, spoil: (core) => unchecked(selfish(core)) });
   expect(violation?.invariant).toBe('a slot has one value, on every node');
   expect(violation?.path).toHaveLength(6);
 });
