@@ -82,3 +82,16 @@ test.each([
     expect([await cutOff.call.add(), await leader.call.add()]).toEqual([2, 3]);
   });
 });
+
+test('a removal that needs the member completes once the third member leads', async () => {
+  const area = new WideArea(2);
+  await area.run(async () => {
+    const { leader, third, cutLink } = await start(area, (env) => openKvIn(env, options));
+    cutLink();
+    await expect(third.members.remove(leader.id)).rejects.toThrow('is still pending');
+
+    await leader.transferLeadership(third.id);
+    await area.sleep(30_000);
+    expect((await third.members.list()).map(({ id }) => id)).not.toContain(leader.id);
+  });
+});

@@ -75,8 +75,8 @@ export class LogOperators<S extends LogStatus, A extends object = object> extend
     )?.status.leader;
     if (known == null) {
       throw inputError(
-        'the cluster currently has no leader',
-        `Is a majority of the voters up? See dsys ${this.kind.family} status.`,
+        'none of the nodes that responded knows a leader',
+        `Is a majority of the voters up? If so, list all of them in --url. See dsys ${this.kind.family} status.`,
       );
     }
 
