@@ -175,6 +175,12 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   recoveryUs: 4_000_000,
 };
 
+/**
+ * Without pre-vote and `strictElectionTimer`, an outdated candidate keeps restarting the timers of voters whose disks were
+ * slow, until their backoff has decayed. `RaftNode` sets that option.
+ */
+export const SLOW_RECOVERY_US = 20_000_000;
+
 /** Like `RUN`, but each seed uses one of these fault profiles and randomizes the rest. */
 export const runOf = (
   mixes: readonly Partial<Profile>[],

@@ -2,7 +2,7 @@
 
 import { ms, systemTable } from '@dsys/scenario-kit/systems';
 import { mismatchedBootstrap } from './bootstrap-mismatch.js';
-import { RUN, raftSystem, runOf, SHOW } from './cluster.js';
+import { RUN, raftSystem, runOf, SHOW, SLOW_RECOVERY_US } from './cluster.js';
 import { judge } from './workload.js';
 
 const MISMATCHED = runOf([
@@ -18,11 +18,7 @@ const MISMATCHED = runOf([
   },
 ]);
 
-/**
- * Without pre-vote and `strictElectionTimer`, an outdated candidate keeps restarting the timers of voters whose disks were
- * slow, until their backoff has decayed. `RaftNode` sets that option.
- */
-const SLOW_RECOVERY = { ...RUN, recoveryUs: 20_000_000 };
+const SLOW_RECOVERY = { ...RUN, recoveryUs: SLOW_RECOVERY_US };
 
 const DEFAULTS = { options: RUN, judge, show: SHOW };
 
@@ -114,7 +110,7 @@ export const systems = systemTable(DEFAULTS, {
           crashAfterFlush: { everyUs: ms(40, 300), forUs: ms(1, 20) },
         },
       ],
-      { clients: 3, scaleUs: 50_000 },
+      { clients: 3, scaleUs: 50_000, recoveryUs: SLOW_RECOVERY_US },
     ),
   },
 

@@ -28,3 +28,12 @@ describe('the recovery bound of raft-growing-chunks', () => {
     expect(simulate(broken, run).violation?.detail).toMatch(/is behind/);
   });
 });
+
+test.each([
+  ['raft-few', 65168207],
+  ['raft-reads', 65168192],
+])('%s waits for an election that an outdated candidate delays, with seed %i', (name, seed) => {
+  const { system, options } = SYSTEMS[name];
+  expect(simulate(system, { ...options, seed, recoveryUs: 2_000_000 }).violation?.detail).toMatch(/^0 nodes lead/);
+  expect(simulate(system, { ...options, seed }).violation).toBeNull();
+});
