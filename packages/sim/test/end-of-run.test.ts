@@ -57,6 +57,24 @@ test('the caller may use a real timer and change its options just after it start
   expect(await run).toMatchObject({ seed: BRIEF.seed, violation: null });
 });
 
+test('an error of the host program at the end of a run reaches its handler', async () => {
+  const error = new Error('unrelated');
+  const checkAfterRecovery = () => {
+    void setImmediate().then(() => Promise.reject(error));
+    return null;
+  };
+
+  // Vitest's own listener would report the error as a failure.
+  const others = process.listeners('unhandledRejection').filter((listener) => listener !== escaped);
+  for (const listener of others) process.off('unhandledRejection', listener);
+  await simulateService({ ...ticker(), checkAfterRecovery }, BRIEF).finally(() => {
+    for (const listener of others) process.on('unhandledRejection', listener);
+  });
+
+  expect(escaped.mock.calls.map(([thrown]) => thrown)).toEqual([error]);
+  escaped.mockClear();
+});
+
 test('a call that the end of a run aborts gets no outcome in the history', async () => {
   const system = {
     ...ticker(),
