@@ -115,8 +115,9 @@ test.each([
   ['Servers,,\n,,\n', ',', '"Servers"'],
   ['Server,,\n', ',', '"Server"'],
   ['Host name list\n', ',', '"Host name list"'],
+  ['Server list;;\n', ';', '"Server list"'],
   ['Server list\n', ',', '"Server list"'],
-  ['Cache servers in May,,\nExported,2026-05-01,\n', ',', '"Cache servers in May", "Exported,2026-05-01"'],
+  ['Cache servers in May,,\nExported on,2026-05-01,\n', ',', '"Cache servers in May", "Exported on,2026-05-01"'],
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
   ['"Caches, May"\n', ';', '"Caches, May"'],
   ['sep=;\n;Cache servers;\n;;\n', ';', '"Cache servers"'],
@@ -138,6 +139,9 @@ test.each(['# Servers,,\n,,\n', ',,\n', 'servers:\n', 'sep=,\n', '; Caches\n[cac
 
 test.each([
   [`alpha,,\n${TABLE}`, 'stdin:1: "alpha" is above the header'],
+  ['cache-1\nzone,name\neast,a\n', 'stdin:1: "cache-1" is above the header'],
+  [`cache-1 2\n${TABLE}`, 'stdin:1: "cache-1 2" is above the header'],
+  ['sep=,\nServers,\nweight,name\n1,a\n#N/A,b\n', "stdin:5: the weight can't be read"],
   [`c,3,east\n${TABLE}`, 'stdin:1: "c,3,east" is above the header'],
   [`Servers,,\ncache-1,,\n${TABLE}`, 'stdin:2: "cache-1" is above the header'],
   [`Servers,,\n${TABLE}c,heavy\n`, 'stdin:5: the weight must be a number'],

@@ -43,8 +43,9 @@ export function withoutTitles(
   }
   if (locations !== undefined) return lines;
 
+  const isNode = (line: WrittenLine): boolean => [[header, line], [line]].some((list) => locateNodes(list)?.length);
   // A capitalized word, such as "Servers", is a valid node too, but far more likely a title.
-  const node = titles.find((line) => !/^\p{Lu}\p{L}+$/u.test(contentOf(line)) && locateNodes([header, line])?.length);
+  const node = titles.find((line) => !/^\p{Lu}\p{L}+$/u.test(contentOf(line)) && isNode(line));
   if (node !== undefined) {
     throw fail(
       `${node.where}: ${quoted(node)} is above the header, and may be a title or a node`,
