@@ -325,6 +325,17 @@ test.each([
 });
 
 test.each([
+  [{ n3: SECOND }, 2 * SECOND - 1, true],
+  [{ n3: SECOND, n2: 10 * SECOND }, 2 * SECOND, false],
+  [{ n3: 299_999 }, 1, false],
+])('disruptsSlowElections with the flush times %j and %i µs between pauses is %s', (flushUs, upUs, expected) => {
+  const outside = ['n1', 'n2'];
+  const core = NODES.filter((id) => !outside.includes(id));
+  const faults = [{ ...DEAD, kind: 'pauses', downUs: SECOND, upUs } as const];
+  expect(disruptsSlowElections(planWith({ core, outside, flushUs, faults }))).toBe(expected);
+});
+
+test.each([
   [2, {}, 1],
   [2, { maxOutside: 0 }, 0],
   [3, {}, 0],

@@ -1,12 +1,13 @@
 import { checkHas } from '../checked.js';
-import type { LivenessPlan } from './types.js';
+import type { LastingFault, LivenessPlan } from './types.js';
 
 const SLOW_FLUSH_US = 300_000;
 
 /**
  * Returns whether a plan of the liveness mode can cause the known stall of `@dsys/raft` and of Multi-Paxos in
  * `@dsys/paxos`: every majority within the core needs a disk that takes 300 ms or more per flush, and another voter
- * keeps restarting, or its link flaps. That voter campaigns first, and is gone before a slow disk has stored its entry.
+ * keeps restarting, runs only briefly between pauses, or has a link that flaps. That voter starts or decides an
+ * election, and is gone before a slow disk has stored the result.
  *
  * Use it as `excludesPlan` of a system that calls `replicateIn`, so that this limit is not reported as a bug in your
  * service. It counts all nodes in `core` and `outside` as voters.
@@ -22,7 +23,11 @@ const SLOW_FLUSH_US = 300_000;
 export function disruptsSlowElections(plan: LivenessPlan): boolean {
   checkHas('plan', plan, 'faults');
   const { core, outside, faults, flushUs } = plan;
-  if (!faults.some(({ kind }) => kind === 'crash-loop' || kind === 'flapping')) return false;
+  // A disk may have to finish one flush before it can store a new term or ballot.
+  const catchUpUs = 2 * Math.max(...core.map((id) => flushUs[id] ?? 0));
+  const isDisruptive = (fault: LastingFault): boolean =>
+    fault.kind === 'crash-loop' || fault.kind === 'flapping' || (fault.kind === 'pauses' && fault.upUs < catchUpUs);
+  if (!faults.some(isDisruptive)) return false;
 
   const fast = core.filter((id) => (flushUs[id] ?? 0) < SLOW_FLUSH_US);
   return 2 * fast.length <= core.length + outside.length;
