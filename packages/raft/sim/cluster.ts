@@ -177,7 +177,8 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 
 /**
  * Without pre-vote and `strictElectionTimer`, an outdated candidate keeps restarting the timers of voters whose disks were
- * slow, until their backoff has decayed. `RaftNode` sets that option.
+ * slow, until their backoff has decayed. `RaftNode` sets that option. A scenario without pre-vote needs either the option
+ * or this bound.
  */
 export const SLOW_RECOVERY_US = 20_000_000;
 

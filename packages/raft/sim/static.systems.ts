@@ -148,7 +148,7 @@ export const systems = systemTable(DEFAULTS, {
    */
   'raft-numbered': {
     system: raftSystem({
-      options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20, preVote: false },
+      options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20, preVote: false, strictElectionTimer: true },
       optionsOf: (id) => ({ initialClusterUid: 1_000 + id.charCodeAt(1) }),
     }),
     // Some seeds crash before anything is committed.

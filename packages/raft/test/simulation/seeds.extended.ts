@@ -37,3 +37,11 @@ test.each([
   expect(simulate(system, { ...options, seed, recoveryUs: 2_000_000 }).violation?.detail).toMatch(/^0 nodes lead/);
   expect(simulate(system, { ...options, seed }).violation).toBeNull();
 });
+
+test('raft-leases-wide needs strictElectionTimer, or an outdated candidate delays the election', () => {
+  const { system, options } = SYSTEMS['raft-leases-wide'];
+  const run = { ...options, seed: 70193576 };
+  const bare = { ...system, options: (...args) => ({ ...system.options(...args), strictElectionTimer: false }) };
+  expect(simulate(bare, run).violation?.detail).toMatch(/^0 nodes lead/);
+  expect(simulate(system, run).violation).toBeNull();
+});
