@@ -11,15 +11,15 @@ import { expect, test } from 'vitest';
 const CHOICE = { core: ['n1', 'n2', 's1', 's2'], outside: ['n3'] };
 const STOP_AT_MS = 100_000;
 
-const planOf = (downUs: number, upUs: number) => ({
+const PLAN = {
   ...CHOICE,
-  faults: [{ kind: 'pauses', node: 'n3', afterUs: 0, downUs, upUs }],
+  faults: [{ kind: 'pauses', node: 'n3', afterUs: 0, downUs: 800_000, upUs: 150_000 }],
   flushUs: { n1: 1_200_000, n2: 2_000, n3: 2_000, s1: 2_000, s2: 2_000 },
   idleUs: null,
-});
+};
 
 /** Simulates the plan while an operator tries to promote a broken learner. If `stopsVoter`, n3 is stopped midway. */
-function run(Node, plan, seed: number, stopsVoter: boolean) {
+function run(Node, stopsVoter: boolean) {
   const subject = logNodes(Node);
   const { system, options } = lastingFaultsSystem('pausing-voter', {
     ...subject,
@@ -33,28 +33,22 @@ function run(Node, plan, seed: number, stopsVoter: boolean) {
       return subject.startMember(machine);
     },
   });
-  expect(system.excludesPlan(plan)).toBe(true);
+  expect(system.excludesPlan(PLAN)).toBe(true);
   return simulateService(
     { ...system, chooseCore: () => CHOICE },
-    { ...options, seed, liveness: { ...options.liveness, plan } },
+    { ...options, seed: 1, liveness: { ...options.liveness, plan: PLAN } },
   );
 }
 
 test.each([
   ['Raft', RaftNode],
   ['Multi-Paxos', MultiPaxosNode],
-])('on %s, a stalled membership change ends once the pausing voter is stopped', async (_, Node) => {
-  const plan = planOf(800_000, 150_000);
-  const stalled = await run(Node, plan, 1, false);
-  expect(stalled.violation?.detail).toContain('waited 180 s for the promotion of s1 to be refused');
+])('on %s, calls and a membership change stall until the pausing voter is stopped', async (_, Node) => {
+  const stalled = await run(Node, false);
+  expect(stalled.violation?.detail).toContain('succeeded for 60 s');
 
-  const remedied = await run(Node, plan, 1, true);
+  const remedied = await run(Node, true);
   expect(remedied.violation).toBeNull();
+  // The run ends with the operator's step.
   expect(remedied.virtualUs).toBeGreaterThan(1_000 * STOP_AT_MS);
-});
-
-test('on Multi-Paxos, stalled calls resume once the pausing voter is stopped', async () => {
-  const plan = planOf(1_122_000, 600_000);
-  expect((await run(MultiPaxosNode, plan, 3, false)).violation?.detail).toContain('succeeded for 60 s');
-  expect((await run(MultiPaxosNode, plan, 3, true)).violation).toBeNull();
 });

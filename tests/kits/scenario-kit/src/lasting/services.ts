@@ -13,7 +13,6 @@ import {
 import { DEFAULT_TIMEOUT_MS, networkOver, startClient } from '@dsys/core/service/internal';
 import type { Judge } from '@dsys/sim';
 import type { Member } from '../life-cycle/types.js';
-import { CHANGE_TIMEOUT_MS } from './operator.js';
 import type { Change, ChangeResult, Handle, Machine, Outcome, Subject } from './types.js';
 
 /** Converts the result of a service's call. It rethrows any error that an outage does not explain. */
@@ -28,8 +27,8 @@ export async function outcomeOf(call: Promise<unknown>): Promise<Outcome> {
 }
 
 /** Makes the call that a change still needs, because an earlier attempt may have taken effect. */
-async function request(members: Members, { type, member: { id, address } }: Change): Promise<void> {
-  const options = { timeoutMs: CHANGE_TIMEOUT_MS };
+async function request(members: Members, { type, member: { id, address }, timeoutMs }: Change): Promise<void> {
+  const options = { timeoutMs };
   const listed = (await members.list()).find((each) => each.id === id);
   if (type === 'add learner' || type === 'add voter') {
     if (listed === undefined) await members.add(id, address, { ...options, learner: type === 'add learner' });
