@@ -1,7 +1,9 @@
 /** Assembles a scenario of lasting faults whose members have options that are drawn from the seed. */
 import { below, chance } from '@dsys/core';
-import { type OptionDraws, type OptionScenario, optionScenario } from '../options/index.js';
+import type { SystemModule } from '@dsys/sim';
+import { type DrawsOf, type OptionDraws, type OptionScenario, optionScenario } from '../options/index.js';
 import type { OptionSpace } from '../options/table.js';
+import { stallsWithoutPreVote } from './known-stalls.js';
 import { lastingFaultsSystem } from './system.js';
 import type { Handle, Machine, Subject } from './types.js';
 
@@ -18,7 +20,7 @@ export function drawnOptionsSystem<T>(name: string, subject: Subject, space: Opt
   // The refusal of a broken learner takes 20 election timeouts, which would be most of these scenarios' cost.
   const steps = subject.steps.filter((step) => step !== 'promote a broken learner');
 
-  return optionScenario((drawsOf) =>
+  const build = (drawsOf: DrawsOf): SystemModule =>
     lastingFaultsSystem(name, {
       ...subject,
       async startMember(machine) {
@@ -33,8 +35,8 @@ export function drawnOptionsSystem<T>(name: string, subject: Subject, space: Opt
       flushUs: [1_000, 1_000_000],
       steps: steps.includes('remove') ? [...steps, 'replace'] : steps,
       tolerated: { ...tolerated, clocks: false, driftPpm: DRIFT_PPM },
-    }),
-  );
+    });
+  return optionScenario(build, stallsWithoutPreVote);
 }
 
 function optionsOf<T>({ env, cluster }: Machine, draws: OptionDraws, space: OptionSpace<T>): Partial<T> {

@@ -1,10 +1,12 @@
 /** Runs the seeds of a scenario that draws options: it discounts refusals, and finds the options that a failure needs. */
 import {
+  type LivenessPlan,
   reportOf,
   type SeedReport,
   type ServiceRun,
   type ServiceSystem,
   type SimulateOptions,
+  STALLED,
   type SystemModule,
   simulateService,
 } from '@dsys/sim';
@@ -21,10 +23,19 @@ export interface OptionScenario extends SystemModule {
 interface Trial {
   readonly report: SeedReport;
   readonly draws: OptionDraws;
+  readonly plan: LivenessPlan | undefined;
 }
 
-/** Wraps the scenario of a `ServiceSystem`, which takes its options from `drawsOf(run)`. */
-export function optionScenario(build: (drawsOf: DrawsOf) => SystemModule): OptionScenario {
+/**
+ * Wraps the scenario of a `ServiceSystem`, which takes its options from `drawsOf(run)`.
+ *
+ * @param isKnownStall - Whether a stall is a stated limit of the drawn options, which makes its seed inconclusive.
+ * `excludesPlan` cannot prevent such a run, because it does not know the options.
+ */
+export function optionScenario(
+  build: (drawsOf: DrawsOf) => SystemModule,
+  isKnownStall: (plan: LivenessPlan, draws: OptionDraws) => boolean = () => false,
+): OptionScenario {
   const drawsByRun = new WeakMap<object, OptionDraws>();
   const scenario = build((run) => drawsByRun.get(run)!);
   const system = scenario.system as ServiceSystem<unknown>;
@@ -44,7 +55,7 @@ export function optionScenario(build: (drawsOf: DrawsOf) => SystemModule): Optio
       return draws;
     };
     const result = await simulateService(systemWith(createDraws), options);
-    return { report: reportOf(result, scenario.judge, scenario.minimumActivity), draws };
+    return { report: reportOf(result, scenario.judge, scenario.minimumActivity), draws, plan: result.liveness?.plan };
   }
 
   return {
@@ -52,11 +63,14 @@ export function optionScenario(build: (drawsOf: DrawsOf) => SystemModule): Optio
     system: systemWith(({ random }) => new OptionDraws(random)),
     async runSeed(options) {
       const trial = await simulateWithout(new Set(), options);
-      const { report, draws } = trial;
+      const { report, draws, plan } = trial;
       if (draws.refused !== null) {
         return { ...report, violation: null, discounted: `the option ${draws.refused} was refused` };
       }
       if (report.violation === null) return report;
+      if (report.violation.invariant === STALLED && isKnownStall(plan!, draws)) {
+        return { ...report, violation: null, discounted: 'the drawn options have a known stall' };
+      }
 
       const needed = await neededOptions(trial, (dropped) => simulateWithout(dropped, options));
       const detail = `${report.violation.detail}\n  ${describeNeeded(needed)}`;
