@@ -130,6 +130,23 @@ test.each([
   });
 });
 
+test.each(['name;rack;notes', 'name; rack; notes', '"name";"rack";"notes"'])(
+  'the title "Server list;;" above the header %s is not read as a line of nginx',
+  async (header) => {
+    expect(await read(`Server list;;\n${header}\na;r1;\nb;r2;\n`)).toEqual({
+      nodes: ['a 1', 'b 1'],
+      err: expect.stringContaining('skipped "Server list" above the header'),
+    });
+  },
+);
+
+test.each(['server\ta:80;\nserver\tb:80;\n', 'least_conn; server\ta:80;\nserver\tb:80;\n'])(
+  'the lines of nginx %j are not read as a table',
+  async (text) => {
+    expect((await read(text)).nodes).toEqual(['a:80 1', 'b:80 1']);
+  },
+);
+
 test.each(['# Servers,,\n,,\n', ',,\n', 'servers:\n', 'sep=,\n', '; Caches\n[caches]\n'])(
   '%j above a header causes no warning',
   async (text) => {
@@ -142,6 +159,7 @@ test.each([
   ['cache-1\nzone,name\neast,a\n', 'stdin:1: "cache-1" is above the header'],
   [`cache-1 2\n${TABLE}`, 'stdin:1: "cache-1 2" is above the header'],
   ['sep=,\nServers,\nweight,name\n1,a\n#N/A,b\n', "stdin:5: the weight can't be read"],
+  [`cache-1,cache-2,\n${TABLE}`, 'stdin:1: "cache-1,cache-2" is above the header'],
   [`c,3,east\n${TABLE}`, 'stdin:1: "c,3,east" is above the header'],
   [`Servers,,\ncache-1,,\n${TABLE}`, 'stdin:2: "cache-1" is above the header'],
   [`Servers,,\n${TABLE}c,heavy\n`, 'stdin:5: the weight must be a number'],
