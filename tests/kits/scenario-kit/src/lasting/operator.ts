@@ -15,12 +15,12 @@ export const CALLS_END = 'every call ends';
 export const OPTIONS_CHANGE = 'the operator restarts the members with other options';
 
 const POLL_MS = 250;
-const REQUEST_MS = 120_000;
+const REQUEST_TIMEOUT_MS = 120_000;
 /**
  * Raft refuses a broken learner after 20 election timeouts. Each takes up to 600 ms plus four times the leader's backoff,
  * which is up to two flushes of 1.5 s, because a write may wait for an earlier one.
  */
-const REFUSAL_MS = 260_000;
+const REFUSAL_TIMEOUT_MS = 260_000;
 /** A change takes several writes, each of which may follow an election on slow disks. */
 const CHANGE_MS = 180_000;
 const MAX_CALL_MS = 120_000;
@@ -229,13 +229,13 @@ export class Operator {
     }
     await this.sleep(POLL_MS, pick(random, [POLL_MS, 3_000]));
 
-    const promotion = { ...this.changeOf('promote', learner), timeoutMs: REFUSAL_MS };
+    const promotion = { ...this.changeOf('promote', learner), timeoutMs: REFUSAL_TIMEOUT_MS };
     const isRefused = async (): Promise<boolean> => {
       const { type } = await this.request(promotion);
       if (type === 'changed') throw new Error(`The ${breakage} learner ${id} was promoted.`);
       return type === 'refused';
     };
-    const refusal = this.within(`the promotion of ${id} to be refused`, isRefused, CHANGE_MS + REFUSAL_MS);
+    const refusal = this.within(`the promotion of ${id} to be refused`, isRefused, CHANGE_MS + REFUSAL_TIMEOUT_MS);
     const release = this.sleep(1_000, 1_000).then(() => (this.holdsClients = false));
     await Promise.all([refusal, release]);
 
@@ -249,7 +249,7 @@ export class Operator {
     const wasVoter = voters.length < this.members.voters.length;
     const isVoter = type === 'move' ? wasVoter : type === 'add voter' || type === 'promote';
     if (type !== 'remove') (isVoter ? voters : learners).push(member);
-    return { type, member, target: { voters, learners }, timeoutMs: REQUEST_MS };
+    return { type, member, target: { voters, learners }, timeoutMs: REQUEST_TIMEOUT_MS };
   }
 
   /** Repeats a change until it succeeds. */
