@@ -4,10 +4,12 @@ import type { LastingFault, LivenessPlan } from './types.js';
 const SLOW_FLUSH_US = 300_000;
 
 /**
- * Returns whether a plan of the liveness mode can cause the known stall of `@dsys/raft` and of Multi-Paxos in
- * `@dsys/paxos`: every majority within the core needs a disk that takes 300 ms or more per flush, and another voter
- * keeps restarting, runs only briefly between pauses, or has a link that flaps. That voter starts or decides an
- * election, and is gone before a slow disk has stored the result.
+ * Returns whether a plan of the liveness mode can cause the known stall that `@dsys/raft` and Multi-Paxos in
+ * `@dsys/paxos` have with default options. It needs both of these:
+ *
+ * - Every majority within the core has a disk that takes 300 ms or more per flush.
+ * - Another voter keeps restarting, has a link that flaps, or runs for less than twice the core's longest flush time
+ *   between pauses. It starts or decides an election, and is gone before a slow disk has stored the result.
  *
  * Use it as `excludesPlan` of a system that calls `replicateIn`, so that this limit is not reported as a bug in your
  * service. It counts all nodes in `core` and `outside` as voters.
