@@ -130,22 +130,28 @@ test.each([
   });
 });
 
-test.each(['name;rack;notes', 'name; rack; notes', '"name";"rack";"notes"'])(
-  'the title "Server list;;" above the header %s is not read as a line of nginx',
-  async (header) => {
-    expect(await read(`Server list;;\n${header}\na;r1;\nb;r2;\n`)).toEqual({
-      nodes: ['a 1', 'b 1'],
-      err: expect.stringContaining('skipped "Server list" above the header'),
-    });
-  },
-);
+test.each([
+  'name;rack;notes\na;r1;\nb;r2;',
+  'name ; rack ; notes\na;r1;\nb;r2;',
+  '"name";"rack";"notes"\na;r1;\nb;r2;',
+  'Rack no;name;notes\nr1;a;\nr2;b;',
+  'Größe;name;notes\nS;a;\nM;b;x',
+  ';name;notes\n;a;\n;b;',
+])('the title "Server list;;" above the table %j is not read as a line of nginx', async (table) => {
+  expect(await read(`Server list;;\n${table}\n`)).toEqual({
+    nodes: ['a 1', 'b 1'],
+    err: expect.stringContaining('skipped "Server list" above the header'),
+  });
+});
 
-test.each(['server\ta:80;\nserver\tb:80;\n', 'least_conn; server\ta:80;\nserver\tb:80;\n'])(
-  'the lines of nginx %j are not read as a table',
-  async (text) => {
-    expect((await read(text)).nodes).toEqual(['a:80 1', 'b:80 1']);
-  },
-);
+test.each([
+  ['server\ta;\nserver\tb;\n', ['a 1', 'b 1']],
+  ['server a;\nserver\tb;\n', ['a 1', 'b 1']],
+  ['server a:80;\nleast_conn; server\nb:80;\n', ['a:80 1', 'b:80 1']],
+  ['upstream cache {\nserver a;\n}\nlocation / {\ninternal; add_header Vary Accept,Host;\n}\n', ['a 1']],
+])('the lines of nginx %j are not read as a table', async (text, nodes) => {
+  expect((await read(text)).nodes).toEqual(nodes);
+});
 
 test.each(['# Servers,,\n,,\n', ',,\n', 'servers:\n', 'sep=,\n', '; Caches\n[caches]\n'])(
   '%j above a header causes no warning',
