@@ -116,6 +116,7 @@ test.each([
   ['Server,,\n', ',', '"Server"'],
   ['Host name list\n', ',', '"Host name list"'],
   ['Server list;;\n', ';', '"Server list"'],
+  ['Server list;;01.05.2026\n', ';', '"Server list;;01.05.2026"'],
   ['Server list\n', ',', '"Server list"'],
   ['Cache servers in May,,\nExported on,2026-05-01,\n', ',', '"Cache servers in May", "Exported on,2026-05-01"'],
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
@@ -146,6 +147,7 @@ test.each([
 
 test.each([
   ['server\ta;\nserver\tb;\n', ['a 1', 'b 1']],
+  ['upstream cache\n{\nserver a;\n}\nlocation / {\nproxy_set_header\tHost\t$host;\n}\n', ['a 1']],
   ['server a;\nserver\tb;\n', ['a 1', 'b 1']],
   ['server a:80;\nleast_conn; server\nb:80;\n', ['a:80 1', 'b:80 1']],
   ['upstream cache {\nserver a;\n}\nlocation / {\ninternal; add_header Vary Accept,Host;\n}\n', ['a 1']],
