@@ -87,7 +87,9 @@ describeWith([REDIS], 'the Redis recipes', () => {
       const { node, admin } = await start('a');
       await admin.config('SET', 'requirepass', 'right');
       const { pool, get } = open([withPassword(node, 'wrong')]);
-      await expect.poll(() => get('key').catch(String), POLLING).toMatch(/ejected.*WRONGPASS/);
+      // The error is the pool's, or the server's own reply if the pool lets the call through as a trial.
+      const observe = async () => [await get('key').catch(String), statusOf(pool, 'a').state];
+      await expect.poll(observe, POLLING).toEqual([expect.stringContaining('WRONGPASS'), 'ejected']);
       pool.setNodes([withPassword(node, 'right')]);
       await expect.poll(() => get('key').catch(String), POLLING).toBe(null);
     });
