@@ -11,24 +11,35 @@ import { RaftNode } from '../../src/driver/index.js';
 
 const scenario = systems['raft-options'];
 const RUN = { ...scenario.options, seed: 56201114 };
-const RESTART_AT_MS = 55_000;
+const RESTARTS_MS = { n1: 35_000, n2: 45_000, n3: 55_000 };
 
 test('an outdated voter with a faster disk stalls the cluster, and raft-options discounts the seed', async () => {
   expect((await simulateService(scenario.system, RUN)).violation?.invariant).toBe(STALLED);
   expect(await scenario.runSeed(RUN)).toMatchObject({ violation: null, discounted: expect.stringContaining('stall') });
 });
 
-test('the stall ends once the members restart with pre-vote', async () => {
+test('a wrong history fails the seed despite its known stall', async () => {
+  const judge = () => ({ verdict: 'illegal', detail: 'a stale read' });
+  const { runSeed } = drawnOptionsSystem('raft-options', { ...logNodes(RaftNode), judge }, RAFT_NODE);
+  expect(await runSeed(RUN)).toMatchObject({ violation: { detail: expect.stringContaining('a stale read') } });
+});
+
+/** Simulates the seed while an operator restarts the members one at a time, with this value of the option. */
+function restartWith(preVote: boolean | undefined) {
   const subject = logNodes(RaftNode);
   const startMember = (machine) => {
     const { env, cluster, options } = machine;
-    const leftMs = RESTART_AT_MS - cluster.nowMs();
+    const leftMs = RESTARTS_MS[env.id] - cluster.nowMs();
     if (leftMs > 0) env.clock.setTimer(Math.ceil(leftMs), () => env.exit('restarted by the operator'));
-    return subject.startMember(leftMs > 0 ? machine : { ...machine, options: { ...options, preVote: undefined } });
+    return subject.startMember(leftMs > 0 ? machine : { ...machine, options: { ...options, preVote } });
   };
-  const { system } = drawnOptionsSystem('raft-options', { ...subject, startMember }, RAFT_NODE);
-  const { violation, liveness } = await simulateService(system, RUN);
+  return simulateService(drawnOptionsSystem('raft-options', { ...subject, startMember }, RAFT_NODE).system, RUN);
+}
 
+test('a rolling restart ends the stall only if it turns pre-vote on', async () => {
+  expect((await restartWith(false)).violation?.invariant).toBe(STALLED);
+
+  const { violation, liveness } = await restartWith(undefined);
   expect(violation).toBeNull();
-  expect(liveness.longestGapUs).toBeGreaterThan(30_000_000);
+  expect(liveness.longestGapUs).toBeGreaterThan(20_000_000);
 });

@@ -23,7 +23,6 @@ export interface OptionScenario extends SystemModule {
 interface Trial {
   readonly report: SeedReport;
   readonly draws: OptionDraws;
-  readonly plan: LivenessPlan | undefined;
 }
 
 /**
@@ -55,7 +54,14 @@ export function optionScenario(
       return draws;
     };
     const result = await simulateService(systemWith(createDraws), options);
-    return { report: reportOf(result, scenario.judge, scenario.minimumActivity), draws, plan: result.liveness?.plan };
+    if (result.violation?.invariant !== STALLED || !isKnownStall(result.liveness!.plan, draws)) {
+      return { report: reportOf(result, scenario.judge, scenario.minimumActivity), draws };
+    }
+
+    // A known stall excuses no wrong result, and `reportOf` judges only the history of a run without a violation.
+    const report = reportOf({ ...result, violation: null }, scenario.judge, scenario.minimumActivity);
+    const discounted = report.violation === null ? 'the drawn options have a known stall' : null;
+    return { report: { ...report, discounted }, draws };
   }
 
   return {
@@ -63,14 +69,11 @@ export function optionScenario(
     system: systemWith(({ random }) => new OptionDraws(random)),
     async runSeed(options) {
       const trial = await simulateWithout(new Set(), options);
-      const { report, draws, plan } = trial;
+      const { report, draws } = trial;
       if (draws.refused !== null) {
         return { ...report, violation: null, discounted: `the option ${draws.refused} was refused` };
       }
       if (report.violation === null) return report;
-      if (report.violation.invariant === STALLED && isKnownStall(plan!, draws)) {
-        return { ...report, violation: null, discounted: 'the drawn options have a known stall' };
-      }
 
       const needed = await neededOptions(trial, (dropped) => simulateWithout(dropped, options));
       const detail = `${report.violation.detail}\n  ${describeNeeded(needed)}`;
