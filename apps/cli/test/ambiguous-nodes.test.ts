@@ -145,6 +145,10 @@ test.each([
   });
 });
 
+test('a title that ends with a colon is not read as a line of nginx', async () => {
+  expect((await read('Server list:;;\nname;rack;notes\na;r1;\nb;r2;\n')).nodes).toEqual(['a 1', 'b 1']);
+});
+
 test.each([
   ['server\ta;\nserver\tb;\n', ['a 1', 'b 1']],
   ['upstream cache\n{\nserver a;\n}\nlocation / {\nproxy_set_header\tHost\t$host;\n}\n', ['a 1']],
