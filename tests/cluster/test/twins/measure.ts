@@ -99,7 +99,9 @@ async function idleBytesPerSecond(bed: Testbed): Promise<number> {
 }
 
 async function probeLeaderLoss(bed: Testbed): Promise<Figures> {
-  const { probes, deployed, run } = bed;
+  const { probes, deployed, run, clock } = bed;
+  await deployed.beforeLoss?.(probes, clock);
+
   const leader = probes.leader();
   run.inject(`crash ${leader} 0`);
   const [{ memberMs, clientMs }, takeover] = await Promise.all([

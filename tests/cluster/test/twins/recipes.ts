@@ -2,11 +2,12 @@
 import type { KvMember } from '@dsys/kv';
 import { distribute } from '@dsys/kv/distribute';
 import type { Figures, Probes } from '@dsys/scenario-kit/recovery';
-import type { ServiceEnv } from '@dsys/sim';
+import type { ServiceClock, ServiceEnv } from '@dsys/sim';
 
 const ITEMS = Array.from({ length: 9 }, (_, i) => `item ${i}`);
 /** A lease outlasts a normal failover, but not one that takes twice as long. */
 const ttlSeconds = 4;
+const PERIOD_MS = 1_000;
 const ignore = (): void => undefined;
 
 export class Recipes {
@@ -23,7 +24,7 @@ export class Recipes {
     });
 
     void this.keepLock(kv, env);
-    kv.every('job', 1_000, () => void this.ticks.push(id), { ttlSeconds, onError: ignore });
+    kv.every('job', PERIOD_MS, () => void this.ticks.push(id), { ttlSeconds, onError: ignore });
 
     const options = { id, items: ITEMS, ttlSeconds, onError: ignore };
     const group = await distribute(kv, 'items', options, ({ item, signal }) => this.hold(env, item, signal));
@@ -35,6 +36,16 @@ export class Recipes {
       const names = [...this.held].filter((each) => each.id === id).map(({ name }) => name);
       return `${id} holds ${names.sort().join(', ')}, and reports ${JSON.stringify(group.status())}`;
     });
+  }
+
+  /**
+   * Waits until the job is halfway between two ticks. During a tick, every member holds or awaits the job's lock, so a
+   * crash then delays the job until that member's lease expires. `lockTakeoverMs` measures such a delay.
+   */
+  async beforeLoss(probes: Probes, clock: ServiceClock): Promise<void> {
+    const tickCount = this.ticks.length;
+    await probes.untilMs(() => this.ticks.length > tickCount, PERIOD_MS);
+    await clock.sleep(PERIOD_MS / 2);
   }
 
   /** Measures how soon the survivors take over, and lists what they lose of their own meanwhile. */

@@ -103,6 +103,7 @@ export const SERVICES = {
       return {
         start: (env, options) => startKv(env, options, recipes),
         status: () => recipes.status(),
+        beforeLoss: (probes, clock) => recipes.beforeLoss(probes, clock),
         afterLoss: (lost, probes) => recipes.afterLoss(lost, probes),
       };
     },

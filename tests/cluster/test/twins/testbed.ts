@@ -29,6 +29,8 @@ export interface Deployed {
   start(env: ServiceEnv, options: StartOptions): Promise<Machine>;
   /** Describes the background work of a settled cluster. */
   status?(): string[];
+  /** Waits for a fixed phase of the periodic work, so that both twins lose a member in the same situation. */
+  beforeLoss?(probes: Probes, clock: ServiceClock): Promise<void>;
   /** Measures how the background work survives the loss of a member. */
   afterLoss?(lost: string, probes: Probes): Promise<Figures>;
 }
