@@ -205,6 +205,35 @@ describe('with a member that runs the older release', () => {
   });
 });
 
+describe('a node of the older release that is added after the first epoch', () => {
+  function withOlderNewNode() {
+    const store = startedOnly(THREE);
+    store.releases.set('n4', mockUpgrade(store.of).older);
+    store.boot('n4');
+    const answer = store.change('n1', FOUR);
+    store.pass(10_000);
+    return { store, answer, keys: store.fill(keysOf(8)) };
+  }
+
+  test('is named by the status, and joins once it is upgraded', () => {
+    const { store, answer, keys } = withOlderNewNode();
+    expect(answer()).toBeNull();
+    expect(store.status('n1').ring).toMatchObject({ step: 'known', waitingFor: ['n4'] });
+
+    store.upgrade('n4', store.protocol);
+    expect(store.finish(answer)).toEqual(CHANGED);
+    store.settleOn(FOUR);
+    expect(store.misplaced('n1', keys)).toEqual([]);
+  });
+
+  test('can be removed as lost', () => {
+    const { store, keys } = withOlderNewNode();
+    expect(store.finish(store.change('n1', THREE, { lost: ['n4'] }))).toEqual(CHANGED);
+    store.settleOn(THREE);
+    expect(store.misplaced('n1', keys)).toEqual([]);
+  });
+});
+
 test('two stores with the same name report a conflict once, and ignore each other', () => {
   const [store, other] = [new Store(), startedOnly(THREE)];
   other.finish(other.change('n1', TWO));
