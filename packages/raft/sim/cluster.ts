@@ -46,7 +46,15 @@ export interface ClusterOptions {
   /** Additional monitors. */
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly more?: readonly Monitor<RaftTypes, any>[];
+  /** The coverage assertions that the workload and the faults cannot meet. All invariants are still checked. */
+  readonly unreachable?: readonly string[];
 }
+
+const withoutAssertions = <M extends Pick<Monitor<RaftTypes, unknown>, 'sometimes'>>(
+  names: readonly string[],
+  monitors: readonly M[],
+): M[] =>
+  monitors.map((each) => ({ ...each, sometimes: (each.sometimes ?? []).filter((name) => !names.includes(name)) }));
 
 /** Small limits, so that runs exercise compaction, chunked snapshots and full windows. */
 const SMALL: Partial<RaftOptions> = {
@@ -71,6 +79,7 @@ export function raftSystem({
   protocol = RAFT,
   monitors,
   more = [],
+  unreachable = [],
 }: ClusterOptions = {}): System<RaftTypes, Op> {
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const members = ids.map((id) => ({ id, incarnation: 1, address: '' }));
@@ -86,23 +95,25 @@ export function raftSystem({
     options: (id) => ({ ...SMALL, bootstrap, seed: ids.indexOf(id), ...options, ...optionsOf(id) }),
     machine: store,
     workload,
-    monitors: monitors ?? [
-      oneLeaderATerm,
-      ...(protocol === RAFT ? [votesAreDurable] : []),
-      votersKnowWhoVotes,
-      logsAgree,
-      ownTermFirst,
-      oneResult,
-      busyForAReason,
-      matchesRise,
-      timersAreSet,
-      coverage,
-      splitVotes,
-      ...(options.preVote === false ? [] : [preVoteCoverage]),
-      ...(options.checkQuorum === false ? [] : [isolatedLeadersStepDown]),
-      ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
-      ...more,
-    ],
+    monitors:
+      monitors ??
+      withoutAssertions(unreachable, [
+        oneLeaderATerm,
+        ...(protocol === RAFT ? [votesAreDurable] : []),
+        votersKnowWhoVotes,
+        logsAgree,
+        ownTermFirst,
+        oneResult,
+        busyForAReason,
+        matchesRise,
+        timersAreSet,
+        coverage,
+        splitVotes,
+        ...(options.preVote === false ? [] : [preVoteCoverage]),
+        ...(options.checkQuorum === false ? [] : [isolatedLeadersStepDown]),
+        ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
+        ...more,
+      ]),
     checkAfterRecovery: checkConverged,
   };
 }
@@ -119,6 +130,7 @@ export function membersSystem({
   protocol = RAFT,
   monitors,
   more = [],
+  unreachable = [],
 }: Omit<ClusterOptions, 'nodes' | 'learners' | 'optionsOf' | 'workload'> & {
   readonly nodes?: readonly string[];
   readonly workload?: Workload<RaftTypes, MembersOp>;
@@ -138,25 +150,27 @@ export function membersSystem({
     }),
     machine: store,
     workload,
-    monitors: monitors ?? [
-      oneLeaderATerm,
-      ...(protocol === RAFT ? [votesAreDurable] : []),
-      logsAgree,
-      ownTermFirst,
-      oneResult,
-      busyForAReason,
-      matchesRise,
-      timersAreSet,
-      successorsAreHelped,
-      oneChangeAtATime,
-      majoritiesElect,
-      membersAreOfTheLog,
-      outsidersKeepQuiet,
-      ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
-      coverage,
-      memberCoverage,
-      ...more,
-    ],
+    monitors:
+      monitors ??
+      withoutAssertions(unreachable, [
+        oneLeaderATerm,
+        ...(protocol === RAFT ? [votesAreDurable] : []),
+        logsAgree,
+        ownTermFirst,
+        oneResult,
+        busyForAReason,
+        matchesRise,
+        timersAreSet,
+        successorsAreHelped,
+        oneChangeAtATime,
+        majoritiesElect,
+        membersAreOfTheLog,
+        outsidersKeepQuiet,
+        ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
+        coverage,
+        memberCoverage,
+        ...more,
+      ]),
     checkAfterRecovery: checkMembersConverged,
   };
 }

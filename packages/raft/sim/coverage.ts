@@ -4,7 +4,7 @@ import type { RaftEvent, RaftTypes } from '../src/index.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 
-const COVERAGE = {
+export const COVERAGE = {
   elected: 'a leader is elected',
   truncated: 'a log is truncated',
   taken: 'a snapshot is taken',

@@ -167,7 +167,7 @@ export const majoritiesElect: Monitor<RaftTypes, readonly Campaign[]> = {
     campaigns.map(({ node, term, by }) => `${rename(node)}${term}${by.map(rename).sort().join()}`).join(';'),
 };
 
-const COVERAGE = {
+export const MEMBER_COVERAGE = {
   changed: 'members change',
   joint: 'a joint configuration is in force',
   leftLater: 'a joint configuration is left by a later leader',
@@ -184,12 +184,12 @@ const COVERAGE = {
 export const memberCoverage: Monitor<RaftTypes, number> = {
   name: 'coverage of membership changes',
   init: 0,
-  sometimes: Object.values(COVERAGE),
+  sometimes: Object.values(MEMBER_COVERAGE),
   only: ['answered', 'event'],
   observe(newest, event, report) {
     if (event.type === 'answered') {
       const { outcome } = event.answer;
-      if (outcome in COVERAGE) report.sometimes(COVERAGE[outcome as keyof typeof COVERAGE]);
+      if (outcome in MEMBER_COVERAGE) report.sometimes(MEMBER_COVERAGE[outcome as keyof typeof MEMBER_COVERAGE]);
       return newest;
     }
     if (event.type !== 'stepped' || event.input === null) return newest;
@@ -208,22 +208,23 @@ export const memberCoverage: Monitor<RaftTypes, number> = {
 
 function seeEvent(s: RaftState, event: RaftEvent, newest: number, report: Report): void {
   if (event.type === 'transfer') {
-    if (event.what === 'begun' && s.transfer?.ref === null) report.sometimes(COVERAGE.leaves);
+    if (event.what === 'begun' && s.transfer?.ref === null) report.sometimes(MEMBER_COVERAGE.leaves);
     return;
   }
   if (event.type !== 'configuration') return;
   const { what, index, configuration } = event;
-  if (what === 'fallen') report.sometimes(COVERAGE.truncated);
+  if (what === 'fallen') report.sometimes(MEMBER_COVERAGE.truncated);
   else if (what === 'committed') {
     // A removed leader already knows.
     if (s.role !== 'leader' && index === newest && !allIds(configuration).includes(s.id))
-      report.sometimes(COVERAGE.removalLearned);
+      report.sometimes(MEMBER_COVERAGE.removalLearned);
   } else if (s.role === 'leader') {
     const before = s.configurations.findLast((each) => each.index < index)!;
-    if (configuration.outgoing !== null) report.sometimes(COVERAGE.joint);
-    if (before.configuration.outgoing !== null && before.index < s.termStartIndex) report.sometimes(COVERAGE.leftLater);
+    if (configuration.outgoing !== null) report.sometimes(MEMBER_COVERAGE.joint);
+    if (before.configuration.outgoing !== null && before.index < s.termStartIndex)
+      report.sometimes(MEMBER_COVERAGE.leftLater);
     const learned = before.configuration.learners.map(({ id }) => id);
-    if (configuration.voters.some(({ id }) => learned.includes(id))) report.sometimes(COVERAGE.promoted);
+    if (configuration.voters.some(({ id }) => learned.includes(id))) report.sometimes(MEMBER_COVERAGE.promoted);
   }
 }
 

@@ -4,9 +4,18 @@ import { ms, systemTable } from '@dsys/scenario-kit/systems';
 import { membersSystem, RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { amongAvailable } from './convergence.js';
 import { recoveryIsSafe } from './corruption-recovery.js';
+import { COVERAGE } from './coverage.js';
 import { votesAreDurable } from './elections.js';
-import { checkMembersConverged, INITIAL_MEMBERS, judgeMembers, membersWorkload, POOL } from './members.js';
+import {
+  checkMembersConverged,
+  INITIAL_MEMBERS,
+  judgeMembers,
+  MEMBER_COVERAGE,
+  membersWorkload,
+  POOL,
+} from './members.js';
 import { questionsAreTheirOwn } from './requests.js';
+import { ANSWERED_TWICE } from './results.js';
 import {
   noUnreadableMessages,
   noUnreadableResponses,
@@ -80,6 +89,7 @@ export const systems = systemTable(DEFAULTS, {
     system: membersSystem({
       nodes: INITIAL_MEMBERS,
       workload: membersWorkload({ changes: 2, transfers: 8, pool: INITIAL_MEMBERS, of: readers }),
+      unreachable: [ANSWERED_TWICE],
       options: { electionTimeoutMs: { min: 200, max: 250 }, leaseReads: { maxDriftPpm: 10_000 } },
     }),
     // The next leader is elected quickly, and the previous one may learn of it late.
@@ -136,6 +146,21 @@ export const systems = systemTable(DEFAULTS, {
       workload: membersWorkload({ changes: 30, transfers: 0, pool: INITIAL_MEMBERS, minVoters: 3, of: readers }),
       options: { electionTimeoutMs: { min: 100, max: 200 }, heartbeatMs: 30 },
       more: [newDisksAreNamed, questionsAreTheirOwn],
+      unreachable: [
+        ANSWERED_TWICE,
+        // No disk hangs, and a node restarts only on an empty disk.
+        COVERAGE.diskHangs,
+        COVERAGE.survived,
+        // A new disk rarely lasts until an election, so a leader needs both old disks' votes, and has their entries.
+        COVERAGE.truncated,
+        COVERAGE.superseded,
+        MEMBER_COVERAGE.truncated,
+        // Clients change one voter at a time, and request no transfers.
+        MEMBER_COVERAGE.joint,
+        MEMBER_COVERAGE.leftLater,
+        MEMBER_COVERAGE.transferred,
+        MEMBER_COVERAGE['not-transferred'],
+      ],
     }),
     options: runOf(
       [

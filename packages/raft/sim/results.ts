@@ -1,11 +1,14 @@
 import type { Monitor } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
 
+/** Only a workload with sessions can meet this coverage assertion. `readers` has none. */
+export const ANSWERED_TWICE = 'a command of a session is answered twice';
+
 /** A command in a session has one result, however often it is retried (thesis §6.3). */
 export const oneResult: Monitor<RaftTypes, Readonly<Record<string, readonly [key: string, value: string]>>> = {
   name: 'a command of a session has one result',
   init: {},
-  sometimes: ['a command of a session is answered twice'],
+  sometimes: [ANSWERED_TWICE],
   only: ['heard'],
   observe(results, event, report) {
     if (event.type !== 'heard' || event.event.f !== 'add' || event.event.type !== 'ok') return results;
@@ -14,7 +17,7 @@ export const oneResult: Monitor<RaftTypes, Readonly<Record<string, readonly [key
     const value = event.event.value as string;
     const known = results[session];
     if (known === undefined || known[0] !== key) return { ...results, [session]: [key, value] };
-    report.sometimes('a command of a session is answered twice');
+    report.sometimes(ANSWERED_TWICE);
     if (known[1] !== value) report.broken(`Command ${key} was answered ${known[1]}, and then ${value}.`);
     return results;
   },
