@@ -24,6 +24,10 @@ export const isDate = (value: unknown): value is Date => value instanceof Date |
 export const isError = (value: unknown): value is Error =>
   value instanceof Error || hasTag(value, '[object Error]') || hasTag(value, '[object DOMException]');
 
+/** @internal Returns whether an error is from `node:assert`, Chai, or the `expect` of Vitest or Jest. */
+export const isFailedAssertion = (value: unknown): value is Error =>
+  isError(value) && /Assertion|JestExtend/.test(`${value.name} ${value.constructor?.name}`);
+
 /** @internal The built-in classes that hold plain data. */
 export type BuiltInClass = 'Object' | 'Array' | 'Map' | 'Set' | 'Date' | 'Uint8Array';
 

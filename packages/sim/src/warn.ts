@@ -1,3 +1,3 @@
 /** Prints a warning. This package is compiled without the types of any runtime, so `console` is not declared. */
-export const warn = (message: string): void =>
-  (globalThis as { console?: { warn(message: string): void } }).console?.warn(message);
+export const warn = (...parts: unknown[]): void =>
+  (globalThis as { console?: { warn(...parts: unknown[]): void } }).console?.warn(...parts);

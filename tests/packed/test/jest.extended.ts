@@ -88,6 +88,20 @@ test.each([
   }
 });
 
+test('with advanceTimers set before a member starts, advancing the timers expires a key', async () => {
+  const members = await freeAddresses('n1');
+  jest.useFakeTimers({ advanceTimers: true });
+  const kv = await openKv({ name: 'jest', id: 'n1', dir: 'expiry', members, create: 'if-all-empty' });
+  try {
+    await kv.put('key', 'value', { ttlSeconds: 60 });
+    await jest.advanceTimersByTimeAsync(65_000);
+    expect(await kv.get('key')).toBeFalsy();
+  } finally {
+    await kv.close();
+    jest.useRealTimers();
+  }
+});
+
 // The errors of node:fs also belong to another realm.
 test('kv creates and reopens a data directory', async () => {
   const members = await freeAddresses('n1');
@@ -126,6 +140,50 @@ for (const specifier of ${JSON.stringify(specifiers)})
   test(specifier + ' loads', async () => {
     expect(Object.keys(await import(specifier))).not.toEqual([]);
   });
+`;
+
+const SIMULATIONS = `
+import { simulateService } from '@dsys/sim';
+import { jest } from '@jest/globals';
+
+const OK = { type: 'ok' };
+afterEach(() => void jest.useRealTimers().restoreAllMocks());
+
+describe.each(['forbidden', 'simulated'])('a simulation with %s globals', (globals) => {
+  const run = ({ start = () => {}, ask = () => OK }) =>
+    simulateService(
+      { name: 'worker', nodes: ['a'], globals, start: (env) => (start(env), {}), workload: { next: () => null, describe: () => ({ f: 'ping' }), ask } },
+      { seed: 1, operations: 20, recoveryUs: 100_000 },
+    );
+
+  test('passes if the end of the run aborts a background loop', async () => {
+    const start = async ({ clock, signal }) => {
+      for (;;) await clock.sleep(100, { signal });
+    };
+    expect((await run({ start })).violation).toBeNull();
+  });
+
+  test.each([
+    ['an unhandled rejection', () => Promise.reject(new Error('broken'))],
+    ['an uncaught exception', () => queueMicrotask(() => { throw new Error('broken'); })],
+  ])('reports %s as a violation', async (_name, start) => {
+    expect((await run({ start })).violation.detail).toMatch(/^a: Error: broken/);
+  });
+
+  test('warns of a failed expect in workload.ask', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    await run({ ask: () => expect(1).toBe(2) });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('failed assertion'), expect.any(Error)]]);
+  });
+
+  test.each([{ doNotFake: ['setImmediate'] }, {}])('is the same under useFakeTimers(%j)', async (options) => {
+    const ask = () => new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve, OK)));
+    const { traceHash, acknowledged } = await run({ ask });
+    jest.useFakeTimers(options);
+    expect(await run({ ask })).toMatchObject({ traceHash, acknowledged });
+    expect(jest.getTimerCount()).toBe(0);
+  });
+});
 `;
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-jest-'));
@@ -174,12 +232,13 @@ test('with the documented configuration, ts-jest runs the ring and a cluster in 
   expect(existsSync(snapshot)).toBe(true);
 });
 
-test('with the documented configuration, Jest loads every entry point, and values from another realm are accepted', async () => {
+test('with the documented configuration, Jest loads every entry point and runs simulations, and values from another realm are accepted', async () => {
   const { app } = projects;
   const manifest = join(app.folder, 'package.json');
   const { dependencies } = JSON.parse(readFileSync(manifest, 'utf8'));
   writeFileSync(manifest, JSON.stringify({ dependencies, ...fields }));
   writeFileSync(join(app.folder, 'packages.test.js'), SUITE);
+  writeFileSync(join(app.folder, 'simulations.test.js'), SIMULATIONS);
 
   const [command, ...args] = fields.scripts.test.split(' ');
   expect(command).toBe('node');

@@ -115,7 +115,7 @@ export interface ServiceWorkload<S, Op> {
   acceptsClients?(id: NodeId): boolean;
   /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
-  /** Executes the operation on one node's service, as a client library would. A rejection is recorded as `info`. */
+  /** Executes the operation on one node's service. A rejection is recorded as `info`, even if it is a failed assertion. */
   ask(service: S, op: Op): ServiceOutcome | Promise<ServiceOutcome>;
 }
 

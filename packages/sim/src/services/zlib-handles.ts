@@ -1,4 +1,4 @@
-import { runtime } from './turn.js';
+import { builtIn } from './turn.js';
 
 const STREAMS = ['Inflate', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'];
 
@@ -12,7 +12,7 @@ let prototypes: ZlibHandle[] | undefined;
  * unlike the module's exports, they also see a call through a saved reference, such as `promisify(gzip)`.
  */
 export function zlibHandlePrototypes(): ZlibHandle[] {
-  const zlib = runtime().process?.getBuiltinModule?.('node:zlib');
+  const zlib = builtIn('node:zlib');
   prototypes ??= STREAMS.flatMap((name) => {
     const stream = (zlib?.[`create${name}`] as (() => { _handle?: ZlibHandle; close(): void }) | undefined)?.();
     const found = stream?._handle?.writeSync === undefined ? [] : [Object.getPrototypeOf(stream._handle)];

@@ -4,7 +4,7 @@
  * promise, so it is enabled only during runs that have simulated globals.
  */
 import type { Caller } from '../sandbox.js';
-import { runtime } from '../turn.js';
+import { builtIn } from '../turn.js';
 
 /** Implementations by path, such as `Date.now` or `node:timers.setTimeout`. All processes have the same paths. */
 export type Implementations = Readonly<Record<string, (...args: never[]) => unknown>>;
@@ -35,7 +35,7 @@ export const hasContexts = (): boolean => storage !== null;
 
 /** Returns the function that disables the storage again. */
 export function enableContexts(): () => void {
-  hooks = runtime().process?.getBuiltinModule?.('node:async_hooks') as AsyncHooks | undefined;
+  hooks = builtIn('node:async_hooks') as AsyncHooks | undefined;
   if (hooks === undefined) throw new TypeError("globals: 'simulated' requires Node.js; in other runtimes, use env");
   storage = new hooks.AsyncLocalStorage();
   return () => {

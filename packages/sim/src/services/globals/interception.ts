@@ -1,5 +1,6 @@
 /** Routes calls of global functions to the simulated process that makes them, and all other calls to the sandbox. */
-import { extendSandbox, forbid, locate, replace } from '../sandbox.js';
+import { locate, replace } from '../replace.js';
+import { extendSandbox, forbid } from '../sandbox.js';
 import { currentProcess, enableContexts, hasContexts } from './context.js';
 import { simulateThreadPool } from './thread-pool.js';
 

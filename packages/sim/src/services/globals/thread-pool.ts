@@ -2,8 +2,9 @@
  * Makes asynchronous `zlib` and `crypto` calls deterministic. The real work is done while virtual time stands still, and
  * a simulated timer delivers its result. Work with a random result is refused.
  */
-import { locate, RealWorldError, replace, SUBTLE_METHODS } from '../sandbox.js';
-import { runtime } from '../turn.js';
+import { locate, replace } from '../replace.js';
+import { RealWorldError, SUBTLE_METHODS } from '../sandbox.js';
+import { builtIn } from '../turn.js';
 import { type ZlibHandle, zlibHandlePrototypes } from '../zlib-handles.js';
 import { currentProcess, type ProcessContext, runIn } from './context.js';
 
@@ -111,7 +112,7 @@ function simulateCryptoJobs(): () => void {
     };
   }
 
-  const createHook = runtime().process!.getBuiltinModule!('node:async_hooks')!['createHook'] as Callable;
+  const createHook = builtIn('node:async_hooks')!['createHook'] as Callable;
   const hook = createHook({ init }) as { enable(): void; disable(): void };
   hook.enable();
   return () => hook.disable();

@@ -1,0 +1,64 @@
+/** Replaces globals for a run, and restores them. A test's fake timers may replace the same globals at any time. */
+import { builtIn } from './turn.js';
+
+export type Bag = Record<string, unknown>;
+
+/** Resolves a path such as `Math.random` or `node:fs.open` to an object and the name of its property. */
+export function locate(path: string): [holder: Bag | undefined, name: string] {
+  const names = path.split('.');
+  const name = names.pop()!;
+  let holder: unknown = path.startsWith('node:') ? builtIn(names.shift()!) : globalThis;
+  for (const each of names) holder = (holder as Bag | undefined)?.[each];
+  return [holder as Bag | undefined, name];
+}
+
+/** Replaces a property. Returns a function that undoes this, unless other code has replaced it since. */
+export function replace(holder: object, name: string, value: unknown): () => void {
+  const before = Object.getOwnPropertyDescriptor(holder, name);
+  if (before?.configurable === false) return () => undefined;
+
+  Object.defineProperty(holder, name, {
+    value,
+    configurable: true,
+    writable: true,
+    enumerable: before?.enumerable ?? true,
+  });
+
+  return () => {
+    if ((holder as Bag)[name] !== value) return;
+    if (before === undefined) {
+      delete (holder as Bag)[name];
+    } else {
+      Object.defineProperty(holder, name, before);
+    }
+  };
+}
+
+/** Fake microtasks would stall a service. `hijackMethod` in @sinonjs/fake-timers saves the original as `clock._NAME`. */
+export function suspendFake(path: string): () => void {
+  const [holder, name] = locate(path);
+  const fake = holder?.[name] as { clock?: Bag } | undefined;
+  const real = fake?.clock?.[`_${name}`];
+  // The library reads the fake's properties to uninstall it, which a test may do during the run.
+  return typeof real === 'function' ? replace(holder!, name, Object.assign(real.bind(holder), fake)) : () => undefined;
+}
+
+/** The timers of Node.js modules, before a test fakes them. A fake has another name, or a `clock`. */
+const REAL_TIMERS = /* @__PURE__ */ ['node:timers', 'node:timers/promises'].flatMap((module) =>
+  Object.entries<Bag>(Object(builtIn(module)))
+    .filter(([name, timer]) => timer?.['name'] === name && !('clock' in timer))
+    .map(([name, timer]) => [builtIn(module)!, name, timer] as const),
+);
+
+/** Updates the bindings of ES modules that have imported replaced names. Returns a function that undoes the replacements. */
+export function publish(undo: (() => void)[]): () => void {
+  const sync = builtIn('node:module')?.['syncBuiltinESMExports'] as (() => void) | undefined;
+  sync?.();
+  return () => {
+    for (const each of undo.reverse()) each();
+    // A binding must not get a fake timer, because removing the fakes does not update bindings.
+    const putBack = REAL_TIMERS.map(([holder, name, timer]) => replace(holder, name, timer));
+    sync?.();
+    for (const each of putBack) each();
+  };
+}

@@ -1,0 +1,168 @@
+/** What test suites do around a run: logging, assertions and fake timers. `tests/packed` has the cases that need Jest. */
+import assert from 'node:assert';
+import { Console } from 'node:console';
+import { randomFillSync } from 'node:crypto';
+import { Writable } from 'node:stream';
+import { mock } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { replayService, runOf, simulateService } from '../src/index.js';
+import { turnsOf } from '../src/services/turn.js';
+import { BRIEF } from './run-endings.js';
+
+const OPTIONS = { ...BRIEF, operations: 10, clients: 2, thinkUs: 20_000 };
+const OK = { type: 'ok' };
+
+const systemOf = ({ start = (_env) => undefined, ask = (_env) => OK, globals = 'forbidden' } = {}) => ({
+  name: 'worker',
+  nodes: ['n1'],
+  globals,
+  start(env) {
+    start(env);
+    return { env };
+  },
+  workload: { next: () => null, describe: () => ({ f: 'ping' }), ask: ({ env }) => ask(env) },
+});
+const run = (parts = {}) => simulateService(systemOf(parts), OPTIONS);
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
+
+describe("a console whose streams read the clock, as Vitest's do", () => {
+  function stubConsole() {
+    const lines = [];
+    const write = (text, _encoding, done) => {
+      lines.push({ text: String(text).trim(), time: Date.now() });
+      done();
+    };
+    const stub = new Console(new Writable({ write }), new Writable({ write }));
+    vi.stubGlobal('console', stub);
+    return { lines, stub };
+  }
+
+  test.each(['log', 'error', 'dir', 'table', 'trace'])('prints with %s, and keeps the trace hash', async (method) => {
+    const { lines, stub } = stubConsole();
+    const print = stub[method];
+    expect((await run({ start: () => print('started') })).traceHash).toBe((await run()).traceHash);
+    expect(lines).toMatchObject([{ text: expect.stringContaining('started') }]);
+  });
+
+  test.each([
+    ['in an argument', (log) => log(Date.now())],
+    ['while an argument is formatted', (log) => log('%s', { toString: () => String(Date.now()) })],
+    ['after logging', (log) => [log('started'), Date.now()]],
+  ])('does not let the service read the clock %s', async (_when, call) => {
+    const { stub } = stubConsole();
+    await expect(run({ start: () => call(stub.log) })).rejects.toMatchObject({ called: 'Date.now' });
+  });
+});
+
+test('cleanup at the end of a run can read clocks and random numbers, but cannot start a timer', async () => {
+  const results = [];
+  const cleanUp = () => {
+    results.push(Date.now(), new Date(), performance.now(), Math.random(), randomFillSync(new Uint8Array(1)));
+    results.push(setTimeout(() => undefined));
+  };
+  await run({ start: ({ signal }) => signal.addEventListener('abort', cleanUp) });
+  expect(results).toHaveLength(5);
+});
+
+test.each([
+  ['Date.now', () => Date.now()],
+  ['new Date', () => new Date()],
+  ['setImmediate', () => setImmediate(() => undefined)],
+  ['node:timers/promises', () => sleep(1)],
+  ['AbortSignal.timeout', () => AbortSignal.timeout(1)],
+  ['Math.random', () => Math.random()],
+  ['fetch', () => fetch('http://n1').catch(() => undefined)],
+  ['randomFillSync', () => randomFillSync(new Uint8Array(1))],
+  ['MessageChannel', () => new MessageChannel()],
+])('the refusal of %s names simulated globals only if they help', async (_name, start) => {
+  const { message } = await run({ start }).catch((error) => error);
+  const { violation } = await run({ start, globals: 'simulated' }).catch((error) => error);
+  expect(message.includes("globals: 'simulated'")).toBe(violation === null);
+});
+
+describe('a rejection of workload.ask', () => {
+  const spyOnWarnings = () => vi.spyOn(console, 'warn').mockImplementation(() => undefined).mock.calls;
+  const refuse = () => Promise.reject(new Error('busy'));
+  /** Answers with each of these functions once, and then with `ok`. */
+  const inTurn = (answers) => () => answers.shift()?.() ?? OK;
+  expect.extend({ toFail: () => ({ pass: false, message: () => 'wrong answer' }) });
+
+  test.each([
+    ['expect', () => expect(1, 'wrong answer').toBe(2)],
+    ['a custom matcher', () => expect(1).toFail()],
+    ['node:assert', () => assert.fail('wrong answer')],
+  ])('by %s counts as info, and warns once with its place', async (_name, fail) => {
+    const warnings = spyOnWarnings();
+    const answers = [refuse, fail, () => assert.fail('later'), refuse];
+    const system = systemOf({ ask: inTurn(answers) });
+    const { history, violation } = await simulateService(system, OPTIONS);
+    answers.push(fail);
+    await simulateService(system, OPTIONS);
+
+    expect([violation, history.filter(({ type }) => type === 'info').length]).toEqual([null, 4]);
+    expect(warnings).toEqual([[expect.stringContaining('an invariant or a judge'), expect.anything()]]);
+    expect(warnings[0][1].stack).toMatch(/wrong answer.*test-runners\.test\.ts:\d+/s);
+  });
+
+  test('by an assertion also warns in a replay', async () => {
+    const warnings = spyOnWarnings();
+    const result = await simulateService(systemOf(), { ...OPTIONS, record: true });
+    await replayService(systemOf({ ask: () => assert.fail() }), runOf(systemOf(), result));
+    expect(warnings).toHaveLength(1);
+  });
+
+  test('is shown once if no operation succeeds', async () => {
+    const warnings = spyOnWarnings();
+    let calls = 0;
+    const system = systemOf({ ask: () => Promise.reject(new TypeError(`typo ${++calls}`)) });
+    for (const seed of [1, 2]) await simulateService(system, { ...OPTIONS, seed });
+    expect(warnings).toEqual([[expect.stringContaining('no operation'), new TypeError('typo 1')]]);
+  });
+
+  test('is silent if other operations succeed, or if the end of the process caused it', async () => {
+    const warnings = spyOnWarnings();
+    await run({ ask: inTurn([refuse]) });
+    await run({ ask: ({ clock, signal }) => clock.sleep(1e9, { signal }).catch(assert.ifError) });
+    expect(warnings).toEqual([]);
+  });
+});
+
+describe.each(['forbidden', 'simulated'])('fake timers with %s globals', (globals) => {
+  const ask = () => new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve, OK)));
+  const current = () => [Date, setTimeout, setImmediate, queueMicrotask, process.nextTick];
+  const ALL = { toFake: ['Date', 'setTimeout', 'setImmediate', 'queueMicrotask'] };
+
+  test.each([{}, ALL])('leave the run unchanged under %j, and stay installed', async (options) => {
+    const { traceHash, acknowledged } = await run({ ask, globals });
+    vi.useFakeTimers(options);
+    const fakes = current();
+    expect(await run({ ask, globals })).toMatchObject({ traceHash, acknowledged });
+    expect(current()).toEqual(fakes);
+  });
+
+  test('do not come back if the test removes them during the run', async () => {
+    const real = current();
+    vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'queueMicrotask'] });
+    await run({ globals, start: () => vi.useRealTimers() });
+    expect(current()).toEqual(real);
+  });
+
+  test('of node:test do not stay in an imported binding', async () => {
+    const real = sleep;
+    mock.timers.enable({ apis: ['setTimeout'] });
+    await run({ globals }).finally(() => mock.timers.reset());
+    expect(sleep).toBe(real);
+  });
+});
+
+test('without scheduler.yield, a turn waits for setImmediate', async () => {
+  const immediate = vi.fn(setImmediate);
+  await turnsOf({ setImmediate: immediate, process: { getBuiltinModule: () => ({ scheduler: {} }) } })();
+  expect(immediate).toHaveBeenCalledOnce();
+});
