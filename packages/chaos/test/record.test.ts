@@ -1,6 +1,6 @@
 /** The stores here are variables of the test, so that each verdict is certain. */
 import { readFileSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import {
   type Cluster,
   cluster,
@@ -383,4 +383,18 @@ test.each([
   [{ faults: randomFaults({ nodes: ['c'] }) }, 'nodes must be one of a, b, got "c"'],
 ])('wrong options %# are rejected', async (options, message) => {
   await expect(run(set(), options as never)).rejects.toThrow(message);
+});
+
+test('a failed assertion in a call is no anomaly, but the first one is printed with its place', async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const elements = new Set<number>();
+  const add = (element: number) => {
+    if (elements.add(element).size === 1) throw new Error('busy');
+    expect(elements.size, 'wrong answer').toBeGreaterThan(3);
+  };
+
+  const { verdict, history } = await run(setWorkload({ add, read: () => elements }));
+  expect([verdict, history.filter(({ error }) => error?.includes('wrong answer')).length]).toEqual(['ok', 2]);
+  expect(write.mock.calls).toEqual([[expect.stringMatching(/no anomaly.*history.*wrong answer.*record\.test\.ts/s)]]);
 });

@@ -5,13 +5,14 @@
  * delays only widen an operation's interval. An error or a timeout is recorded as `info`, which permits either outcome,
  * unless the user declares the error definite.
  */
+import { isFailedAssertion } from '@dsys/codec';
 import { below, type Random } from '@dsys/codec/random';
-import { messageOf } from '../errors.js';
+import { messageOf, printable } from '../errors.js';
 import type { Sample } from '../report/summary.js';
 import { CorruptValue, timeOf } from '../workloads/results.js';
 import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.js';
 import type { Run } from './run.js';
-import { sleep, withTimeout } from './waiting.js';
+import { printProgress, sleep, withTimeout } from './waiting.js';
 
 interface Completion {
   readonly type: Sample['outcome'];
@@ -28,6 +29,7 @@ export class Recorder {
   hasReadInitialState = false;
   /** The invocations of the reads that returned a corrupt value. */
   private readonly corruptReads: number[] = [];
+  private hasWarned = false;
   private readonly run: Run;
   private readonly isDefiniteFailure: (error: Error) => boolean;
 
@@ -90,6 +92,12 @@ export class Recorder {
       return await withTimeout(start, this.run.timeoutMs, this.run.signal);
     } catch (error) {
       this.run.signal.throwIfAborted();
+      if (isFailedAssertion(error) && !this.hasWarned) {
+        this.hasWarned = true;
+        const remedy = "To fail the test, look for its error in the result's history.";
+        printProgress(printable(`a failed assertion in a call is no anomaly. ${remedy}\n${error.stack}`));
+      }
+
       const isCorrupt = error instanceof CorruptValue;
       if (isCorrupt && this.hasReadInitialState) this.corruptReads.push(index);
       const isDefinite = !isCorrupt && !callSignal?.aborted && this.isDefiniteFailure(Object(error));
