@@ -58,9 +58,9 @@ export interface PoolOptions<N extends RingNode, C> {
   readonly placement?: ((nodes: N[]) => Placement<NoInfer<N>>) | undefined;
   /**
    * Returns a node's address. A node gets a new client when its address changes, and `reset` runs. Set it if nodes
-   * have other fields that change, such as the time of a heartbeat.
+   * are class instances, such as an ORM's rows, or have other fields that change, such as the time of a heartbeat.
    *
-   * @defaultValue All fields except `weight` and `zone`. Up to four levels deep, plain data, bytes, URLs and dates are
+   * @defaultValue Own fields except `weight` and `zone`. Up to four levels deep, plain data, bytes, URLs and dates are
    * compared by value, and so is an instance whose `toJSON` returns a decimal, a hexadecimal ID or an ISO date as text.
    * Other class instances are compared by identity.
    */

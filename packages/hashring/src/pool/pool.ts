@@ -113,6 +113,8 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
   /** Undefined while the pool has no nodes. */
   private router: Router<N, C> | undefined;
   private sourceError: unknown;
+  /** For each node that the last list gave a new client, the number of lists in a row that did. Null after the warning. */
+  private replacements: ReadonlyMap<string, number> | null = new Map();
   private isClosed = false;
 
   constructor(settings: Settings<N, C>) {
@@ -237,6 +239,20 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
       this.emit('change', { nodes, added, removed: removed.map(({ node }) => node) });
     }
     this.becomeReady();
+    if (!settings.addressOf) this.countReplacements(added.map(idOf).filter((id) => before.has(id)));
+  }
+
+  /** Warns if an address keeps changing. The warning shows no field but the ID, because one may be a password. */
+  private countReplacements(ids: readonly string[]): void {
+    this.replacements &&= new Map(ids.map((id) => [id, (this.replacements!.get(id) ?? 0) + 1]));
+    const id = ids.find((each) => this.replacements?.get(each) === 3);
+    if (id === undefined) return;
+
+    this.replacements = null;
+    console.warn(
+      `openPool: three lists in a row changed a field of node ${JSON.stringify(id)}. Each change replaces its client, ` +
+        'and runs reset if that is set. To compare only the address, set addressOf, such as (node) => String(node.url).',
+    );
   }
 
   status(): PoolStatus {

@@ -212,3 +212,34 @@ test.each<[string, (value: number) => object]>([
   await poll(list(2));
   expect(place).toHaveBeenCalledTimes(2);
 });
+
+describe('the warning about replaced clients', () => {
+  /** Each list has one digit per node, which stands for its password. Returns the number of warnings after each poll. */
+  async function warningsAfter([first, ...others]: string[], addressOf?) {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    const nodesOf = (list: string) => [...list].map((digit, i) => ({ id: 'ab'[i], password: `secret${digit}` }));
+    const { poll } = await polling(nodesOf(first), smallRing, { addressOf });
+    const counts = [];
+    for (const list of others) {
+      await poll(nodesOf(list));
+      counts.push(warn.mock.calls.length);
+    }
+    return { counts, text: warn.mock.calls.join() };
+  }
+
+  test('comes once per pool, at the third list in a row, and shows only the ID', async () => {
+    const { counts, text } = await warningsAfter(['00', '01', '02', '03', '14', '25', '36']);
+    expect(counts).toEqual([0, 0, 1, 1, 1, 1]);
+    expect(text).toMatch(/node "b".*addressOf/);
+    expect(text).not.toContain('secret');
+  });
+
+  test.each([
+    ['an unchanged list interrupts the changes', ['0', '1', '2', '2', '3', '4'], undefined],
+    ['the nodes change in turn', ['00', '10', '11', '21', '22', '32'], undefined],
+    ['a node joins and then changes twice', ['0', '00', '01', '02'], undefined],
+    ['addressOf is set', ['0', '1', '2', '3', '4'], ({ password }) => password],
+  ])('does not come if %s', async (_, lists, addressOf) => {
+    expect((await warningsAfter(lists, addressOf)).text).toBe('');
+  });
+});
