@@ -188,3 +188,43 @@ test('a title that is also a valid header stays the header, with a warning', asy
     err: expect.stringContaining('stdin:2: "name weight" was read as a node, but may be a header below "Node list"'),
   });
 });
+
+test.each([
+  ['Server name;Host;Port;Notes\nweb1;a;80;old\nweb2;b;80;\n', ['a:80 1', 'b:80 1']],
+  ['Server name; Host; Port;\nServer A; a; 80;\nServer B; b; 80;\n', ['a:80 1', 'b:80 1']],
+  ['Server name,Serial no.\na,x1\nb,x2\n', ['a 1', 'b 1']],
+  ['Server v1.2;;\nname;weight;\na;1;\nb;2;\n', ['a 1', 'b 2']],
+  [`Server list:\n${TABLE}`, ['a 1', 'b 2']],
+  ['server a; ntlm;\nhash "$x;$y" consistent;\n', ['a 1']],
+])('the whole text of %j decides whether it is a table or a proxy configuration', async (text, nodes) => {
+  expect((await read(text)).nodes).toEqual(nodes);
+});
+
+test.each([
+  ['Server name,Weight\na,2', 'a 2'],
+  ['node_name,Port\na,80', 'a:80 1'],
+  ['Node ID,Port\na,80', 'a 1'],
+  ['IP Address,Port\n10.0.0.1,80', '10.0.0.1:80 1'],
+  ['Host name,Notes\na,old', 'a 1'],
+  ['IP,ServerName\n10.0.0.1,a', 'a 1'],
+  ['Server name,Role\nweb1,server', 'web1 1'],
+  ['Servers,\nServer name,Weight\na,2', 'a 2'],
+  ['Server name,Host,Port\nweb1,a,80', 'a:80 1'],
+  ['IP address,prod\nname,notes\na,old', 'a 1'],
+])('the table %j has the node %s, with any separator', async (table, node) => {
+  for (const separator of ',;\t') {
+    expect((await read(table.replaceAll(',', separator))).nodes, separator).toEqual([node]);
+  }
+});
+
+test.each([
+  ['Machine,Capacity\na,1\n', /"Machine,Capacity" looks like a header.*known names are id, .*host/s],
+  ['Node name,Node weight\na,2\n', /looks like a header/],
+  ['Host name,prod\na,2,east\n', /looks like a header/],
+  ['IP Address\n10.0.0.1\n', /Put # before a title/],
+  ['Server list;;\na;1;\nb;2;\n', /"Server list" has a space/],
+  ['server a:80;\nid;weight\nb;1\n', /"server a:80" is above the header/],
+])('the list %j is refused instead of being read in part', async (stdin, message) => {
+  const { code, err } = await dsys('ring nodes --nodes -', { stdin });
+  expect([code, err]).toEqual([3, expect.stringMatching(message)]);
+});

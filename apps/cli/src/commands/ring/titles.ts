@@ -13,6 +13,8 @@ export interface TableReader {
 }
 
 const MAX_TITLE_ROWS = 20;
+/** A server line that is no title, because it has a port, a parameter, a domain, an IPv4 address or a tab. */
+const NGINX_SERVER = /^server\s[^,;]*(?:[:=][^\s,;]|\.[a-z]|(?:\.\d+){3})|^server(?=.*\t).*;/i;
 
 /** A row's text without the quotes and empty cells around it. */
 const contentOf = ({ text }: WrittenLine): string => /[^\s,;"](?:.*[^\s,;"])?/s.exec(text)?.[0] ?? '';
@@ -26,8 +28,11 @@ export function withoutTitles(
   { countColumns, isPreamble, locateNodes }: TableReader,
   fail: Fail,
 ): readonly WrittenLine[] {
-  // A title may name a column too, so the header is the first line that names the most.
-  const counts = lines.slice(0, MAX_TITLE_ROWS + 1).map(countColumns);
+  // A title may name a column too, so the header is the first line that names the most, and has a row below it.
+  const counts = lines
+    .slice(0, -1)
+    .slice(0, MAX_TITLE_ROWS + 1)
+    .map(countColumns);
   const start = counts.indexOf(Math.max(...counts));
   const above = lines.slice(0, start);
   const titles = above.filter((line) => contentOf(line) !== '' && !isPreamble(line));
@@ -43,7 +48,8 @@ export function withoutTitles(
   }
   if (locations !== undefined) return lines;
 
-  const isNode = (line: WrittenLine): boolean => [[header, line], [line]].some((list) => locateNodes(list)?.length);
+  const isNode = (line: WrittenLine): boolean =>
+    NGINX_SERVER.test(line.text) || [[header, line], [line]].some((list) => locateNodes(list)?.length);
   // A capitalized word, such as "Servers", is a valid node too, but far more likely a title.
   const node = titles.find((line) => !/^\p{Lu}\p{L}+$/u.test(contentOf(line)) && isNode(line));
   if (node !== undefined) {

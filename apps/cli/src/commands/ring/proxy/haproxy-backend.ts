@@ -39,9 +39,9 @@ const SECTION =
 /** The keywords that are accepted outside a section, where any other line is probably a node in another syntax. */
 const KEYWORD = /^(?:server|default-server|balance|hash-|mode|option|timeout|http-|tcp-|retr|cookie|stick|use-server)/;
 
-/** Other lists may have a node called "server", followed by its weight and zone. */
+/** Other lists may have a node called "server", with its weight and zone, or the header "Server name,Serial no.". */
 export const isServerLine = (text: string): boolean =>
-  /^server\s+\S+\s+\S*[.:@]/i.test(text) || /^server-template\s+\S+\s+\d/.test(text);
+  /^server\s+(?!name,)[^\s;]+\s+[^\s;]*[.:@]/i.test(text) || /^server-template\s+\S+\s+\d/.test(text);
 
 export function backendOf(lines: readonly WrittenLine[], fail: Fail): Backend {
   const [backend, second] = sectionsOf(lines.map(statementOf), fail).filter(

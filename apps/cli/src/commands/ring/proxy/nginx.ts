@@ -22,10 +22,25 @@ interface Directive extends WrittenLine {
 /** Each of these replaces an earlier one, with the warning "load balancing method redefined". */
 const METHODS = /^(?:hash|ip_hash|least_conn|least_time|random)$/;
 const WITHOUT_EFFECT = /^(?:server|zone|keepalive(?:_\w+)?|resolver(?:_timeout)?)$/;
+const LONE_WORD = /^(?:ip_hash|least_conn|random|ntlm|fair|sticky|server|consistent|resolve)$/i;
 const HASH_HINT = 'Only "hash KEY consistent;" is supported.';
 
-export const isNginx = (lines: readonly WrittenLine[]): boolean =>
-  lines.some(({ text }) => /(?:^|[{};]\s*)upstream\s+\S+\s*\{/.test(text) || isServerLine(text));
+/** A title such as "Server list;;" looks like a server line. So without a block, servers must outnumber table rows. */
+export function isNginx(lines: readonly WrittenLine[]): boolean {
+  if (lines.some(({ text }) => /(?:^|[{};]\s*)upstream\s+\S+\s*\{/.test(text))) return true;
+  const servers = lines.filter(({ text }) => isServerLine(text));
+  if (lines.some(({ text }) => /(?:\{|(?:^|;)\s*\})$/.test(text))) return servers.length > 0;
+
+  const isRow = (line: WrittenLine): boolean => hasIdCell(line, servers[0]?.text.includes(';') ? ';' : ',');
+  return servers.filter((line) => !isRow(line)).length > lines.filter(isRow).length;
+}
+
+/** Whether a line has several cells, one of which is a single word that means nothing to nginx, as a node's ID is. */
+function hasIdCell({ text }: WrittenLine, separator: string): boolean {
+  const content = text.replace(/"[^"]*"|'[^']*'/g, '""').replace(/;#.*|[,;]$/, '');
+  const cells = content.split(text.includes(';') ? ';' : separator).map((cell) => cell.trim());
+  return cells.length > 1 && cells.some((cell) => /^[^\s=]+$/.test(cell) && !LONE_WORD.test(cell));
+}
 
 /** Other lists may have a node called "server", followed by its weight. */
 function isServerLine(text: string): boolean {
