@@ -54,7 +54,7 @@ const REMEDIES: Partial<Record<EtcdErrorName, string>> = {
   'auth-failed': 'check username and password',
   'permission-denied': 'grant the user a role that covers these keys',
   'too-many-requests': 'the member is overloaded, or has reached its maxCalls or maxWatches',
-  'no-leader': 'a majority of the members must be running and connected',
+  'no-leader': 'a majority of the members must be running and connected, and this member must reach the leader',
 };
 
 const REJECTIONS: ReadonlySet<number> = new Set([
