@@ -40,37 +40,32 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
   /** One page of each kind. */
   const KINDS = ['index.html', 'guide/hash-ring.html', 'demos/raft/index.html', 'reference/hashring/classes/Ring.html'];
   const RICH = ['index.html', 'demos/hashring/index.html', 'reference/hashring/classes/Ring.html'];
-  /**
-   * Change colours together with the width: an idle page may not render until it is resized, and applies new colours
-   * only when it renders.
-   */
-  const LOOKS = [
-    { colorScheme: 'light', width: 360 },
-    { colorScheme: 'dark', width: 1400 },
-    { colorScheme: 'dark', width: 360 },
-    { colorScheme: 'light', width: 1400 },
-  ] as const;
 
-  /** Opens a page once, and looks at it narrow and wide, light and dark. Gives what is wrong. */
+  /** Loads a page in each colour scheme, and looks at it narrow and wide. Returns what is wrong. */
   async function look(path: string, isRich: boolean): Promise<string[]> {
     const found: string[] = [];
-    const { page, close } = await openPage(site, { colorScheme: 'light', viewport: { width: 360, height: 800 } });
-    await visit(page, site.url + path);
-    if (!(await page.locator('h1').first().isVisible())) found.push(`${path}: no heading`);
-    for (const { colorScheme, width } of LOOKS) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize({ width, height: 800 });
-      await page.waitForFunction(
-        (dark) => document.documentElement.classList.contains('dark') === dark,
-        colorScheme === 'dark',
-      );
-      const where = `${path}, ${width} px, ${colorScheme}`;
-      if ((await overflow(page)) > 0) found.push(`${where}: wider than the window`);
-      // The findings of axe depend on the colours, and on what a width shows: two of the four have all of both. Pages with most in them get all.
-      if (isRich || (width === 360) === (colorScheme === 'light'))
-        for (const violation of await axe(page)) found.push(`${where}: ${violation}`);
+    for (const colorScheme of ['light', 'dark'] as const) {
+      let where = `${path}, ${colorScheme}`;
+      try {
+        const { page, close } = await openPage(site, { colorScheme, viewport: { width: 360, height: 800 } });
+        await visit(page, site.url + path);
+        if (!(await page.locator('h1').first().isVisible())) found.push(`${where}: no heading`);
+        const isDark = (await page.locator('html.dark').count()) > 0;
+        if (isDark !== (colorScheme === 'dark')) found.push(`${where}: wrong colour scheme`);
+
+        for (const width of [360, 1400]) {
+          where = `${path}, ${colorScheme}, ${width} px`;
+          await page.setViewportSize({ width, height: 800 });
+          if ((await overflow(page)) > 0) found.push(`${where}: wider than the window`);
+          // The findings of axe depend on the colours and on the width, so two of the four appearances cover both.
+          if (isRich || (width === 360) === (colorScheme === 'light'))
+            for (const violation of await axe(page)) found.push(`${where}: ${violation}`);
+        }
+        await close();
+      } catch (cause) {
+        throw new Error(`${where}: ${cause}`, { cause });
+      }
     }
-    await close();
     return found;
   }
 
@@ -90,6 +85,18 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     // Three at a time: a page spends half of its time waiting for itself.
     await Promise.all([worker(), worker(), worker()]);
     expect(found).toEqual([]);
+  });
+
+  test("the landing page follows a change of the system's colour scheme", async () => {
+    const { page, close } = await openPage(site, { colorScheme: 'light' });
+    await visit(page, site.url);
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      // A page learns of the change only when it renders, and a screenshot makes it render.
+      await page.screenshot();
+      await page.waitForSelector(colorScheme === 'dark' ? 'html.dark' : 'html:not(.dark)');
+    }
+    await close();
   });
 
   test('links lead from page to page under any path, and a page can be opened right at its address', async () => {
