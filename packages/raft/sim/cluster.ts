@@ -46,7 +46,7 @@ export interface ClusterOptions {
   /** Additional monitors. */
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly more?: readonly Monitor<RaftTypes, any>[];
-  /** The coverage assertions that the workload and the faults cannot meet. All invariants are still checked. */
+  /** The coverage assertions that this scenario does not reliably reach. All invariants are still checked. */
   readonly unreachable?: readonly string[];
 }
 
