@@ -193,6 +193,7 @@ test.each([
   ['Server name;Host;Port;Notes\nweb1;a;80;old\nweb2;b;80;\n', ['a:80 1', 'b:80 1']],
   ['Server name; Host; Port;\nServer A; a; 80;\nServer B; b; 80;\n', ['a:80 1', 'b:80 1']],
   ['Server name,Serial no.\na,x1\nb,x2\n', ['a 1', 'b 1']],
+  ['Server name;Owner name\nweb1;\nweb2;\n', ['web1 1', 'web2 1']],
   ['Server v1.2;;\nname;weight;\na;1;\nb;2;\n', ['a 1', 'b 2']],
   [`Server list:\n${TABLE}`, ['a 1', 'b 2']],
   ['server a; ntlm;\nhash "$x;$y" consistent;\n', ['a 1']],
@@ -218,8 +219,10 @@ test.each([
 });
 
 test.each([
-  ['Machine,Capacity\na,1\n', /"Machine,Capacity" looks like a header.*known names are id, .*host/s],
+  ['Machine,Capacity\na,1\n', /stdin:1: this line looks like a header.*known names are id, .*host/s],
   ['Node name,Node weight\na,2\n', /looks like a header/],
+  ['NodeId,NodeWeight\na,2\n', /looks like a header/],
+  ['IPv4 address,Port\n10.0.0.1,80\n', /looks like a header/],
   ['Host name,prod\na,2,east\n', /looks like a header/],
   ['IP Address\n10.0.0.1\n', /Put # before a title/],
   ['Server list;;\na;1;\nb;2;\n', /"Server list" has a space/],

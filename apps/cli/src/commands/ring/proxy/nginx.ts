@@ -35,11 +35,12 @@ export function isNginx(lines: readonly WrittenLine[]): boolean {
   return servers.filter((line) => !isRow(line)).length > lines.filter(isRow).length;
 }
 
-/** Whether a line has several cells, one of which is a single word that means nothing to nginx, as a node's ID is. */
+/** Whether a line has cells, one of which is a single word that means nothing to nginx, as a node's ID is. */
 function hasIdCell({ text }: WrittenLine, separator: string): boolean {
   const content = text.replace(/"[^"]*"|'[^']*'/g, '""').replace(/;#.*|[,;]$/, '');
   const cells = content.split(text.includes(';') ? ';' : separator).map((cell) => cell.trim());
-  return cells.length > 1 && cells.some((cell) => /^[^\s=]+$/.test(cell) && !LONE_WORD.test(cell));
+  const isLoneId = separator === ';' && /^(?![a-z_]+;|\d+;)[\w.-]+;$/.test(text); // Such as `web1;`, unlike `backup;`.
+  return (cells.length > 1 || isLoneId) && cells.some((cell) => /^[^\s=]+$/.test(cell) && !LONE_WORD.test(cell));
 }
 
 /** Other lists may have a node called "server", followed by its weight. */
