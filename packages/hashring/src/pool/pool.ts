@@ -251,7 +251,7 @@ class ClientPool<N extends RingNode, C> implements Pool<N, C> {
     this.replacements = null;
     console.warn(
       `openPool: three lists in a row changed a field of node ${JSON.stringify(id)}. Each change replaces its client, ` +
-        'and runs reset if that is set. To compare only the address, set addressOf, such as (node) => String(node.url).',
+        'and runs reset if that is set. To avoid that, set addressOf, such as (node) => node.url.toString().',
     );
   }
 
