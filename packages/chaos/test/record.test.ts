@@ -396,5 +396,7 @@ test('a failed assertion in a call is no anomaly, but the first one is printed w
 
   const { verdict, history } = await run(setWorkload({ add, read: () => elements }));
   expect([verdict, history.filter(({ error }) => error?.includes('wrong answer')).length]).toEqual(['ok', 2]);
-  expect(write.mock.calls).toEqual([[expect.stringMatching(/no anomaly.*history.*wrong answer.*record\.test\.ts/s)]]);
+  expect(write.mock.calls).toEqual([
+    [expect.stringMatching(/only its call.*history.*wrong answer.*record\.test\.ts/s)],
+  ]);
 });

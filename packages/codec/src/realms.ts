@@ -24,9 +24,11 @@ export const isDate = (value: unknown): value is Date => value instanceof Date |
 export const isError = (value: unknown): value is Error =>
   value instanceof Error || hasTag(value, '[object Error]') || hasTag(value, '[object DOMException]');
 
-/** @internal Returns whether an error is from `node:assert`, Chai, or the `expect` of Vitest or Jest. */
-export const isFailedAssertion = (value: unknown): value is Error =>
-  isError(value) && /Assertion|JestExtend/.test(`${value.name} ${value.constructor?.name}`);
+/** @internal Returns whether an error is a test's failed assertion or a typo. The `TypeError` of `fetch` has a cause. */
+export const isLikelyBug = (error: unknown): error is Error =>
+  isError(error) &&
+  (/Assert\w*Error|JestExtendError|Matcher error/.test(`${error.constructor?.name} ${error.name} ${error.message}`) ||
+    (/^(?:Type|Reference)Error$/.test(error.name) && error.cause === undefined));
 
 /** @internal The built-in classes that hold plain data. */
 export type BuiltInClass = 'Object' | 'Array' | 'Map' | 'Set' | 'Date' | 'Uint8Array';

@@ -88,7 +88,7 @@ test.each([
 
 describe('a rejection of workload.ask', () => {
   const spyOnWarnings = () => vi.spyOn(console, 'warn').mockImplementation(() => undefined).mock.calls;
-  const refuse = () => Promise.reject(new Error('busy'));
+  const refuse = () => Promise.reject(new TypeError('fetch failed', { cause: new Error('reset') }));
   /** Answers with each of these functions once, and then with `ok`. */
   const inTurn = (answers) => () => answers.shift()?.() ?? OK;
   expect.extend({ toFail: () => ({ pass: false, message: () => 'wrong answer' }) });
@@ -97,6 +97,7 @@ describe('a rejection of workload.ask', () => {
     ['expect', () => expect(1, 'wrong answer').toBe(2)],
     ['a custom matcher', () => expect(1).toFail()],
     ['node:assert', () => assert.fail('wrong answer')],
+    ['a typo', () => OK.value['wrong answer']],
   ])('by %s counts as info, and warns once with its place', async (_name, fail) => {
     const warnings = spyOnWarnings();
     const answers = [refuse, fail, () => assert.fail('later'), refuse];
@@ -117,18 +118,25 @@ describe('a rejection of workload.ask', () => {
     expect(warnings).toHaveLength(1);
   });
 
+  test('by an assertion warns at once, because a run without successes may outlast its test', async () => {
+    const warnings = spyOnWarnings();
+    const { history } = await run({ ask: () => (warnings.length > 0 ? OK : assert.fail()) });
+    expect(history.filter(({ type }) => type === 'info')).toHaveLength(1);
+  });
+
   test('is shown once if no operation succeeds', async () => {
     const warnings = spyOnWarnings();
     let calls = 0;
-    const system = systemOf({ ask: () => Promise.reject(new TypeError(`typo ${++calls}`)) });
+    const system = systemOf({ ask: () => Promise.reject(new Error(`busy ${++calls}`)) });
     for (const seed of [1, 2]) await simulateService(system, { ...OPTIONS, seed });
-    expect(warnings).toEqual([[expect.stringContaining('no operation'), new TypeError('typo 1')]]);
+    expect(warnings).toEqual([[expect.stringContaining('no operation'), new Error('busy 1')]]);
   });
 
-  test('is silent if other operations succeed, or if the end of the process caused it', async () => {
+  test('is silent if other operations succeed, or if the simulator caused it', async () => {
     const warnings = spyOnWarnings();
     await run({ ask: inTurn([refuse]) });
     await run({ ask: ({ clock, signal }) => clock.sleep(1e9, { signal }).catch(assert.ifError) });
+    await expect(run({ ask: () => Date.now() })).rejects.toThrow('Date.now');
     expect(warnings).toEqual([]);
   });
 });
@@ -146,11 +154,22 @@ describe.each(['forbidden', 'simulated'])('fake timers with %s globals', (global
     expect(current()).toEqual(fakes);
   });
 
-  test('do not come back if the test removes them during the run', async () => {
+  test.each([
+    ['useFakeTimers', () => vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'queueMicrotask'] }), vi.useRealTimers],
+    ['setSystemTime', () => vi.setSystemTime(0), vi.useRealTimers],
+    ['spyOn', () => vi.spyOn(globalThis, 'setTimeout'), vi.restoreAllMocks],
+    ['node:test', () => mock.timers.enable({ apis: ['Date', 'setTimeout'] }), () => mock.timers.reset()],
+  ])('of %s do not come back if the test removes them during the run', async (_name, install, remove) => {
     const real = current();
-    vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'queueMicrotask'] });
-    await run({ globals, start: () => vi.useRealTimers() });
+    install();
+    await run({ globals, start: () => remove() });
     expect(current()).toEqual(real);
+  });
+
+  test('that a service assigns itself end with the run', async () => {
+    const real = Date.now;
+    await run({ globals, start: ({ clock }) => Object.assign(Date, { now: () => clock.now() }) });
+    expect(Date.now).toBe(real);
   });
 
   test('of node:test do not stay in an imported binding', async () => {

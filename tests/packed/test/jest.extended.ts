@@ -170,9 +170,9 @@ describe.each(['forbidden', 'simulated'])('a simulation with %s globals', (globa
     expect((await run({ start })).violation.detail).toMatch(/^a: Error: broken/);
   });
 
-  test('warns of a failed expect in workload.ask', async () => {
+  test.each([{}, null])('warns of a failed expect on %j in workload.ask', async (answer) => {
     const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-    await run({ ask: () => expect(1).toBe(2) });
+    await run({ ask: () => expect(answer).toMatchObject(OK) });
     expect(warn.mock.calls).toEqual([[expect.stringContaining('failed assertion'), expect.any(Error)]]);
   });
 

@@ -5,7 +5,7 @@
  * delays only widen an operation's interval. An error or a timeout is recorded as `info`, which permits either outcome,
  * unless the user declares the error definite.
  */
-import { isFailedAssertion } from '@dsys/codec';
+import { isLikelyBug } from '@dsys/codec';
 import { below, type Random } from '@dsys/codec/random';
 import { messageOf, printable } from '../errors.js';
 import type { Sample } from '../report/summary.js';
@@ -92,13 +92,13 @@ export class Recorder {
       return await withTimeout(start, this.run.timeoutMs, this.run.signal);
     } catch (error) {
       this.run.signal.throwIfAborted();
-      if (isFailedAssertion(error) && !this.hasWarned) {
+      const isCorrupt = error instanceof CorruptValue;
+      if (!isCorrupt && isLikelyBug(error) && !this.hasWarned) {
         this.hasWarned = true;
-        const remedy = "To fail the test, look for its error in the result's history.";
-        printProgress(printable(`a failed assertion in a call is no anomaly. ${remedy}\n${error.stack}`));
+        const remedy = "To fail the test, assert that the result's history has no such error.";
+        printProgress(printable(`a failed assertion or a typo fails only its call. ${remedy}\n${error.stack}`));
       }
 
-      const isCorrupt = error instanceof CorruptValue;
       if (isCorrupt && this.hasReadInitialState) this.corruptReads.push(index);
       const isDefinite = !isCorrupt && !callSignal?.aborted && this.isDefiniteFailure(Object(error));
       return { type: isDefinite ? 'fail' : 'info', error: messageOf(error) };

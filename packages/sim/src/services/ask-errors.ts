@@ -1,18 +1,15 @@
-import { isFailedAssertion } from '@dsys/codec';
+/** A rejection of `workload.ask` counts as `info`. These warnings show the rejections that may be mistakes. */
 import { warn } from '../warn.js';
 
-const warnedOfAssertion = new WeakSet<object>();
-const warnedOfNoSuccess = new WeakSet<object>();
+const PROBLEMS = {
+  bug: "even a failed assertion or a typo counts as 'info'. To fail the run, check answers in an invariant or a judge.",
+  noSuccess: "no operation of a run succeeded. A rejection counts as 'info', and this was the first:",
+};
+const warned = { bug: new WeakSet<object>(), noSuccess: new WeakSet<object>() };
 
-/** A rejection of `workload.ask` counts as `info`. This warns, once per workload, if that may hide a mistake. */
-export function warnOfAskError(workload: object | undefined, error: unknown, hasNoSuccess: boolean): void {
-  const isAssertion = isFailedAssertion(error);
-  const warned = isAssertion ? warnedOfAssertion : warnedOfNoSuccess;
-  if (workload === undefined || error === undefined || !(isAssertion || hasNoSuccess) || warned.has(workload)) return;
-
-  warned.add(workload);
-  const problem = isAssertion
-    ? "a failed assertion counts as 'info', and fails no run. To fail it, check the answer in an invariant or a judge."
-    : "no operation of a run succeeded. A rejection counts as 'info', and this was the first:";
-  warn(`workload.ask: ${problem}`, error);
+/** Prints the error, if there is one. Each problem is reported once per workload. */
+export function warnOfAskError(problem: 'bug' | 'noSuccess', workload: object | undefined, error: unknown): void {
+  if (workload === undefined || error === undefined || warned[problem].has(workload)) return;
+  warned[problem].add(workload);
+  warn(`workload.ask: ${PROBLEMS[problem]}`, error);
 }

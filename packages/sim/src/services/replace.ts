@@ -12,29 +12,27 @@ export function locate(path: string): [holder: Bag | undefined, name: string] {
   return [holder as Bag | undefined, name];
 }
 
-/** Replaces a property. Returns a function that undoes this, unless other code has replaced it since. */
+/** A test's fake of a built-in function has another name, or a property that its library adds. */
+const isFake = (value: unknown, name: string): boolean =>
+  Object(value).name !== name || ['clock', 'mock', 'isMock'].some((mark) => mark in Object(value));
+
+/** Replaces a property. Returns a function that undoes this, unless a test has since removed or installed a fake. */
 export function replace(holder: object, name: string, value: unknown): () => void {
   const before = Object.getOwnPropertyDescriptor(holder, name);
   if (before?.configurable === false) return () => undefined;
 
-  Object.defineProperty(holder, name, {
-    value,
-    configurable: true,
-    writable: true,
-    enumerable: before?.enumerable ?? true,
-  });
+  const enumerable = before?.enumerable ?? true;
+  Object.defineProperty(holder, name, { value, configurable: true, writable: true, enumerable });
 
   return () => {
-    if ((holder as Bag)[name] !== value) return;
-    if (before === undefined) {
-      delete (holder as Bag)[name];
-    } else {
-      Object.defineProperty(holder, name, before);
-    }
+    const current = (holder as Bag)[name];
+    if (current !== value && (isFake(value, name) || 'clock' in Object(current))) return;
+    if (before === undefined) delete (holder as Bag)[name];
+    else Object.defineProperty(holder, name, before);
   };
 }
 
-/** Fake microtasks would stall a service. `hijackMethod` in @sinonjs/fake-timers saves the original as `clock._NAME`. */
+/** Replaces a fake with the real function, which `hijackMethod` in @sinonjs/fake-timers saves as `clock._NAME`. */
 export function suspendFake(path: string): () => void {
   const [holder, name] = locate(path);
   const fake = holder?.[name] as { clock?: Bag } | undefined;
@@ -43,10 +41,10 @@ export function suspendFake(path: string): () => void {
   return typeof real === 'function' ? replace(holder!, name, Object.assign(real.bind(holder), fake)) : () => undefined;
 }
 
-/** The timers of Node.js modules, before a test fakes them. A fake has another name, or a `clock`. */
+/** The timers of Node.js modules, before a test fakes them. */
 const REAL_TIMERS = /* @__PURE__ */ ['node:timers', 'node:timers/promises'].flatMap((module) =>
-  Object.entries<Bag>(Object(builtIn(module)))
-    .filter(([name, timer]) => timer?.['name'] === name && !('clock' in timer))
+  Object.entries(builtIn(module) ?? {})
+    .filter(([name, timer]) => !isFake(timer, name))
     .map(([name, timer]) => [builtIn(module)!, name, timer] as const),
 );
 
@@ -57,8 +55,8 @@ export function publish(undo: (() => void)[]): () => void {
   return () => {
     for (const each of undo.reverse()) each();
     // A binding must not get a fake timer, because removing the fakes does not update bindings.
-    const putBack = REAL_TIMERS.map(([holder, name, timer]) => replace(holder, name, timer));
+    const restoreFakes = REAL_TIMERS.map(([holder, name, timer]) => replace(holder, name, timer));
     sync?.();
-    for (const each of putBack) each();
+    for (const each of restoreFakes) each();
   };
 }
