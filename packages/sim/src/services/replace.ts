@@ -1,5 +1,5 @@
 /** Replaces globals for a run, and restores them. A test's fake timers may replace the same globals at any time. */
-import { builtIn } from './turn.js';
+import { builtIn, isFake } from './turn.js';
 
 export type Bag = Record<string, unknown>;
 
@@ -11,10 +11,6 @@ export function locate(path: string): [holder: Bag | undefined, name: string] {
   for (const each of names) holder = (holder as Bag | undefined)?.[each];
   return [holder as Bag | undefined, name];
 }
-
-/** A test's fake of a built-in function has another name, or a property that its library adds. */
-const isFake = (value: unknown, name: string): boolean =>
-  Object(value).name !== name || ['clock', 'mock', 'isMock'].some((mark) => mark in Object(value));
 
 /** Replaces a property. Returns a function that undoes this, unless a test has since removed or installed a fake. */
 export function replace(holder: object, name: string, value: unknown): () => void {
