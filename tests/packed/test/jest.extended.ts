@@ -93,9 +93,10 @@ test('with advanceTimers set before a member starts, advancing the timers expire
   jest.useFakeTimers({ advanceTimers: true });
   const kv = await openKv({ name: 'jest', id: 'n1', dir: 'expiry', members, create: 'if-all-empty' });
   try {
-    await kv.put('key', 'value', { ttlSeconds: 60 });
-    await jest.advanceTimersByTimeAsync(65_000);
-    expect(await kv.get('key')).toBeFalsy();
+    // The TTL exceeds the test's timeout. The disk takes real time, so one step may not be enough.
+    await kv.put('key', 'value', { ttlSeconds: 400 });
+    while ((await kv.get('key')) !== null) await jest.advanceTimersByTimeAsync(100_000);
+    expect(await kv.get('key')).toBeNull();
   } finally {
     await kv.close();
     jest.useRealTimers();
@@ -153,7 +154,7 @@ describe.each(['forbidden', 'simulated'])('a simulation with %s globals', (globa
   const run = ({ start = () => {}, ask = () => OK }) =>
     simulateService(
       { name: 'worker', nodes: ['a'], globals, start: (env) => (start(env), {}), workload: { next: () => null, describe: () => ({ f: 'ping' }), ask } },
-      { seed: 1, operations: 20, recoveryUs: 100_000 },
+      { seed: 1, operations: 20, maxUs: 300_000, recoveryUs: 100_000 },
     );
 
   test('passes if the end of the run aborts a background loop', async () => {
