@@ -45,4 +45,21 @@ describe.each(PROTOCOL_NAMES)('start-up on %s', (protocol) => {
     await s.run(s.crash('elsewhere'));
     await expect(s.run(s.start(id))).rejects.toMatchObject({ code: 'removed' });
   });
+
+  test('after a start without the volumes, the error for an original disk names a remedy that keeps the data', async () => {
+    const s = await scenario(protocol);
+    await s.run(s.member('n1').call.add(20));
+    await s.run(Promise.all(IDS.map((id) => s.crash(id))));
+
+    const members = Object.fromEntries(IDS.map((id) => [id, `unmounted-${id}`]));
+    await s.run(Promise.all(IDS.map((id) => s.start(members[id], { id, members }))));
+    await s.run(s.crash(members.n1));
+    const error = await s.run(s.start('n1', { members: { ...members, n1: 'n1' } })).catch((reason) => reason);
+    expect(error).toMatchObject({ code: 'removed' });
+    expect(error.message).toMatch(/without their volumes.*original directories\. Otherwise.*directory aside/);
+
+    await s.run(Promise.all(IDS.map((id) => s.crash(members[id]))));
+    await s.run(Promise.all(IDS.map((id) => s.start(id))));
+    expect(await s.run(s.member('n1').call.add(1))).toBe(21);
+  });
 });

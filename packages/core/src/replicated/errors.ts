@@ -270,8 +270,9 @@ export type StartupFailedCode =
    */
   | 'replay-mismatch'
   /**
-   * This node was removed from the cluster, or another disk has replaced its own. To rejoin, empty the data directory.
-   * If the node was removed, also call `members.add` on a member.
+   * This node was removed from the cluster, or another disk has replaced its own. If the members were started without
+   * their volumes and have created an empty cluster, stop all members, and start them on their original directories.
+   * Otherwise, to rejoin, move the data directory aside. If the node was removed, also call `members.add` on a member.
    */
   | 'removed';
 

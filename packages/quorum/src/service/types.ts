@@ -161,7 +161,7 @@ export interface StoreMembers {
   add(id: NodeId, address: string, options?: StoreCallOptions): Promise<void>;
   /**
    * Removes a member, or cancels its addition. Resolves once its keys have moved, and the member then closes itself. To
-   * add it again, empty its data directory first.
+   * add it again, first move its data directory aside.
    */
   remove(id: NodeId, options?: RemoveMemberOptions): Promise<void>;
   /** Returns this node's view of the members, sorted by ID. It needs no other node. */
