@@ -1,4 +1,7 @@
-/** A migration that keeps none of the existing fields. `ordinary-mistakes.extended.ts` follows the printed remedy. */
+/**
+ * A migration that loses stored data. It is held if it keeps none of the fields.
+ * `ordinary-mistakes.extended.ts` follows the printed remedy.
+ */
 import { expect, test } from 'vitest';
 import { erasedFields } from '../../../packages/core/src/replicated/releases/state-paths.js';
 import { deployment } from './deployment.js';
@@ -83,10 +86,61 @@ test.each([4, 5, 6])(
   },
 );
 
-test('a migration that drops only some fields is activated with a warning', async () => {
+test('a migration that drops only some fields is activated, and the warning names it and a backup', async () => {
   const s = await cluster(STORED);
   await s.migrate(({ users }) => ({ users }));
-  expect([await s.state(), s.warnings()]).toEqual([{ users: ['ada'] }, [expect.stringContaining('lacks state.count')]]);
+  expect(await s.state()).toEqual({ users: ['ada'] });
+  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.count, because the migration has erased.*backup/)]);
+  expect(s.warnings()[0]).not.toMatch(/state option|`/);
+
+  await s.run(s.member('n1').activate());
+  await s.advance(500);
+  expect(s.warnings()).toEqual([]);
+});
+
+const SHOP = { price: 5, settings: { language: 'de', size: 1 }, stock: new Map([['tea', 1]]) };
+
+test.each<[string, object, (state: typeof SHOP) => unknown]>([
+  ['state.settings', SHOP, ({ price, stock }) => ({ price, stock })],
+  ['state.settings.language', SHOP, (state) => ({ ...state, settings: { size: 16 } })],
+  ['state.price (now NaN)', SHOP, (state) => ({ ...state, price: 100 * state.prise })],
+  ['the Map state.stock', SHOP, (state) => ({ ...state, stock: { ...state.stock } })],
+  ['state.stock', dictionary(SHOP), ({ price, settings }) => ({ price, settings })],
+])('if a pending migration loses %s, the warning names the spread and prints no statement', async (path, stored, f) => {
+  const s = await cluster(stored, { ids: IDS });
+  await s.migrate(f, SHOP);
+  const [warning] = s.warnings().filter((text) => text.startsWith('field-missing'));
+  expect(warning).toContain(`lacks ${path}, so the migration would erase the stored data there.`);
+  expect(warning.match(/`.*`/)[0]).toBe('`migrate: (state) => ({ ...state, NEW_FIELDS })`');
+
+  await s.migrate((state) => ({ ...state }), SHOP, IDS);
+  expect([await s.stateVersion(), await s.state(), s.warnings()]).toEqual([2, SHOP, []]);
+});
+
+test('if a migration that loses a field is not held, the warning says to stop the deployment', async () => {
+  const s = await cluster(STORED, { ids: IDS });
+  await s.migrate(({ users }) => ({ users }));
+  expect(s.warnings().join()).toContain('not held back, so stop the deployment');
+});
+
+test('if a migration loses one field and forgets a new one, the warning names both and prints no statement', async () => {
+  const s = await cluster(STORED);
+  await s.migrate(({ count }) => ({ count }), { ...STORED, tags: [] });
+  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.users, so.*is held back.*also lacks state.tags,/)]);
+  expect(s.warnings()[0]).not.toContain('??=');
+});
+
+test('if a migration computes NaN for a new field, the warning prints no statement, and mentions renaming', async () => {
+  const s = await cluster({ users: [], euros: 20 });
+  await s.migrate(({ euros, ...rest }) => ({ ...rest, cents: 100 * rest.euros }), { users: [], cents: 0, tags: [] });
+  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.cents \(now NaN\).*renamed a field, copy its old/)]);
+  expect(s.warnings()[0]).not.toContain('`');
+});
+
+test('a migration that keeps a value without converting it is not said to erase it', async () => {
+  const s = await cluster(STORED);
+  await s.migrate((state) => state, { ...STORED, users: new Set() });
+  expect(s.warnings()).toEqual([expect.stringContaining('`state.users = CONVERT(state.users);`')]);
 });
 
 test.each([undefined, null])('%s has none of the fields', (result) => {

@@ -93,6 +93,21 @@ export const SHARD_ROWS = [
     await bench.sleep(3_000);
     expect(await db.as(next).at('ada').reward()).toBe(1);
   }),
+  row('a migration keeps only one of two fields', 'warned', async (bench) => {
+    const db = await start(bench);
+    const second = { ...bankWith(), initial: () => ({ cents: 0, points: 0 }), stateVersion: 2, previous: bankWith() };
+    const previous = { ...second, migrate: (account: object) => ({ ...account, points: 1 }) };
+    await deploy(bench, previous);
+    await bench.sleep(3_000);
+
+    const next = { ...second, stateVersion: 3, previous, migrate: () => ({ points: 10 }) };
+    await bench.deploy({ definition: next }, ['n1'], bench.cluster.shard(0));
+    const warning = await bench.reported('warned', /lacks state.cents, so the migration would erase.*not held back/);
+    await deploy(bench, { ...next, ...migrationIn(warning.replace('NEW_FIELDS', 'points: 10'), {}) });
+    await bench.sleep(3_000);
+    expect(bench.cluster.shard(0).member('n1').status().release.active.stateVersion).toBe(3);
+    expect(await db.at('ada').deposit(1)).toBe(6);
+  }),
   row('a migration lacks the spread', 'refused', async (bench) => {
     const db = await start(bench);
     const next = {

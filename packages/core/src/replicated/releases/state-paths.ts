@@ -81,6 +81,21 @@ export function erasedFields(initial: unknown, live: unknown, result: unknown): 
   return shared.map((key) => ({ ...pathTo([key], initial[key]), found: 'nothing' }));
 }
 
+/**
+ * Returns the paths at which a migration discards a value of the live state.
+ *
+ * @param missing - The paths that the migration's result lacks.
+ */
+export const droppedPaths = (live: unknown, missing: readonly MissingPath[]): MissingPath[] =>
+  missing.filter((path) => {
+    // A stored NaN, or a stored value of another class, is in the result because the migration has kept it.
+    const isKept = missingIn(live, [path])[0]?.found === path.found;
+    return valueAt(live, path.keys) !== undefined && !isKept;
+  });
+
+const valueAt = (state: unknown, keys: readonly string[]): unknown =>
+  keys.reduce((parent, key) => (isRecord(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined), state);
+
 /** Whether a value keeps its data in named properties. Unlike `isPlain`, it accepts an object of no built-in class. */
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   isObject(value) && (builtInClassOf(value) ?? 'Object') === 'Object';
@@ -90,6 +105,6 @@ export const undefinedInTexts = (state: unknown, paths: readonly StatePath[]): M
   paths.flatMap((path): MissingPath[] => {
     if (typeof path.initialValue !== 'string' || path.initialValue.includes('undefined')) return [];
 
-    const value = path.keys.reduce((parent, key) => (isPlain(parent) ? parent[key] : undefined), state);
+    const value = valueAt(state, path.keys);
     return typeof value === 'string' && value.includes('undefined') ? [{ ...path, found: 'undefined in text' }] : [];
   });

@@ -14,6 +14,7 @@
  *
  * A member also holds a migration that would erase the state: its result has none of the top-level fields that the live
  * state shares with `state`. That needs no record. The hold lasts until `activate()`, or until the member gets other code.
+ * A migration that erases less is not held for that, because it may drop a field on purpose. It only gets another warning.
  */
 import type { NodeId } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/telemetry/health.js';
@@ -23,6 +24,7 @@ import { activeVersions, unpublishedMembers } from '../../replicated/releases/ac
 import type { Manifest } from '../../replicated/releases/format.js';
 import {
   applicationPart,
+  droppedPaths,
   erasedFields,
   type MissingPath,
   missingIn,
@@ -34,7 +36,7 @@ import { firstMissing, isNewer, newestCommon } from '../../replicated/releases/v
 import type { ServiceMachine } from '../../replicated/service-machine.js';
 import type { Settings } from '../options.js';
 import { withResetAdvice } from './development-data.js';
-import { erasedByMigration, missingFromMigration, missingFromState } from './field-remedies.js';
+import { erasedByMigration, lostInMigration, missingFromMigration, missingFromState } from './field-remedies.js';
 
 export const FIELD_MISSING = 'field-missing';
 
@@ -61,6 +63,8 @@ export class AddedFields {
   private hasHeld = false;
   /** The fields that the latest dry run has dropped, if it has kept none. */
   private erased: readonly MissingPath[] = [];
+  /** The IDs of the missing paths at which the latest dry run has discarded a stored value. They only select the warning. */
+  private droppedIds: readonly number[] = [];
   /** The latest request for an activation that an update has handled. Requests before the first update were for other code. */
   private seenRequestIndex = Number.POSITIVE_INFINITY;
 
@@ -101,7 +105,9 @@ export class AddedFields {
 
     const { handlers, state } = this.runner;
     const initial = this.paths[0]!.initialValue;
-    this.erased = erasedFields(initial, applicationPart(handlers, state), applicationPart(handlers, result));
+    const live = applicationPart(handlers, state);
+    this.erased = erasedFields(initial, live, applicationPart(handlers, result));
+    this.droppedIds = droppedPaths(live, this.missing).map(({ id }) => id);
     this.update();
   }
 
@@ -112,12 +118,21 @@ export class AddedFields {
   }
 
   private describeProblem(): string | null {
-    if (this.wouldEraseState) return erasedByMigration(this.erased, this.runner.handlers);
+    const { handlers } = this.runner;
+    const { missingFields, mustHold } = this;
+    const dropped = missingFields.filter(({ id }) => this.droppedIds.includes(id));
+    const others = missingFields.filter(({ id }) => !this.droppedIds.includes(id));
 
-    const { missingFields } = this;
-    if (missingFields.length === 0) return null;
+    if (this.wouldEraseState) return erasedByMigration(this.erased, others, handlers, mustHold);
+    if (dropped.length > 0) {
+      return this.isMigrationPending
+        ? erasedByMigration(dropped, others, handlers, mustHold)
+        : lostInMigration(dropped);
+    }
+
+    if (others.length === 0) return null;
     const describe = this.isMigrationPending ? missingFromMigration : missingFromState;
-    return describe(missingFields, this.runner.handlers, this.mustHold);
+    return describe(others, handlers, mustHold);
   }
 
   private get wouldEraseState(): boolean {

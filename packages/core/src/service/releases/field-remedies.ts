@@ -1,4 +1,4 @@
-/** The texts of the warning `field-missing`. */
+/** The texts of the warning `field-missing`. None prints code that replaces a stored value (decision 117). */
 import type { Handlers } from '../../replicated/definition.js';
 import { listPaths, statementsFor } from '../../replicated/releases/path-text.js';
 import type { MissingPath } from '../../replicated/releases/state-paths.js';
@@ -10,6 +10,7 @@ function holdNoticeOf({ shard }: Handlers): string {
   return `The release is held back.${reads}`;
 }
 
+const RENAMED = 'If you renamed a field, copy its old value there instead.';
 const OVERRIDE =
   'If your commands create or delete the field themselves, or its name is a generated ID, do not add it: call activate() once all members have this code, which ends this warning.';
 
@@ -25,30 +26,54 @@ export function missingFromState(missing: readonly MissingPath[], handlers: Hand
     `The cluster's state lacks ${listPaths(missing)}, because ${optionOf(handlers)} applies only to a new cluster.`,
     ...(isHeld ? ['New commands and versions are held back.'] : []),
     remedy,
-    'If you renamed a field, copy its old value there instead.',
+    RENAMED,
     OVERRIDE,
   ].join(' ');
 }
 
 export function missingFromMigration(missing: readonly MissingPath[], handlers: Handlers, isHeld: boolean): string {
-  const statements = statementsFor(missing);
+  // A NaN is usually a failed conversion of a stored value, which a statement would replace with the initial value.
+  const statements = missing.some(({ found }) => found === 'NaN') ? null : statementsFor(missing);
   const example = statements === null ? '' : ` If its result is named state, add \`${statements}\` before it returns.`;
 
   return [
     `The result of migrate lacks ${listPaths(missing)}, which ${optionOf(handlers)} has.`,
     ...(isHeld ? [holdNoticeOf(handlers)] : []),
     `Correct migrate before the activation, so that it sets every missing field.${example}`,
+    RENAMED,
     OVERRIDE,
   ].join(' ');
 }
 
-/** It prints no statements that add the fields, because their initial values would end the hold and replace the data. */
-export function erasedByMigration(erased: readonly MissingPath[], handlers: Handlers): string {
+/**
+ * It prints no statements that add fields, because their initial values would replace the data, and end the warning and
+ * any hold. `dsys raft activate` looks for the words "would erase".
+ *
+ * @param others - The missing paths that have no stored value to lose.
+ */
+export function erasedByMigration(
+  erased: readonly MissingPath[],
+  others: readonly MissingPath[],
+  handlers: Handlers,
+  isHeld: boolean,
+): string {
   return [
-    `The result of migrate lacks ${listPaths(erased)}, so the migration would erase the stored data.`,
-    holdNoticeOf(handlers),
-    'The result replaces the whole state, so keep the existing fields with a spread: `migrate: (state) => ({ ...state, NEW_FIELDS })`.',
-    'Deploy the corrected migration to every member, with the same stateVersion.',
+    `The result of migrate lacks ${listPaths(erased)}, so the migration would erase the stored data there.`,
+    isHeld ? holdNoticeOf(handlers) : 'The release is not held back, so stop the deployment now.',
+    'Correct migrate, so that it keeps that data.',
+    'The usual cause is a missing spread, in the result or in a nested object: `migrate: (state) => ({ ...state, NEW_FIELDS })`.',
+    ...(others.length > 0 ? [`The result also lacks ${listPaths(others)}, which ${optionOf(handlers)} has.`] : []),
+    'Deploy the corrected migration to every member, with the same stateVersion. Begin with the members that have this code.',
     'To erase the data on purpose, call activate() once all members have this code.',
+  ].join(' ');
+}
+
+/** The warning that follows {@link erasedByMigration} if the migration has run. */
+export function lostInMigration(lost: readonly MissingPath[]): string {
+  return [
+    `The cluster's state lacks ${listPaths(lost)}, because the migration has erased the stored data there.`,
+    'Only a backup from before the migration has that data.',
+    'To get it back, correct migrate, and restore that backup, which loses all later writes. See "Restore" in the guide "Backups and recovery".',
+    'If you erased the data on purpose, call activate(), which ends this warning.',
   ].join(' ');
 }
