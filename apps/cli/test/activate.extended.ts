@@ -58,3 +58,22 @@ test('dsys raft activate names a missing field before it asks for confirmation',
     .poll(async () => (await dsys(`raft activate --url http://${admin}`)).err, { timeout: 60_000 })
     .toMatch(/lacks state\.next.*migrate.*although a field is missing/s);
 });
+
+test.each([
+  ['all fields', () => ({})],
+  ['one field', ({ price }) => ({ price })],
+])('dsys raft activate says so in its question if a migration would erase %s', async (name, migrate) => {
+  const admin = await freeAddress();
+  const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/${name}` };
+  const options = { ...where, create: 'if-all-empty', activation: 'manual', log() {} } as const;
+  const previous = { state: { users: ['ada'], price: 5 }, commands: { v1 } };
+  const first = await raft.replicate({ ...options, ...previous });
+  await expect.poll(() => first.status().formatLevel.active, { timeout: 60_000 }).toBe(FORMAT_LEVEL);
+  await first.close();
+
+  const db = await raft.replicate({ ...options, ...previous, stateVersion: 2, previous, migrate });
+  onTestFinished(() => db.close());
+  await expect
+    .poll(async () => (await dsys(`raft activate --url http://${admin}`)).err, { timeout: 60_000 })
+    .toMatch(/lacks state\.users.*although its migration would erase stored data\?/s);
+});

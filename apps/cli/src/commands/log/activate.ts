@@ -35,11 +35,9 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
 
     const target = release.pending === null ? 'the code that all members have' : versionsText(release.pending);
     const missing = leader.status.health.warnings?.find(({ code }) => code === 'field-missing');
-    if (missing !== undefined) {
-      context.note(`warning: after an activation, commands run without a field. ${showText(missing.detail, 2_000)}`);
-    }
+    if (missing !== undefined) context.note(`warning: ${showText(missing.detail, 2_000)}`);
 
-    const question = `Activate ${target}${missing === undefined ? '' : ', although a field is missing'}?`;
+    const question = `Activate ${target}${missing === undefined ? '' : `, although ${riskOf(missing.detail)}`}?`;
     if (!(await confirm(context, `${question} This cannot be undone.`, yes))) return EXIT.finding;
 
     return requestOfService(context, operators, leader, {
@@ -51,3 +49,7 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     });
   },
 });
+
+/** The warning `field-missing` has one code for both risks, so only its text tells them apart. */
+const riskOf = (detail: string): string =>
+  detail.includes('would erase') ? 'its migration would erase stored data' : 'a field is missing';
