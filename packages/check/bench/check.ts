@@ -4,8 +4,10 @@ import {
   checkTransactions,
   explore,
   type HistoryEvent,
+  ILLEGAL,
   keyValue,
   linearizable,
+  type Model,
   type TransitionSystem,
 } from '@dsys/check';
 import { below, type Random, seededRandom } from '@dsys/core';
@@ -77,6 +79,61 @@ bench.table(
     };
   }),
 );
+
+const documentOf = (revision: unknown) => ({
+  revision,
+  author: { name: 'Ada' },
+  tags: ['new', 'paid'],
+  items: [1, 2, 3].map((sku) => ({ sku, price: 9 })),
+});
+type Document = ReturnType<typeof documentOf>;
+const DOCUMENT_IDS = Array.from({ length: 100 }, (_, i) => `k${i}`);
+const DOCUMENTS = DOCUMENT_IDS.map((id) => [id, documentOf(null)] as const);
+
+/** A model of a whole document store, which never changes its state. */
+const documentStore = <S>(
+  init: S,
+  get: (state: S, id: string) => Document,
+  put: (state: S, id: string, document: Document) => S,
+): Model<S> => ({
+  name: 'documents',
+  init,
+  step(state, { f, input, output }) {
+    const { id, revision } = input as { id: string; revision: unknown };
+    if (f === 'put') return put(state, id, documentOf(revision));
+    return output === undefined || output === get(state, id).revision ? state : ILLEGAL;
+  },
+  isRead: ({ f }) => f === 'get',
+  stateText: (state) => DOCUMENT_IDS.map((id) => get(state, id).revision).join(),
+});
+const storeInMap = () =>
+  documentStore(
+    new Map(DOCUMENTS),
+    (state, id) => state.get(id)!,
+    (state, id, document) => new Map(state).set(id, document),
+  );
+const storeInObject = () =>
+  documentStore(
+    Object.fromEntries(DOCUMENTS),
+    (state, id) => state[id]!,
+    (state, id, document) => ({ ...state, [id]: document }),
+  );
+
+// The key moves into the input, so that the history is not partitioned.
+const documentHistory = history(seededRandom(1), { operations: 5_000, clients: 5 }).map(({ key, ...event }) =>
+  event.type === 'invoke' ? { ...event, value: { id: key, revision: event.value } } : event,
+);
+await bench.compare({
+  title: 'linearizable, 5,000 operations on a state of 100 documents',
+  unit: 'operations',
+  operations: 5_000,
+  clock: 'cpu',
+  contenders: [
+    { name: 'in a Map, which is inspected', run: () => linearizable(documentHistory, storeInMap()).steps },
+    { name: 'in an object, which is frozen', run: () => linearizable(documentHistory, storeInObject()).steps },
+  ],
+  baseline: 'in an object, which is frozen',
+});
 
 /** Returns the processor time, including garbage collection, to check a history for strict serializability. */
 function checkSeconds(events: readonly HistoryEvent[]): number {

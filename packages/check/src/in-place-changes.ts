@@ -4,6 +4,7 @@
  *
  * So the changes of each step are recorded and undone, and redone whenever the resulting state is used. Giving `step` a
  * deep copy would be simpler, but would break models that compare objects with `===`, or that use private fields.
+ * Finding the changes is expensive, so `inspections.ts` chooses the steps for which it is done.
  */
 import { isMap, isSet } from '@dsys/codec';
 
@@ -31,20 +32,26 @@ export class TrackedState<S> {
     return this.changes.size === 0 ? reader(this.value) : this.use(reader).result;
   }
 
-  /** Calls a function that may change the state. Returns its result, and the changes that belong to that result. */
-  use<T>(user: (value: S) => T): { result: T; changes: ContentsByObject } {
+  /**
+   * Calls a function that may change the state. Returns its result, the changes that belong to that result, and the number
+   * of values that were visited to find them.
+   */
+  use<T>(user: (value: S) => T): { result: T; changes: ContentsByObject; visitedValues: number } {
     const originals: ContentsByObject = new Map();
     for (const [object, contents] of this.changes) {
       originals.set(object, contentsOf(object));
       setContents(object, contents);
     }
+
+    let visitedValues = 0;
     for (const [object, contents] of reachableFrom(this.value)) {
+      visitedValues += contents.values.length;
       if (!originals.has(object)) originals.set(object, contents);
     }
 
     const changes: ContentsByObject = new Map();
     try {
-      return { result: user(this.value), changes };
+      return { result: user(this.value), changes, visitedValues };
     } finally {
       for (const [object, original] of originals) {
         const contents = contentsOf(object);

@@ -12,9 +12,13 @@ export interface Model<State> {
   readonly init: State;
   /**
    * Returns the state after the operation, or {@link ILLEGAL} if `operation.output` is impossible. An `undefined`
-   * output is unknown and matches any result. Any other value, even `false`, is a state. States are frozen, so
-   * return a new one instead of modifying them. Freezing cannot protect a `Map` or `Set`, so the checker undoes
-   * changes to one when it backtracks. Throw for an unsupported operation; the checker wraps the error in a {@link ModelError}.
+   * output is unknown and matches any result. Any other value, even `false`, is a state. Throw for an unsupported
+   * operation; the checker wraps the error in a {@link ModelError}.
+   *
+   * Return a new state instead of modifying the old one. States are frozen, but that cannot protect a `Map`, a `Set` or
+   * their contents, so the checker looks for changes to those, and undoes them. If a state has more than 12 values, it
+   * inspects only the first steps of each kind of operation and then a sample, until it finds a change. It can therefore
+   * miss a rare change, and give a wrong verdict.
    */
   step(state: State, operation: Operation): State | typeof ILLEGAL;
   /** Returns true for operations that never change the state. They can be omitted from a witness. */
