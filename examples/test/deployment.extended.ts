@@ -369,7 +369,7 @@ testWith([OPENSSL], 'a member that has kept five replaced states is not restarte
   for (const index of [1, 2, 3, 4]) keepState(index);
   expect((await exclude()).stdout).toContain('stopped');
   keepState(5);
-  expect((await exclude()).stdout).toMatch(/^error .* stays excluded.*\n$/);
+  expect((await exclude()).stdout).toMatch(/^error .* stays excluded.* move the replaced-state files .*\n$/);
 });
 
 testWith([OPENSSL], 'create-secrets.sh does not overwrite secrets', async () => {

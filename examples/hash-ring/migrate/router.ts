@@ -122,7 +122,7 @@ export class Router {
       throw new ShardError(
         'unsuitable-server',
         `${describe(server)} has the layout ${found.fence}, from another ring or ID; check its address, or empty it ` +
-          'if it is no longer in use',
+          'if it is no longer in use and you can lose all its keys',
       );
     }
 

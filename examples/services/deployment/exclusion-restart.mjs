@@ -13,7 +13,7 @@ export function restartAfterSecondExclusion({ dir, delayMs, stop, log }) {
   function restart() {
     const copies = readdirSync(snapshots).filter((name) => name.startsWith('replaced-state-')).length;
     if (copies >= MAX_REPLACED_STATES) {
-      const remedy = `Correct the code, delete the replaced-state files in ${snapshots}, and restart it.`;
+      const remedy = `Correct the code, move the replaced-state files out of ${snapshots}, and restart it.`;
       log('error', `This member has been repaired ${copies} times, and stays excluded. ${remedy}`);
       return;
     }
