@@ -10,7 +10,7 @@ import { warn } from './warn.js';
 
 /** Visiting this many values takes about a twentieth of a second. */
 const INITIAL_BUDGET = 100_000;
-/** A state with at most this many values never exhausts the budget. */
+/** A model whose states have at most this many values never exhausts a budget. */
 const BUDGET_PER_STEP = 12;
 
 export class Inspections {

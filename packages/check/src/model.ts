@@ -15,10 +15,10 @@ export interface Model<State> {
    * output is unknown and matches any result. Any other value, even `false`, is a state. Throw for an unsupported
    * operation; the checker wraps the error in a {@link ModelError}.
    *
-   * Return a new state instead of modifying the old one. States are frozen, but that cannot protect a `Map`, a `Set` or
-   * their contents, so the checker looks for changes to those, and undoes them. If a state has more than 12 values, it
-   * inspects only the first steps of each kind of operation and then a sample, until it finds a change. It can therefore
-   * miss a rare change, and give a wrong verdict.
+   * Return a new state instead of modifying the old one. States are frozen, which cannot protect a `Map` or `Set`. So
+   * from the first state that contains one, the checker instead inspects steps for changes, and undoes them. If the
+   * model's states can exceed 12 values, it inspects only the model's first steps of each kind of operation and then a
+   * sample, until it finds a change. It can therefore miss a rare change, and give a wrong verdict.
    */
   step(state: State, operation: Operation): State | typeof ILLEGAL;
   /** Returns true for operations that never change the state. They can be omitted from a witness. */
