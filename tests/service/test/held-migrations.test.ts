@@ -91,11 +91,21 @@ test('a migration that drops only some fields is activated, and the warning name
   await s.migrate(({ users }) => ({ users }));
   expect(await s.state()).toEqual({ users: ['ada'] });
   expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.count, because the migration has erased.*backup/)]);
-  expect(s.warnings()[0]).not.toMatch(/state option|`/);
+  expect(s.warnings()[0]).not.toMatch(/applies only to a new cluster|`/);
 
   await s.run(s.member('n1').activate());
   await s.advance(500);
   expect(s.warnings()).toEqual([]);
+});
+
+test('if a migration renames a field that state still has, the warning offers a remedy without a restore', async () => {
+  const s = await cluster(STORED);
+  const rename = ({ users, count }: Fields) => ({ people: users, count });
+  await s.migrate(rename);
+  expect(s.warnings()).toEqual([expect.stringMatching(/another name or class, only update the state option.*backup/)]);
+
+  await s.migrate(rename, { people: [], count: 0 });
+  expect([await s.state(), s.warnings()]).toEqual([{ people: ['ada'], count: 1 }, []]);
 });
 
 const SHOP = { price: 5, settings: { language: 'de', size: 1 }, stock: new Map([['tea', 1]]) };

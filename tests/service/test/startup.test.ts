@@ -56,7 +56,7 @@ describe.each(PROTOCOL_NAMES)('start-up on %s', (protocol) => {
     await s.run(s.crash(members.n1));
     const error = await s.run(s.start('n1', { members: { ...members, n1: 'n1' } })).catch((reason) => reason);
     expect(error).toMatchObject({ code: 'removed' });
-    expect(error.message).toMatch(/without their volumes.*original directories\. Otherwise.*directory aside/);
+    expect(error.message).toMatch(/without their volumes.*on their original directories.*Otherwise.*directory aside/);
 
     await s.run(Promise.all(IDS.map((id) => s.crash(members[id]))));
     await s.run(Promise.all(IDS.map((id) => s.start(id))));

@@ -258,7 +258,7 @@ export const EDIT_ROWS = [
       migrating(({ items }) => ({ items })),
       ['n1'],
     );
-    await bench.reported('warned', /migrate lacks state.count, so the migration would erase.*Correct migrate.*spread/);
+    await bench.reported('warned', /migrate lacks state.count, so the migration would erase.*correct migrate.*spread/);
     await finishMigration(bench, db);
   }),
   ...(['deploy', 'restartAll'] as const).map((method) =>

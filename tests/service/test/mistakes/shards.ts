@@ -108,6 +108,17 @@ export const SHARD_ROWS = [
     expect(bench.cluster.shard(0).member('n1').status().release.active.stateVersion).toBe(3);
     expect(await db.at('ada').deposit(1)).toBe(6);
   }),
+  row('a migration that drops a field has run', 'warned', async (bench) => {
+    await start(bench);
+    const second = { ...bankWith(), initial: () => ({ cents: 0, points: 0 }), stateVersion: 2, previous: bankWith() };
+    const previous = { ...second, migrate: (account: object) => ({ ...account, points: 1 }) };
+    await deploy(bench, previous);
+    await bench.sleep(3_000);
+
+    await deploy(bench, { ...second, stateVersion: 3, previous, migrate: ({ cents }: Untyped) => ({ cents }) });
+    await bench.reported('warned', /lacks state.points, because the migration has erased.*initial\(\).*restore shards/);
+    await Promise.all([0, 1].map((shard) => bench.cluster.shard(shard).member('n1').activate()));
+  }),
   row('a migration lacks the spread', 'refused', async (bench) => {
     const db = await start(bench);
     const next = {

@@ -105,6 +105,6 @@ export const undefinedInTexts = (state: unknown, paths: readonly StatePath[]): M
   paths.flatMap((path): MissingPath[] => {
     if (typeof path.initialValue !== 'string' || path.initialValue.includes('undefined')) return [];
 
-    const value = valueAt(state, path.keys);
+    const value = path.keys.reduce((parent, key) => (isPlain(parent) ? parent[key] : undefined), state);
     return typeof value === 'string' && value.includes('undefined') ? [{ ...path, found: 'undefined in text' }] : [];
   });

@@ -127,7 +127,7 @@ export class AddedFields {
     if (dropped.length > 0) {
       return this.isMigrationPending
         ? erasedByMigration(dropped, others, handlers, mustHold)
-        : lostInMigration(dropped);
+        : lostInMigration(dropped, handlers);
     }
 
     if (others.length === 0) return null;

@@ -1,4 +1,4 @@
-/** The texts of the warning `field-missing`. None prints code that replaces a stored value (decision 117). */
+/** The texts of the warning `field-missing`. */
 import type { Handlers } from '../../replicated/definition.js';
 import { listPaths, statementsFor } from '../../replicated/releases/path-text.js';
 import type { MissingPath } from '../../replicated/releases/state-paths.js';
@@ -9,6 +9,10 @@ function holdNoticeOf({ shard }: Handlers): string {
   const reads = shard === undefined ? ' Meanwhile, db.read rejects on the members that have this code.' : '';
   return `The release is held back.${reads}`;
 }
+
+/** A correct migration also lacks a field if it renames or converts it, and the initial state is outdated. */
+const outdatedOptionOf = (handlers: Handlers): string =>
+  `If the result of migrate has that data under another name or class, only update ${optionOf(handlers)}.`;
 
 const RENAMED = 'If you renamed a field, copy its old value there instead.';
 const OVERRIDE =
@@ -59,8 +63,9 @@ export function erasedByMigration(
 ): string {
   return [
     `The result of migrate lacks ${listPaths(erased)}, so the migration would erase the stored data there.`,
-    isHeld ? holdNoticeOf(handlers) : 'The release is not held back, so stop the deployment now.',
-    'Correct migrate, so that it keeps that data.',
+    isHeld ? holdNoticeOf(handlers) : 'The release is not held back, so stop the deployment, and do not activate it.',
+    outdatedOptionOf(handlers),
+    'Otherwise, correct migrate, so that it keeps that data.',
     'The usual cause is a missing spread, in the result or in a nested object: `migrate: (state) => ({ ...state, NEW_FIELDS })`.',
     ...(others.length > 0 ? [`The result also lacks ${listPaths(others)}, which ${optionOf(handlers)} has.`] : []),
     'Deploy the corrected migration to every member, with the same stateVersion. Begin with the members that have this code.',
@@ -69,11 +74,17 @@ export function erasedByMigration(
 }
 
 /** The warning that follows {@link erasedByMigration} if the migration has run. */
-export function lostInMigration(lost: readonly MissingPath[]): string {
+export function lostInMigration(lost: readonly MissingPath[], handlers: Handlers): string {
+  const guide =
+    handlers.shard === undefined
+      ? '"Restore" in the guide "Backups and recovery"'
+      : '"Back up and restore shards" in the guide "Shards and transactions"';
+
   return [
     `The cluster's state lacks ${listPaths(lost)}, because the migration has erased the stored data there.`,
-    'Only a backup from before the migration has that data.',
-    'To get it back, correct migrate, and restore that backup, which loses all later writes. See "Restore" in the guide "Backups and recovery".',
+    outdatedOptionOf(handlers),
+    'Otherwise, only a backup from before the migration has that data.',
+    `To get it back, correct migrate, and restore that backup, which loses all later writes. See ${guide}.`,
     'If you erased the data on purpose, call activate(), which ends this warning.',
   ].join(' ');
 }
