@@ -102,7 +102,7 @@ test('if a migration renames a field that state still has, the warning offers a 
   const s = await cluster(STORED);
   const rename = ({ users, count }: Fields) => ({ people: users, count });
   await s.migrate(rename);
-  expect(s.warnings()).toEqual([expect.stringMatching(/another name or class, only update the state option.*backup/)]);
+  expect(s.warnings()).toEqual([expect.stringMatching(/another name or class, update the state option.*backup/)]);
 
   await s.migrate(rename, { people: [], count: 0 });
   expect([await s.state(), s.warnings()]).toEqual([{ people: ['ada'], count: 1 }, []]);
@@ -113,8 +113,6 @@ const SHOP = { price: 5, settings: { language: 'de', size: 1 }, stock: new Map([
 test.each<[string, object, (state: typeof SHOP) => unknown]>([
   ['state.settings', SHOP, ({ price, stock }) => ({ price, stock })],
   ['state.settings.language', SHOP, (state) => ({ ...state, settings: { size: 16 } })],
-  ['state.price (now NaN)', SHOP, (state) => ({ ...state, price: 100 * state.prise })],
-  ['the Map state.stock', SHOP, (state) => ({ ...state, stock: { ...state.stock } })],
   ['state.stock', dictionary(SHOP), ({ price, settings }) => ({ price, settings })],
 ])('if a pending migration loses %s, the warning names the spread and prints no statement', async (path, stored, f) => {
   const s = await cluster(stored, { ids: IDS });
@@ -125,6 +123,30 @@ test.each<[string, object, (state: typeof SHOP) => unknown]>([
 
   await s.migrate((state) => ({ ...state }), SHOP, IDS);
   expect([await s.stateVersion(), await s.state(), s.warnings()]).toEqual([2, SHOP, []]);
+});
+
+test.each<[string, object, (state: typeof SHOP) => unknown]>([
+  ['state.price (now NaN)', SHOP, (state) => ({ ...state, price: 100 * state.prise })],
+  ['the Map state.stock', SHOP, (state) => ({ ...state, stock: { ...state.stock } })],
+  ['the Map state', SHOP.stock, (state) => [...state]],
+])('if a pending migration converts %s wrongly, the warning prints no code', async (path, stored, migrate) => {
+  const s = await cluster(stored, { ids: IDS });
+  await s.migrate(migrate);
+  expect(s.warnings().join()).toContain(`lacks ${path}, so the migration would erase the stored data there.`);
+  expect(s.warnings().join()).not.toContain('`');
+});
+
+test('if a migration spreads a stored Map into an object, the warning prints no empty Map for it', async () => {
+  const s = await cluster(SHOP.stock);
+  const next = { stock: new Map(), next: 1 };
+  await s.migrate((state) => ({ ...state, next: 1 }), next);
+  expect(s.warnings()).toEqual([
+    expect.stringMatching(/lacks state.stock.*held back.*put that collection into a field/),
+  ]);
+  expect(s.warnings()[0]).not.toContain('`');
+
+  await s.migrate((stock) => ({ stock, next: 1 }), next);
+  expect([await s.state(), s.warnings()]).toEqual([{ stock: SHOP.stock, next: 1 }, []]);
 });
 
 test('if a migration that loses a field is not held, the warning says to stop the deployment', async () => {
@@ -145,6 +167,12 @@ test('if a migration computes NaN for a new field, the warning prints no stateme
   await s.migrate(({ euros, ...rest }) => ({ ...rest, cents: 100 * rest.euros }), { users: [], cents: 0, tags: [] });
   expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.cents \(now NaN\).*renamed a field, copy its old/)]);
   expect(s.warnings()[0]).not.toContain('`');
+});
+
+test('a new field of a state that is a plain object gets its statement', async () => {
+  const s = await cluster(STORED);
+  await s.migrate((state) => state, { ...STORED, tags: [] });
+  expect(s.warnings()).toEqual([expect.stringContaining('`state.tags ??= [];`')]);
 });
 
 test('a migration that keeps a value without converting it is not said to erase it', async () => {

@@ -93,6 +93,13 @@ export const droppedPaths = (live: unknown, missing: readonly MissingPath[]): Mi
     return valueAt(live, path.keys) !== undefined && !isKept;
   });
 
+/** Whether a migration's result lacks a field of an object that replaces a stored collection, such as a `Map`. */
+export const replacesCollection = (live: unknown, missing: readonly MissingPath[]): boolean =>
+  missing.some(({ keys, found }) => {
+    const parent = valueAt(live, keys.slice(0, -1));
+    return found === 'nothing' && isObject(parent) && !isRecord(parent);
+  });
+
 const valueAt = (state: unknown, keys: readonly string[]): unknown =>
   keys.reduce((parent, key) => (isRecord(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined), state);
 

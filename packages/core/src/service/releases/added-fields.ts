@@ -29,6 +29,7 @@ import {
   type MissingPath,
   missingIn,
   pathsOf,
+  replacesCollection,
   type StatePath,
   undefinedInTexts,
 } from '../../replicated/releases/state-paths.js';
@@ -65,6 +66,8 @@ export class AddedFields {
   private erased: readonly MissingPath[] = [];
   /** The IDs of the missing paths at which the latest dry run has discarded a stored value. They only select the warning. */
   private droppedIds: readonly number[] = [];
+  /** Whether the latest dry run has put an object that lacks a field in the place of a stored collection. */
+  private isCollectionReplaced = false;
   /** The latest request for an activation that an update has handled. Requests before the first update were for other code. */
   private seenRequestIndex = Number.POSITIVE_INFINITY;
 
@@ -108,6 +111,7 @@ export class AddedFields {
     const live = applicationPart(handlers, state);
     this.erased = erasedFields(initial, live, applicationPart(handlers, result));
     this.droppedIds = droppedPaths(live, this.missing).map(({ id }) => id);
+    this.isCollectionReplaced = replacesCollection(live, this.missing);
     this.update();
   }
 
@@ -131,8 +135,8 @@ export class AddedFields {
     }
 
     if (others.length === 0) return null;
-    const describe = this.isMigrationPending ? missingFromMigration : missingFromState;
-    return describe(others, handlers, mustHold);
+    if (this.isMigrationPending) return missingFromMigration(others, handlers, mustHold, this.isCollectionReplaced);
+    return missingFromState(others, handlers, mustHold);
   }
 
   private get wouldEraseState(): boolean {

@@ -10,10 +10,6 @@ function holdNoticeOf({ shard }: Handlers): string {
   return `The release is held back.${reads}`;
 }
 
-/** A correct migration also lacks a field if it renames or converts it, and the initial state is outdated. */
-const outdatedOptionOf = (handlers: Handlers): string =>
-  `If the result of migrate has that data under another name or class, only update ${optionOf(handlers)}.`;
-
 const RENAMED = 'If you renamed a field, copy its old value there instead.';
 const OVERRIDE =
   'If your commands create or delete the field themselves, or its name is a generated ID, do not add it: call activate() once all members have this code, which ends this warning.';
@@ -35,15 +31,23 @@ export function missingFromState(missing: readonly MissingPath[], handlers: Hand
   ].join(' ');
 }
 
-export function missingFromMigration(missing: readonly MissingPath[], handlers: Handlers, isHeld: boolean): string {
-  // A NaN is usually a failed conversion of a stored value, which a statement would replace with the initial value.
-  const statements = missing.some(({ found }) => found === 'NaN') ? null : statementsFor(missing);
+/** @param isCollectionReplaced - Whether the object that lacks a field takes the place of a stored collection. */
+export function missingFromMigration(
+  missing: readonly MissingPath[],
+  handlers: Handlers,
+  isHeld: boolean,
+  isCollectionReplaced: boolean,
+): string {
+  // In both cases, a conversion has probably lost a stored value, and a statement would put the initial one in its place.
+  const mayHideLoss = isCollectionReplaced || missing.some(({ found }) => found === 'NaN');
+  const statements = mayHideLoss ? null : statementsFor(missing);
   const example = statements === null ? '' : ` If its result is named state, add \`${statements}\` before it returns.`;
 
   return [
     `The result of migrate lacks ${listPaths(missing)}, which ${optionOf(handlers)} has.`,
     ...(isHeld ? [holdNoticeOf(handlers)] : []),
     `Correct migrate before the activation, so that it sets every missing field.${example}`,
+    ...(isCollectionReplaced ? ['A spread loses the stored collection, so put that collection into a field.'] : []),
     RENAMED,
     OVERRIDE,
   ].join(' ');
@@ -61,12 +65,17 @@ export function erasedByMigration(
   handlers: Handlers,
   isHeld: boolean,
 ): string {
+  // A spread repairs no NaN or wrong class, and would erase a state that is a Map.
+  const cause = erased.some(({ found }) => found === 'nothing')
+    ? 'The usual cause is a missing spread, in the result or in a nested object: `migrate: (state) => ({ ...state, NEW_FIELDS })`.'
+    : 'Check what it converts the stored value to.';
+
   return [
     `The result of migrate lacks ${listPaths(erased)}, so the migration would erase the stored data there.`,
     isHeld ? holdNoticeOf(handlers) : 'The release is not held back, so stop the deployment, and do not activate it.',
-    outdatedOptionOf(handlers),
+    `If migrate gives that data another name or class on purpose, only update ${optionOf(handlers)}.`,
     'Otherwise, correct migrate, so that it keeps that data.',
-    'The usual cause is a missing spread, in the result or in a nested object: `migrate: (state) => ({ ...state, NEW_FIELDS })`.',
+    cause,
     ...(others.length > 0 ? [`The result also lacks ${listPaths(others)}, which ${optionOf(handlers)} has.`] : []),
     'Deploy the corrected migration to every member, with the same stateVersion. Begin with the members that have this code.',
     'To erase the data on purpose, call activate() once all members have this code.',
@@ -82,7 +91,7 @@ export function lostInMigration(lost: readonly MissingPath[], handlers: Handlers
 
   return [
     `The cluster's state lacks ${listPaths(lost)}, because the migration has erased the stored data there.`,
-    outdatedOptionOf(handlers),
+    `If the data is still there under another name or class, update ${optionOf(handlers)}, or convert it back with another migration.`,
     'Otherwise, only a backup from before the migration has that data.',
     `To get it back, correct migrate, and restore that backup, which loses all later writes. See ${guide}.`,
     'If you erased the data on purpose, call activate(), which ends this warning.',
