@@ -158,7 +158,9 @@ test('if a migration that loses a field is not held, the warning says to stop th
 test('if a migration loses one field and forgets a new one, the warning names both and prints no statement', async () => {
   const s = await cluster(STORED);
   await s.migrate(({ count }) => ({ count }), { ...STORED, tags: [] });
-  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.users, so.*is held back.*also lacks state.tags,/)]);
+  expect(s.warnings()).toEqual([
+    expect.stringMatching(/lacks state.users, so.*is held back.*also lacks state.tags, which migrate must set/),
+  ]);
   expect(s.warnings()[0]).not.toContain('??=');
 });
 

@@ -76,7 +76,9 @@ export function erasedByMigration(
     `If migrate gives that data another name or class on purpose, only update ${optionOf(handlers)}.`,
     'Otherwise, correct migrate, so that it keeps that data.',
     cause,
-    ...(others.length > 0 ? [`The result also lacks ${listPaths(others)}, which ${optionOf(handlers)} has.`] : []),
+    ...(others.length > 0
+      ? [`The result also lacks ${listPaths(others)}, which migrate must set before any activation.`]
+      : []),
     'Deploy the corrected migration to every member, with the same stateVersion. Begin with the members that have this code.',
     'To erase the data on purpose, call activate() once all members have this code.',
   ].join(' ');
