@@ -209,3 +209,38 @@ test('a long chain of frozen objects does not overflow the stack', () => {
   const model = { name: 'chain', init, step: (state) => state, stateText: () => '' };
   expect(linearizable(ADD_X, model).verdict).toBe('ok');
 });
+
+test('a change between two checks is part of the state, and is not undone', () => {
+  const account = { tags: [] };
+  const model = inPlace(new Map([['ada', account]]), (state) => state.get('ada').tags);
+  const containsX = sequentialHistory([{ f: 'contains', input: 'x', output: true }]);
+  expect(linearizable(containsX, model).verdict).toBe('illegal');
+
+  account.tags = ['x'];
+  const removeX = sequentialHistory([{ f: 'remove', input: 'x' }]);
+  expect([linearizable([...containsX, ...removeX], model).verdict, account.tags]).toEqual(['ok', ['x']]);
+});
+
+test.each([
+  ['reorders a Map', (state) => state.delete('x') && state.set('x', 0)],
+  ['replaces a value of a Map', (state) => state.set('x', 1)],
+  ['replaces an element', (state) => state.get('all').list.fill(2)],
+  ['replaces a member of a Set', (state) => state.get('all').set.add(2).delete(1)],
+  ['deletes the last field', (state) => delete state.get('all').record.n],
+  ['renames a field', (state) => delete Object.assign(state.get('all').record, { m: 0 }).n],
+  ['adds a field that is undefined', (state) => Reflect.set(state.get('all').record, 'm', undefined)],
+  ['turns 0 into -0', (state) => Reflect.set(state.get('all').record, 'n', -0)],
+])('a step that %s is undone', (_what, change) => {
+  const create = () => new Map().set('x', 0).set('all', { list: [1], set: new Set([1]), record: { n: 0 } });
+  const init = create();
+  linearizable(ADD_X, { name: 'once', init, step: (state) => change(state) && state });
+  expect([...init]).toStrictEqual([...create()]);
+});
+
+test('an inspection calls no getter, and treats no inherited property as a field', () => {
+  const record = Object.create({ inherited: 1 }, { lazy: { enumerable: true, get: () => expect.unreachable() } });
+  record.n = 0;
+  const step = (state) => (++state.get('a').n === 1 ? state : ILLEGAL);
+  const { verdict } = linearizable(ADD_X, { name: 'lazy', init: new Map([['a', record]]), step, stateText: () => '' });
+  expect([verdict, Object.keys(record), record.n]).toEqual(['ok', ['lazy', 'n'], 0]);
+});

@@ -287,3 +287,13 @@ describe('against the definition, on random small histories', () => {
     expect(legal).toBeLessThan(380);
   });
 });
+
+test('after an info, a lock can be released only under the process ID that acquired it', () => {
+  const history = (releaser: number): HistoryEvent[] => [
+    { process: 1, type: 'invoke', f: 'acquire' },
+    { process: 1, type: 'info', f: 'acquire' },
+    { process: releaser, type: 'invoke', f: 'release' },
+    { process: releaser, type: 'ok', f: 'release' },
+  ];
+  expect([1, 2].map((releaser) => linearizable(history(releaser), lock).verdict)).toEqual(['ok', 'illegal']);
+});

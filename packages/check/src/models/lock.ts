@@ -2,7 +2,7 @@ import { ILLEGAL, type Model, textOf } from '../model.js';
 
 /**
  * A mutex with `acquire` and `release`. The result `false` means that `acquire` failed. A release by a process that
- * does not hold the lock is illegal.
+ * does not hold the lock is illegal, so a client must keep its process ID after an `info`.
  */
 export const lock: Model<string | null> = {
   name: 'lock',
