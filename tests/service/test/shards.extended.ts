@@ -130,3 +130,26 @@ test('over TCP, a wrong layout is refused, and only matching backups open', { ti
   await mixed.acceptDataLoss();
   expect(await mixed.at('ada', 'bob').balances()).toEqual([70, 60]);
 });
+
+test('connectSharded names the members that answer but are not ready', { timeout: TIMEOUT_MS }, async () => {
+  const root = mkdtempSync(join(tmpdir(), 'dsys-shards-'));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const shards = [{ n1: `127.0.0.1:${await freePort()}`, n2: `127.0.0.1:${await freePort()}` }];
+  const common = { name: 'bank', shards, log() {} };
+  const start = (id: string, signal?: AbortSignal) =>
+    replicateShard(bank, { ...common, shard: 0, id, dir: join(root, id), signal });
+  for (const member of await Promise.all([start('n1'), start('n2')])) await member.close();
+
+  // Without n2, n1 waits for a majority.
+  const stop = new AbortController();
+  const waiting = start('n1', stop.signal).catch(() => undefined);
+  try {
+    const failure = () => connectSharded(bank, { ...common, timeoutMs: 1_000 }).catch((error) => error.message);
+    await expect
+      .poll(failure, { timeout: 60_000 })
+      .toMatch(/No shard is reachable.*n1: it is not ready.*log or health/);
+  } finally {
+    stop.abort();
+    await waiting;
+  }
+});

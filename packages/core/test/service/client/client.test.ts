@@ -63,6 +63,18 @@ describe('routes', () => {
     expect(connected()).toBe(expected);
   });
 
+  test('a failure to connect names the members that are not ready, and where to find their reason', async () => {
+    const network = scriptedNetwork((_, address) =>
+      address === 'n1' ? starting : refusal('unavailable', 'it is closing'),
+    );
+    const routes = new ClientRoutes(network.sender, peers(...TWO), 0, () => true);
+    const message = routes.connect({ atMs: 100, signal: undefined }).catch((error) => error.message);
+    for (const ms of [0, 100, 100]) await network.advance(ms);
+    expect(await message).toMatch(
+      /is ready \(n2: it is closing; n1: it is not ready; a member's log or health\(\) has/,
+    );
+  });
+
   test('a client that has never reached its cluster does not suggest that the members were replaced', async () => {
     const { routes } = await routesTo({});
     expect(routes.outage).toContain('unreachable');
