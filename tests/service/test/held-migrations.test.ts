@@ -140,9 +140,7 @@ test('if a migration spreads a stored Map into an object, the warning prints no 
   const s = await cluster(SHOP.stock);
   const next = { stock: new Map(), next: 1 };
   await s.migrate((state) => ({ ...state, next: 1 }), next);
-  expect(s.warnings()).toEqual([
-    expect.stringMatching(/lacks state.stock.*held back.*put that collection into a field/),
-  ]);
+  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.stock.*held back.*take it from the stored state/)]);
   expect(s.warnings()[0]).not.toContain('`');
 
   await s.migrate((stock) => ({ stock, next: 1 }), next);
@@ -164,23 +162,68 @@ test('if a migration loses one field and forgets a new one, the warning names bo
   expect(s.warnings()[0]).not.toContain('??=');
 });
 
-test('if a migration computes NaN for a new field, the warning prints no statement, and mentions renaming', async () => {
+test('if a migration computes NaN for a new field, the warning prints no statement', async () => {
   const s = await cluster({ users: [], euros: 20 });
   await s.migrate(({ euros, ...rest }) => ({ ...rest, cents: 100 * rest.euros }), { users: [], cents: 0, tags: [] });
-  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.cents \(now NaN\).*renamed a field, copy its old/)]);
+  expect(s.warnings()).toEqual([expect.stringMatching(/lacks state.cents \(now NaN\).*take it from the stored state/)]);
   expect(s.warnings()[0]).not.toContain('`');
 });
 
-test('a new field of a state that is a plain object gets its statement', async () => {
+test.each<[string, string, object, (state: Fields) => unknown]>([
+  ['forgets a new field', 'state.tags', { ...STORED, tags: [] }, (state) => state],
+  ['forgets one of two renames', 'state.total', { people: [], total: 0 }, ({ users }) => ({ people: users })],
+  [
+    'replaces a number by an object',
+    'state.count.n',
+    { ...STORED, count: { n: 0 } },
+    (state) => ({ ...state, count: {} }),
+  ],
+  ['keeps a value without converting it', 'the Set state.users', { ...STORED, users: new Set() }, (state) => state],
+])('if a migration %s, the warning names %s and prints no statement', async (_, path, next, migrate) => {
   const s = await cluster(STORED);
-  await s.migrate((state) => state, { ...STORED, tags: [] });
-  expect(s.warnings()).toEqual([expect.stringContaining('`state.tags ??= [];`')]);
+  await s.migrate(migrate, next);
+  expect([await s.state(), s.warnings()]).toEqual([STORED, [expect.stringContaining(`lacks ${path}, which`)]]);
+  expect(s.warnings()[0]).toContain('renamed, moved or converted, take it from the stored state');
+  expect(s.warnings()[0]).not.toContain('`');
 });
 
-test('a migration that keeps a value without converting it is not said to erase it', async () => {
-  const s = await cluster(STORED);
-  await s.migrate((state) => state, { ...STORED, users: new Set() });
-  expect(s.warnings()).toEqual([expect.stringContaining('`state.users = CONVERT(state.users);`')]);
+test.each<[string, (state: typeof SHOP) => unknown]>([
+  ['state.price', (state) => ({ ...state, price: state.prise })],
+  ['state.stock', (state) => ({ ...state, stock: state.stock.forEach(() => 0) })],
+  ['state.settings.size', (state) => ({ ...state, settings: { ...state.settings, size: state.size } })],
+  ['state.price, state.settings', ({ stock }) => ({ stock, price: undefined, settings: undefined })],
+])('if a pending migration sets %s to undefined, a member warns until it is corrected', async (path, migrate) => {
+  const logged: string[] = [];
+  const s = await cluster(SHOP, { ids: IDS, log: (_level, text, { code }) => logged.push(`${code}: ${text}`) });
+  await s.migrate(migrate);
+  const warnings = s.warnings().filter((text) => text.startsWith('field-'));
+  expect(warnings).toEqual([expect.stringContaining(`field-undefined: The migration would set ${path} to undefined`)]);
+  expect(logged.filter((text) => text.startsWith('field-'))).toEqual(warnings);
+
+  await s.migrate((state) => ({ ...state }), SHOP, IDS);
+  expect([await s.stateVersion(), await s.state(), s.warnings()]).toEqual([2, SHOP, []]);
+});
+
+test.each(PROTOCOL_NAMES)(
+  'on %s, a migration that stores undefined runs, and activate() ends its warning',
+  async (protocol) => {
+    const s = await cluster(STORED, {}, protocol);
+    await s.migrate((state) => ({ ...state, count: undefined }));
+    expect(await s.state()).toStrictEqual({ users: ['ada'], count: undefined });
+    expect(s.warnings()).toEqual([
+      expect.stringMatching(/^field-undefined: .*has set state.count to undefined.*backup/),
+    ]);
+
+    await s.run(s.member('n1').activate());
+    await s.advance(500);
+    expect(s.warnings()).toEqual([]);
+  },
+);
+
+test('a migration that keeps a stored undefined gets no warning', async () => {
+  const s = await cluster({ ...STORED, count: undefined });
+  await s.migrate((state) => ({ ...state }), STORED);
+  expect([await s.stateVersion(), s.warnings()]).toEqual([2, []]);
 });
 
 test.each([undefined, null])('%s has none of the fields', (result) => {
@@ -200,6 +243,8 @@ test.each<[string, object, object, (state: Fields) => unknown]>([
   ['turns an array into a Set', [1], new Set([1]), () => new Set([1])],
   ['turns numeric keys into an array', { 0: 'a' }, ['a'], Object.values],
   ['omits an optional valueOf', { a: 1 }, { b: 0, valueOf: undefined }, () => ({ b: 1 })],
+  ['clears an optional field', STORED, { ...STORED, count: undefined }, (state) => ({ ...state, count: undefined })],
+  ['sets a field to null', STORED, STORED, (state) => ({ ...state, count: null })],
   ['empties an array', [1], [1], () => []],
   ['keeps a state without a prototype', dictionary(STORED), dictionary(STORED), dictionary],
   ['omits an optional field that has no value', { a: 1, note: undefined }, { b: 0, note: undefined }, () => ({ b: 1 })],

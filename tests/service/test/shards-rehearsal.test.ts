@@ -37,6 +37,12 @@ test('a rehearsal migrates both shards, and returns all keys', async () => {
   });
 });
 
+test('a rehearsal passes with a warning if the migration stores undefined', async () => {
+  const migrate = (account) => ({ ...bankInCents.migrate(account), note: account.remark });
+  const { warnings } = await rehearse(raft, { ...bankInCents, initial: () => ({ cents: 0, note: '' }), migrate });
+  expect(warnings).toContainEqual(expect.stringContaining('state.note to undefined, although initial() has a value'));
+});
+
 test.each([
   ['an edited initial value', withPoints, /initial\(\) differs.*stateVersion 2/],
   ['an edited initial value in previous', { ...bankInCents, previous: withPoints }, /initial\(\) differs/],

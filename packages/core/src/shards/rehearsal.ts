@@ -4,7 +4,7 @@ import { initialIgnored, isInitialEdited } from '../replicated/shards/initial-va
 import type { ServiceNode, ServiceProtocol } from '../service/protocol.js';
 import { CallRecorder } from '../service/testing/call-recorder.js';
 import {
-  checkFields,
+  FieldCheck,
   FOR_COMPARISON,
   type Rehearsal,
   type RehearsalOptions,
@@ -58,6 +58,8 @@ async function runShardedRehearsal(
   if (isInitialEdited(handlers.to, stateVersion, initialState)) throw initialIgnored(stateVersion);
 
   const recorder = new CallRecorder();
+  const fields = new FieldCheck();
+
   async function stateOfNewCluster(release: 'from' | 'to'): Promise<unknown> {
     const fresh = await startShardedTestCluster(protocol, options[release], {
       ...settings,
@@ -81,7 +83,7 @@ async function runShardedRehearsal(
       async deploy(id, release) {
         for (const shard of shards) {
           await shard.member(id).close();
-          checkFields(await shard.restart(id, { definition: options[release] }));
+          fields.check(await shard.restart(id, { definition: options[release] }));
         }
       },
       activate: (id) => Promise.all(shards.map((shard) => shard.member(id).activate())),
@@ -91,7 +93,8 @@ async function runShardedRehearsal(
     });
 
     const state = await valuesIn(db.as(to));
-    const warnings = await warnAboutOldData({ ...handlers, state, isSharded: true, stateOfNewCluster });
+    const aboutOldData = await warnAboutOldData({ ...handlers, state, isSharded: true, stateOfNewCluster });
+    const warnings = [...fields.warnings, ...aboutOldData];
     return { state, release: cluster.shard(0).member('n3').status().release!.active, rounds, warnings };
   } finally {
     await cluster.close();

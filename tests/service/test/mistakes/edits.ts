@@ -2,17 +2,7 @@
 
 import { HyperLogLog } from '@dsys/hll';
 import { expect } from 'vitest';
-import {
-  add,
-  COUNTER,
-  codeIn,
-  migrationIn,
-  refuse,
-  row,
-  type Untyped,
-  type Workbench,
-  withCommands,
-} from './workbench.js';
+import { add, COUNTER, migrationIn, refuse, row, type Untyped, type Workbench, withCommands } from './workbench.js';
 
 const double = (state: Untyped, n: number) => add(state, 2 * n);
 const migrating = (migrate: (state: Untyped) => unknown) => ({
@@ -93,9 +83,8 @@ export const EDIT_ROWS = [
     };
     await bench.deploy(next);
     await bench.refused(db.call.take(900_000), /is not active yet/);
-    const warning = await bench.reported('refused', /migrate lacks state.limit.*held back/);
-    const complete = new Function('state', `${codeIn(warning)} return state;`);
-    await bench.deploy({ ...next, migrate: (state: Untyped) => complete(next.migrate(state)) });
+    await bench.reported('refused', /migrate lacks state.limit.*held back.*sets every missing field/);
+    await bench.deploy({ ...next, migrate: (state: Untyped) => ({ ...state, notes: [], limit: 500 }) });
     expect(await db.call.take(900_000)).toBe(0);
   }),
   row('a field is added to new records only, in a rehearsal', 'warned', async (bench) => {
@@ -259,6 +248,15 @@ export const EDIT_ROWS = [
       ['n1'],
     );
     await bench.reported('warned', /migrate lacks state.count, so the migration would erase.*correct migrate.*spread/);
+    await finishMigration(bench, db);
+  }),
+  row('a migration reads a misspelt field', 'warned', async (bench) => {
+    const db = await running(bench);
+    await bench.deploy(
+      migrating((state) => ({ ...state, count: state.cuont })),
+      ['n1'],
+    );
+    await bench.reported('warned', /would set state.count to undefined.*stop the deployment.*misspelt/);
     await finishMigration(bench, db);
   }),
   ...(['deploy', 'restartAll'] as const).map((method) =>

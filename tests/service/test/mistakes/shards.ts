@@ -2,7 +2,7 @@
 
 import { testShardedCluster } from '@dsys/raft/shards-testing';
 import { expect } from 'vitest';
-import { codeIn, migrationIn, refuse, row, type Untyped, type Workbench } from './workbench.js';
+import { migrationIn, refuse, row, type Untyped, type Workbench } from './workbench.js';
 
 const deposit = ([account]: Untyped, cents: number) => (account.cents += cents);
 const bankWith = (commands: object = {}) => ({
@@ -88,8 +88,8 @@ export const SHARD_ROWS = [
     await deploy(bench, next);
     await bench.sleep(3_000);
     await bench.refused(db.as(next).at('ada').reward(), /is not active yet/);
-    const warning = await bench.reported('refused', /migrate lacks state.points.*held back/);
-    await deploy(bench, { ...next, migrate: new Function('state', `${codeIn(warning)} return state;`) });
+    await bench.reported('refused', /migrate lacks state.points.*held back.*sets every missing field/);
+    await deploy(bench, { ...next, migrate: (account: object) => ({ ...account, points: 0 }) });
     await bench.sleep(3_000);
     expect(await db.as(next).at('ada').reward()).toBe(1);
   }),
