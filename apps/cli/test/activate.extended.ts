@@ -60,9 +60,23 @@ test('dsys raft activate names a missing field before it asks for confirmation',
 });
 
 test.each([
-  ['all fields', () => ({})],
-  ['one field', ({ price }) => ({ price })],
-])('dsys raft activate says so in its question if a migration would erase %s', async (name, migrate) => {
+  ['would erase all fields', () => ({}), /lacks state\.users.*although its migration would erase stored data\?/s],
+  [
+    'would erase one field',
+    ({ price }) => ({ price }),
+    /lacks state\.users.*although its migration would erase stored data\?/s,
+  ],
+  [
+    'stores undefined',
+    (state) => ({ ...state, price: state.prise }),
+    /set state\.price to undefined.*although its migration sets a field to undefined\?/s,
+  ],
+  [
+    'does both',
+    ({ prise }) => ({ price: prise }),
+    /lacks state\.users.*state\.price.*erase stored data and its migration sets a field/s,
+  ],
+])('dsys raft activate says so in its question if a migration %s', async (name, migrate, expected) => {
   const admin = await freeAddress();
   const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/${name}` };
   const options = { ...where, create: 'if-all-empty', activation: 'manual', log() {} } as const;
@@ -75,5 +89,5 @@ test.each([
   onTestFinished(() => db.close());
   await expect
     .poll(async () => (await dsys(`raft activate --url http://${admin}`)).err, { timeout: 60_000 })
-    .toMatch(/lacks state\.users.*although its migration would erase stored data\?/s);
+    .toMatch(expected);
 });

@@ -34,10 +34,15 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     }
 
     const target = release.pending === null ? 'the code that all members have' : versionsText(release.pending);
-    const missing = leader.status.health.warnings?.find(({ code }) => code === 'field-missing');
-    if (missing !== undefined) context.note(`warning: ${showText(missing.detail, 2_000)}`);
+    const risks: string[] = [];
+    for (const { code, detail } of leader.status.health.warnings ?? []) {
+      const risk = riskOf(code, detail);
+      if (risk === null) continue;
+      context.note(`warning: ${showText(detail, 2_000)}`);
+      risks.push(risk);
+    }
 
-    const question = `Activate ${target}${missing === undefined ? '' : `, although ${riskOf(missing.detail)}`}?`;
+    const question = `Activate ${target}${risks.length === 0 ? '' : `, although ${risks.join(' and ')}`}?`;
     if (!(await confirm(context, `${question} This cannot be undone.`, yes))) return EXIT.finding;
 
     return requestOfService(context, operators, leader, {
@@ -50,6 +55,11 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
   },
 });
 
-/** The warning `field-missing` has one code for both risks, so only its text tells them apart. */
-const riskOf = (detail: string): string =>
-  detail.includes('would erase') ? 'its migration would erase stored data' : 'a field is missing';
+/** Returns the risk that a warning means for an activation, or null if there is none. */
+function riskOf(code: string, detail: string): string | null {
+  if (code === 'field-undefined') return 'its migration sets a field to undefined';
+  if (code !== 'field-missing') return null;
+
+  // This code stands for two risks, and only its text tells them apart.
+  return detail.includes('would erase') ? 'its migration would erase stored data' : 'a field is missing';
+}
