@@ -40,6 +40,31 @@ test.each([
 });
 
 test.each([
+  'sep=|\r\nname|weight\r\na|2\r\nb|1\r\n',
+  '"sep=|"\na|2\nb\n',
+  'sep=:\na:2\nb:1\n',
+  'sep=\t\na\t2\nb\t1\n',
+  'sep=\t\nzone\tname\tweight\n\ta\t2\n\tb\t1\n',
+])('the list %j is read with the separator that it declares', async (list) => {
+  expect(await read(list)).toEqual({ nodes: ['a 2', 'b 1'], err: '' });
+});
+
+test.each([
+  ['sep=\na\nb\n', 'stdin:1: "sep=" does not declare one character as the separator'],
+  ['sep=;;\na;2\nb;1\n', 'stdin:1: "sep=;;" does not declare one character'],
+  ['sep=|\na|2\nsep=|\nb|1\n', 'stdin:3: "sep=|" declares a separator, but is not the first line'],
+])('the list %j is refused for its separator', async (stdin, message) => {
+  expect(await dsys('ring nodes --nodes -', { stdin })).toMatchObject({
+    code: 3,
+    err: expect.stringContaining(message),
+  });
+});
+
+test('a node named sep can have a weight', async () => {
+  expect((await read('sep=2\nb=1\n')).nodes).toEqual(['sep 2', 'b 1']);
+});
+
+test.each([
   'alpha\nbeta\n',
   'node-a\nnode-b\n',
   'Alpha\nBeta\n',

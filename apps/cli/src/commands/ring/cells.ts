@@ -2,6 +2,7 @@
 import { type CsvError, parse } from 'csv-parse/sync';
 import { type ErrorCell, errorCellOf } from './error-values.js';
 import { type Fail, LINE_HINT, type WrittenLine } from './listing.js';
+import { about } from './proxy/errors.js';
 
 /** A line that was cut into cells. */
 export interface Row {
@@ -19,11 +20,12 @@ export interface Row {
 /** Whether the cells of a line, without their quotes, are a header. */
 type IsHeader = (cells: readonly string[]) => boolean;
 
-/** The first line of a CSV file may name its separator, as in `sep=;`. */
-export const SEPARATOR_LINE: RegExp = /^sep=(.)$/i;
+/** The first line of a CSV file may declare its separator, as in `sep=;`. But `sep=2` is a node with its weight. */
+export const isSeparatorLine = ({ text }: WrittenLine): boolean => /^"?sep=(?!\.?\d)/i.test(text);
 
-/** Whether a line has a separator or a quote of CSV. */
-export const isCsv = (lines: readonly WrittenLine[]): boolean => lines.some(({ text }) => /[,;"]/.test(text));
+/** Whether the lines declare a separator, or one of them has a separator or a quote of CSV. */
+export const isCsv = (lines: readonly WrittenLine[]): boolean =>
+  lines.some((line, i) => /[,;"]/.test(line.text) || (i === 0 && isSeparatorLine(line)));
 
 /** Returns the cells of each line. All lines are cut in the same way. */
 export function rowsOf(lines: readonly WrittenLine[], isHeader: IsHeader, fail: Fail): Row[] {
@@ -49,11 +51,7 @@ function pastedCells(lines: readonly WrittenLine[], isHeader: IsHeader, fail: Fa
   // A row with spaces in place of tabs was typed, not pasted.
   if (lines.slice(1).some(({ text }) => text.includes(' ') && !text.includes('\t'))) return undefined;
 
-  const rows = cellsOf(
-    lines.map((line) => ({ ...line, text: (line.indent ?? '') + line.text })),
-    fail,
-    '\t',
-  );
+  const rows = cellsOf(lines, fail, '\t');
 
   // A row that is longer than the header uses tabs for alignment.
   return rows.some(({ cells }) => cells.length > rows[0]!.cells.length) ? undefined : rows;
@@ -65,13 +63,29 @@ function weighted(cells: readonly string[]): Pick<Row, 'cells' | 'hasExplicitWei
   return id === undefined ? { cells } : { cells: [id, weight!], hasExplicitWeight: true };
 }
 
+/** Returns the separator that a line declares, or undefined if it is no declaration. */
+function declaredSeparator(line: WrittenLine, fail: Fail): string | undefined {
+  if (!isSeparatorLine(line)) return undefined;
+
+  // White space at the end of a line is not part of its text.
+  const text = line.comment?.startsWith('\t') && line.text.endsWith('=') ? `${line.text}\t` : line.text;
+  const separator = /^("?)sep=([^"])\1$/i.exec(text)?.[2];
+  if (separator !== undefined) return separator;
+  throw fail(about(line, 'does not declare one character as the separator'), 'Correct or remove this line.');
+}
+
 /**
- * Parses CSV rows. The separator is a comma, or a semicolon as written by spreadsheets in locales with a decimal comma.
+ * Parses CSV rows. Unless the first line declares the separator, it is a comma, or a semicolon as written by spreadsheets in
+ * locales with a decimal comma.
  */
 function cellsOf(lines: readonly WrittenLine[], fail: Fail, knownDelimiter?: string): Row[] {
-  const [, separator] = SEPARATOR_LINE.exec(lines[0]!.text) ?? [];
-  const body = separator === undefined ? lines : lines.slice(1);
-  const delimiter = knownDelimiter ?? separator ?? (body[0]?.text.includes(';') ? ';' : ',');
+  const separator = declaredSeparator(lines[0]!, fail);
+  const written = separator === undefined ? lines : lines.slice(1);
+  const delimiter = knownDelimiter ?? separator ?? (written[0]?.text.includes(';') ? ';' : ',');
+  // Between tabs, an indentation is an empty cell.
+  const body =
+    delimiter === '\t' ? written.map((line) => ({ ...line, text: (line.indent ?? '') + line.text })) : written;
+
   let records: readonly { readonly record: readonly string[]; readonly info: { readonly lines: number } }[];
   try {
     // The parser would count a carriage return as a line.
