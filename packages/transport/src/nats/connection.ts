@@ -13,7 +13,7 @@ export interface NatsConnectionLike {
   status(): AsyncIterable<{ readonly type: string; readonly error?: unknown }>;
   /** Resolves when the server has received everything that was published. */
   flush(): Promise<void>;
-  /** Resolves when the connection is permanently closed. */
+  /** Resolves when the connection is permanently closed, with the error that closed it, if any. */
   closed(): Promise<unknown>;
   /** Closes the connection permanently. */
   close(): Promise<void>;

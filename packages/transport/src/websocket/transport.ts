@@ -60,7 +60,7 @@ export interface WebSocketOptions extends PipedOptions {
   readonly helloMs?: number;
   /**
    * Time in milliseconds without messages after which a connection is closed. Heartbeats are sent at a third of this
-   * interval.
+   * interval, and detection can take that much longer.
    *
    * @defaultValue 10,000
    */

@@ -85,7 +85,7 @@ export class MemoryClient implements NatsConnectionLike {
   private held: [string, Uint8Array][] = [];
   private told: Status[] = [];
   private wake: (() => void) | null = null;
-  private onClosed: (() => void)[] = [];
+  private onClosed: ((error?: Error) => void)[] = [];
 
   constructor(broker: MemoryBroker) {
     this.broker = broker;
@@ -156,15 +156,15 @@ export class MemoryClient implements NatsConnectionLike {
     this.mend();
   }
 
-  closed(): Promise<void> {
+  closed(): Promise<unknown> {
     return this.isClosed ? Promise.resolve() : new Promise((resolve) => this.onClosed.push(resolve));
   }
 
-  async close(): Promise<void> {
+  async close(error?: Error): Promise<void> {
     this.isClosed = true;
     this.subscriptions.clear();
     this.wake?.();
-    for (const resolve of this.onClosed.splice(0)) resolve();
+    for (const resolve of this.onClosed.splice(0)) resolve(error);
   }
 
   listensTo(subject: string): boolean {

@@ -82,6 +82,26 @@ describeWith([{ name: 'nats-server', aptPackage: 'nats-server', path: NATS_SERVE
     }
   });
 
+  test('a node names a refused password, and recovers', { tags: 'extended' }, async () => {
+    const right = guardedBy(['a']);
+    const server = await NatsServer.start(NATS_SERVER!, { config: right });
+    const broker = new ServedBroker(server, true);
+    const connection = () => broker.connect('a');
+    const a = await openNats({ self: 'a', peers: new Map([['b', '']]), handshakeTimeoutMs: 100, connection });
+    const detail = () => a.warnings!()[0]?.detail ?? '';
+    try {
+      server.reload(right.replace('of a', 'changed'));
+      await until(() => /no connection to the broker.*Authorization Violation/.test(detail()), 'the refusal');
+      expect(detail()).not.toContain('of a');
+      server.reload(right);
+      await until(() => detail().includes('the handshake timed out'), 'a dial through the broker');
+    } finally {
+      await a.close();
+      await broker.close();
+      await server.stop();
+    }
+  });
+
   test('nodes reconnect after a server restart, and frames sent in between are not delivered', async () => {
     const first = await NatsServer.start(NATS_SERVER!);
     const port = Number(first.address.split(':')[1]);
