@@ -16,7 +16,7 @@ type Kind = 'array' | 'set' | 'map' | 'record';
 export class Copy {
   readonly object: object;
   private readonly kind: Kind;
-  /** The elements of an array or set, or else alternating keys and values. One list is faster to compare than two. */
+  /** The elements of an array or set, or else all keys followed by their values. One list is faster to compare than two. */
   readonly items: readonly unknown[];
 
   constructor(object: object) {
@@ -43,10 +43,11 @@ export class Copy {
   /** Gives the object these contents. It bypasses the methods of a subclass, whose `set` may do something else. */
   restore(): void {
     const { object, items } = this;
+    const keyCount = items.length / 2;
     switch (this.kind) {
       case 'record':
         for (const key of fieldsOf(object)) Reflect.deleteProperty(object, key);
-        for (let i = 0; i < items.length; i += 2) Reflect.set(object, items[i] as string, items[i + 1]);
+        for (let i = 0; i < keyCount; i++) Reflect.set(object, items[i] as string, items[keyCount + i]);
         return;
       case 'array':
         (object as unknown[]).length = 0;
@@ -54,7 +55,7 @@ export class Copy {
         return;
       case 'map':
         Map.prototype.clear.call(object);
-        for (let i = 0; i < items.length; i += 2) Map.prototype.set.call(object, items[i], items[i + 1]);
+        for (let i = 0; i < keyCount; i++) Map.prototype.set.call(object, items[i], items[keyCount + i]);
         return;
       case 'set':
         Set.prototype.clear.call(object);
@@ -69,14 +70,22 @@ function kindOf(object: object): Kind {
   return isSet(object) ? 'set' : 'record';
 }
 
+/** It avoids the iterator of an array or `Map`, which a subclass may have replaced. */
 function itemsOf(object: object, kind: Kind): unknown[] {
   const items: unknown[] = [];
   if (kind === 'record') {
-    for (const key of fieldsOf(object)) items.push(key, Reflect.get(object, key));
+    const keys = fieldsOf(object);
+    for (const key of keys) items.push(key);
+    for (const key of keys) items.push(Reflect.get(object, key));
+  } else if (kind === 'array') {
+    const array = object as unknown[];
+    for (let i = 0; i < array.length; i++) items.push(array[i]);
   } else if (kind === 'map') {
-    for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
+    const map = object as Map<unknown, unknown>;
+    for (const key of map.keys()) items.push(key);
+    for (const value of map.values()) items.push(value);
   } else {
-    for (const element of object as Iterable<unknown>) items.push(element);
+    for (const member of object as Set<unknown>) items.push(member);
   }
   return items;
 }
@@ -89,16 +98,18 @@ const fieldsOf = (object: object): string[] => Object.keys(object).filter((key) 
 
 /** It uses `for…in`, which allocates no list of keys. */
 function hasFields(object: Record<string, unknown>, items: readonly unknown[]): boolean {
+  const keyCount = items.length >> 1;
   let i = 0;
   for (const key in object) {
-    if (key === items[i]) {
-      if (!Object.is(object[key], items[i + 1])) return false;
-      i += 2;
+    // biome-ignore lint/suspicious/noPrototypeBuiltins: it is faster than Object.hasOwn in this loop.
+    if (i < keyCount && key === items[i] && Object.prototype.hasOwnProperty.call(object, key)) {
+      if (!Object.is(object[key], items[keyCount + i])) return false;
+      i++;
     } else if (isField(object, key)) {
       return false;
     }
   }
-  return i === items.length;
+  return i === keyCount;
 }
 
 function hasElements(array: readonly unknown[], items: readonly unknown[]): boolean {
@@ -109,10 +120,8 @@ function hasElements(array: readonly unknown[], items: readonly unknown[]): bool
 
 function hasEntries(map: Map<unknown, unknown>, items: readonly unknown[]): boolean {
   let i = 0;
-  for (const [key, value] of map) {
-    if (!Object.is(key, items[i]) || !Object.is(value, items[i + 1])) return false;
-    i += 2;
-  }
+  for (const key of map.keys()) if (!Object.is(key, items[i++])) return false;
+  for (const value of map.values()) if (!Object.is(value, items[i++])) return false;
   return i === items.length;
 }
 

@@ -244,3 +244,27 @@ test('an inspection calls no getter, and treats no inherited property as a field
   const { verdict } = linearizable(ADD_X, { name: 'lazy', init: new Map([['a', record]]), step, stateText: () => '' });
   expect([verdict, Object.keys(record), record.n]).toEqual(['ok', ['lazy', 'n'], 0]);
 });
+
+test('subclasses with their own iterators keep their contents', () => {
+  class Stack extends Array {
+    [Symbol.iterator]() {
+      return this.toReversed().values();
+    }
+  }
+  class Table extends Map {
+    [Symbol.iterator]() {
+      return this.values();
+    }
+  }
+  const init = new Table().set('stack', Stack.of(1, 2)).set('size', 2);
+  const step = (state) => (state.get('stack').join() === '1,2' ? state : ILLEGAL);
+  const { verdict } = linearizable(ADD_X, { name: 'stack', init, step, stateText: () => '' });
+  expect([verdict, init.get('stack').join()]).toEqual(['ok', '1,2']);
+});
+
+test('the deletion of a field is undone if the object inherits the same value', () => {
+  const record = Object.assign(Object.create({ color: 'red' }), { color: 'red' });
+  const step = (state) => delete state.get('a').color && state;
+  linearizable(ADD_X, { name: 'defaults', init: new Map([['a', record]]), step, stateText: () => '' });
+  expect(Object.keys(record)).toEqual(['color']);
+});
