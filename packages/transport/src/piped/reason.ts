@@ -3,7 +3,7 @@
  * list, so the list is append-only. Reasons shared with the TCP transport have the same meaning.
  */
 export const PIPE_REASONS = [
-  /** The transport was closed, on either side, or the NATS broker denied its subscription or is unusable. */
+  /** The transport was closed, on either side, or the NATS broker denied its subscription. */
   'closed',
   /** The first message is not a hello of this protocol. */
   'not-dsys',

@@ -28,7 +28,11 @@ test('a refusal after an outage gets its own warning, and is forgotten after the
   const { client, logged, detailsAfter } = await pair();
   client.cut();
   await detailsAfter(5000);
-  client.tell({ type: 'error', error: REFUSAL });
+  // A client that keeps trying reports a disconnect after each refusal.
+  for (let attempt = 0; attempt < 3; attempt++) {
+    client.tell({ type: 'error', error: REFUSAL });
+    client.cut();
+  }
   expect([await detailsAfter(100), logged]).toEqual([[REFUSED], [OUTAGE, REFUSED]]);
 
   client.mend();
@@ -50,7 +54,7 @@ test('the error of a failed new connection is named, without the credentials in 
   const { a, broker, client, detailsAfter } = await pair();
   const rejections = new Set();
   a.on('rejected', ({ detail }) => rejections.add(detail));
-  broker.failure = new Error('cannot reach nats://app:p@ss/word@broker:4222');
+  broker.failure = new Error('cannot reach wss://app:my p@ss/word@broker:4222?token=secret');
   await client.close();
   expect(await detailsAfter(5000)).toEqual([`${OUTAGE} (Error: cannot reach broker:4222)`]);
   expect([...rejections]).toEqual(['Error: cannot reach broker:4222']);
