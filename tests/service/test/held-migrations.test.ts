@@ -220,6 +220,16 @@ test.each(PROTOCOL_NAMES)(
   },
 );
 
+test('a migration that copies a field that a command has deleted gets no warning', async () => {
+  const commands = { drop: (state: Fields) => delete state.count };
+  const previous = { state: STORED, commands };
+  const s = await deployment('Raft', { ...previous, ids: ONE });
+  await s.run(s.member('n1').call.drop());
+  await s.deploy({ ...previous, stateVersion: 2, previous, migrate: ({ users, count }) => ({ users, count }) }, ONE);
+  await s.advance(500);
+  expect([(await s.release()).active.stateVersion, s.health('n1').warnings]).toEqual([2, []]);
+});
+
 test('a migration that keeps a stored undefined gets no warning', async () => {
   const s = await cluster({ ...STORED, count: undefined });
   await s.migrate((state) => ({ ...state }), STORED);
