@@ -67,7 +67,7 @@ function weighted(cells: readonly string[]): Pick<Row, 'cells' | 'hasExplicitWei
 function declaredSeparator(line: WrittenLine, fail: Fail): string | undefined {
   if (!isSeparatorLine(line)) return undefined;
 
-  // White space at the end of a line is not part of its text.
+  // A tab at the end of a line has been trimmed from its text, and is kept with its comment.
   const text = line.comment?.startsWith('\t') && line.text.endsWith('=') ? `${line.text}\t` : line.text;
   const separator = /^("?)sep=([^"])\1$/i.exec(text)?.[2];
   if (separator !== undefined) return separator;
