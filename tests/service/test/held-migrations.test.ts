@@ -189,7 +189,7 @@ test.each<[string, string, object, (state: Fields) => unknown]>([
 
 test.each<[string, (state: typeof SHOP) => unknown]>([
   ['state.price', (state) => ({ ...state, price: state.prise })],
-  ['state.stock', (state) => ({ ...state, stock: state.stock.forEach(() => 0) })],
+  ['state.stock', (state) => ({ ...state, stock: state.stock.clear() })],
   ['state.settings.size', (state) => ({ ...state, settings: { ...state.settings, size: state.size } })],
   ['state.price, state.settings', ({ stock }) => ({ stock, price: undefined, settings: undefined })],
 ])('if a pending migration sets %s to undefined, a member warns until it is corrected', async (path, migrate) => {
