@@ -268,3 +268,8 @@ test('the deletion of a field is undone if the object inherits the same value', 
   linearizable(ADD_X, { name: 'defaults', init: new Map([['a', record]]), step, stateText: () => '' });
   expect(Object.keys(record)).toEqual(['color']);
 });
+
+test('a state can become a primitive after it has been a Set', () => {
+  const step = (state) => (state === 0 ? ILLEGAL : 0);
+  expect(linearizable([...ADD_X, ...ADD_X], { name: 'size', init: new Set(), step }).verdict).toBe('illegal');
+});
