@@ -41,6 +41,15 @@ test('a refusal after an outage gets its own warning, and is forgotten after the
   expect(await detailsAfter(5000)).toEqual([OUTAGE]);
 });
 
+test('each different error of an outage is emitted once, up to a limit, and the warning has the latest', async () => {
+  const { client, logged, detailsAfter } = await pair();
+  client.cut();
+  await detailsAfter(5000);
+  for (const n of [0, 1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9]) client.tell({ type: 'error', error: n });
+  expect(await detailsAfter(100)).toEqual([`${OUTAGE} (9)`]);
+  expect(logged).toEqual([OUTAGE, ...[0, 1, 2, 3, 4, 5, 6, 7].map((n) => `${OUTAGE} (${n})`)]);
+});
+
 test('the error that closes a supplied connection is named', async () => {
   const network = new VirtualNetwork();
   const connection = await network.broker.connect('a');
@@ -56,8 +65,8 @@ test('the error of a failed new connection is named, without the credentials in 
   a.on('rejected', ({ detail }) => rejections.add(detail));
   broker.failure = new Error('cannot reach wss://app:my p@ss/word@broker:4222?token=secret');
   await client.close();
-  expect(await detailsAfter(5000)).toEqual([`${OUTAGE} (Error: cannot reach broker:4222)`]);
-  expect([...rejections]).toEqual(['Error: cannot reach broker:4222']);
+  expect(await detailsAfter(5000)).toEqual([`${OUTAGE} (Error: cannot reach ***@broker:4222)`]);
+  expect([...rejections]).toEqual(['Error: cannot reach ***@broker:4222']);
 
   broker.failure = null;
   expect(await detailsAfter(30_000)).toEqual([]);
