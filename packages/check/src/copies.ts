@@ -70,7 +70,7 @@ function kindOf(object: object): Kind {
   return isSet(object) ? 'set' : 'record';
 }
 
-/** It avoids the iterator of an array or `Map`, which a subclass may have replaced. */
+/** Lists an object's contents. A subclass of `Array` or `Map` may iterate over something else, so its iterator is not used. */
 function itemsOf(object: object, kind: Kind): unknown[] {
   const items: unknown[] = [];
   if (kind === 'record') {
@@ -96,7 +96,7 @@ const isField = (object: object, key: string): boolean =>
 
 const fieldsOf = (object: object): string[] => Object.keys(object).filter((key) => isField(object, key));
 
-/** It uses `for…in`, which allocates no list of keys. */
+/** Whether an object has exactly these fields. Unlike `Object.keys`, `for…in` allocates no list. */
 function hasFields(object: Record<string, unknown>, items: readonly unknown[]): boolean {
   const keyCount = items.length >> 1;
   let i = 0;
