@@ -45,7 +45,10 @@ test('each different error of an outage is emitted once, up to a limit, and the 
   const { client, logged, detailsAfter } = await pair();
   client.cut();
   await detailsAfter(5000);
-  for (const n of [0, 1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9]) client.tell({ type: 'error', error: n });
+  for (const n of [0, 1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9]) {
+    client.tell({ type: 'error', error: n });
+    await detailsAfter(100);
+  }
   expect(await detailsAfter(100)).toEqual([`${OUTAGE} (9)`]);
   expect(logged).toEqual([OUTAGE, ...[0, 1, 2, 3, 4, 5, 6, 7].map((n) => `${OUTAGE} (${n})`)]);
 });
