@@ -71,7 +71,7 @@ describe('routes', () => {
     const message = routes.connect({ atMs: 100, signal: undefined }).catch((error) => error.message);
     for (const ms of [0, 100, 100]) await network.advance(ms);
     expect(await message).toMatch(
-      /is ready \(n2: it is closing; n1: it is not ready; a member's log or health\(\) has/,
+      /is ready \(n2: it is closing; n1: it is not ready; a member's log or health status has/,
     );
   });
 
