@@ -50,7 +50,7 @@ export const mutantsOfNats: readonly Mutant[] = [
   {
     id: 'NATS7',
     sentence: 'A frame may exceed the server’s max_payload.',
-    file: 'src/nats/transport.ts',
+    file: 'src/nats/open.ts',
     find: 'if (wanted !== undefined && wanted > maxBytes)',
     replace: 'if (wanted !== undefined && wanted > 2 ** 30)',
     killedBy: NATS,

@@ -1,6 +1,6 @@
 /** WebSockets and NATS on virtual time, over links with a latency and a bandwidth. */
 import type { NatsOptions, NatsTransport } from '../src/nats/index.js';
-import { openNatsOn } from '../src/nats/transport.js';
+import { openNatsOn } from '../src/nats/open.js';
 import type { Machine } from '../src/piped/machine.js';
 import type { WebSocketOptions, WebSocketTransport } from '../src/websocket/index.js';
 import { openWebSocketOn } from '../src/websocket/transport.js';

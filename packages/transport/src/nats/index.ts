@@ -5,4 +5,6 @@
  */
 export { PIPE_REASONS, type PipeReason } from '../piped/reason.js';
 export type { NatsConnectionLike, NatsSubscribeOptions, NatsSubscriptionLike } from './connection.js';
-export { type NatsOptions, type NatsTransport, openNats } from './transport.js';
+export { openNats } from './open.js';
+export type { NatsOptions } from './options.js';
+export type { NatsTransport } from './transport.js';

@@ -2,7 +2,7 @@
 
 import { thisMachine } from '../../src/driver/this-machine.js';
 import type { NatsConnectionLike, NatsOptions, NatsSubscribeOptions, NatsTransport } from '../../src/nats/index.js';
-import { openNatsOn } from '../../src/nats/transport.js';
+import { openNatsOn } from '../../src/nats/open.js';
 
 /** `openNats` without its wait for a transport with the same ID. */
 export const openNats = (options: NatsOptions): Promise<NatsTransport> => openNatsOn(thisMachine, options);

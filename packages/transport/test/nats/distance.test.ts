@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NatsTransport } from '../../src/nats/index.js';
-import { openNatsOn } from '../../src/nats/transport.js';
+import { openNatsOn } from '../../src/nats/open.js';
 import { ManualMachine } from '../manual-harness.js';
 import { turns } from '../tcp/network.js';
 import { VirtualNetwork } from '../virtual-network.js';
