@@ -107,6 +107,86 @@ describe('a witness that reaches the step limit', () => {
     expect(explained(history, set, limit)!.witness).toMatchObject({ refused: [{ f: 'contains' }], isMinimal: false });
   });
 
+  const addsAndReads = (count: number, wrongAt: number): HistoryEvent[] =>
+    sequentialHistory(
+      times(count, (i) => [
+        { f: 'add', input: i },
+        { f: 'read', output: times(i + 1, (member) => member).filter((member) => i !== wrongAt || member !== 7) },
+      ]).flat(),
+    );
+
+  test.each([
+    ['without', set],
+    ['with', { ...set, isOverwrite: ({ f }) => f === 'clear' }],
+  ])('ends at the wrong read and has no other read, %s isOverwrite', (_, model) => {
+    const { witness } = explained(addsAndReads(100, 29), model, 2_000)!;
+    expect(witness.operations.map(({ f }) => f)).toEqual([...times(30, () => 'add'), 'read']);
+    expect(witness).toMatchObject({ prefix: { length: 30 }, refused: [{ id: 59 }], isMinimal: false });
+  });
+
+  test('is truncated even if the limit allows no search', () => {
+    const { witness } = explained(addsAndReads(100, 29), set, 1)!;
+    expect(witness).toMatchObject({ operations: { length: 60 }, prefix: { length: 59 }, refused: [{ id: 59 }] });
+  });
+
+  test('keeps a write with an unknown outcome that explains a correct read', () => {
+    const lostAdd: HistoryEvent = { process: 1, type: 'invoke', f: 'add', value: 1 };
+    const reads = sequentialHistory([1, 2, 3].map((input) => ({ f: 'contains', input, output: true })));
+    const { witness } = explained([lostAdd, ...reads], set, 1)!;
+    expect(summaryOf(witness)).toEqual(['add 1', 'contains 1', 'contains 2']);
+  });
+
+  test('keeps a wrong response that comes after the one that blocks the search (K14)', () => {
+    const read = sequentialHistory([{ f: 'contains', input: 1, output: true }]);
+    const slow = (type: 'invoke' | 'ok'): HistoryEvent => ({ process: 1, type, f: 'insert', value: 1 });
+    // An insertion that returns false has no effect.
+    const model: typeof set = {
+      ...set,
+      step(state, each) {
+        if (each.f !== 'insert') return set.step(state, each);
+        return each.output === false ? state : set.step(state, { ...each, f: 'add' });
+      },
+    };
+    const { witness } = explained([slow('invoke'), ...read, { ...slow('ok'), value: false }, ...read], model, 1)!;
+    expect(witness.operations).toMatchObject([{ output: false }, { f: 'contains' }]);
+  });
+
+  test('keeps an earlier read that the violation needs, and no other', () => {
+    const adds = times(30, (input) => [
+      { f: 'add', input },
+      { f: 'contains', input, output: true },
+    ]).flat();
+    const reads = [true, false].map((output) => ({ f: 'read', output: times(output ? 31 : 30, (i) => i) }));
+    const lostAdd: HistoryEvent = { process: 1, type: 'invoke', f: 'add', value: 30 };
+    const { witness } = explained([lostAdd, ...sequentialHistory([...adds, ...reads, ...adds])], set, 8_000)!;
+    expect(witness.operations.map(({ f }) => f)).toEqual([...times(31, () => 'add'), 'read', 'read']);
+  });
+
+  test('of a random history is illegal, replays, and refuses the wrong read, without isOverwrite', () => {
+    const model = { ...casRegister, isOverwrite: undefined };
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + 40; seed++) {
+      const random = seededRandom(seed);
+      const history = correctHistory(random, { processes: 3, operations: 14, draw, lostShare: 0.1 });
+      const at = history.findIndex(({ f, type }, i) => i > 12 && f === 'read' && type === 'ok');
+      if (at === -1) continue;
+      history[at] = { ...history[at]!, value: 'never written' };
+
+      const { operations, prefix, refused } = explained(history, model, 2 ** below(random, 8))!.witness;
+      const state = prefix.reduce((before, each) => (before === ILLEGAL ? before : model.step(before, each)), null);
+      expect(hasOrder(model, operations), `DSYS_SEED=${seed}`).toBe(false);
+      expect(operations, `DSYS_SEED=${seed}`).toEqual(expect.arrayContaining(prefix));
+      expect(state, `DSYS_SEED=${seed}`).not.toBe(ILLEGAL);
+      expect(
+        refused.map(({ end }) => end),
+        `DSYS_SEED=${seed}`,
+      ).toContain(at);
+      expect(
+        refused.filter((each) => model.step(state, each) !== ILLEGAL),
+        `DSYS_SEED=${seed}`,
+      ).toEqual([]);
+    }
+  });
+
   test('blames the stale read of a register with distinct writes', () => {
     expect(explained(STALE_READ, register, 1)!.witness.refused).toMatchObject([{ f: 'read' }]);
   });
@@ -162,6 +242,29 @@ describe('the step limit also bounds', () => {
       Array.prototype.some = some;
     }
     expect(comparisons).toBeLessThan(20 * 200_000);
+  });
+
+  /** Counts the steps for a witness, with a table of this size in the state that `stateText` omits. */
+  function stepsWithTable(size: number, explainSteps: number): number {
+    const model: Model<{ table: Map<number, number>; sum: number }> = {
+      name: 'sum',
+      init: { table: new Map(times(size, (i) => [i, i])), sum: 0 },
+      stateText: ({ sum }) => `${sum}`,
+      step(state, { f, input, output }) {
+        if (f === 'add') return { ...state, sum: state.sum + Number(input) };
+        return output === undefined || output === state.sum ? state : ILLEGAL;
+      },
+    };
+    const adds = times(20, (i) => ({ f: 'add', input: 2 ** i }));
+    return explained(sequentialHistory([...adds, { f: 'read', output: -1 }]), model, explainSteps)!.steps;
+  }
+
+  test('the number of inspected values', { tags: 'extended' }, () => {
+    expect(stepsWithTable(3_000, 20_000) * 3_000).toBeLessThan(100 * 100_000);
+  });
+
+  test('a small Map no earlier than an empty one', { tags: 'extended' }, () => {
+    expect(stepsWithTable(60, 100_000)).toBe(stepsWithTable(0, 100_000));
   });
 
   test('the total size of the states', { tags: 'extended' }, () => {

@@ -111,4 +111,12 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     killedBy: ['test/long-witness.test.ts'],
   },
+  {
+    id: 'K14',
+    sentence: 'A history is truncated without a search, and loses a response that the violation needs.',
+    file: 'src/explain.ts',
+    find: 'return cutAfter(operations, endsOf(reached).at(-1)!);',
+    replace: 'return cutAfter(operations, blockedAt);',
+    killedBy: ['test/long-witness.test.ts'],
+  },
 ];
