@@ -78,8 +78,8 @@ export function openSocket(
     link().onEnd(`the socket was closed: ${code ?? 'no code'} ${reason ?? ''}`.trimEnd());
   });
 
-  // Each `error` event is followed by a `close` event with the same information. Without a listener, `ws` would throw
-  // the error.
+  // Without a listener, `ws` would throw the error. A `close` event follows and ends the link, but it may omit the cause,
+  // as after "Max payload size exceeded".
   socket.addEventListener('error', () => undefined);
   return {
     send(message) {
