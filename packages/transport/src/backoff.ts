@@ -1,6 +1,6 @@
 /** Exponential backoff: the ceiling of the reconnect delay doubles with each failure (50, 100, 200 … 1000 ms). */
 const FIRST_CEILING_MS = 50;
-const LAST_CEILING_MS = 1000;
+export const LAST_CEILING_MS = 1000;
 
 /**
  * Returns the delay in milliseconds for a `random` in `[0, 1)`. Full jitter keeps nodes that lost a server at the same

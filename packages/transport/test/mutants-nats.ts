@@ -79,4 +79,20 @@ export const mutantsOfNats: readonly Mutant[] = [
     replace: 'await connection.close()',
     killedBy: NATS,
   },
+  {
+    id: 'NATS11',
+    sentence: 'A client that cannot leave a frozen broker is never replaced.',
+    file: 'src/nats/transport.ts',
+    find: 'if (this.isLeaving) return this.watchOfBroker.start(connection);',
+    replace: 'if (this.isLeaving) return;',
+    killedBy: ['test/nats/full-socket.test.ts'],
+  },
+  {
+    id: 'NATS12',
+    sentence: 'A peer’s handshake ends the warning about a denied publish.',
+    file: 'src/nats/caller.ts',
+    find: 'if (!this.isDenied) this.parts.reachability.clear();',
+    replace: 'this.parts.reachability.clear();',
+    killedBy: ['test/nats/denied-publish.test.ts'],
+  },
 ];

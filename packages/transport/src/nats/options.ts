@@ -9,6 +9,10 @@ export interface NatsOptions extends PipedOptions {
    * A NATS connection, or a function that creates one. If you pass a connection, you must close it. If you pass a
    * function, the transport closes the connection, and calls the function again if the connection closes permanently.
    * Configure unlimited reconnects with `maxReconnectAttempts: -1`.
+   *
+   * Prefer a function, because the transport cannot replace a connection that you pass. Even with unlimited reconnects,
+   * the client closes permanently after two authentication errors in a row, and you must then restart the node. It also
+   * cannot leave a frozen broker while its socket is full.
    */
   readonly connection: NatsConnectionLike | (() => NatsConnectionLike | Promise<NatsConnectionLike>);
   /**

@@ -53,13 +53,23 @@ test('each different error of an outage is emitted once, up to a limit, and the 
   expect(logged).toEqual([OUTAGE, ...[0, 1, 2, 3, 4, 5, 6, 7].map((n) => `${OUTAGE} (${n})`)]);
 });
 
-test('the error that closes a supplied connection is named', async () => {
+test('the error that closes a supplied connection is named, with the remedy', async () => {
   const network = new VirtualNetwork();
   const connection = await network.broker.connect('a');
   const a = await network.openNats('a', ['b'], { connection });
   await connection.close(REFUSAL);
   await network.pass(5000);
-  expect(a.warnings()).toMatchObject([{ detail: REFUSED }]);
+  expect(a.warnings()).toMatchObject([
+    { detail: expect.stringMatching(/Authorization Violation.*permanently.*restart this node.*pass a function/) },
+  ]);
+});
+
+test('the error that closes a connection from a function is named, without advice to restart', async () => {
+  const { a, client, detailsAfter } = await pair();
+  const rejections = [];
+  a.on('rejected', ({ detail }) => rejections.push(detail));
+  await client.close(REFUSAL);
+  expect([await detailsAfter(5000), rejections]).toEqual([[], [String(REFUSAL)]]);
 });
 
 test('the error of a failed new connection is named, without the credentials in its address', async () => {

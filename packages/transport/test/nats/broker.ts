@@ -29,6 +29,8 @@ export class MemoryBroker implements Broker {
   readonly subjects: string[] = [];
   /** The subject to which no client may subscribe. */
   denied: string | null = null;
+  /** The subjects to which no client may publish. */
+  readonly deniedPublishes = new Set<string>();
   maxPayload = 1 << 20;
   /** Schedules the delivery of a message. */
   delay: (deliver: () => void, subject: string, bytes: number) => void = (deliver) => queueMicrotask(deliver);
@@ -81,6 +83,8 @@ export class MemoryClient implements NatsConnectionLike {
   private isCut = false;
   private isStalled = false;
   private isFrozen = false;
+  /** Whether the socket has unsent data. The real client then cannot leave a frozen broker. */
+  isSocketFull = false;
   reconnects = 0;
   private held: [string, Uint8Array][] = [];
   private told: Status[] = [];
@@ -96,8 +100,14 @@ export class MemoryClient implements NatsConnectionLike {
     if (this.isClosed) throw new Error('the connection is closed');
     if (payload.length > this.info.max_payload) throw new Error('max_payload size exceeded');
     this.published++;
-    // A copy, as a socket makes one.
-    if (!this.isCut) this.broker.pass(subject, payload.slice());
+    if (this.isCut) return;
+    if (this.broker.deniedPublishes.has(subject)) {
+      const error = new Error(`Permissions Violation for Publish to "${subject}"`);
+      this.tell({ type: 'error', error: Object.assign(error, { operation: 'publish', subject }) });
+    } else {
+      // A copy, as a socket makes one.
+      this.broker.pass(subject, payload.slice());
+    }
   }
 
   subscribe(subject: string, options: NatsSubscribeOptions): { unsubscribe(): void } {
@@ -143,6 +153,7 @@ export class MemoryClient implements NatsConnectionLike {
   /** Simulates a failover to another broker. */
   async reconnect(): Promise<void> {
     this.reconnects++;
+    if (this.isSocketFull) return;
     this.isFrozen = false;
     this.cut();
     this.stall(false);
