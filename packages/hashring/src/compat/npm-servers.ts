@@ -1,3 +1,5 @@
+import { checkTrimmed } from '../misuse.js';
+
 /**
  * The servers that npm `hashring` accepts: a list of strings or objects, one string, or an object from server to
  * weight. Parsing matches its dependency connection-parse 0.0.7, including every quirk that affects key placement.
@@ -60,6 +62,7 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
       throw new TypeError(`a server must be a string or an object, got ${server}`);
     }
 
+    checkTrimmed(String(server.host));
     // npm hashring throws if an object has a weight, and modifies the object otherwise. Here the weight is used.
     return {
       string: `${server.host}:${server.port}`,
@@ -70,6 +73,7 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
     };
   }
 
+  checkTrimmed(server);
   const [host, port] = server.split(':');
   const options = typeof value === 'object' && value !== null ? (value as NpmServerOptions) : { weight: value };
   return {
