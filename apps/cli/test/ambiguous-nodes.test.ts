@@ -60,6 +60,24 @@ test.each([
   });
 });
 
+test.each([
+  ['sep=;', ','],
+  ['sep=,', ';'],
+  ['"sep=,"', ','],
+  ['"sep=;"', ';'],
+  ['"sep=,"', '\t'],
+  ['sep=;', '\t'],
+])('the cell %j in a row that is padded with %j is skipped above a header', async (cell, separator) => {
+  const rows = [
+    `${cell}${separator}${separator}`,
+    ...['name,weight,zone', 'a,2,east', 'b,1,west'].map((row) => row.replaceAll(',', separator)),
+  ];
+  expect(await read(rows.join('\r\n'))).toEqual({
+    nodes: ['a 2', 'b 1'],
+    err: expect.stringContaining('skipped "sep=" above the header'),
+  });
+});
+
 test('a node named sep can have a weight', async () => {
   expect((await read('sep=2\nb=1\n')).nodes).toEqual(['sep 2', 'b 1']);
 });
@@ -147,6 +165,7 @@ test.each([
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
   ['"Caches, May"\n', ';', '"Caches, May"'],
   ['sep=;\n;Cache servers;\n;;\n', ';', '"Cache servers"'],
+  ['"sep=;"\nCache servers\n', ';', '"Cache servers"'],
   ['Cache servers\t\t\n\t\t\n', '\t', '"Cache servers"'],
   ['Cache servers in May\n\n', ' ', '"Cache servers in May"'],
 ])('the title %j above a header with the separator %j is skipped with a warning', async (title, separator, quoted) => {

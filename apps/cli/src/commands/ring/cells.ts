@@ -23,6 +23,15 @@ type IsHeader = (cells: readonly string[]) => boolean;
 /** The first line of a CSV file may declare its separator, as in `sep=;`. But `sep=2` is a node with its weight. */
 export const isSeparatorLine = ({ text }: WrittenLine): boolean => /^"?sep=(?!\.?\d)/i.test(text);
 
+const DECLARATION = /^("?)sep=([^"])\1$/i;
+
+/** A tab at the end of a line has been trimmed from its text, and is kept with its comment. */
+const withTrailingTab = ({ text, comment }: WrittenLine): string => (comment?.startsWith('\t') ? `${text}\t` : text);
+
+/** Whether a line only declares a separator. A spreadsheet may export that as a cell before empty ones: `sep=;,,`. */
+export const isUnpaddedSeparatorLine = (line: WrittenLine): boolean =>
+  isSeparatorLine(line) && DECLARATION.test(withTrailingTab(line));
+
 /** Whether the lines declare a separator, or one of them has a separator or a quote of CSV. */
 export const isCsv = (lines: readonly WrittenLine[]): boolean =>
   lines.some((line, i) => /[,;"]/.test(line.text) || (i === 0 && isSeparatorLine(line)));
@@ -67,9 +76,8 @@ function weighted(cells: readonly string[]): Pick<Row, 'cells' | 'hasExplicitWei
 function declaredSeparator(line: WrittenLine, fail: Fail): string | undefined {
   if (!isSeparatorLine(line)) return undefined;
 
-  // A tab at the end of a line has been trimmed from its text, and is kept with its comment.
-  const text = line.comment?.startsWith('\t') && line.text.endsWith('=') ? `${line.text}\t` : line.text;
-  const separator = /^("?)sep=([^"])\1$/i.exec(text)?.[2];
+  const text = line.text.endsWith('=') ? withTrailingTab(line) : line.text;
+  const separator = DECLARATION.exec(text)?.[2];
   if (separator !== undefined) return separator;
   throw fail(about(line, 'does not declare one character as the separator'), 'Correct or remove this line.');
 }
