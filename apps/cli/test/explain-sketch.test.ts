@@ -74,6 +74,14 @@ test('the JSON of npm bloom-filters', async () => {
   );
 });
 
+test('a filter of npm bloom-filters 1 is refused with the whole remedy, and is not called truncated', async () => {
+  const stdin = JSON.stringify({ type: 'BloomFilter', _size: 4, _nbHashes: 1, _filter: [0, 1, 0, 0] });
+  const { code, err } = await dsys('explain -', { stdin });
+  expect(code).toBe(3);
+  expect(err).toContain('rebuild a filter of version 1 from its keys');
+  expect(err).not.toContain('truncated');
+});
+
 test('a ring of any dialect, with the options that dsys ring needs for it', async () => {
   const ring = Ring.of(['a:1', 'b:1'], { dialect: twemproxy({ hash: 'md5', hashTag: '{}' }) });
   const found = await explained(file('proxy.bin', ring.toBytes()));

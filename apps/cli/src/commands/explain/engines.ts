@@ -3,7 +3,6 @@ import { NpmBloomFilter, type NpmBloomFilterJson } from '@dsys/bloom/npm-bloom-f
 import { findParquetBloomFilters, readParquetBloomFilter } from '@dsys/bloom/parquet';
 import { DataSketchesCountMin } from '@dsys/cms/datasketches';
 import { RedisBloomCountMin } from '@dsys/cms/redisbloom';
-import { ByteReader } from '@dsys/codec';
 import { DataSketchesHyperLogLog } from '@dsys/hll/datasketches';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
@@ -170,7 +169,7 @@ const npmBloomFilters: Format = {
   mayBegin: (head) => head[0] === 0x7b,
   isLike: (bytes) => bytes[0] === 0x7b && jsonOf(bytes)?.type.endsWith('BloomFilter') === true,
   explain(bytes) {
-    const filter = readNpm(jsonOf(bytes) as unknown as NpmBloomFilterJson);
+    const filter = NpmBloomFilter.fromJSON(jsonOf(bytes) as unknown as NpmBloomFilterJson);
     return {
       format: `the JSON of a ${jsonOf(bytes)!.type} of npm bloom-filters`,
       facts: { bits: filter.bitCount, hashes: filter.hashCount },
@@ -187,16 +186,6 @@ function jsonOf(bytes: Uint8Array): { readonly type: string } | null {
     return typeof json?.type === 'string' ? json : null;
   } catch {
     return null;
-  }
-}
-
-/** Reads the JSON, and turns errors about its fields into a `DecodeError`. */
-function readNpm(json: NpmBloomFilterJson): NpmBloomFilter {
-  try {
-    return NpmBloomFilter.fromJSON(json);
-  } catch (error) {
-    if ((error as Error).name !== 'NpmFormatError') throw error;
-    throw new ByteReader(new Uint8Array()).invalid('JSON', 'the output of saveAsJSON', (error as Error).message);
   }
 }
 

@@ -1,3 +1,4 @@
+import { NpmFormatError } from '@dsys/bloom/npm-bloom-filters';
 import type { Command } from 'commander';
 import { type CommandSpec, makeCommand, type Outcome } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
@@ -77,15 +78,26 @@ async function explain(context: Context, path: string): Promise<Explained> {
   const format = FORMATS.find(({ isLike }) => isLike(bytes));
   if (format === undefined) throw unknown(name, head);
 
-  const { value, hadLineEnd } = decoded(bytes, format.explain, ({ message }) =>
-    inputError(
-      `${name} begins like a sketch, but can't be read: ${message}`,
-      'The file may be truncated, or may have been saved as text.',
-    ),
-  );
+  return { name, bytes: bytes.length, explanation: explainAs(format, name, bytes) };
+}
 
-  const notes = hadLineEnd ? [LINE_END, ...value.notes] : value.notes;
-  return { name, bytes: bytes.length, explanation: { ...value, notes } };
+function explainAs(format: Format, name: string, bytes: Uint8Array): Explanation {
+  try {
+    const { value, hadLineEnd } = decoded(bytes, format.explain, ({ message }) =>
+      inputError(
+        `${name} begins like a sketch, but can't be read: ${message}`,
+        'The file may be truncated, or may have been saved as text.',
+      ),
+    );
+    return hadLineEnd ? { ...value, notes: [LINE_END, ...value.notes] } : value;
+  } catch (error) {
+    // The JSON has been parsed, so the file is complete.
+    if (!(error instanceof NpmFormatError)) throw error;
+    throw inputError(
+      `${name} is a filter of npm bloom-filters, but can't be read: ${error.message}`,
+      'Only the unchanged output of saveAsJSON() in versions 2 and 3 is supported.',
+    );
+  }
 }
 
 const LINE_END = 'The file ends in a line end, which redis-cli --raw has added: head -c -1 removes it.';
