@@ -112,7 +112,7 @@ describe('a service over TCP', () => {
   });
 
   test.each([
-    [{ id: undefined }, "id must be this node's key in members (n1, n2, n3), got undefined"],
+    [{ id: undefined }, `id must be this node's key in members ("n1", "n2", "n3"), got undefined`],
     [{ secret: 'hunter2' }, 'openssl rand -hex 32'],
     [{ secret: 'a'.repeat(40) }, '1 of them distinct'],
     [{ members: { n1: 'a.example:7000' } }, 'unless secret or tls is set'],

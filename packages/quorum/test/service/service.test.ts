@@ -142,7 +142,8 @@ describe('errors', () => {
   });
 
   test.each([
-    [{ id: undefined }, /id must be this node's key in members \(n1, n2\)/],
+    [{ id: undefined }, /id must be this node's key in members \("n1", "n2"\)/],
+    [{ members: { ' n1': '127.0.0.1:1', n2: '127.0.0.1:2' } }, /members \(" n1", "n2"\), got "n1"/],
     [{ dir: undefined }, /dir must be the path/],
     [{ secret: 'short' }, /openssl rand -hex 32/],
     [{ members: { n1: '127.0.0.1:1', n2: 'b.example:1' } }, /unless secret or tls is set/],
