@@ -53,6 +53,15 @@ test('a denied publish is logged after a denied subscription has been corrected'
   expect([await detailsAfter(10_000), logged.at(-1)]).toEqual([[DENIAL], DENIAL]);
 });
 
+test('a denied subscription is logged after a denied publish', async () => {
+  const { broker, logged, detailsAfter } = await cluster(['c']);
+  broker.deniedPublishes.add(SUBJECT);
+  await detailsAfter(10_000);
+  broker.deny('dsys.default.a.*');
+  await detailsAfter(10_000);
+  expect(logged.filter((detail) => detail.startsWith('b '))).toEqual([DENIAL, expect.stringContaining('subscribe to')]);
+});
+
 test('the warning of an outage that follows a denial ends with the reconnect', async () => {
   const { broker, client, detailsAfter } = await cluster();
   broker.deniedPublishes.add(SUBJECT);
