@@ -28,6 +28,7 @@ test.each([
   ['Ring.with', (ids) => hashring.Ring.of(['first']).with(ids[1])],
   ['NpmHashring', (ids) => new hashring.NpmHashring(ids)],
   ['NpmHashring with hosts', (ids) => new hashring.NpmHashring(ids.map((host) => ({ host, port: 80 })))],
+  ['nodesOf', (ids) => hashring.nodesOf(ids.map((host) => ({ host, port: 80 })))],
   ['openPool', (nodes) => hashring.openPool({ nodes, open: (id) => id }).close()],
 ])('%s warns once about whitespace around IDs, and shows no ID', async (_, place) => {
   await place(['a', 'cache b', 'c']);

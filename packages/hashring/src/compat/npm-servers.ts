@@ -62,7 +62,8 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
       throw new TypeError(`a server must be a string or an object, got ${server}`);
     }
 
-    checkTrimmed(String(server.host));
+    for (const part of [server.host, server.port]) checkTrimmed(String(part));
+
     // npm hashring throws if an object has a weight, and modifies the object otherwise. Here the weight is used.
     return {
       string: `${server.host}:${server.port}`,

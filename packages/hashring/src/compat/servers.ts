@@ -1,4 +1,5 @@
 import { wrongType } from '../errors.js';
+import { checkTrimmed } from '../misuse.js';
 
 /** A server in the configuration of a client or proxy. */
 export interface Server {
@@ -44,6 +45,7 @@ function idOf({ id, name, host, port }: Server): string {
   if (id !== undefined) return String(id);
   if (name !== undefined) return name;
   if (typeof host !== 'string' || host === '') throw new TypeError('a server needs an id, a name or a host');
+  checkTrimmed(host);
   if (port === undefined || host.startsWith('/')) return host;
   return host.includes(':') && !host.startsWith('[') ? `[${host}]:${port}` : `${host}:${port}`;
 }
