@@ -165,6 +165,7 @@ test.each([
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
   ['"Caches, May"\n', ';', '"Caches, May"'],
   ['sep=;\n;Cache servers;\n;;\n', ';', '"Cache servers"'],
+  ['sep=,\t\nCache servers\n', ',', '"Cache servers"'],
   ['"sep=;"\nCache servers\n', ';', '"Cache servers"'],
   ['Cache servers\t\t\n\t\t\n', '\t', '"Cache servers"'],
   ['Cache servers in May\n\n', ' ', '"Cache servers in May"'],

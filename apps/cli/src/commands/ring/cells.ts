@@ -26,11 +26,19 @@ export const isSeparatorLine = ({ text }: WrittenLine): boolean => /^"?sep=(?!\.
 const DECLARATION = /^("?)sep=([^"])\1$/i;
 
 /** A tab at the end of a line has been trimmed from its text, and is kept with its comment. */
-const withTrailingTab = ({ text, comment }: WrittenLine): string => (comment?.startsWith('\t') ? `${text}\t` : text);
+const endsWithTab = ({ comment }: WrittenLine): boolean => comment?.startsWith('\t') === true;
 
-/** Whether a line only declares a separator. A spreadsheet may export that as a cell before empty ones: `sep=;,,`. */
-export const isUnpaddedSeparatorLine = (line: WrittenLine): boolean =>
-  isSeparatorLine(line) && DECLARATION.test(withTrailingTab(line));
+const declarationOf = (line: WrittenLine): string =>
+  endsWithTab(line) && line.text.endsWith('=') ? `${line.text}\t` : line.text;
+
+/** Whether a line only declares a separator. A spreadsheet may pad that row with empty cells: `sep=;,,`. */
+export function isUnpaddedSeparatorLine(line: WrittenLine, lines: readonly WrittenLine[]): boolean {
+  const separator = isSeparatorLine(line) ? DECLARATION.exec(declarationOf(line))?.[2] : undefined;
+  if (separator === undefined) return false;
+
+  const isPaddedWithTabs = separator !== '\t' && endsWithTab(line) && lines.some(({ text }) => text.includes('\t'));
+  return !isPaddedWithTabs;
+}
 
 /** Whether the lines declare a separator, or one of them has a separator or a quote of CSV. */
 export const isCsv = (lines: readonly WrittenLine[]): boolean =>
@@ -76,8 +84,7 @@ function weighted(cells: readonly string[]): Pick<Row, 'cells' | 'hasExplicitWei
 function declaredSeparator(line: WrittenLine, fail: Fail): string | undefined {
   if (!isSeparatorLine(line)) return undefined;
 
-  const text = line.text.endsWith('=') ? withTrailingTab(line) : line.text;
-  const separator = DECLARATION.exec(text)?.[2];
+  const separator = DECLARATION.exec(declarationOf(line))?.[2];
   if (separator !== undefined) return separator;
   throw fail(about(line, 'does not declare one character as the separator'), 'Correct or remove this line.');
 }
