@@ -119,9 +119,16 @@ describe('a witness that reaches the step limit', () => {
     ['without', set],
     ['with', { ...set, isOverwrite: ({ f }) => f === 'clear' }],
   ])('ends at the wrong read and has no other read, %s isOverwrite', (_, model) => {
-    const { witness } = explained(addsAndReads(100, 29), model, 2_000)!;
+    const { witness } = explained(addsAndReads(100, 29), model, 400)!;
     expect(witness.operations.map(({ f }) => f)).toEqual([...times(30, () => 'add'), 'read']);
     expect(witness).toMatchObject({ prefix: { length: 30 }, refused: [{ id: 59 }], isMinimal: false });
+  });
+
+  test('is not replaced by a truncated history that is longer', () => {
+    const writes = times(10, (input) => ({ f: 'write', input }));
+    const history = sequentialHistory([...writes, { f: 'read', output: 'never written' }]);
+    const witnesses = times(300, (i) => explained(history, { ...casRegister, seen: undefined }, i + 1)!.witness);
+    expect(witnesses.some(({ isMinimal, operations }) => !isMinimal && operations.length <= 2)).toBe(true);
   });
 
   test('is truncated even if the limit allows no search', () => {

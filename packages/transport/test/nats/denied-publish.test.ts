@@ -27,6 +27,7 @@ test.each([
   const { a, broker, logged, detailsAfter } = await cluster();
   await detailsAfter(healthyMs);
   broker.deniedPublishes.add(SUBJECT);
+  expect(await detailsAfter(4500)).toEqual([DENIAL]);
   expect([await detailsAfter(40_000), logged]).toEqual([[DENIAL], [DENIAL]]);
 
   broker.deniedPublishes.clear();
@@ -41,7 +42,8 @@ test('a peer that is down keeps the denial between dials, and has its own warnin
   expect(logged).toEqual([DENIAL]);
 
   broker.deniedPublishes.clear();
-  expect(await detailsAfter(9000)).toEqual([expect.stringMatching(/^b is unreachable: .*handshake/)]);
+  for (let i = 0; i < 90; i++) expect(await detailsAfter(100)).toHaveLength(1);
+  expect(await detailsAfter(100)).toEqual([expect.stringMatching(/^b is unreachable: .*handshake/)]);
 });
 
 test('a denied publish is logged after a denied subscription has been corrected', async () => {
