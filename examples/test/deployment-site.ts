@@ -22,6 +22,18 @@ const PORTS = [7000, 9001, 9002];
 const ADD = '(names, name) => names.add(name).size';
 const addWithTime = (time: string) => `function (names, name) { return names.add(name + '@' + ${time}).size; }`;
 
+/** Returns code that follows the example's service with a migration, which sets the new field `host` to a value. */
+const withManualMigration = (code: string, host: string) => `${code.replace('export const guests', 'const previous')}
+  export const guests = {
+    stateVersion: 2,
+    previous,
+    migrate: (names) => ({ names, host: ${host} }),
+    state: { names: new Set(), host: '' },
+    commands: { add: ({ names }, name) => names.add(name).size },
+    queries: { list: ({ names, host }) => [host, ...names] },
+    activation: 'manual',
+  };`;
+
 /** The edit that each release makes to the example's service. */
 const EDITS = {
   correct: (code: string) => code,
@@ -31,6 +43,8 @@ const EDITS = {
   held: (code: string) => code.replace('new Set()', '[]').replace(ADD, `[${ADD}, (names, name) => names.push(name)]`),
   'local-time': (code: string) => code.replace(ADD, addWithTime('Date.now()')),
   'cluster-time': (code: string) => code.replace(ADD, `[${addWithTime('Date.now()')}, ${addWithTime('this.now')}]`),
+  manual: (code: string) => withManualMigration(code, "'grace'"),
+  'manual-undefined': (code: string) => withManualMigration(code, 'undefined'),
 };
 
 export type Release = keyof typeof EDITS;

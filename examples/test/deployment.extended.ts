@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { CURL, newFolder, OPENSSL, PROMETHEUS, pathOf, SYSTEMD, testWith } from '@dsys/machine-kit';
 import { freePort, portOf } from '@dsys/machine-kit/ports';
 import { connect } from '@dsys/raft/service';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   EXAMPLE,
   KUBERNETES,
@@ -154,6 +154,54 @@ test.each([
   const options = { cwd, env: { PATH: `${cwd}:/usr/bin:/bin` } };
   const { stdout } = await execute(join(EXAMPLE, 'kubernetes/rolling-update.sh'), options);
   expect(stdout).toBe(`${restarts ? 'restarted\n' : ''}The release is active.\n`);
+});
+
+/** Replacements for each platform's programs. A member's probe `/release` answers with the file that has its name. */
+const PASSED_TRIALS = {
+  systemd: { rsync: 'true', ssh: 'case "$*" in */release) cat "$ANSWERS/$1" ;; *curl*) echo 200 ;; esac' },
+  kubernetes: {
+    kubectl: `case "$*" in
+      */release) cat "$ANSWERS/$2" ;;
+      exec*) echo 200 ;;
+      'get statefulset'*) echo 2 ;;
+    esac`,
+  },
+};
+
+describe.each(Object.entries(PASSED_TRIALS))('%s: after the last trial', (name, programs) => {
+  /** Runs an update in which `guests-1` is asked first. Instead of sleeping, the script prints a line. */
+  function update(first: string, second: string) {
+    const cwd = newFolder('release-');
+    for (const [program, script] of Object.entries({ ...programs, sleep: 'echo slept' }))
+      writeScript(join(cwd, program), script);
+    writeFileSync(join(cwd, 'guests-1'), first);
+    writeFileSync(join(cwd, 'guests-0'), second);
+    const options = { cwd, env: { PATH: `${cwd}:/usr/bin:/bin`, ANSWERS: cwd } };
+    return execute(join(EXAMPLE, name, 'rolling-update.sh'), ['guests-1', 'guests-0'], options);
+  }
+
+  test("a manual release ends the update in one round, with every member's warnings and the command", async () => {
+    const { stdout } = await update('no warnings\n202', 'field-undefined: host\n202');
+    expect(stdout.split('\n')).toEqual([
+      'slept',
+      'guests-1: no warnings',
+      'guests-0: field-undefined: host',
+      expect.stringContaining('awaits activation'),
+      expect.stringContaining('dsys raft activate'),
+      '',
+    ]);
+  });
+
+  test('a manual release fails the update if only the last member reports a failure', async () => {
+    await expect(update('no warnings\n202', 'lacks host\n409')).rejects.toThrow(/is not active.*\nlacks host/);
+  });
+
+  test('a release that stays pending for another reason fails the update after all rounds', async () => {
+    await expect(update('n1 lacks add\n503', 'starting\n503')).rejects.toMatchObject({
+      stdout: 'slept\n'.repeat(60),
+      stderr: expect.stringContaining('n1 lacks add'),
+    });
+  });
 });
 
 testWith(
@@ -319,6 +367,28 @@ testWith(
     await allReady();
   },
 );
+
+testWith([CURL, OPENSSL], 'a manual release shows its warnings, and the printed command activates it', async () => {
+  const { site, program, restart } = await startUnits('correct');
+  await site.runClient(program, ['ada']);
+
+  const faulty = await rollUnits(site, 'manual-undefined', restart);
+  for (const member of ALL) expect(faulty).toContain(`${member}: field-undefined: The migration would set state.host`);
+
+  const corrected = await rollUnits(site, 'manual', restart);
+  for (const member of ALL) expect(corrected).toContain(`${member}: no warnings`);
+  expect(corrected).toContain('awaits activation');
+  expect(await site.runClient(program)).toEqual(['ada']);
+
+  const settings = site.volume('settings');
+  const { DSYS_RAFT_URL, PATH } = site.localize(program).env;
+  writeFileSync(join(settings, 'guests.env'), `DSYS_RAFT_URL=${DSYS_RAFT_URL}\nPATH=${PATH}\n`);
+  cpSync(join(site.project(), 'secret.env'), join(settings, 'secret.env'));
+  const command = corrected.split("'").at(-2)!;
+  expect(read('README.md')).toContain(command);
+  await execute('/bin/sh', ['-c', `${command.replaceAll('/etc/guests', settings)} --yes`], { env: {} });
+  expect(await site.runClient(program)).toEqual(['grace', 'ada']);
+});
 
 testWith([CURL, OPENSSL], 'following the messages repairs a Date.now() in a command, and loses no write', async () => {
   const { site, program, restart, allReady } = await startUnits('local-time');

@@ -1,4 +1,5 @@
 // The probes that a rolling update waits for. Each answers 200 for yes, 503 for not yet, and 409 for a failure.
+// The probe /release also answers 202, if only the operator's activation is missing.
 import { createServer } from 'node:http';
 
 const RELEASE_FAILURES = ['field-missing', 'migration-failed'];
@@ -16,12 +17,15 @@ const joined = ({ db, wasExcluded }) => (db || wasExcluded ? [200, 'joined'] : [
 /** Whether the cluster runs the code that its members have. The answer includes the member's warnings. */
 function release({ db }) {
   if (!db) return [503, 'starting'];
-  const { pending, waitingFor } = db.status().release;
+  const { pending, waitingFor, activation } = db.status().release;
   const { warnings } = db.health();
   const lines = [...waitingFor.map(({ id, reason }) => `${id} ${reason}`), ...warnings.map(({ detail }) => detail)];
 
   if (warnings.some(({ code }) => RELEASE_FAILURES.includes(code))) return [409, lines.join('\n')];
-  return [pending === null && waitingFor.length === 0 ? 200 : 503, lines.join('\n')];
+  if (waitingFor.length > 0) return [503, lines.join('\n')];
+  if (pending === null) return [200, lines.join('\n')];
+  if (activation === 'automatic') return [503, lines.join('\n')];
+  return [202, warnings.map(({ code, detail }) => `${code}: ${detail}`).join('\n') || 'no warnings'];
 }
 
 export function serveGate(listen, trial) {

@@ -1,5 +1,5 @@
 # The steps that both update scripts share. Each script defines `gate MEMBER PATH`, which prints the answer of
-# rollout-gate.mjs, followed by its HTTP status.
+# rollout-gate.mjs, followed by its HTTP status. It also sets `activation_command`, which is shown to the operator.
 skipped=
 
 # With a member down, restarting another would leave no majority.
@@ -20,7 +20,8 @@ await_join() {
 
 skip() { skipped="$skipped $1"; }
 
-# Members pass their trials also if the cluster holds their release back.
+# Members pass their trials also if the cluster holds their release back. Before a manual activation, every member is asked,
+# because each has tried the migration on the state at its own start, and so may have other warnings.
 await_release() {
   if [ -n "$skipped" ]; then
     echo "These members could not be updated:$skipped. Repeat the update once they are reachable, or remove them." >&2
@@ -28,17 +29,25 @@ await_release() {
   fi
 
   reason='No member has finished its start. See their logs.'
+  awaits_activation=
   for _ in $(seq 60); do
     sleep 2
     for member in "$@"; do
       answer=$(gate "$member" /release)
       case $answer in
         *200) printf 'The release is active.\n%s' "${answer%200}" && return 0 ;;
+        *202) printf '%s: %s' "$member" "${answer%202}" && awaits_activation=yes ;;
         *409) reason=${answer%409} && break 2 ;;
         starting*) ;;
         *503) reason=${answer%503} ;;
       esac
     done
+
+    if [ -n "$awaits_activation" ]; then
+      echo 'The release is deployed, and awaits activation, which cannot be undone. Check the warnings of every member, and then run:'
+      echo "  $activation_command"
+      return 0
+    fi
   done
   printf 'The release is deployed, but is not active. See "dsys raft status".\n%s\n' "$reason" >&2
   exit 1

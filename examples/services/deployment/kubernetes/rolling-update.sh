@@ -8,6 +8,7 @@ cd "$(dirname "$0")"
 
 request='fetch(process.argv[1]).then(async (answer) => console.log((await answer.text()) + answer.status), () => {})'
 gate() { kubectl exec "$1" -- node -e "$request" "http://127.0.0.1:9002$2" || true; }
+activation_command='kubectl exec -it guests-0 -- dsys raft activate'
 
 pod_uids() { kubectl get pods --selector=app=guests --output=jsonpath='{.items[*].metadata.uid}'; }
 has_old_pod() {

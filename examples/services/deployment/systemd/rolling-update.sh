@@ -55,4 +55,5 @@ else
     await_trial
   done
 fi
+activation_command="ssh -t $1 'set -a; . /etc/guests/secret.env; . /etc/guests/guests.env; dsys raft activate'"
 await_release "$@"
