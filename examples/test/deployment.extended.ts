@@ -118,7 +118,9 @@ test.each(Object.entries(CRASH_LOOPS))('%s: an update stops at a member that exi
   for (const [program, script] of Object.entries(programs)) writeScript(join(cwd, program), script);
   const options = { cwd, env: { PATH: `${cwd}:/usr/bin:/bin` } };
   const update = execute(join(EXAMPLE, name, 'rolling-update.sh'), ['guests-2', 'guests-1'], options);
-  await expect(update).rejects.toThrow(/replay-mismatch\nThe update stopped at guests-2: The member exited/);
+  await expect(update).rejects.toThrow(
+    /replay-mismatch\nThe update stopped at guests-2: The member exited.*exceptions/,
+  );
 });
 
 test('systemd: an update stops at once at a member that exits and is not restarted', async () => {

@@ -36,7 +36,7 @@ export class Trial {
     this.failedFile = join(dataDir, `failed-trial-${hash}`);
     this.disagreementFile = join(dataDir, 'members-disagree');
     this.canFail = !existsSync(this.passedFile) && !existsSync(this.disagreementFile);
-    this.failure = `This code diverged during its trial. Roll it back. If it is correct, delete ${this.failedFile} and restart.`;
+    this.failure = `This code diverged during its trial. Roll it back, but see "Rollbacks" in README.md for the exceptions. If it is correct, delete ${this.failedFile} and restart.`;
   }
 
   /** Call it before the member starts. */

@@ -1,6 +1,7 @@
 # The steps that both update scripts share. Each script defines `gate MEMBER PATH`, which prints the answer of
 # rollout-gate.mjs, followed by its HTTP status. It also sets `activation_command`, which is shown to the operator.
 skipped=
+exit_remedy='Correct the cause, or roll back. "Rollbacks" in README.md has the exceptions, such as an activated migration.'
 
 # With a member down, restarting another would leave no majority.
 require_ready() {

@@ -32,7 +32,7 @@ await_trial() {
     listing=$(kubectl get pods --selector=app=guests --no-headers)
     for failed in $(echo "$listing" | awk '/CrashLoopBackOff/ { print $1 }'); do
       kubectl logs "$failed" --previous --tail=40 >&2 || true
-      echo "The update stopped at $failed: The member exited. Its log is above. Correct the cause, or roll back." >&2
+      echo "The update stopped at $failed: The member exited. Its log is above. $exit_remedy" >&2
       exit 1
     done
   done

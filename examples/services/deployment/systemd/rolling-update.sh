@@ -1,6 +1,7 @@
 #!/bin/sh
 # Usage: rolling-update.sh [--correction] HOST HOST HOST, in the project's folder. It stops at the first member that exits
 # or fails its trial. To roll back, run it with the previous code, and name that member's host first.
+# "Rollbacks" in README.md has the exceptions.
 # --correction deploys while members are down or disagree, and so waits for no trial.
 set -eu
 . "$(dirname "$0")/../update-steps.sh"
@@ -29,7 +30,7 @@ await_trial() {
     esac
     now=$(restarts)
     if [ "$now" != "$before" ] || has_failed; then
-      fail 'The member exited. Its log is above. Correct the cause, or roll back.'
+      fail "The member exited. Its log is above. $exit_remedy"
     fi
     sleep 2
   done
