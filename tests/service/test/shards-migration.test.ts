@@ -124,6 +124,20 @@ test('activate() on one shard migrates all, or names the shard that cannot', asy
   expect(await run(member(0).activate())).toMatchObject({ stateVersion: 2 });
 });
 
+test('a migration that awaits its activation warns with where to call activate(), and that call ends the warning', async () => {
+  const { run, advance, deploy, untilWarning, untilMigrated, member, warnings } = await rollout({
+    activation: 'manual',
+  });
+  for (const shard of [0, 1]) await deploy(shard);
+  await untilWarning(1, 'It needs its activation');
+  expect(warnings(1)).toEqual([warning('migration-waiting', 'call activate() on a member of this shard')]);
+
+  await run(member(1).activate());
+  await untilMigrated();
+  await advance(2_000);
+  expect([warnings(0), warnings(1)]).toEqual([[], []]);
+});
+
 test('no migration starts during a pause for backups', async () => {
   const { db, run, advance, deploy, versions, untilMigrated } = await rollout();
   const { opened, open } = gate();

@@ -33,6 +33,9 @@ const ABSENCE_MS = 3_000;
 const RETRY_MS = 1_000;
 const MAX_RETRY_MS = 8_000;
 
+const ACTIVATION_REMEDY =
+  'With manual activation, check the warnings of every shard, and then call activate() on a member of this shard, not on a client. A later release without a migration needs that call on every shard';
+
 /** A pause is for backups, which should all have one state version. */
 const isReadyFor = (version: number, summary: Summary | null): boolean =>
   summary?.attempts?.readyVersion === version && summary.isOpen && summary.status.state !== 'paused';
@@ -103,7 +106,7 @@ export class ShardMigration {
 
     const condition =
       attempts === undefined ? 'the release of all locks' : 'all shards must be reachable and not paused';
-    return waiting(version, `It needs its activation, and ${condition}`);
+    return waiting(version, `It needs its activation, and ${condition}. ${ACTIVATION_REMEDY}`);
   }
 
   private obstacleOf({ round, vote }: Attempt): string {
