@@ -24,8 +24,8 @@ export interface LinearizableOptions {
   readonly steps?: number;
   /**
    * Maximum number of steps spent minimizing the witness. With 0, the witness contains all operations of the key.
-   * Minimization stops earlier if its steps are expensive, so this also bounds its time. If it reaches the limit, up to a
-   * quarter more is spent on truncating the history and removing its reads.
+   * Minimization stops earlier if its steps are expensive, so this also bounds its time. If it reaches the limit, it may
+   * take another quarter of these steps to truncate the history and remove its reads.
    *
    * @defaultValue 2,000,000
    */

@@ -158,29 +158,37 @@ describe('a witness that reaches the step limit', () => {
     expect(witness.operations).toMatchObject([{ output: false }, { f: 'contains' }]);
   });
 
-  test('is truncated even if a slow write spans the history, and the reads cannot be removed', () => {
-    const list: Model<string> = {
-      name: 'list',
-      init: '',
-      isRead: ({ f }) => f === 'read',
-      step(state, { f, input, output }) {
-        if (f === 'append') return state + input;
-        return output === undefined || output === state ? state : ILLEGAL;
-      },
-    };
-    // Only the reads determine the order of each round's concurrent appends.
+  const list: Model<string> = {
+    name: 'list',
+    init: '',
+    isRead: ({ f }) => f === 'read',
+    step(state, { f, input, output }) {
+      if (f === 'append') return state + input;
+      return output === undefined || output === state ? state : ILLEGAL;
+    },
+  };
+
+  /** Twenty rounds of three concurrent appends, whose order only the reads determine. The tenth round reads wrongly. */
+  function appendRounds(readsPerRound: number): HistoryEvent[] {
     const appends = (type: 'invoke' | 'ok'): HistoryEvent[] =>
       [...'abc'].map((value, i) => ({ process: i + 1, type, f: 'append', value }));
-    const rounds = times(20, (i) => [
+    return times(20, (i) => [
       ...appends('invoke'),
       ...appends('ok'),
-      ...sequentialHistory([{ f: 'read', output: i === 9 ? '' : 'abc'.repeat(i + 1) }]),
+      ...sequentialHistory(times(readsPerRound, () => ({ f: 'read', output: i === 9 ? '' : 'abc'.repeat(i + 1) }))),
     ]).flat();
-    const slow = (type: 'invoke' | 'ok'): HistoryEvent => ({ process: 9, type, f: 'append', value: 'z' });
+  }
 
-    const { witness } = explained([slow('invoke'), ...rounds, slow('ok')], list, 8_000)!;
-    expect(witness.operations).toHaveLength(1 + 10 * 4);
-    expect(witness.refused).toMatchObject([{ output: '' }]);
+  test('is truncated even if a slow write spans the history, and a search without reads is exponential', () => {
+    const slow = (type: 'invoke' | 'ok'): HistoryEvent => ({ process: 9, type, f: 'append', value: 'z' });
+    const { witness } = explained([slow('invoke'), ...appendRounds(1), slow('ok')], list, 8_000)!;
+    expect(witness.operations.at(-1)).toMatchObject({ id: 40, output: '' });
+    expect(witness.refused).toMatchObject([{ id: 40 }]);
+  });
+
+  test('loses its repeated reads even if a search without any is exponential', { tags: 'extended' }, () => {
+    const { witness } = explained(appendRounds(5), list, 400_000)!;
+    expect(witness.operations.filter(({ f }) => f === 'read').length).toBeLessThanOrEqual(10);
   });
 
   test('keeps an earlier read that the violation needs, and no other', () => {
