@@ -198,6 +198,10 @@ describe.each(Object.entries(PASSED_TRIALS))('%s: after the last trial', (name, 
     await expect(update('no warnings\n202', 'lacks host\n409')).rejects.toThrow(/is not active.*\nlacks host/);
   });
 
+  test.each(['starting\n503', ''])('a manual release fails the update if a member answers %j', async (answer) => {
+    await expect(update('no warnings\n202', answer)).rejects.toThrow(/Do not activate.*: guests-0\./);
+  });
+
   test('a release that stays pending for another reason fails the update after all rounds', async () => {
     await expect(update('n1 lacks add\n503', 'starting\n503')).rejects.toMatchObject({
       stdout: 'slept\n'.repeat(60),

@@ -21,7 +21,7 @@ await_join() {
 
 skip() { skipped="$skipped $1"; }
 
-# Members pass their trials also if the cluster holds their release back. Before a manual activation, every member is asked,
+# Members pass their trials also if the cluster holds their release back. Before a manual activation, every member must answer,
 # because each has tried the migration on the state at its own start, and so may have other warnings.
 await_release() {
   if [ -n "$skipped" ]; then
@@ -30,25 +30,29 @@ await_release() {
   fi
 
   reason='No member has finished its start. See their logs.'
-  awaits_activation=
   for _ in $(seq 60); do
     sleep 2
+    reports=
+    others=
     for member in "$@"; do
       answer=$(gate "$member" /release)
       case $answer in
         *200) printf 'The release is active.\n%s' "${answer%200}" && return 0 ;;
-        *202) printf '%s: %s' "$member" "${answer%202}" && awaits_activation=yes ;;
+        *202) reports="$reports$member: ${answer%202}" && continue ;;
         *409) reason=${answer%409} && break 2 ;;
         starting*) ;;
         *503) reason=${answer%503} ;;
       esac
+      others="$others $member"
     done
 
-    if [ -n "$awaits_activation" ]; then
+    if [ -z "$others" ]; then
+      printf '%s' "$reports"
       echo 'The release is deployed, and awaits activation, which cannot be undone. Check the warnings of every member, and then run:'
       echo "  $activation_command"
       return 0
     fi
+    [ -z "$reports" ] || reason="Do not activate it yet, because these members are not ready for that:$others. See their logs."
   done
   printf 'The release is deployed, but is not active. See "dsys raft status".\n%s\n' "$reason" >&2
   exit 1
