@@ -206,14 +206,14 @@ describe('a long counterexample', () => {
     const { out } = await check(twoHolders);
     expect(out.length).toBeLessThan(1_500);
     expect(out).toMatch(
-      /process 2 {2}acquire.*┤\n {2}process 3 {2}acquire.*can’t come next\n {2}… and 792 other operations/,
+      /process 2 {2}acquire.*┤\n {2}process 3 {2}acquire.*can’t come next\n {2}… and 392 other operations/,
     );
     expect(out).toContain('These can come first: 396 operations, then acquire');
   });
 
   test('is complete in JSON', async () => {
     const { operations, prefix, refused } = JSON.parse((await check(twoHolders, '--json')).out);
-    expect([operations.length, prefix.length, refused]).toEqual([802, 401, [401]]);
+    expect([operations.length, prefix.length, refused]).toEqual([402, 401, [401]]);
   });
 
   test('is summarized in HTML', async () => {
