@@ -81,7 +81,8 @@ export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
     xxh64Lanes(key, out);
   } else if (isUint8Array(key)) {
     checkOut(out, 2);
-    ofRange(key, 0, key.length, out, 0, 0);
+    // Reading `length` here crashes Node.js 20. See `key.ts`.
+    ofRange(key, 0, key.byteLength, out, 0, 0);
   } else if (isHashedKey(key)) {
     checkOut(out, 2);
     out[0] = key.low;

@@ -17,6 +17,11 @@
  * This package reads strings with `String.prototype.charCodeAt.call(key, i)`, and reads `key.length` outside of loops.
  * V8 represents literals, concatenations, slices and two-byte strings differently. Once `key.charCodeAt(i)` has seen
  * five representations, the lookup is megamorphic and the call is no longer inlined, which is four times as slow.
+ *
+ * A function that reads `key.length` of a string must read `key.byteLength` of a byte array. Within one function, V8
+ * shares the type feedback of all reads of `key.length`. If it has seen both types, the optimizing compiler of Node.js
+ * 20 can read a string's length before it has checked that the key is not a small integer, and the process dies of
+ * SIGSEGV. Reading `length` through a local alias does not prevent that. Node.js 22 and later are not affected.
  */
 
 import { withCode } from '../errors.js';

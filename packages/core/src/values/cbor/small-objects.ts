@@ -40,7 +40,8 @@ class Sizer extends Walker {
 
     const kind = this.kindOf(value);
     if (kind === 'Uint8Array') {
-      this.stepsLeft -= (value as Uint8Array).length;
+      // Reading `length` here could crash Node.js 20. See `keys/key.ts` in `@dsys/hash`.
+      this.stepsLeft -= (value as Uint8Array).byteLength;
     } else if (this.wide.has(value)) {
       this.stepsLeft = -1;
     } else if (kind === 'registered') {
