@@ -231,4 +231,12 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     killedBy: PACKED,
   },
+  {
+    id: 'C28',
+    sentence: 'A top-k list counts every key of a reused buffer as the last one.',
+    file: 'src/top-k/base-top-k.ts',
+    find: 'chunk.push(new Uint8Array(key));',
+    replace: 'chunk.push(key);',
+    killedBy: ['test/top-k-iterators.test.ts'],
+  },
 ];
