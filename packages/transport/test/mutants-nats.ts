@@ -1,6 +1,7 @@
 import type { Mutant } from '@dsys/mutation-kit';
 
 const NATS = ['test/nats/nats.test.ts'];
+const FULL_SOCKET = ['test/nats/full-socket.test.ts'];
 
 /** Mutants that inject typical bugs of broker-based transports. */
 export const mutantsOfNats: readonly Mutant[] = [
@@ -85,7 +86,7 @@ export const mutantsOfNats: readonly Mutant[] = [
     file: 'src/nats/transport.ts',
     find: 'if (this.isLeaving) return this.watchOfBroker.start(connection);',
     replace: 'if (this.isLeaving) return;',
-    killedBy: ['test/nats/full-socket.test.ts'],
+    killedBy: FULL_SOCKET,
   },
   {
     id: 'NATS12',
@@ -94,5 +95,45 @@ export const mutantsOfNats: readonly Mutant[] = [
     find: 'if (!this.isDenied) this.parts.reachability.clear();',
     replace: 'this.parts.reachability.clear();',
     killedBy: ['test/nats/denied-publish.test.ts'],
+  },
+  {
+    id: 'NATS13',
+    sentence: 'A shared connection is closed when the function returns it again.',
+    file: 'src/nats/transport.ts',
+    find: 'if (connection === this.connection) {',
+    replace: 'if (connection === undefined) {',
+    killedBy: FULL_SOCKET,
+  },
+  {
+    id: 'NATS14',
+    sentence: 'A client that has recovered is replaced.',
+    file: 'src/nats/transport.ts',
+    find: 'if (this.hub.isClosed || this.isConnected) return await',
+    replace: 'if (this.hub.isClosed) return await',
+    killedBy: FULL_SOCKET,
+  },
+  {
+    id: 'NATS15',
+    sentence: 'A connection that arrives after close() stays open.',
+    file: 'src/nats/transport.ts',
+    find: 'if (this.hub.isClosed || this.isConnected) return await',
+    replace: 'if (this.isConnected) return await',
+    killedBy: FULL_SOCKET,
+  },
+  {
+    id: 'NATS16',
+    sentence: 'A stuck client stays open after its replacement.',
+    file: 'src/nats/transport.ts',
+    find: 'this.connection?.close().catch(() => undefined);',
+    replace: '',
+    killedBy: FULL_SOCKET,
+  },
+  {
+    id: 'NATS17',
+    sentence: 'The function is called again while a call is pending.',
+    file: 'src/nats/transport.ts',
+    find: 'this.isConnecting = true;',
+    replace: '',
+    killedBy: FULL_SOCKET,
   },
 ];

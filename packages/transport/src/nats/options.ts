@@ -6,13 +6,13 @@ import type { NatsConnectionLike } from './connection.js';
 /** Options of {@link openNats}. */
 export interface NatsOptions extends PipedOptions {
   /**
-   * A NATS connection, or a function that creates one. If you pass a connection, you must close it. If you pass a
-   * function, the transport closes the connection, and calls the function again if the connection closes permanently.
+   * A NATS connection, or a function that creates a new connection. If you pass a connection, you must close it. If you
+   * pass a function, the transport closes each connection that it returns, so do not use those for other messages.
    * Configure unlimited reconnects with `maxReconnectAttempts: -1`.
    *
-   * Prefer a function, because the transport cannot replace a connection that you pass. Even with unlimited reconnects,
-   * the client closes permanently after two authentication errors in a row, and you must then restart the node. It also
-   * cannot leave a frozen broker while its socket is full.
+   * Prefer a function, because the transport then replaces a client that cannot recover. Even with unlimited reconnects,
+   * the client closes permanently after two authentication errors in a row. It also cannot leave a frozen broker while
+   * its socket is full. Such a client stays open until the function has returned a different connection.
    */
   readonly connection: NatsConnectionLike | (() => NatsConnectionLike | Promise<NatsConnectionLike>);
   /**

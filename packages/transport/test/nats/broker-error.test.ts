@@ -60,7 +60,7 @@ test('the error that closes a supplied connection is named, with the remedy', as
   await connection.close(REFUSAL);
   await network.pass(5000);
   expect(a.warnings()).toMatchObject([
-    { detail: expect.stringMatching(/Authorization Violation.*permanently.*restart this node.*pass a function/) },
+    { detail: expect.stringMatching(/Authorization Violation.*permanently.*restart this node.*creates a new/) },
   ]);
 });
 
