@@ -124,6 +124,19 @@ test('activate() on one shard migrates all, or names the shard that cannot', asy
   expect(await run(member(0).activate())).toMatchObject({ stateVersion: 2 });
 });
 
+test('a command that only one shard has activated is rejected on the other, with a remedy that works', async () => {
+  const { db, run, deploy, member } = await rollout({ activation: 'manual' });
+  const next = { ...bank, commands: { ...bank.commands, touch: () => 'touched' } };
+  for (const shard of [0, 1]) await deploy(shard, next);
+  await run(member(0).activate());
+  const touch = () => run(db.as(next).at('bob').touch());
+  await expect(touch()).rejects.toThrow(/"touch" is not active yet.*On shards.*member of each shard.*activate\(\)/);
+  expect(member(1).status().release!.pending!.commands).toHaveProperty('touch');
+
+  await run(member(1).activate());
+  expect(await touch()).toBe('touched');
+});
+
 test('a migration that awaits its activation warns with where to call activate(), and that call ends the warning', async () => {
   const { run, advance, deploy, untilWarning, untilMigrated, member, warnings } = await rollout({
     activation: 'manual',

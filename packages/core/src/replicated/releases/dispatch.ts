@@ -56,7 +56,10 @@ export class Dispatch {
     return wanted.version;
   }
 
-  /** Explains why a call is rejected. */
+  /**
+   * Explains why a call is rejected. The text is a replicated result, and its length can decide where a batch ends, so it
+   * must not change. Add advice in `withHint` instead.
+   */
   rejectionOf(kind: Kind, callee: Callee): string {
     const { name, signature } = callee;
     const subject = `The ${kind === 'commands' ? 'command' : 'query'} "${name.slice(0, 100)}"`;
