@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { stallsWithoutPreVote } from '../src/lasting/known-stalls.js';
+import { hasKnownStall, stallsWithoutPreVote } from '../src/lasting/known-stalls.js';
 
 test.each([
   ['a slow majority and one fast disk', false, [900, 200, 900], true],
@@ -13,4 +13,31 @@ test.each([
   const flushUs = Object.fromEntries(core.map((id, i) => [id, 1_000 * flushesMs[i]]));
   const drawn = new Map([['start.nodeOptions.preVote', new Set([preVote])]]);
   expect(stallsWithoutPreVote({ core, outside: [], faults: [], flushUs, idleUs: null }, { drawn })).toBe(expected);
+});
+
+const cut = (node, ...peers) => ({ kind: 'partial-links', node, peers });
+const fault = (kind, node) => ({ kind, node });
+const FULL = fault('full-disk', 'n5');
+
+test.each([
+  ['a majority that needs a full disk', 5, [cut('n4', 'n1', 'n2'), FULL], true],
+  ['a majority that needs a hung disk', 5, [cut('n4', 'n1', 'n2'), fault('hung-disk', 'n5')], true],
+  ['a majority that needs a slow disk', 5, [cut('n4', 'n1', 'n2'), fault('slow-disk', 'n5')], false],
+  ['a majority without the full disk', 5, [cut('n4', 'n1'), FULL], false],
+  ['no majority even with the full disk', 5, [cut('n4', 'n1', 'n2', 'n3'), FULL], false],
+  ['no link to the full disk', 5, [cut('n4', 'n1', 'n2', 'n5'), FULL], false],
+  ['links that come back', 5, [{ ...cut('n4', 'n1', 'n2'), kind: 'flapping' }, FULL], false],
+  ['half of the members without the full disk', 6, [cut('n6', 'n1', 'n2'), FULL], true],
+  ['two faulty disks', 7, [cut('n7', 'n1', 'n2', 'n3'), FULL, fault('hung-disk', 'n6')], true],
+  ['a third member that helps', 7, [cut('n7', 'n1', 'n2'), FULL, cut('n6', 'n1')], false],
+  ['a third member without a link to the leader', 7, [cut('n7', 'n1', 'n2'), FULL, cut('n6', 'n7')], true],
+  ['a third member that is dead', 7, [cut('n7', 'n1', 'n2'), FULL, fault('dead', 'n6')], true],
+  ['a third member that only sends', 7, [cut('n7', 'n1', 'n2'), FULL, fault('send-only', 'n6')], true],
+  ['a third member that only receives', 7, [cut('n7', 'n1', 'n2'), FULL, fault('receive-only', 'n6')], true],
+])('hasKnownStall with cut links and %s', (_, size, faults, expected) => {
+  const outside = faults.map(({ node }) => node);
+  const core = Array.from({ length: size }, (_, i) => `n${i + 1}`).filter((id) => !outside.includes(id));
+  const plan = { core, outside, faults, flushUs: {}, idleUs: null };
+  expect(hasKnownStall(plan, { hasElections: true })).toBe(expected);
+  expect(hasKnownStall(plan, {})).toBe(false);
 });
