@@ -19,6 +19,7 @@ describe.each([
   ['no items', { expected: 0 }, 'expected must be a positive integer, got 0'],
   ['a negative item count', { expected: -1 }, 'expected must be a positive integer, got -1'],
   ['half an item', { expected: 0.5 }, 'expected must be a positive integer, got 0.5'],
+  ['a bigint', { expected: 5000n }, 'expected must be a positive integer, got 5000n'],
   ['NaN items', { expected: Number.NaN }, 'expected must be a positive integer, got NaN'],
   ['an unknown layout', { layout: 'cuckoo' }, "layout must be 'auto', 'split-block' or 'classic', got \"cuckoo\""],
   [

@@ -73,6 +73,7 @@ const badOption = <E extends Error>(error: E, option: string): E & BadOption =>
  * and objects are shown only by type.
  */
 export function mustBe(what: string, expected: string, value: unknown): string {
+  // This text must not change. Replicated commands throw it, and an old log must replay to the same results.
   const shown =
     typeof value === 'string' ? JSON.stringify(value.slice(0, 40)) : Object(value) === value ? typeof value : value;
   return `${what} must be ${expected}, got ${String(shown)}`;

@@ -12,7 +12,14 @@
  *     classic        4.8      9.6      14.4     19.2
  *     split-block    6.0      10.5     16.9     26.3
  */
-import { type OptionNames, outOfRange, requireOptions, resolveOptions, type UnknownOptionPolicy } from '@dsys/codec';
+import {
+  mustBe,
+  type OptionNames,
+  outOfRange,
+  requireOptions,
+  resolveOptions,
+  type UnknownOptionPolicy,
+} from '@dsys/codec';
 import { BLOCK_WORDS } from '../layouts/split-block.js';
 
 /** The layout of a key's bits: all in one block of 256 bits, as in Parquet, or anywhere in the filter. */
@@ -73,10 +80,17 @@ export function planBloomFilter(options: ItemOptions): BloomPlan {
   return computePlan(resolveOptions('planBloomFilter', options, ITEM_OPTIONS, SIZING_POLICY));
 }
 
+/** `mustBe` prints a bigint like a number, so its message would seem to refuse a positive integer. */
+function invalidExpected(expected: unknown): RangeError {
+  const suffix = typeof expected === 'bigint' ? 'n' : '';
+  const message = `${mustBe('expected', 'a positive integer', expected)}${suffix}`;
+  return Object.assign(new RangeError(message), { code: 'bad-option', option: 'expected' });
+}
+
 /** {@link planBloomFilter} without the check of option names, which `/lean` omits. */
 export function computePlan(options: ItemOptions): BloomPlan {
   const { expected, falsePositiveRate, layout = 'auto' } = requireOptions(options);
-  if (!(Number.isSafeInteger(expected) && expected >= 1)) throw outOfRange('expected', 'a positive integer', expected);
+  if (!(Number.isSafeInteger(expected) && expected >= 1)) throw invalidExpected(expected);
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1)) {
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
   }
