@@ -17,12 +17,14 @@ test.each([
 
 const cut = (node, ...peers) => ({ kind: 'partial-links', node, peers });
 const fault = (kind, node) => ({ kind, node });
+const slowDisk = (flushUs) => ({ kind: 'slow-disk', node: 'n5', flushUs });
 const FULL = fault('full-disk', 'n5');
 
 test.each([
   ['a majority that needs a full disk', 5, [cut('n4', 'n1', 'n2'), FULL], true],
   ['a majority that needs a hung disk', 5, [cut('n4', 'n1', 'n2'), fault('hung-disk', 'n5')], true],
-  ['a majority that needs a slow disk', 5, [cut('n4', 'n1', 'n2'), fault('slow-disk', 'n5')], false],
+  ['a majority that needs a slow disk', 5, [cut('n4', 'n1', 'n2'), slowDisk(10_500_000)], false],
+  ['a majority that needs a very slow disk', 5, [cut('n4', 'n1', 'n2'), slowDisk(12_000_000)], true],
   ['a majority without the full disk', 5, [cut('n4', 'n1'), FULL], false],
   ['no majority even with the full disk', 5, [cut('n4', 'n1', 'n2', 'n3'), FULL], false],
   ['no link to the full disk', 5, [cut('n4', 'n1', 'n2', 'n5'), FULL], false],
