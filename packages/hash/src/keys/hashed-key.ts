@@ -81,8 +81,9 @@ export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
     xxh64Lanes(key, out);
   } else if (isUint8Array(key)) {
     checkOut(out, 2);
-    // Reading `length` here crashes Node.js 20. See `key.ts`.
-    ofRange(key, 0, key.byteLength, out, 0, 0);
+    // Writing `key.length` here crashes Node.js 20. See `key.ts`.
+    const { length } = key;
+    ofRange(key, 0, length, out, 0, 0);
   } else if (isHashedKey(key)) {
     checkOut(out, 2);
     out[0] = key.low;

@@ -18,10 +18,11 @@
  * V8 represents literals, concatenations, slices and two-byte strings differently. Once `key.charCodeAt(i)` has seen
  * five representations, the lookup is megamorphic and the call is no longer inlined, which is four times as slow.
  *
- * A function that reads `key.length` of a string must read `key.byteLength` of a byte array. Within one function, V8
- * shares the type feedback of all reads of `key.length`. If it has seen both types, the optimizing compiler of Node.js
- * 20 can read a string's length before it has checked that the key is not a small integer, and the process dies of
- * SIGSEGV. Reading `length` through a local alias does not prevent that. Node.js 22 and later are not affected.
+ * A function that reads `key.length` of a string must not also read it of a byte array. V8 shares the type feedback of
+ * such reads within a function. The optimizing compiler of Node.js 20 can then read a string's length before it has
+ * checked that the key is not a small integer, and the process dies of SIGSEGV. For the array, read `key.byteLength`, or
+ * write `const { length } = key`, which has separate feedback and is faster. A local alias does not prevent the crash,
+ * and neither does a small function once a minifier has inlined it.
  */
 
 import { withCode } from '../errors.js';
