@@ -235,8 +235,8 @@ export const mutants: readonly Mutant[] = [
     id: 'C28',
     sentence: 'A top-k list counts every key of a reused buffer as the last one.',
     file: 'src/top-k/base-top-k.ts',
-    find: 'chunk.push(new Uint8Array(key));',
-    replace: 'chunk.push(key);',
+    find: 'needsCopy ? new Uint8Array(key) : key',
+    replace: 'key',
     killedBy: ['test/top-k-iterators.test.ts'],
   },
 ];
