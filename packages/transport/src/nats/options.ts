@@ -7,8 +7,8 @@ import type { NatsConnectionLike } from './connection.js';
 export interface NatsOptions extends PipedOptions {
   /**
    * A NATS connection, or a function that creates a new connection. If you pass a connection, you must close it. If you
-   * pass a function, the transport closes each connection that it returns, so do not use those for other messages.
-   * Configure unlimited reconnects with `maxReconnectAttempts: -1`.
+   * pass a function, the transport closes the connections that the function returns, so do not use them for other
+   * messages. Configure unlimited reconnects with `maxReconnectAttempts: -1`.
    *
    * Prefer a function, because the transport then replaces a client that cannot recover. Even with unlimited reconnects,
    * the client closes permanently after two authentication errors in a row. It also cannot leave a frozen broker while
