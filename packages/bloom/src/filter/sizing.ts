@@ -80,7 +80,10 @@ export function planBloomFilter(options: ItemOptions): BloomPlan {
   return computePlan(resolveOptions('planBloomFilter', options, ITEM_OPTIONS, SIZING_POLICY));
 }
 
-/** `mustBe` prints a bigint like a number, so its message would seem to refuse a positive integer. */
+/**
+ * Adds the `n` of a bigint, without which the message seems to refuse a positive integer. `mustBe` cannot add it, because
+ * its text reaches the results of replicated commands. Those must not size a filter by its items.
+ */
 function invalidExpected(expected: unknown): RangeError {
   const suffix = typeof expected === 'bigint' ? 'n' : '';
   const message = `${mustBe('expected', 'a positive integer', expected)}${suffix}`;
