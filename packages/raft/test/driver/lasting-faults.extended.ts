@@ -1,7 +1,9 @@
+import { lastingFaultsSystem, logNodes } from '@dsys/scenario-kit/lasting';
 import { expectProgress } from '@dsys/scenario-kit/seeds';
 import { simulateService } from '@dsys/sim';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { systems } from '../../sim/lasting.systems.js';
+import { RaftNode } from '../../src/driver/index.js';
 
 test('R51: RaftNode keeps working while faults last', { timeout: 600_000 }, async () => {
   await expectProgress(systems['raft-lasting']!, 100);
@@ -12,4 +14,26 @@ test('raft-lasting waits for a refusal that slow disks delay by more than two mi
   const { violation, virtualUs } = await simulateService(system, { ...options, seed: 70193554 });
   expect(violation).toBeNull();
   expect(virtualUs).toBeGreaterThan(160_000_000);
+});
+
+describe('if a hung learner forwards writes, but serves no read', () => {
+  const seed = 121000038;
+
+  test('raft-lasting sends the reads to other members', async () => {
+    const { system, options } = systems['raft-lasting']!;
+    expect((await simulateService(system, { ...options, seed })).violation).toBeNull();
+  });
+
+  test('raft-lasting still reports a stall if no member serves a read', async () => {
+    const subject = logNodes(RaftNode, systems['raft-lasting']!.judge);
+    const { system, options } = lastingFaultsSystem('no-reads', {
+      ...subject,
+      async startMember(machine) {
+        const handle = await subject.startMember(machine);
+        const get = async (key) => (machine.cluster.lastingSinceMs === null ? handle.get(key) : { type: 'fail' });
+        return { ...handle, get };
+      },
+    });
+    expect((await simulateService(system, { ...options, seed })).violation?.detail).toMatch(/^No "get" succeeded/);
+  });
 });
