@@ -10,6 +10,7 @@ export { RUN as options, SHOW as show } from './cluster.js';
 const releases = mockUpgrade({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })) });
 const older = withChanges(releases.older);
 const newer = withChanges(releases.newer);
+export const RELEASES = { older, newer };
 
 const VERSION_2_DELIVERED = 'a message of version 2 is delivered';
 const KEPT = 'a record of version 2 is written';
