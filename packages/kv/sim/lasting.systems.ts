@@ -23,6 +23,7 @@ const store: Subject = {
   scaleUs: 1_000_000,
   steps: ['restart', 'add voter', 'promote', 'promote a broken learner', 'move', 'remove'],
   hasElections: true,
+  admitsDisks: true,
   judge: (history) => linearizable(history, keyValue),
 };
 

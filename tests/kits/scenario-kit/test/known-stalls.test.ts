@@ -43,3 +43,14 @@ test.each([
   expect(hasKnownStall(plan, { hasElections: true })).toBe(expected);
   expect(hasKnownStall(plan, {})).toBe(false);
 });
+
+test.each([
+  ['a service that adds members', true, ['s1', 's2'], 480_000, true],
+  ['a shorter lag', true, ['s1', 's2'], 479_999, false],
+  ['no membership change', true, [], 480_000, false],
+  ['a node class', false, ['s1', 's2'], 480_000, false],
+])('hasKnownStall with a member that is far behind, and %s', (_, admitsDisks, spares, lagUs, expected) => {
+  const faults = [{ kind: 'far-behind', node: 'n3', lagUs }];
+  const plan = { core: ['n1', 'n2', ...spares], outside: ['n3'], faults, flushUs: {}, idleUs: null };
+  expect(hasKnownStall(plan, { hasElections: true, admitsDisks })).toBe(expected);
+});

@@ -96,5 +96,6 @@ export const replicatedTexts = (protocol: ServiceProtocol<ServiceNode>, judge: J
   scaleUs: 500_000,
   steps: ['restart', 'add voter', 'promote', 'promote a broken learner', 'move', 'remove'],
   hasElections: true,
+  admitsDisks: true,
   judge,
 });
