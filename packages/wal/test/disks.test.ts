@@ -1,13 +1,26 @@
-/** Power failures and full disks on real file systems. */
+/** Power failures, full disks and other limits on real file systems. */
 
-import { spawnSync } from 'node:child_process';
-import { closeSync, lstatSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeWith, type FileSystemKind, LoopDisk, MKFS, MOUNTS } from '@dsys/machine-kit';
-import { afterAll, afterEach, expect, test } from 'vitest';
+import { describeWith, type FileSystemKind, LoopDisk, MKFS, MOUNTS, POSIX, testWith } from '@dsys/machine-kit';
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { openLog } from '../src/file/index.js';
+import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
+import { writeRestoredLog } from '../src/file/restore.js';
 import { acquireLock as acquireReleased } from './released-lock.js';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-disks-'));
@@ -134,3 +147,97 @@ for (const kind of KINDS)
         expect(readdirSync(folder)).not.toContain('lock');
       });
   });
+
+describeWith([MOUNTS, MKFS.btrfs], 'under a btrfs quota', () => {
+  /** Returns a subvolume, and a function that sets its quota. */
+  function volumeWithQuota(size: string) {
+    const btrfs = (...args: string[]) => execFileSync('btrfs', args, { stdio: 'ignore' });
+    const disk = keep(new LoopDisk(root, 'btrfs'));
+    const volume = join(disk.folder, 'volume');
+    const setQuota = (to: string) => btrfs('qgroup', 'limit', to, volume);
+    btrfs('quota', 'enable', disk.folder);
+    btrfs('subvolume', 'create', volume);
+    setQuota(size);
+    return { volume, setQuota };
+  }
+
+  test('appends fail with log-full, and resume once the quota is raised', { tags: 'extended' }, async () => {
+    const { volume, setQuota } = volumeWithQuota('20M');
+    const folder = join(volume, 'log');
+    const log = await openLog(folder, SMALL);
+    const expected: string[] = [];
+    async function append(): Promise<void> {
+      const record = text(200_000, expected.length);
+      await log.append([record]);
+      expected.push(record.toString());
+    }
+    async function fillQuota(): Promise<void> {
+      for (;;) await append();
+    }
+    await expect(fillQuota()).rejects.toMatchObject({ code: 'log-full' });
+    expect(log.status().state).toBe('open');
+
+    setQuota('200M');
+    await append();
+    await log.close();
+    const again = await openLog(folder);
+    expect(await contents(again)).toEqual(expected);
+    await again.close();
+  });
+
+  test('a new log fails with log-full, which mentions quotas', { tags: 'extended' }, async () => {
+    const { volume } = volumeWithQuota('1K');
+    await expect(openLog(join(volume, 'data/log'), SMALL)).rejects.toMatchObject({
+      code: 'log-full',
+      message: expect.stringContaining('quotas'),
+    });
+  });
+});
+
+describeWith([MOUNTS], 'on a tmpfs', () => {
+  function mountWith(options: string): string {
+    const folder = mkdtempSync(join(root, 'tmpfs-'));
+    execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', folder]);
+    onTestFinished(() => void execFileSync('umount', ['--lazy', folder]));
+    return folder;
+  }
+
+  test.each(['log', 'data/guests/log'])('a new or restored log in a read-only %s fails with EROFS', async (path) => {
+    const folder = join(mountWith('ro'), path);
+    await expect(openLog(folder, SMALL)).rejects.toMatchObject({ code: 'EROFS' });
+    await expect(writeRestoredLog(folder, async () => undefined)).rejects.toMatchObject({ code: 'EROFS' });
+  });
+
+  test('without free inodes, a start fails with log-full, which mentions them, and leaves no unhandled rejection', async () => {
+    const disk = mountWith('nr_inodes=32');
+    const folder = join(disk, 'log');
+    await (await openLog(folder, SMALL)).close();
+    expect(() => {
+      for (let i = 0; ; i++) writeFileSync(join(disk, `filler-${i}`), '');
+    }).toThrow('ENOSPC');
+
+    // The lock's symbolic link fails while its draft is still being removed.
+    const makeSymlink = vi.fn(nodeFiles.makeSymlink);
+    async function remove(path: string): Promise<void> {
+      await Promise.allSettled(makeSymlink.mock.results.map(({ value }) => value));
+      return nodeFiles.remove(path);
+    }
+    const onUnhandled = vi.fn();
+    process.on('unhandledRejection', onUnhandled);
+    onTestFinished(() => void process.off('unhandledRejection', onUnhandled));
+
+    await expect(acquireLock({ ...nodeFiles, makeSymlink, remove }, folder, { takeOver: false })).rejects.toMatchObject(
+      {
+        code: 'log-full',
+        message: expect.stringContaining('inodes'),
+      },
+    );
+    expect([makeSymlink.mock.calls.length, onUnhandled.mock.calls]).toEqual([1, []]);
+  });
+});
+
+testWith([POSIX], 'a log behind a dangling symbolic link fails with ENOENT', async () => {
+  const link = join(root, 'dangling');
+  symlinkSync(join(root, 'unmounted'), link);
+  await expect(openLog(link, SMALL)).rejects.toMatchObject({ code: 'ENOENT' });
+});

@@ -43,7 +43,10 @@ export async function writeRestoredLog<T>(
   const written: string[] = [];
   try {
     for (const path of missing.toReversed()) {
-      await mkdir(path, { recursive: true, mode: path === folder ? 0o700 : 0o777 });
+      // With `recursive`, Node.js would report a read-only file system as `ENOENT`.
+      await mkdir(path, { mode: path === folder ? 0o700 : 0o777 }).catch((error: unknown) => {
+        if (errorCode(error) !== 'EEXIST') throw error;
+      });
     }
 
     // Only one of two concurrent restores creates the draft. A node that has locked the directory first is seen next.
