@@ -1,5 +1,5 @@
 /** The NATS client cannot leave a frozen broker while its socket is full. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { VirtualNetwork } from '../virtual-network.js';
 
 const STUCK = [{ detail: expect.stringMatching(/not responding.*unsent data.*Restart.*creates a new connection/) }];
@@ -73,6 +73,18 @@ test('a stuck client is kept while the function fails, and its recovery ends the
   const callsBefore = calls;
   await recover();
   expect([calls, states(), a.warnings()]).toEqual([callsBefore, ['open'], []]);
+});
+
+test('close() resolves although a stuck client never closes, as over a WebSocket', async () => {
+  const { network, a, client } = await frozenPair({ connectAgain: (first) => first });
+  const close = vi.spyOn(client, 'close').mockReturnValueOnce(new Promise(() => {}));
+  await network.pass(30_000);
+
+  const onClosed = vi.fn();
+  void a.close().then(onClosed);
+  await network.pass(1500);
+  expect(close).toHaveBeenCalled();
+  expect(onClosed).toHaveBeenCalled();
 });
 
 test('a connection that can leave its broker is kept, also at the next freeze', async () => {
