@@ -102,9 +102,12 @@ describe('dsys distinct', () => {
   );
 
   testWith([POSIX], 'overwriting a file preserves its permissions', async () => {
-    chmodSync(file('own.top', ''), 0o600);
-    await dsys(['top', '--out', at('own.top')], { stdin: 'a\n' });
-    expect(statSync(at('own.top')).mode & 0o777).toBe(0o600);
+    // The usual umasks remove bits of the last two.
+    for (const mode of [0o600, 0o664, 0o666]) {
+      chmodSync(file('own.top', ''), mode);
+      await dsys(['top', '--out', at('own.top')], { stdin: 'a\n' });
+      expect(statSync(at('own.top')).mode & 0o777).toBe(mode);
+    }
   });
 
   test('the lower bound never exceeds the number of lines', async () => {
