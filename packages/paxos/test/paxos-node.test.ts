@@ -43,6 +43,15 @@ async function begin(options: PaxosNodeOptions, how: 'bootstrap' | 'restart' = '
 }
 
 describe('a decision', () => {
+  test('that was proposed as a Buffer stays the same if callers overwrite their copies', async () => {
+    const node = await begin(partsOf('n1', undefined, undefined, { acceptors: ['n1'] }));
+    node.on('chosen', ({ value }) => value.fill(1));
+    (await node.propose(Buffer.from('hello'))).fill(2);
+    (await node.decided()).fill(3);
+    node.status().decision!.fill(4);
+    expect(textOf(await node.decided())).toBe('hello');
+  });
+
   test('is reached while one acceptor has a full disk and another a slow one', async () => {
     const clock = new ManualClock();
     const [network, full] = [memoryNetwork(), new MemoryDisk()];

@@ -75,6 +75,13 @@ test('modifying or transferring a result does not affect the register or later c
   }
 });
 
+test('overwriting the result of a get does not affect a value that was set as a Buffer', async () => {
+  const nodes = await three();
+  await nodes[0].set('a', Buffer.from('ab'));
+  for (const node of nodes) ((await node.get('a')) as { value: Uint8Array }).value.fill(1);
+  for (const node of nodes) expect(shown(await node.get('a'))).toBe('applied ab');
+});
+
 test('add accepts only decimal integers within the safe range', async () => {
   const [node] = await three();
   await node.set('a', bytes('many'));
