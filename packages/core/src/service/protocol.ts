@@ -1,4 +1,5 @@
 /** The part of a consensus protocol that a service uses. `RaftNode` and `MultiPaxosNode` both provide it. */
+import { outOfRange } from '@dsys/codec';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CallOptions } from '../driver/requests/admission.js';
@@ -117,6 +118,8 @@ export interface ServiceNodeOptions {
 export interface ServiceProtocol<N extends ServiceNode> {
   /** @internal The CLI's command family, unless it is `raft`. */
   readonly family?: string;
+  /** @internal Maximum number of characters in a member's address, if the protocol allows fewer than a service does. */
+  readonly maxAddressLength?: number;
   /** Starts an initial member on empty storage. */
   bootstrap(options: ServiceNodeOptions): Promise<N>;
   /** Starts a node on empty storage, to be added by the leader. */
@@ -129,4 +132,11 @@ export interface ServiceProtocol<N extends ServiceNode> {
 export function configuredMembers(node: Pick<ServiceNode, 'status'>): ConfiguredMember[] {
   const { voters = [], learners = [] } = node.status().members ?? {};
   return [...voters, ...learners];
+}
+
+/** Throws if a protocol would refuse this address in its configuration, so that the member could never join. */
+export function checkAddressLength(option: string, address: string, maxLength: number | undefined): void {
+  if (maxLength !== undefined && address.length > maxLength) {
+    throw outOfRange(option, `at most ${maxLength} characters`, address.length);
+  }
 }

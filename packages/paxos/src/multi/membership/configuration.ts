@@ -73,6 +73,8 @@ export interface MembersInput {
 
 export const MAX_MEMBERS = 100;
 export const MAX_ADDRESS_BYTES = 256;
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
+export const MAX_ADDRESS_LENGTH: number = Math.floor(MAX_ADDRESS_BYTES / 3);
 
 /**
  * Validates and sorts a configuration, and hashes its voters and quorums. Throws `RangeError`, `TypeError` or
@@ -112,10 +114,8 @@ function listed(option: string, members: readonly MemberInput[]): LogMember[] {
     }
 
     if (typeof address !== 'string') throw wrongType(`${at}.address`, 'a string', address);
-
-    // A UTF-16 code unit takes at most three bytes in UTF-8.
-    if (address.length * 3 > MAX_ADDRESS_BYTES) {
-      throw outOfRange(`${at}.address`, `at most ${Math.floor(MAX_ADDRESS_BYTES / 3)} characters`, address.length);
+    if (address.length > MAX_ADDRESS_LENGTH) {
+      throw outOfRange(`${at}.address`, `at most ${MAX_ADDRESS_LENGTH} characters`, address.length);
     }
     return { id: id as NodeId, incarnation, since, address };
   });
