@@ -78,7 +78,7 @@ export const COMMAND_ROWS = [
     const keep = ({ items }: Untyped) => items.push(new URL('https://example.com'));
     const db = await bench.start(withCommands({ keep }));
     await db.call.keep();
-    await bench.reported('warned', /items\[0\] cannot be serialized.*until a command removes this value/);
+    await bench.reported('warned', /items\[0\] cannot be serialized.*Correct the command/);
     await bench.deploy(withCommands({ keep, convert: (state: Untyped) => (state.items = state.items.map(String)) }));
     expect(await db.call.convert()).toEqual(['https://example.com/']);
     await bench.cluster.member('n1').snapshot();

@@ -80,7 +80,7 @@ export const PBFT_ROWS = [
     const db = await bench.start(withCommands({ keep: ({ items }: Untyped) => items.push(/a/) }));
     await db.call.keep();
     await db.call.add(1);
-    await bench.reported('repaired', /Correct the command, and restart all members/);
+    await bench.reported('repaired', /Correct the command .* and restart all members/);
     await bench.restartAll(withCommands({ keep: ({ items }: Untyped) => items.push('a') }));
     expect(await passCheckpoint(db)).toBe(4);
   }),
