@@ -26,6 +26,14 @@ const COLUMNS: Record<string, { sql: string; key: (i: number) => [ParquetType, P
   day: { sql: "DATE '2020-01-01' + (i % 3000)::INTEGER", key: (i) => ['INT32', 18_262 + (i % 3000)] },
 };
 
+/** Returns the function that Bloom's README prints. */
+function printedRecipe(): (file: Uint8Array, column: string, value: ParquetValue) => number[] {
+  const readme = readFileSync(new URL('../../../packages/bloom/README.md', import.meta.url), 'utf8');
+  const [, source] = /^export const groupsToSkip = (.*?)^```/ms.exec(readme)!;
+  const imports = { findParquetBloomFilters, parquetKey, readParquetBloomFilter };
+  return new Function(...Object.keys(imports), `return ${source}`)(...Object.values(imports));
+}
+
 describe('DuckDB', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dsys-duckdb-'));
   const path = join(folder, 'table.parquet');
@@ -76,6 +84,37 @@ describe('DuckDB', () => {
       );
       expect(theirs).toEqual(filters.map((filter) => (filter.has(parquetKey('INT32', value)) ? 0 : 1)));
     }
+  });
+
+  /** Writes a query's rows with DuckDB's default settings for filters. */
+  async function fileOf(query: string): Promise<Uint8Array> {
+    const written = join(folder, 'recipe.parquet');
+    await connection.run(`COPY (${query}) TO '${written}' (FORMAT parquet, ROW_GROUP_SIZE 2048)`);
+    return readFileSync(written);
+  }
+
+  test("the README's recipe skips no row group that lacks a filter, and none for a misspelt column", async () => {
+    const groupsToSkip = printedRecipe();
+    const file = await fileOf("SELECT 'c' || if(i < 2048, i % 3, i - 2048) AS customer FROM range(2060) t(i)");
+    expect(findParquetBloomFilters(file).map(({ rowGroup }) => rowGroup)).toEqual([0]);
+
+    expect(groupsToSkip(file, 'customer', 'c1')).toEqual([]);
+    expect(groupsToSkip(file, 'customer', 'c9')).toEqual([0]);
+    expect(groupsToSkip(file, 'custmer', 'c9')).toEqual([]);
+  });
+
+  const UUID = '6f1d2c3b-4a59-4687-9876-0123456789ab';
+  const NOON_MS = Date.UTC(2020, 0, 1, 12);
+  test.each([
+    [`'${UUID}'::UUID`, UUID, Buffer.from(UUID.replaceAll('-', ''), 'hex')],
+    ['20.00::DECIMAL(9, 2)', 20, 2000],
+    ["TIMESTAMP '2020-01-01 12:00:00'", NOON_MS, NOON_MS * 1_000],
+    ["TIME '00:00:01'", 1_000, 1_000_000],
+    ["'-0'::DOUBLE", 0, -0],
+  ])("the README's recipe finds %s only with the conversion that parquetKey states", async (sql, natural, stored) => {
+    const groupsToSkip = printedRecipe();
+    const file = await fileOf(`SELECT ${sql} AS value FROM range(2048)`);
+    expect([groupsToSkip(file, 'value', natural), groupsToSkip(file, 'value', stored)]).toEqual([[0], []]);
   });
 
   test('DuckDB uses a filter that we wrote into its file', async () => {

@@ -39,7 +39,20 @@ export const PARQUET_TYPES: readonly ParquetType[] = [
 export type ParquetValue = number | bigint | string | Uint8Array;
 
 /**
- * Encodes a column value as the key that Parquet's filters use. Pass a DATE as an INT32 of days since 1970.
+ * Encodes a column value as the key that Parquet's filters use.
+ *
+ * It knows only the column's physical type, so pass the value as the file stores it. A filter reports any other form
+ * as absent, without an error.
+ *
+ * | Column | Value to pass |
+ * | --- | --- |
+ * | DATE | The number of days since 1970 |
+ * | TIMESTAMP or TIME | An integer in the column's unit. DuckDB's default is microseconds, not milliseconds. |
+ * | UUID | Its 16 bytes, not its string |
+ * | DECIMAL stored as an integer | The unscaled integer, such as `2000` for 20.00 |
+ * | DECIMAL stored as bytes, as is pyarrow's default | The unscaled integer in big-endian two's complement, at the column's width |
+ * | FLOAT or DOUBLE | For zero, test both `0` and `-0`. For NaN, skip no row group, because its bits vary. |
+ * | INT96, INTERVAL or FLOAT16 | The stored bytes |
  *
  * @throws RangeError or TypeError if the value does not fit the type, or the type is BOOLEAN, which has no filters.
  * @example
