@@ -1,6 +1,6 @@
 /** Runs the example `hash-ring/move-stopped`, and the client in the guide "Add or remove a server", with other ports. */
 import { execFile } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { libketama } from '@dsys/hashring/compat';
@@ -172,6 +172,54 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     expected.set(created, ['late', -1]).delete(deleted);
     await expectMovedTo(after);
     expect(readdirSync(project).filter((name) => name.startsWith('move-'))).toEqual([]);
+  });
+
+  test('a server that has another URL in the new ring is refused', async () => {
+    const moveC = (code: string) => code.replace("before.with({ id: 'd'", "before.without('c').with({ id: 'c'");
+    const { move, before, expectMovedTo } = await prepare(moveC);
+    await expect(move('copy')).rejects.toThrow(
+      /Error: c cannot change its URL; .*the same URL in both rings.*a new ID/,
+    );
+    await expectMovedTo(before);
+  });
+
+  test('if a restart has lost the copies, clean keeps the originals, and recopy keeps newer writes', async () => {
+    const { fleet, move, before, after, expected, expectMovedTo } = await prepare();
+    await expect(move('recopy')).rejects.toThrow('no finished copy');
+    await move('copy');
+    const [written] = await fleet.keysOn('d');
+
+    await fleet.servers.d.process.restart();
+    await expect(move('clean')).rejects.toThrow(
+      /Error: d has restarted since the copy, and lacks key:\d+; .*run recopy/,
+    );
+    await expectMovedTo(before);
+
+    await fleet.servers.d.redis.hset(written, 'field', 'after the restart');
+    expected.set(written, ['after the restart', -1]);
+    await move('recopy');
+    await move('clean');
+    await expectMovedTo(after);
+  });
+
+  test.each([
+    ['an old owner', 'a', false],
+    ['the new owner', 'd', true],
+  ])('a key that the service has deleted stays deleted if %s restarts with its data', async (_, id, isRefused) => {
+    const { fleet, project, move, after, expected, expectMovedTo } = await prepare();
+    await move('copy');
+    const [deleted] = await fleet.keysOn('d');
+    await fleet.servers.d.redis.del(deleted);
+    expected.delete(deleted);
+
+    await fleet.servers[id].redis.save();
+    await fleet.servers[id].process.restart();
+    if (isRefused) {
+      await expect(move('clean')).rejects.toThrow(`lacks ${deleted};`);
+      rmSync(join(project, readdirSync(project).find((name) => name.endsWith('.runs'))!));
+    }
+    await move('clean');
+    await expectMovedTo(after);
   });
 
   test('with the edit that its README describes, it changes the dialect', async () => {
