@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { cluster } from '@dsys/chaos';
+import { openKv } from '@dsys/kv';
 import { ETCD, pathOf, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
+import { loadRoom } from '../hash-ring/rooms/room.js';
 import { run } from './example.js';
 
 const OUTPUT = [
@@ -36,6 +38,27 @@ testWith([ETCD], 'rooms: on a real etcd, a join, a rolling restart and kill -9 r
   });
   onTestFinished(() => system.close());
   expect(await run('hash-ring/rooms/main.ts', system.nodes.etcd.address)).toEqual(OUTPUT);
+});
+
+const GUARD = { key: 'owner', exists: false };
+
+test('rooms: nested names keep separate messages when they are loaded again, and plain names keep their keys', async () => {
+  const kv = await openKv();
+  onTestFinished(() => kv.close());
+  for (const number of [1, 2]) {
+    for (const name of ['team', 'team/dev', 'team%2Fdev', 'room-7', 'café 1']) {
+      expect(await (await loadRoom(kv, name, GUARD)).post(name)).toBe(number);
+    }
+  }
+  expect(await kv.count({ prefix: 'messages/' })).toBe(10);
+  for (const name of ['room-7', 'café 1']) expect(await kv.getText(`messages/${name}/000000000002`)).toBe(name);
+});
+
+test('rooms: a room is not loaded while its prefix has the keys of a nested room', async () => {
+  const kv = await openKv();
+  onTestFinished(() => kv.close());
+  await kv.put('messages/team/dev/000000000001', 'hello');
+  await expect(loadRoom(kv, 'team', GUARD)).rejects.toThrow('messages/team/dev/000000000001 is not a message of team');
 });
 
 test('rooms: the code that shares the rooms has at most 15 lines', () => {
