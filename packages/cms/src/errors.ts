@@ -23,7 +23,8 @@ export type CountMinErrorCode =
   | 'outside-window';
 
 /**
- * Thrown when an operation on a sketch is not possible. The sketch is unchanged.
+ * Thrown when an operation on a sketch is not possible. The sketch is unchanged, except that `addMany` may have added
+ * earlier keys.
  *
  * @example
  * ```ts

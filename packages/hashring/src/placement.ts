@@ -34,7 +34,10 @@ export interface Capabilities {
   readonly owners: boolean;
   /** The nodes that can be removed: any, or only the last one. */
   readonly removal: 'any' | 'last';
-  /** Whether keys move only to or from the node that changes. */
+  /**
+   * Whether keys move only to or from the node that changes. It is true for every `Ring`, but with unequal weights, that
+   * holds only if `dialect.independent` is true too.
+   */
   readonly minimal: boolean;
   /** Whether nodes own ranges of positions, which a migration plan needs. */
   readonly ranges: boolean;

@@ -14,7 +14,10 @@ export type DropReason =
   | 'closed'
   /** The frames arrived while no receiver was registered. */
   | 'no-receiver'
-  /** The frames arrived for a channel that is not open, or had no channel name. */
+  /**
+   * The frames arrived for a channel that is not open, or had no channel name. No built-in transport emits this reason:
+   * `Multiplexer.counters()` counts such frames.
+   */
   | 'unknown-channel'
   /** The frames were dropped by fault injection. */
   | 'lost';

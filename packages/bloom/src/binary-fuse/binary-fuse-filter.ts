@@ -43,8 +43,8 @@ const MAX_KEYS = 2 ** 28;
 /** Options for {@link BinaryFuseFilter.build}. */
 export interface FuseOptions {
   /**
-   * Fingerprint width in bits. 8 gives 9 bits per item and a false positive rate of 1/256. 16 gives 18 bits per item
-   * and a rate of 1/65,536.
+   * Fingerprint width in bits. 8 gives a false positive rate of 1/256. 16 gives a rate of 1/65,536, and takes twice
+   * the space.
    *
    * @defaultValue 8
    */
@@ -62,8 +62,9 @@ export interface FuseParts extends FuseShape {
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * An immutable filter for a set of keys that is known in advance. It needs 9 bits per item for a false positive rate of
- * 0.4 %, or 18 for 0.0015 %, where a Bloom filter needs 12 or 23. It has no false negatives.
+ * An immutable filter for a set of keys that is known in advance. It has no false negatives. With about a million keys,
+ * it needs 9 bits per item for a false positive rate of 0.4 %, or 18 for 0.0015 %, where a Bloom filter needs 12 or 23.
+ * Smaller sets need more than 9: 10.2 bits at 10,000 keys, 11.3 at 1,000, and 15.4 at 100.
  *
  * @example
  * ```ts

@@ -54,8 +54,8 @@ export interface ScalableOptions {
    */
   readonly initialCapacity?: number;
   /**
-   * Ratio of each layer's capacity to the previous layer's, 2 to 16. A higher value means fewer layers to search, but
-   * more unused space in the last one.
+   * Ratio of each layer's capacity to the previous layer's, an integer from 2 to 16. A higher value means fewer layers to
+   * search, but more unused space in the last one.
    *
    * @defaultValue 2
    */

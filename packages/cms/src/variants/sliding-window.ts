@@ -231,7 +231,7 @@ export class WindowedCountMin extends Printable {
    *
    * A later pane advances the window. The previous pane is ignored, because clocks differ slightly. An even earlier one
    * means that the clock was wrong, or that panes have become longer. The window then keeps its counts, and renumbers
-   * its panes so that the given one is the newest.
+   * its panes so that the given one is the newest. It drops the panes whose numbers would fall below 0.
    *
    * @param pane - A non-negative integer. Do not derive it from an event's timestamp, because a late event would make
    * counts expire early. Pass a late event's pane to {@link add} instead.

@@ -20,7 +20,8 @@ export interface ProposeOptions extends CallOptions {
   /**
    * Session that deduplicates retries, so that the command is applied at most once. The command must be the `bytes`
    * from `session.command(payload)`, and must be the same for every attempt on every node. The node marks the command
-   * as answered in the session.
+   * as answered only once it is applied. If you give up earlier, call `session.answered`, or the session stalls 1,024
+   * commands later.
    *
    * @defaultValue none
    */

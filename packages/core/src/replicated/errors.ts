@@ -181,9 +181,12 @@ export class OutcomeUnknown extends BrandedError {
 }
 
 /**
- * A command or query threw, or returned a value that cannot be serialized. All replicas keep the changes that a command
- * made before it threw. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the
- * caller is a member.
+ * A command or query threw, or its result could not be returned. All replicas keep the changes that a command made
+ * before it threw. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the caller is
+ * a member.
+ *
+ * A result cannot be returned if it cannot be serialized, or exceeds 16 MiB, or 1 MiB on PBFT. **The command was then
+ * applied, so do not repeat it.** For example, `(map, key, value) => map.set(key, value)` returns the whole state.
  *
  * @example
  * ```ts

@@ -41,9 +41,11 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly probe?: ((client: C, context: CallContext<N>) => unknown) | undefined;
   /**
-   * Clears a cache server before it is readmitted or gains keys from a list change, but not for the first list, even if
-   * the first probes fail while the client connects. The list after an empty one is compared with the last list that
-   * had nodes. If the reset fails, the node is ejected until a retry succeeds. Every process runs its own resets.
+   * Clears a cache server before it is readmitted or gains keys from a list change. The list after an empty one is
+   * compared with the last list that had nodes. If the reset fails, the node is ejected until a retry succeeds.
+   *
+   * At start-up, it runs only if `open` fails, or if the probes keep failing, by default for about 3.4 s. Every process
+   * runs its own resets, so one process that starts before its network is ready clears every server.
    *
    * @defaultValue None.
    */

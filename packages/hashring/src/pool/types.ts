@@ -46,8 +46,9 @@ export type GroupResult<N extends RingNode, K extends Key, T> = PromiseSettledRe
 };
 
 /**
- * A node's state. Calls wait while it is `opening`, which lasts until its first good probe, or `resetting`. A `draining`
- * node has left the list. If it has returned since, the entry stands for its old client, which still has calls.
+ * A node's state. Calls wait while it is `opening` or `resetting`. It is `opening` until its first good probe, or until
+ * it is ejected, by default after three failed ones. A `draining` node has left the list. If it has returned since, the
+ * entry stands for its old client, which still has calls.
  */
 export type NodeState = 'opening' | 'up' | 'resetting' | 'ejected' | 'draining';
 
@@ -107,12 +108,15 @@ export interface PoolEvents<N extends RingNode = RingNode> {
 export interface Pool<N extends RingNode, C> {
   /**
    * Resolves when the first list has arrived. Calls made earlier wait for it. It also resolves if five polls have
-   * failed, or an iterable has failed or ended; {@link PoolStatus.sourceError} then has the error.
+   * failed, or an iterable has failed or ended. After a failure, {@link PoolStatus.sourceError} has the error.
    */
   readonly ready: Promise<void>;
   /**
    * Calls `call` with the client of the key's node, and resolves with its result. Every attempt runs in the caller's
    * async context, so `call` can read an `AsyncLocalStorage`.
+   *
+   * A retry runs `call` again, so buffer a stream or an iterator first, or create it inside `call`. One that an earlier
+   * attempt has used can arrive empty or incomplete, without an error.
    *
    * @param call - Should use only this client, because its duration and connection errors count against the node.
    * @throws PoolError if the call timed out or could not be sent. Otherwise, the error of the last attempt.

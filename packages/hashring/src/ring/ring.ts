@@ -124,8 +124,8 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   readonly #recent = new Recent();
 
   /**
-   * Returns the index of the key's owner in the original order of `nodes`. Results for frequently requested strings are
-   * cached.
+   * Returns the index of the key's owner in `ring.nodes`. That list is sorted by ID by default, so do not use the index
+   * with the list that you passed in. Results for frequently requested strings are cached.
    */
   override ownerIndex(key: Key): number {
     // `this` may be a `Proxy`, which has no private fields, because reactive frameworks wrap state objects in proxies.

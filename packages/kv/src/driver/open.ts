@@ -32,6 +32,7 @@ export interface KvOptions extends StoreOptions, Omit<ReplicateOptions<TuningOpt
  * tests. That form also works in browsers.
  *
  * @throws StartupFailed if waiting cannot help, for example with a wrong secret or a port that is in use.
+ * @throws WalError if the log cannot be opened, for example because its directory is in use.
  * @throws RangeError or TypeError if an option is invalid.
  * @example
  * ```ts

@@ -43,6 +43,7 @@ export interface OpenQuorumOptions<V = unknown>
  *
  * @typeParam V - The type of the values. It is not checked at run time.
  * @throws StartupFailed if waiting cannot help, for example with a wrong secret or a port that is in use.
+ * @throws WalError if the log cannot be opened, for example because its directory is in use.
  * @throws `ClusterConfigMismatch` if `n` or `prefixes` differ from those of the data directory.
  * @throws RangeError or TypeError if an option is unknown or invalid.
  * @example

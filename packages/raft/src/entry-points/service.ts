@@ -61,6 +61,8 @@ export { type ConnectOptions, connect, type ReplicateOptions, type WithIo } from
  * @typeParam Given - The names of the given options. Inferred, so that the compiler can report a missing `dir`.
  * @typeParam Async - Inferred, so that the compiler can report an `async` command.
  * @throws StartupFailed if waiting cannot help, for example with a wrong secret or a port that is in use.
+ * @throws WalError if the log cannot be opened, for example because its directory is in use.
+ * @throws NodeFailed if the node stops while it catches up, for example because its code is outdated.
  * @throws RangeError or TypeError if an option is invalid.
  * @example
  * ```ts

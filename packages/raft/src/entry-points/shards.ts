@@ -28,6 +28,8 @@ export { replayData } from './service.js';
  * up. It does not wait for the other shards.
  *
  * @throws StartupFailed if waiting cannot help, for example if the directory belongs to another shard.
+ * @throws WalError if the log cannot be opened, for example because its directory is in use.
+ * @throws NodeFailed if the node stops while it catches up, for example because its code is outdated.
  * @throws RangeError or TypeError if an option is invalid.
  * @example
  * ```ts

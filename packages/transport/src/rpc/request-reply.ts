@@ -25,7 +25,8 @@ export interface RequestContext {
 }
 
 /**
- * Handles a request and returns the reply. If it throws, the caller receives a `failed` error with the same message.
+ * Handles a request and returns the reply. If it throws, the caller receives a `failed` error. Its message has this
+ * node's ID in front of the original one, as in `b: not-found`.
  */
 export type RequestHandler = (body: Uint8Array, context: RequestContext) => Uint8Array | Promise<Uint8Array>;
 

@@ -19,7 +19,10 @@ export interface DriverEvents<V extends ProtocolTypes> {
   readonly warning: TransportWarning;
   /** @deprecated Use `warning`. */
   readonly trouble: TransportWarning;
-  /** The disk became full, or accepts writes again. */
+  /**
+   * The disk refused a write, or accepted one again. A full disk also reports `ok` after each write to its reserve, so
+   * alert on `health()` instead.
+   */
   readonly disk: { readonly state: 'full' | 'ok' };
   /** The node stopped because of a failure. If there is no listener, the error is thrown as an uncaught exception. */
   readonly failed: NodeFailed;

@@ -61,6 +61,7 @@ const NOT_A_CLIENT = '';
  * @typeParam Async - Inferred, so that the compiler can report an `async` command.
  * @throws StartupFailed if the directory is not a member's, its log is lost, the port is in use, or changed code
  * replays the log differently.
+ * @throws WalError if the log cannot be opened, for example because its directory is in use.
  * @throws RangeError or TypeError if an option or the cluster file is invalid.
  * @example
  * ```ts
