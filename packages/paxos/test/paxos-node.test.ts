@@ -49,7 +49,7 @@ describe('a decision', () => {
     (await node.propose(Buffer.from('hello'))).fill(2);
     (await node.decided()).fill(3);
     node.status().decision!.fill(4);
-    expect(textOf(await node.decided())).toBe('hello');
+    expect(await node.decided()).toStrictEqual(Buffer.from('hello'));
   });
 
   test('is reached while one acceptor has a full disk and another a slow one', async () => {
