@@ -1,6 +1,6 @@
 /** Multi-Paxos allows shorter addresses than Raft, and a service refuses a longer one before it records it. */
 import { describe, expect, test } from 'vitest';
-import { scenario } from './scenario.js';
+import { RequestFailed, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
 const [FITTING, LONG] = [85, 86].map((length) => ':7000'.padStart(length, 'a'));
@@ -45,6 +45,19 @@ describe('on Multi-Paxos, an address of 86 characters', () => {
     await s.wipe('n3');
     await expect(s.run(s.start(LONG, { id: 'n3' }))).rejects.toThrow(refusalOf('members.n3'));
     await s.run(s.start('n3'));
+  });
+
+  test('stays allowed as the alias of a new member, also if the reply to its admission is lost', async () => {
+    const s = await scenario('Multi-Paxos');
+    await s.run(s.member('n1').members.add('n4', 'n4', { learner: true }));
+    const isConfigured = () => s.member('n1').node.status().members.learners.length > 0;
+    s.faults.intercept = async (request, deliver) => {
+      const reply = await deliver();
+      if (reply.type === 'member' && !isConfigured()) throw new RequestFailed('lost', 'connection reset');
+      return reply;
+    };
+    const db = await s.run(s.start(LONG, { id: 'n4' }));
+    expect(await s.run(db.call.add(1))).toBe(1);
   });
 
   test('stays allowed in the members option if the cluster uses another address', async () => {

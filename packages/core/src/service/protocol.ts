@@ -135,8 +135,6 @@ export function configuredMembers(node: Pick<ServiceNode, 'status'>): Configured
 }
 
 /** Throws if a protocol would refuse this address in its configuration, so that the member could never join. */
-export function checkAddressLength(option: string, address: string, maxLength: number | undefined): void {
-  if (maxLength !== undefined && address.length > maxLength) {
-    throw outOfRange(option, `at most ${maxLength} characters`, address.length);
-  }
+export function checkAddressLength(option: string, address: string, maxLength: number): void {
+  if (address.length > maxLength) throw outOfRange(option, `at most ${maxLength} characters`, address.length);
 }
