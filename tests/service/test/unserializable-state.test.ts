@@ -47,6 +47,14 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
     for (const id of IDS) expect([await idsOn(id), s.health(id).warnings]).toEqual([before, []]);
   });
 
+  test('a migration that stores a Buffer also gets both conversions', async () => {
+    const s = await scenario(protocol, ledger());
+    const migrate = (state) => ({ ...state, lastCommittedBlockHash: Buffer.alloc(32) });
+    for (const id of IDS) await s.run(s.start(id, { stateVersion: 2, previous: ledger(), migrate }));
+    await s.until(() => s.logs.some((line) => /new Uint8Array\(buffer\).*Buffer\.from\(bytes\)/.test(line)));
+    expect(s.health('n1').warnings).toMatchObject([{ code: 'migration-failed' }]);
+  });
+
   test('a Buffer in a result arrives as a plain Uint8Array, so no result has that warning', async () => {
     const s = await scenario(protocol, ledger());
     const result = await s.run(s.member('n1').call.append(Buffer.from('a')));

@@ -29,7 +29,7 @@ export function memberHealth(
   if (stateError !== null) {
     reasons.push({
       code: 'state-not-serializable',
-      detail: `Checkpoints fail, so the service halts when its window is full: ${stateError} Correct the command so that it computes the same values as plain data, and restart all members.`,
+      detail: `Checkpoints fail, so the service halts when its window is full: ${stateError} Correct the command so that it computes the same values as before, but stores them as plain data, and restart all members.`,
     });
   }
 
