@@ -197,7 +197,16 @@ describeWith([REDIS], 'the program for stopped writers', () => {
 
     await fleet.servers.d.redis.hset(written, 'field', 'after the restart');
     expected.set(written, ['after the restart', -1]);
+    expect((await move('recopy')).stdout.match(/^\S+ differs on d/gm)).toEqual([`${written} differs on d`]);
+
+    // A second restart is detected too, but a deletion after the repair is no loss.
+    await fleet.servers.d.process.restart();
+    await expect(move('clean')).rejects.toThrow('d has restarted since the copy');
+    await fleet.servers.d.redis.hset(written, 'field', 'after the restart');
     await move('recopy');
+    const deleted = (await fleet.keysOn('d')).at(-1);
+    await fleet.servers.d.redis.del(deleted);
+    expected.delete(deleted);
     await move('clean');
     await expectMovedTo(after);
   });

@@ -58,7 +58,7 @@ test('rooms: a room is not loaded while its prefix has the keys of a nested room
   const kv = await openKv();
   onTestFinished(() => kv.close());
   await kv.put('messages/team/dev/000000000001', 'hello');
-  await expect(loadRoom(kv, 'team', GUARD)).rejects.toThrow('messages/team/dev/000000000001 is not a message of team');
+  await expect(loadRoom(kv, 'team', GUARD)).rejects.toThrow('team/dev/000000000001 is not a numbered message');
 });
 
 test('rooms: the code that shares the rooms has at most 15 lines', () => {

@@ -113,7 +113,10 @@ describe.each(['stopped', 'resets'] as const)('if the backend is faulty (%s)', (
     test.each(Object.entries(STREAMED))('with %s fails, and reaches no other backend', async (_, create) => {
       const { outcome, arrived } = await send(fault, method, create);
       expect(arrived).toEqual([]);
-      expect(outcome).toMatchObject({ message: expect.stringContaining('cannot be resent'), cause: expect.any(Error) });
+      expect(outcome).toMatchObject({
+        message: expect.stringContaining('a streamed body failed'),
+        cause: expect.any(Error),
+      });
     });
   });
 });
@@ -124,6 +127,15 @@ test.each(Object.entries({ ...BUFFERED, ...STREAMED }))(
     expect(await send('none', 'POST', create)).toEqual(DELIVERED);
   },
 );
+
+test('a request that a body parser has read is refused, because it would arrive empty', async () => {
+  async function parsed(method: string) {
+    const request = await incoming(method, { 'content-length': SENT.length }, SENT);
+    await text(request);
+    return request;
+  }
+  expect(await send('none', 'POST', parsed)).toEqual({ outcome: expect.any(TypeError), arrived: [] });
+});
 
 test('a cancelled upload is no failure of the backend if its signal aborts', async () => {
   const [backend, proxy] = [
