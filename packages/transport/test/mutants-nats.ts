@@ -76,8 +76,8 @@ export const mutantsOfNats: readonly Mutant[] = [
     id: 'NATS8',
     sentence: 'The transport closes a connection that the caller supplied.',
     file: 'src/nats/transport.ts',
-    find: 'if (this.connect !== null) await connection.close()',
-    replace: 'await connection.close()',
+    find: 'if (this.connect !== null) await this.waitBriefly(connection.close())',
+    replace: 'await this.waitBriefly(connection.close())',
     killedBy: NATS,
   },
   {
@@ -134,6 +134,14 @@ export const mutantsOfNats: readonly Mutant[] = [
     file: 'src/nats/transport.ts',
     find: 'this.isConnecting = true;',
     replace: '',
+    killedBy: FULL_SOCKET,
+  },
+  {
+    id: 'NATS18',
+    sentence: 'close() waits for a stuck client without a limit.',
+    file: 'src/nats/transport.ts',
+    find: 'this.waitBriefly(connection.close())',
+    replace: 'connection.close()',
     killedBy: FULL_SOCKET,
   },
 ];

@@ -40,18 +40,18 @@ describe('on Multi-Paxos, an address of 86 characters', () => {
     expect(await s.run(s.member('n3').call.add(1))).toBe(1);
   });
 
-  test('is refused for a member that replaces its disk', async () => {
+  test('is refused for a member that replaces its disk, which joins with one character less', async () => {
     const s = await scenario('Multi-Paxos');
     await s.wipe('n3');
     await expect(s.run(s.start(LONG, { id: 'n3' }))).rejects.toThrow(refusalOf('members.n3'));
-    await s.run(s.start('n3'));
+    await s.run(s.start(FITTING, { id: 'n3' }));
   });
 
   test('stays allowed as the alias of a new member, also if the reply to its admission is lost', async () => {
     const s = await scenario('Multi-Paxos');
     await s.run(s.member('n1').members.add('n4', 'n4', { learner: true }));
     const isConfigured = () => s.member('n1').node.status().members.learners.length > 0;
-    s.faults.intercept = async (request, deliver) => {
+    s.faults.intercept = async (_, deliver) => {
       const reply = await deliver();
       if (reply.type === 'member' && !isConfigured()) throw new RequestFailed('lost', 'connection reset');
       return reply;
