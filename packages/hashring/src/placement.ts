@@ -35,8 +35,8 @@ export interface Capabilities {
   /** The nodes that can be removed: any, or only the last one. */
   readonly removal: 'any' | 'last';
   /**
-   * Whether keys move only to or from the node that changes. It is true for every `Ring`, but with unequal weights, that
-   * holds only if `dialect.independent` is true too.
+   * Whether keys move only to or from the node that changes. Every `Ring` reports true, but guarantees it only if
+   * `dialect.independent` is true. With other dialects, further keys can move, above all if weights are unequal.
    */
   readonly minimal: boolean;
   /** Whether nodes own ranges of positions, which a migration plan needs. */

@@ -186,8 +186,8 @@ export class Streams {
   /**
    * Streams `source`, which is one byte array or a sequence of them, to a peer. Resolves when the peer's handler has read
    * it to the end and returned. Rejects with a {@link CallError}, the signal's reason or the source's error; the peer's
-   * iteration then throws too. If it rejects before it has read a chunk, a Node.js stream stays open, so retry with that
-   * stream, or destroy it.
+   * iteration then throws too. If `openStream` rejects before it has read a chunk, a Node.js stream stays open, so retry
+   * with that stream, or destroy it.
    */
   async openStream(
     to: NodeId,
