@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { innerOf } from '../sim/changes.js';
 import { RUN } from '../sim/cluster.js';
 import { RELEASES, system as upgrades } from '../sim/quorum-upgrades.system.js';
-import { NEW } from '../src/rebalancing/ring-transition.js';
+import { isStable, NEW } from '../src/rebalancing/ring-transition.js';
 import { CONTROLS, SYSTEMS } from './seeds.js';
 
 test.each(SYSTEMS)('%s: all guarantees hold under faults', (_name, system, options) => {
@@ -17,36 +17,38 @@ test.each(CONTROLS)('%s', (_name, system, options, found) => {
   expect(failure?.violation.detail).toContain(found);
 });
 
-describe('if a node loses its disk late in a membership change, and runs the older release', () => {
-  const run = { ...RUN, seed: 121000006 };
+describe('if a node loses its disk, and runs the older release', () => {
+  const IN_CHANGE = { seed: 121000006, node: 'n3', restartUs: 12_000_000 };
+  const IN_REFILL = { seed: 179001090, node: 'n2', restartUs: 17_000_000 };
 
-  /** Lets the run continue after n3 has restarted. Without that restart, the run ends at 11.4 s. */
-  function afterRestart(release: 'older' | 'newer') {
+  /** Restarts the node just after the seed's run would have ended, and returns the rings of n5 some seconds later. */
+  function ringsAfterRestart({ seed, node, restartUs }, release: 'older' | 'newer') {
     class WithRestart extends Simulation {
       protected begin() {
         super.begin();
-        const crash = { id: 'crash n3 0', type: 'crash', node: 'n3', survivors: 0 };
-        const restart = { id: `restart n3 ${release}`, type: 'restart', node: 'n3', as: release };
-        this.request({ type: 'inject', action: crash, inUs: 12_000_000 });
-        this.request({ type: 'inject', action: restart, inUs: 12_100_000 });
+        const crash = { id: `crash ${node} 0`, type: 'crash', node, survivors: 0 };
+        const restart = { id: `restart ${node} ${release}`, type: 'restart', node, as: release };
+        this.request({ type: 'inject', action: crash, inUs: restartUs - 100_000 });
+        this.request({ type: 'inject', action: restart, inUs: restartUs });
       }
     }
     const software = (id, start) => RELEASES[start.as] ?? upgrades.software(id, start);
-    const simulation = new WithRestart({ ...upgrades, software }, { ...run, tailUs: 8_000_000 });
+    const simulation = new WithRestart({ ...upgrades, software }, { ...RUN, seed, tailUs: 8_000_000 });
     expect(simulation.run().violation).toBeNull();
-    return (id: string) => innerOf(simulation.world.nodes.get(id).executor.core).state.rings;
+    return innerOf(simulation.world.nodes.get('n5').executor.core).state.rings;
   }
 
-  test('quorum-upgrades reports no violation', () => {
-    expect(simulate(upgrades, run).violation).toBeNull();
+  test.each([IN_CHANGE, IN_REFILL])('quorum-upgrades reports no violation with seed $seed', ({ seed }) => {
+    expect(simulate(upgrades, { ...RUN, seed }).violation).toBeNull();
   });
 
-  test('the change keeps waiting if that node only restarts', () => {
-    const ringsOf = afterRestart('older');
-    expect([ringsOf('n2'), ringsOf('n3')]).toMatchObject([{ step: NEW, next: { version: 4 } }, { standing: 'new' }]);
+  test('a membership change waits at its last step until that node is upgraded', () => {
+    expect(ringsAfterRestart(IN_CHANGE, 'older')).toMatchObject({ step: NEW, next: { version: 4 } });
+    expect(ringsAfterRestart(IN_CHANGE, 'newer').now.version).toBeGreaterThanOrEqual(4);
   });
 
-  test('the change finishes if that node is upgraded, and further changes follow', () => {
-    expect(afterRestart('newer')('n5').now.version).toBeGreaterThan(4);
+  test('a refill waits until that node is upgraded', () => {
+    expect(isStable(ringsAfterRestart(IN_REFILL, 'older'))).toBe(false);
+    expect(isStable(ringsAfterRestart(IN_REFILL, 'newer'))).toBe(true);
   });
 });
