@@ -46,7 +46,8 @@ describe('a decision', () => {
   test('that was proposed as a Buffer stays the same if callers overwrite their copies', async () => {
     const node = await begin(partsOf('n1', undefined, undefined, { acceptors: ['n1'] }));
     node.on('chosen', ({ value }) => value.fill(1));
-    (await node.propose(Buffer.from('hello'))).fill(2);
+    // This Buffer has its own memory. The node would copy a small part of a large pool when it is proposed.
+    (await node.propose(Buffer.alloc(5, 'hello'))).fill(2);
     (await node.decided()).fill(3);
     node.status().decision!.fill(4);
     expect(await node.decided()).toStrictEqual(Buffer.from('hello'));
