@@ -133,6 +133,75 @@ describe('initial members with different member lists', () => {
   });
 });
 
+describe('an initial member that has acknowledged only entry 1', () => {
+  /** The disk of n3 stores the leader's term, and then hangs. */
+  function withHungDisk(options: Partial<RaftOptions> = {}): Apart {
+    const harness = new Apart(3, options);
+    for (const id of harness.ids) harness.begin(id, 'n1 n2 n3', 111);
+    harness.elect('n1', ['n1', 'n2']);
+    harness.wake('n1');
+    harness.deliver({ to: 'n3' });
+    harness.flush('n3');
+    for (let i = 0; i < 3; i++) {
+      harness.wake('n1');
+      while (harness.mail.length > 0) harness.deliver();
+    }
+
+    expect(harness.state('n1').progress.get('n3')!.matchIndex).toBe(1);
+    return harness;
+  }
+
+  function restartAndWrite(harness: Apart): void {
+    harness.restart('n3');
+    harness.propose('n1', 'x');
+    for (let i = 0; i < 5; i++) harness.heartbeat('n1');
+  }
+
+  test('R52: it catches up after a restart', () => {
+    const harness = withHungDisk();
+    restartAndWrite(harness);
+    expect(harness.applied('n3')).toEqual(['x']);
+  });
+
+  test('R52: it catches up after a restart, although the leader has taken a snapshot', () => {
+    const harness = withHungDisk({ keepBytes: 0 });
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.settle(['n1']);
+    expect(harness.state('n1').snapshot).not.toBeNull();
+
+    restartAndWrite(harness);
+    expect(harness.applied('n3')).toEqual(['x']);
+  });
+
+  test('a late rejection of entry 1 has no effect once the leader has compacted that entry', () => {
+    const harness = withHungDisk({ keepBytes: 0 });
+    harness.restart('n3');
+    harness.wake('n1');
+    harness.deliver({ to: 'n3' });
+    harness.deliver({ from: 'n3' });
+    harness.deliver({ to: 'n3' });
+    const rejection = harness.take('n3', 'n1');
+    expect(rejection.message).toMatchObject({ result: { rejectedIndex: 1 } });
+
+    // The leader keeps no entries for a member that has been silent for long.
+    for (let i = 0; i < 100; i++) harness.heartbeat('n1', ['n1', 'n2']);
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.settle(['n1']);
+    expect(harness.state('n1').log.baseIndex).toBe(2);
+
+    harness.inject(rejection);
+    expect(harness.waiting({ type: 'appendEntries' })).toEqual([]);
+    restartAndWrite(harness);
+    expect(harness.applied('n3')).toEqual(['x']);
+  });
+
+  test('a bare core does not resend the entry, so that saved simulations replay', () => {
+    const harness = withHungDisk({ tolerateLastingFaults: false });
+    restartAndWrite(harness);
+    expect(harness.state('n3').log.lastIndex).toBe(1);
+  });
+});
+
 describe('within one cluster', () => {
   test('an uncommitted UID is replaced by the committed one', () => {
     const harness = new Apart();

@@ -59,6 +59,26 @@ export const clusters: readonly Row[] = [
     regression: 'G2: a leader that has lost the UID adopts it from its members',
     unshowable: 'No simulated node runs the first release, whose snapshots drop the UID.',
   },
+  {
+    id: 'R52',
+    sentence: 'An initial member that restarts with only entry 1 never catches up, because its rejection looks stale.',
+    file: 'src/replication/replication.ts',
+    find: '    if (result.rejectedIndex === 1) resendFirstEntry(s, from, progress, out);\n',
+    replace: '',
+    killedBy: CLUSTERS,
+    regression: 'R52: it catches up after a restart',
+    systems: ['raft-lasting'],
+  },
+  {
+    id: 'R52a',
+    sentence: 'The leader compacts entry 1 alone, so that such a member gets neither that entry nor a snapshot.',
+    file: 'src/snapshots/compaction.ts',
+    find: '  if (index === 1 && s.settings.tolerateLastingFaults) return;\n',
+    replace: '',
+    killedBy: CLUSTERS,
+    regression: 'R52: it catches up after a restart, although the leader has taken a snapshot',
+    systems: ['raft-lasting'],
+  },
 ];
 
 /** Members with different size limits, as during a rolling configuration change. */
