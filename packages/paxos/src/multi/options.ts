@@ -152,7 +152,8 @@ export interface MultiPaxosCoreOptions extends MultiPaxosOptions {
    * Whether the node guards against voters that stay slow or faulty. It then backs off between campaigns while no slot
    * gets chosen, and a `strict` membership change adds a voter only after that voter has stored a new entry. It also
    * compares its last chosen slot with each leader's, to detect lost votes. A `hungDiskMs` below the election timeout
-   * adapts to slow flushes. `MultiPaxosNode` sets this option.
+   * adapts to slow flushes, and a leader that has been removed accepts no further membership change. `MultiPaxosNode`
+   * sets this option.
    *
    * @defaultValue `false`
    */

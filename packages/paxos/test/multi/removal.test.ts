@@ -135,6 +135,43 @@ test('the timeout of a removal starts only once its probe is chosen', () => {
   expect(harness.answerTo(ref)).toEqual({ outcome: 'not-caught-up', members: ['n3'] });
 });
 
+/** Returns a harness whose leader, n1, has answered the change that leaves it out, and has not stepped down yet. */
+function leftOut(learners: readonly string[], options = {}): Harness {
+  const harness = new Harness(undefined, { reconfigurationDelaySlots: 1, ...options });
+  harness.elect('n1', ['n2', 'n3']);
+  harness.settle();
+  const listed = (ids: readonly string[]) => ids.map((id) => ({ id, incarnation: 1, address: id }));
+  const target = { voters: listed(['n2', 'n3']), learners: listed(learners) };
+  const ref = harness.request('n1', { type: 'changeMembers', target });
+
+  for (let steps = 0; harness.outcome(ref) === null; steps++) {
+    expect(steps).toBeLessThan(1_000);
+    const writer = [...harness.nodes.keys()].find((id) => harness.node(id).writing.length > 0);
+    if (writer !== undefined) harness.flush(writer);
+    else if (harness.mail.length > 0) harness.deliver(harness.mail[0]);
+    else harness.wake('n1');
+  }
+  expect([harness.outcome(ref), harness.state('n1').role]).toEqual(['changed', 'leader']);
+  return harness;
+}
+
+test('P33: a leader that has just removed itself answers the next change with not-leader', () => {
+  const harness = leftOut([]);
+  const ref = harness.changeMembers('n1', ['n2', 'n3', 'n4']);
+  expect(harness.answerTo(ref)).toEqual({ outcome: 'not-leader', hint: null });
+  expect(harness.state('n1').role).not.toBe('leader');
+});
+
+test.each([
+  ['a leader that has just become a learner', ['n1'], {}],
+  ['a removed leader without tolerateLastingFaults', [], { tolerateLastingFaults: false }],
+])('%s accepts the next change', (_, learners, options) => {
+  const harness = leftOut(learners, options);
+  const ref = harness.changeMembers('n1', ['n1', 'n2', 'n3']);
+  harness.pass(200, 1);
+  expect(harness.outcome(ref)).toBe('changed');
+});
+
 test('P26: a leader without a quorum that can write reports not-committing until it commits', async () => {
   const { disks, run, pause, leader, healthy, faulty } = await start();
   for (const id of [healthy, faulty]) disks.get(id)!.setFull(true);
