@@ -6,6 +6,7 @@
  * also run in browsers import it. `driver/certificates/` checks the contents.
  */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
+import { redacted } from './secrets.js';
 
 /**
  * Validated credentials, in the form that `node:tls` takes.
@@ -85,9 +86,4 @@ function pemOf(option: string, given: unknown): string {
 function textOf(given: unknown): string | null {
   if (isUint8Array(given)) return new TextDecoder().decode(given);
   return typeof given === 'string' ? given : null;
-}
-
-function redacted(value: unknown): unknown {
-  if (typeof value === 'number') return 'a number';
-  return typeof value === 'string' && value !== '' ? 'other text' : value;
 }

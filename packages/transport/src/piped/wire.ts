@@ -78,8 +78,21 @@ export function encodeHello(hello: PipeHello): Uint8Array<ArrayBuffer> {
   writeVarint(writer, hello.maxFrameBytes);
   writeVarint(writer, hello.windowBytes);
   writeVarint(writer, hello.idleTimeoutMs);
-  writeNullable(writer, hello.token, (to, token) => writeString(to, token, MAX_TOKEN_BYTES));
+  writeToken(writer, hello.token);
   return writer.view().slice();
+}
+
+function writeToken(writer: ByteWriter, token: string | null): void {
+  writeNullable(writer, token, (to, text) => writeString(to, text, MAX_TOKEN_BYTES));
+}
+
+/** Throws if a hello cannot carry this token. The error does not show it. */
+export function checkToken(token: string | null): void {
+  try {
+    writeToken(new ByteWriter(), token);
+  } catch {
+    throw new TypeError(`token must be null, or a well-formed string of at most ${MAX_TOKEN_BYTES} bytes`);
+  }
 }
 
 export function encodeGoodbye(reason: PipeReason, detail: string): Uint8Array<ArrayBuffer> {

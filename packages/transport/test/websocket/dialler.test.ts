@@ -161,6 +161,40 @@ test('a token error or an invalid URL is reported and retried', async () => {
   expect(FakeSocket.count).toBe(1);
 });
 
+test.each([
+  ['has more than 4,096 bytes', `${'é'.repeat(2048)}x`],
+  ['has a lone surrogate', 'secret\ud800'],
+  ['is a number', 4711],
+])('a token that %s is reported without its value, and requested again', async (_, invalid) => {
+  const tokens = [invalid, 'é'.repeat(2048)];
+  const { machine, node } = dialling(() => tokens.shift());
+  const details: string[] = [];
+  node.on('rejected', ({ detail }) => details.push(detail));
+  await ticks();
+  expect(details).toEqual(['TypeError: token must be null, or a well-formed string of at most 4096 bytes']);
+  expect(FakeSocket.count).toBe(0);
+
+  machine.pass(25);
+  await ticks();
+  FakeSocket.latest.tell('open');
+  expect(FakeSocket.latest.sent).toBe(1);
+});
+
+test.each([
+  ['as it was given', 'ws://app:secret@HUB?key=a@secret', 'ws://app:secret@HUB?key=a@secret'],
+  ['in a normalized form', 'ws://app:secret@HUB?key=secret', 'ws://app:secret@hub/?key=secret'],
+])('if an error quotes the URL %s, only the address of the warning has its credentials', async (_, url, quoted) => {
+  const { machine, node } = dialling();
+  node.setPeers(new Map([['hub', url]]));
+  await ticks();
+  FakeSocket.latest.tell('error', { message: `cannot connect to ${quoted}` });
+  machine.pass(1000);
+
+  const detail = expect.stringMatching(/^hub is unreachable at \*\*\*\S*: cannot connect to \*\*\*/);
+  expect(node.warnings()).toMatchObject([{ address: url, detail }]);
+  expect(node.warnings()[0].detail).not.toContain('secret');
+});
+
 test('a pending token is requested again after handshakeTimeoutMs', async () => {
   let asked = 0;
   const { machine } = dialling(() => (++asked === 1 ? new Promise(() => undefined) : 't'));

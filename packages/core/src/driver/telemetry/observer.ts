@@ -1,4 +1,4 @@
-import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
+import { addressText, type NodeId, type SendResult, type TransportWarning } from '@dsys/transport';
 import type { Input } from '../../protocol/input.js';
 import type { Output } from '../../protocol/output.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
@@ -144,10 +144,15 @@ export class Observer<V extends ProtocolTypes> {
     onConfigured: (peer, address, logged) =>
       this.log('warn', 'using the configured address of a peer instead of the older address in the log', {
         peer,
-        address,
-        logged,
+        address: addressText(address),
+        logged: addressText(logged),
       }),
-    onMoved: (peer, address, before) => this.log('info', 'the address of a peer changed', { peer, address, before }),
+    onMoved: (peer, address, before) =>
+      this.log('info', 'the address of a peer changed', {
+        peer,
+        address: addressText(address),
+        before: addressText(before),
+      }),
   };
 
   /** Unregisters the metric callbacks. */
