@@ -34,7 +34,7 @@ test.each([
   await place(['a', 'cache b', 'c']);
   expect(warnings).toEqual([]);
 
-  await place(['a', ' redis://app:secret@b', 'c\r']);
+  await place(['a', ' redis://b/secret', 'c\r']);
   expect(warnings).toEqual([WARNING]);
   expect(warnings[0]).not.toContain('secret');
 });

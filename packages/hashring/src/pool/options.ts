@@ -241,6 +241,8 @@ const systemClock: PoolClock = {
 
 /** Validates a pool's options, and fills in the defaults. */
 export function settingsOf<N extends RingNode, C>(options: PoolOptions<N, C>): Settings<N, C> {
+  // The error must not quote a URL, which may contain a password.
+  if (typeof options === 'string') throw wrongType('options', 'an object', 'a string');
   resolveOptions('openPool', options, { ...HOOKS, ...OTHER_NAMES }, STRICT);
   for (const name of Object.keys(HOOKS) as (keyof typeof HOOKS)[]) {
     if (name === 'open' || options[name] !== undefined) checkFunction(name, options[name]);
