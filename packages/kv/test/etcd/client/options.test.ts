@@ -45,6 +45,7 @@ describe('options', () => {
     [{ endpoints: 'https://a,http://b' }, 'free of http://'],
     [{ endpoints: 'http://a', tls: {} }, 'free of http://'],
     [{ endpoints: 'http://root:secret@a' }, 'set username and password'],
+    [{ endpoints: 'http://root:secret,x@a' }, 'set username and password'],
     [{ endpoint: 'a' }, 'Did you mean "endpoints"'],
     [{ timeoutMs: 0 }, 'timeoutMs must be'],
     [{ maxResponseBytes: 10 }, 'maxResponseBytes must be'],
@@ -62,6 +63,10 @@ describe('options', () => {
     const validate = () => clientSettingsOf({ endpoints: 'localhost', ...options } as never);
     expect(validate).toThrow(message);
     expect(validate).not.toThrow('secret');
+  });
+
+  test('a URL in place of the options is not quoted', () => {
+    expect(() => clientSettingsOf('http://root:secret@a')).toThrow('options must be an object, got "a string"');
   });
 
   test.each([
