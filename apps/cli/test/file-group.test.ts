@@ -1,0 +1,35 @@
+/** The group of a file that `--out` replaces. */
+import { chmodSync, chownSync, statSync } from 'node:fs';
+import { chown } from 'node:fs/promises';
+import { describeWith, type Program } from '@dsys/machine-kit';
+import { afterEach, expect, test, vi } from 'vitest';
+import { dsys, file } from './dsys.js';
+
+vi.mock('node:fs/promises', { spy: true });
+afterEach(() => vi.mocked(chown).mockReset());
+
+const { uid, gid: ownGroup } = statSync(file('own', ''));
+const [owner, team] =
+  process.getuid?.() === 0 ? [4241, 4242] : [uid, process.getgroups?.().find((group) => group !== ownGroup)];
+const SECOND_GROUP: Program = { name: 'second group of this user', path: team === undefined ? null : '/' };
+
+async function overwriteTeamFile(mode: number) {
+  const path = file('team.top', '');
+  chownSync(path, owner, team);
+  chmodSync(path, mode);
+  expect((await dsys(['top', '--out', path], { stdin: 'a\n' })).code).toBe(0);
+  const after = statSync(path);
+  return { uid: after.uid, gid: after.gid, mode: after.mode & 0o777 };
+}
+
+describeWith([SECOND_GROUP], 'overwriting a file of another group', () => {
+  test('preserves its owner, group and mode', async () => {
+    expect(await overwriteTeamFile(0o660)).toEqual({ uid: owner, gid: team, mode: 0o660 });
+  });
+
+  test("gives the writer's group only the rights of all users, if the group cannot be preserved", async () => {
+    vi.mocked(chown).mockRejectedValue(new Error('EPERM: operation not permitted'));
+    expect(await overwriteTeamFile(0o660)).toEqual({ uid, gid: ownGroup, mode: 0o600 });
+    expect(await overwriteTeamFile(0o664)).toEqual({ uid, gid: ownGroup, mode: 0o644 });
+  });
+});
