@@ -1,9 +1,12 @@
 /** The example `hash-ring/migrate` on servers with memory limits, ACL users, large values, restarts and old layouts. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { Ring } from '@dsys/hashring';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { describeKey } from '../hash-ring/migrate/layout.js';
+import { moveTo } from '../hash-ring/migrate/move.js';
 import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.js';
 import { RedisStore } from '../hash-ring/migrate/redis-store.js';
 import { run } from './example.js';
@@ -436,6 +439,45 @@ describeWith([REDIS], 'hash-ring/migrate', () => {
       const changes = { [written]: 'newer', [deleted]: null };
       expect(await fleet.values()).toEqual(KEYS.map((key) => (key in changes ? changes[key] : key)));
     });
+  });
+
+  test.each([
+    ['has another password', ['--requirepass', 'another'], 'WRONGPASS'],
+    ['has disabled AUTH', ['--rename-command', 'AUTH', ''], 'unknown command'],
+  ])('if a server %s, the error and its causes do not contain the password', async (_, flags, reason) => {
+    const { a } = (await startFleet('a', ...flags)).servers;
+    const store = new RedisStore(a.address, { password: 'hunter2', timeoutMs: 120_000 });
+    onTestFinished(() => store.close());
+
+    const error = await store.readLayout().catch((error) => error);
+    expect(error).toMatchObject(failure('unreachable', reason));
+    expect(inspect(error, { depth: null })).not.toContain('hunter2');
+  });
+
+  test.each([
+    'redis://:hunter2@ADDRESS',
+    'redis:/:hunter2@ADDRESS',
+    'app:hunter2@ADDRESS',
+    'redis://ADDRESS?password=hunter2',
+  ])('the address %s is refused, and not quoted', async (form) => {
+    const fleet = await startFleet('a');
+    await fleet.init('a');
+    const address = form.replace('ADDRESS', fleet.servers.a.address);
+    const moveWith = (...servers) => moveTo(Ring.of(servers), fleet.options);
+
+    const errors = [
+      await fleet.open({ seeds: [address] }).catch((error) => error),
+      await moveWith(...fleet.ringOf('a').nodes, { id: 'b', address }).catch((error) => error),
+      await moveWith({ id: 'a', address }).catch((error) => error),
+    ];
+    for (const error of errors) {
+      expect(inspect(error, { depth: null })).not.toContain('hunter2');
+      expect(error.message).toContain('a URL');
+    }
+  });
+
+  test('an address without a port is quoted', () => {
+    expect(() => new RedisStore('127.0.0.1')).toThrow('must be host:port, got "127.0.0.1"');
   });
 
   test('admin.ts reads a list with a byte order mark, and names a file that is not JSON', async () => {

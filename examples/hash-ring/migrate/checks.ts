@@ -1,7 +1,7 @@
 /** The checks before a move. A move cannot be aborted, so whatever would stall it or lose data is refused here. */
 import { diff, type Ring } from '@dsys/hashring';
 import { refuse, ShardError, SKIP_SAVE } from './errors.js';
-import { describe, describeKey, type Server } from './layout.js';
+import { describe, describeAddress, describeKey, type Server } from './layout.js';
 import type { Router } from './router.js';
 
 export async function checkServers(router: Router, servers: readonly Server[]): Promise<void> {
@@ -71,7 +71,7 @@ export function checkAddresses(before: Ring<Server>, after: Ring<Server>): void 
   for (const server of before.nodes) {
     const address = after.nodes.find(({ id }) => id === server.id)?.address ?? server.address;
     if (address !== server.address) {
-      const message = `${describe(server)} cannot change its address to ${address}; give the new server a new ID`;
+      const message = `${describe(server)} cannot change its address to ${describeAddress(address)}; give the new server a new ID`;
       throw new ShardError('unsuitable-server', message);
     }
   }
