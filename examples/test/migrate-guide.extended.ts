@@ -1,41 +1,15 @@
 /** Runs the example `hash-ring/move-stopped`, and the client in the guide "Add or remove a server", with other ports. */
-import { execFile } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { libketama } from '@dsys/hashring/compat';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
-import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { type Fleet, POLLING, startFleet } from './migrate-fleet.js';
+import { POLLING, startFleet } from './migrate-fleet.js';
+import { compile, EXAMPLES, STOPPED } from './migrate-project.js';
 
-const EXAMPLES = join(import.meta.dirname, '..');
 const GUIDE = readFileSync(join(EXAMPLES, '../apps/docs/guide/add-or-remove-a-server.md'), 'utf8');
-const STOPPED = join(EXAMPLES, 'hash-ring/move-stopped');
 const KEYS = Array.from({ length: 1_500 }, (_, i) => `key:${i}`);
 const EXPIRES_AT_MS = 4e12;
-
-/** Bundles one file of a project, after `edit` has changed the text of each. Returns a function that runs it. */
-async function compile(fleet: Fleet, project: string, file: string, edit = (code: string) => code) {
-  for (const name of readdirSync(project)) {
-    const code = edit(readFileSync(join(project, name), 'utf8'));
-    const addressOf = (_: string, number: string) => fleet.servers['abcd'[Number(number) - 1]!]!.address;
-    writeFileSync(join(project, name), code.replace(/127\.0\.0\.1:700(\d)/g, addressOf));
-  }
-
-  const outfile = join(project, 'bundle.mjs');
-  await build({
-    entryPoints: [join(project, file)],
-    outfile,
-    nodePaths: [join(EXAMPLES, 'node_modules')],
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    conditions: ['@dsys/source'],
-    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
-  });
-  return (...args: string[]) => promisify(execFile)(process.execPath, [outfile, ...args], { cwd: project });
-}
 
 /** Fills the servers a, b and c with hashes, of which every second one has an expiry. */
 async function prepare(edit?: (code: string) => string) {
@@ -181,6 +155,20 @@ describeWith([REDIS], 'the program for stopped writers', () => {
       /Error: c cannot change its URL; .*the same URL in both rings.*a new ID/,
     );
     await expectMovedTo(before);
+  });
+
+  test.each([
+    ['a server has another password', 'hunter2', ['--requirepass', 'another'], 'a: ReplyError: WRONGPASS'],
+    ['a server has disabled AUTH', 'hunter2', ['--rename-command', 'AUTH', ''], 'a: ReplyError: ERR unknown command'],
+    ['a URL is malformed', 'hunter2/#', [], 'Error: a has a malformed URL'],
+  ])('if %s, the output names the server, and not the password', async (_, password, flags, reason) => {
+    const [fleet, project] = [await startFleet('abcd', ...flags), newFolder('guide-')];
+    cpSync(STOPPED, project, { recursive: true });
+    const move = await compile(fleet, project, 'move.mjs', (code) => code.replaceAll('redis://', `$&:${password}@`));
+
+    const { code, stdout, stderr } = await move('copy').catch((error) => error);
+    expect(stdout + stderr).not.toContain('hunter2');
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(reason) });
   });
 
   test('if a restart has lost the copies, clean keeps the originals, and recopy keeps newer writes', async () => {
