@@ -1,11 +1,11 @@
 /** Runs the example `hash-ring/move-stopped`, and the client in the guide "Add or remove a server", with other ports. */
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { libketama } from '@dsys/hashring/compat';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { POLLING, startFleet } from './migrate-fleet.js';
-import { compile, EXAMPLES, STOPPED } from './migrate-project.js';
+import { compile, declareIntact, EXAMPLES, STOPPED } from './migrate-project.js';
 
 const GUIDE = readFileSync(join(EXAMPLES, '../apps/docs/guide/add-or-remove-a-server.md'), 'utf8');
 const KEYS = Array.from({ length: 1_500 }, (_, i) => `key:${i}`);
@@ -178,9 +178,7 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     const [written] = await fleet.keysOn('d');
 
     await fleet.servers.d.process.restart();
-    await expect(move('clean')).rejects.toThrow(
-      /Error: d has restarted since the copy, and lacks key:\d+; .*run recopy/,
-    );
+    await expect(move('clean')).rejects.toThrow(/Error: these servers have restarted since the copy: d; .*run recopy/);
     await expectMovedTo(before);
 
     await fleet.servers.d.redis.hset(written, 'field', 'after the restart');
@@ -189,7 +187,7 @@ describeWith([REDIS], 'the program for stopped writers', () => {
 
     // A second restart is detected too, but a deletion after the repair is no loss.
     await fleet.servers.d.process.restart();
-    await expect(move('clean')).rejects.toThrow('d has restarted since the copy');
+    await expect(move('clean')).rejects.toThrow('restarted since the copy: d;');
     await fleet.servers.d.redis.hset(written, 'field', 'after the restart');
     await move('recopy');
     const deleted = (await fleet.keysOn('d')).at(-1);
@@ -212,8 +210,8 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     await fleet.servers[id].redis.save();
     await fleet.servers[id].process.restart();
     if (isRefused) {
-      await expect(move('clean')).rejects.toThrow(`lacks ${deleted};`);
-      rmSync(join(project, readdirSync(project).find((name) => name.endsWith('.runs'))!));
+      await expect(move('clean')).rejects.toThrow('restarted since the copy: d;');
+      await declareIntact(project, fleet.servers.d.redis);
     }
     await move('clean');
     await expectMovedTo(after);

@@ -1,9 +1,10 @@
 /** Runs a user's copy of an example against the servers of a test. */
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
+import type { Redis } from 'ioredis';
 import type { Fleet } from './migrate-fleet.js';
 
 export const EXAMPLES = join(import.meta.dirname, '..');
@@ -29,4 +30,16 @@ export async function compile(fleet: Fleet, project: string, file: string, edit 
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
   });
   return (...args: string[]) => promisify(execFile)(process.execPath, [outfile, ...args], { cwd: project });
+}
+
+/** Returns the path of a state file of `move-stopped`. */
+export function stateFileOf(project: string, extension: string): string {
+  const name = readdirSync(project).find((each) => /^move-.*\.txt$/.test(each))!;
+  return join(project, name.replace('.txt', extension));
+}
+
+/** Follows the README of `move-stopped` for a server that has restarted with all its data. */
+export async function declareIntact(project: string, redis: Redis): Promise<void> {
+  const [line] = /^run_id:.*/m.exec(await redis.info('server'))!;
+  appendFileSync(stateFileOf(project, '.checked'), `${line}\r\n`);
 }
