@@ -5,8 +5,9 @@ import { withCallerNames } from './option-checks.js';
 /** Options of one replica. They may differ between replicas. */
 export interface PbftOptions {
   /**
-   * Generation number of this replica's storage. Increase it when you replace a lost disk. A replica with an
-   * incarnation above 1 executes requests but never votes.
+   * Generation number of this replica's storage. Increase it when you replace a lost disk, together with the
+   * `incarnation` of a TCP transport, and keep both at every restart. A replica with an incarnation above 1 executes
+   * requests but never votes.
    *
    * @defaultValue 1
    */

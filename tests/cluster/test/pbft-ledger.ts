@@ -16,15 +16,20 @@ const seedOf = (n: number) => n.toString(16).padStart(64, '0');
 
 /**
  * Runs four replicas, one of which may be Byzantine. `pays` resolves once the given number of payments in each
- * direction were executed exactly once.
+ * direction were executed exactly once. `wipe` kills a replica and deletes its log. Its later starts get `settings`.
  */
 export async function withLedger(
   liar: string | null,
-  run: (cluster: Cluster, pays: (times: number) => Promise<void>) => Promise<void>,
+  run: (
+    cluster: Cluster,
+    pays: (times: number) => Promise<void>,
+    wipe: (id: string, settings: Partial<Told>) => Promise<void>,
+  ) => Promise<void>,
 ): Promise<void> {
   const publicKeyOf = (n: number) => `${SigningKey.from(seedOf(n)).publicKey}`;
   const of = { name: 'ledger', replicas: ids.map((id, i) => ({ id, publicKey: publicKeyOf(i + 1) })) };
   const begun = new Set<string>();
+  const settingsAfterWipe = new Map<string, Partial<Told>>();
   const cluster = await Cluster.create(ids, PROGRAM, ({ id, folder, listen, clients, cert, key, ca }, peers) => {
     const signingKey = `${folder}.key`;
     const told: Told = {
@@ -33,6 +38,7 @@ export async function withLedger(
       tls: { cert, key, ca },
       how: begun.has(id) ? 'restart' : 'bootstrap',
       lies: id === liar,
+      ...settingsAfterWipe.get(id),
     };
     begun.add(id);
     return { args: [JSON.stringify(told)] };
@@ -55,10 +61,16 @@ export async function withLedger(
       const balances = answers.map((answer) => ('balance' in answer ? answer.balance : answer.refused));
       expect(balances.sort()).toEqual(Array.from({ length: times }, (_, i) => first - 1 - i).sort());
     };
-    await run(cluster, async (times) => {
+    const pays = async (times: number) => {
       await pay(alice, 'bob', times, FIRST);
       await pay(bob, 'alice', times, FIRST + times);
-    });
+    };
+    const wipe = async (id: string, settings: Partial<Told>) => {
+      await cluster.processes.wipe(id);
+      begun.delete(id);
+      settingsAfterWipe.set(id, settings);
+    };
+    await run(cluster, pays, wipe);
   } catch (error) {
     throw new Error(`${String(error)}\n${cluster.processes.logTails()}`, { cause: error });
   } finally {

@@ -40,7 +40,8 @@ clusterTest(
         },
         clients: { alice: publicKeyOf(9), bob: publicKeyOf(10) },
         how: started.has(id) ? 'restart' : id === 'n5' ? 'join' : 'bootstrap',
-        ...(id === 'n5' && { history }),
+        // A higher incarnation of the transport alone must not keep a replacement from voting.
+        ...(id === 'n5' && { history, incarnation: 2 }),
         ...(id === 'n1' && !started.has(id) && { nextSigningKey: `${folder}.next.key` }),
         lies: false,
       };

@@ -1,6 +1,7 @@
 /** An `examples/services/shared-ledger/low-level` replica process. With `lies`, it equivocates whenever it is the primary. */
 
 import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { SigningKey } from '@dsys/pbft/keys';
 import { type Settings, startReplica } from '../../../examples/services/shared-ledger/low-level/replica.js';
 import { twoStories } from './equivocation.js';
@@ -13,7 +14,10 @@ export interface Told extends Settings {
 
 const { how, lies, ...settings } = JSON.parse(process.argv[2]!) as Told;
 const key = SigningKey.from(readFileSync(settings.signingKey, 'utf8'));
-await startReplica(how, settings, (transport) =>
+const node = await startReplica(how, settings, (transport) =>
   lies ? twoStories(transport, settings.cluster, key, () => console.error('lied')) : transport,
 );
 console.log('runs');
+
+// Responds to each line on stdin with the replica's status.
+createInterface(process.stdin).on('line', () => console.log(JSON.stringify(node.status())));

@@ -1,5 +1,9 @@
 /** Runs `examples/services/shared-ledger/low-level` as four processes over mutual TLS, under faults. */
 
+import { createInterface } from 'node:readline';
+import type { PbftStatus } from '@dsys/pbft/driver';
+import { expect } from 'vitest';
+import { type Cluster, until } from '../src/index.js';
 import { clusterTest } from './kv-run.js';
 import { withLedger } from './pbft-ledger.js';
 
@@ -20,3 +24,32 @@ clusterTest('four replicas execute each payment once through kill −9, a stoppe
     await pays(3);
   });
 });
+
+clusterTest('a wiped replica with higher incarnations follows the ledger, and does not vote again', async () => {
+  await withLedger(null, async (cluster, pays, wipe) => {
+    await pays(3);
+    await wipe('n4', { incarnation: 2, nodeIncarnation: 2 });
+
+    for (const how of ['bootstrap', 'restart']) {
+      const status = await startWithStatus(cluster, 'n4');
+      const { isVoter, abstains, executed } = await status();
+      expect({ isVoter, abstains }, `after ${how}`).toEqual({ isVoter: false, abstains: 'replaced' });
+
+      await pays(3);
+      await until('n4 to execute payments', async () => (await status()).executed > executed);
+      await cluster.processes.kill('n4');
+    }
+  });
+});
+
+/** Starts a replica, and returns a function that requests its status. */
+async function startWithStatus(cluster: Cluster, id: string): Promise<() => Promise<PbftStatus>> {
+  const child = cluster.processes.start(id);
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  expect((await lines.next()).value).toBe('runs');
+
+  return async () => {
+    child.stdin.write('\n');
+    return JSON.parse((await lines.next()).value) as PbftStatus;
+  };
+}

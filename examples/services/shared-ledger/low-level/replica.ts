@@ -26,8 +26,14 @@ export interface Settings {
   readonly nextSigningKey?: string;
   /** For `join`: the file contents that `dsys pbft history --out` writes. */
   readonly history?: readonly Transition[];
-  /** The transport's incarnation, 1 by default. A replacement that keeps the ID needs a higher one at every start. */
+  /** The transport's incarnation, 1 by default. Raise it when this ID gets a new disk, and keep it at every restart. */
   readonly incarnation?: number;
+  /**
+   * The node's incarnation, 1 by default. Above 1, the replica never votes. If it has lost its disk and keeps its key,
+   * raise both incarnations, and keep them at every restart. Otherwise it could contradict its earlier votes.
+   * Leave this unset for a replacement that joins with a new key.
+   */
+  readonly nodeIncarnation?: number;
   /** Paths of PEM files. The certificate must contain the replica's ID. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string };
   /** `host:port` for the other replicas, and for clients. */
@@ -57,6 +63,7 @@ export async function startReplica(
   const node = await PbftNode[how]({
     cluster,
     id,
+    incarnation: settings.nodeIncarnation ?? 1,
     history,
     key: readFileSync(settings.signingKey),
     ...(nextSigningKey !== undefined && { nextKey: readFileSync(nextSigningKey) }),
