@@ -350,6 +350,7 @@ export class KvNamespace {
    * Waits for a lock. Waiters acquire it in the order of their arrival, and keep waiting through outages. The lock is
    * not reentrant, and interoperates with `etcdctl lock`. Prefer {@link withLock}, which always releases it.
    *
+   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
    * @throws NotApplied if `timeoutMs` passes, the signal aborts or the store is closed.
    */
   lock(name: string, options: LockOptions = {}): Promise<Lock> {
@@ -359,6 +360,7 @@ export class KvNamespace {
   /**
    * Acquires a lock if it has no holder or waiter, and otherwise returns `null`.
    *
+   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
    * @throws NotApplied if the store is unreachable.
    */
   tryLock(name: string, options: LockOptions = {}): Promise<Lock | null> {
@@ -369,6 +371,7 @@ export class KvNamespace {
    * Waits for a lock like {@link lock}, runs `work`, releases the lock, and returns the result of `work`. If the lock
    * is lost meanwhile, its signal aborts, and `work` must stop.
    *
+   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
@@ -448,7 +451,8 @@ export class KvNamespace {
   }
 
   /**
-   * Follows the list of a service's instances, sorted by ID.
+   * Follows the list of a service's instances, sorted by ID. All readers of the view get the same array, so copy it
+   * before you change it.
    *
    * @example
    * ```ts

@@ -46,6 +46,7 @@ export type ParquetValue = number | bigint | string | Uint8Array;
  *
  * | Column | Value to pass |
  * | --- | --- |
+ * | Unsigned integer | The signed value with the same bits: `value \| 0` for INT32, and `BigInt.asIntN(64, value)` for INT64 |
  * | DATE | The number of days since 1970 |
  * | TIMESTAMP or TIME | An integer in the column's unit. DuckDB's default is microseconds, not milliseconds. |
  * | UUID | Its 16 bytes, not its string |
