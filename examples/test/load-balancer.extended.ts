@@ -194,6 +194,34 @@ test('a failed probe names the status', async () => {
   await expect.poll(() => pool.status().nodes[0]!.lastError, EVENTUALLY).toContain('GET /health returned status 404');
 });
 
+test("the pool's options are passed on, for requests and for WebSocket handshakes", async () => {
+  const silent = await listen(createServer(() => {}));
+  const nodes = [{ id: 'a', url: `http://127.0.0.1:${silent}` }];
+  const { pool, route } = openRouter(nodes, { timeoutMs: 50, probe: () => true });
+  onTestFinished(() => pool.close());
+  await expect.poll(() => pool.status().up, EVENTUALLY).toBe(1);
+
+  const request = route('key', { method: 'GET', path: '/' });
+  const handshake = pool.run('key', (http, context) => openWebSocket(http, { path: '/', headers: {} }, context));
+  await Promise.all([request, handshake].map((call) => expect(call).rejects.toThrow('timeout of 50 ms')));
+});
+
+test.each([
+  ['timeoutMs', { timeoutMs: 0 }],
+  ['failover', { bounded: { epsilon: 0.25 }, failover: false }],
+  ['healthCheck', { healthCheck: () => true }],
+])('the invalid option %s is refused at once', (name, options) => {
+  expect(() => openRouter([], options)).toThrow(name);
+});
+
+test('probes eject a frozen backend even if timeoutMs is a day', async () => {
+  const frozen = await listen(createServer(() => {}));
+  const nodes = [{ id: 'a', url: `http://127.0.0.1:${frozen}` }];
+  const { pool } = openRouter(nodes, { timeoutMs: 86_400_000, unhealthyThreshold: 1 });
+  onTestFinished(() => pool.close());
+  await expect.poll(() => pool.status().nodes[0]!.state, EVENTUALLY).toBe('ejected');
+});
+
 test('a WebSocket handshake gets 503 if there is no backend', async () => {
   const { pool, openSocket } = await setUp();
   pool.setNodes([]);
