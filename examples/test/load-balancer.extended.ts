@@ -222,6 +222,16 @@ test('probes eject a frozen backend even if timeoutMs is a day', async () => {
   await expect.poll(() => pool.status().nodes[0]!.state, EVENTUALLY).toBe('ejected');
 });
 
+test('a body above maxBodyBytes gets 413, and its connection is closed', async () => {
+  const { node } = await startBackend('a');
+  const router = openRouter([node], { maxBodyBytes: 4 });
+  onTestFinished(() => router.pool.close());
+  const browser = connect(await listen(createProxy(router)), '127.0.0.1');
+  browser.write('POST / HTTP/1.1\r\nhost: proxy\r\ncontent-length: 100\r\n\r\norder');
+  expect(await text(browser)).toMatch(/^HTTP\/1.1 413 .*connection: close/s);
+  expect(router.pool.status().nodes).toMatchObject([{ calls: 0 }]);
+});
+
 test('a WebSocket handshake gets 503 if there is no backend', async () => {
   const { pool, openSocket } = await setUp();
   pool.setNodes([]);
