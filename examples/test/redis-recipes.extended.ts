@@ -56,15 +56,40 @@ describeWith([REDIS], 'the Redis recipes', () => {
     expect(await job).toEqual(['jobs', 'first']);
   });
 
-  describe.each<[string, (nodes: Node[]) => RedisPool]>([
-    ['ioredis', (nodes) => openCache(nodes).pool],
+  describe.each<[string, (nodes: Node[], options?: object) => RedisPool]>([
+    ['ioredis', (nodes, options) => openCache(nodes, options).pool],
     ['node-redis', openRedisPool],
-  ])('with %s', (_, openRecipe) => {
-    function open(nodes: Node[]) {
-      const pool = openRecipe(nodes);
+  ])('with %s', (client, openRecipe) => {
+    function open(nodes: Node[], options?: object) {
+      const pool = openRecipe(nodes, options);
       onTestFinished(() => pool.close());
       return { pool, get: (key: string) => pool.run(key, (redis) => redis.get(key), { idempotent: true }) };
     }
+
+    test('timeoutMs is passed on to the pool', async () => {
+      const { node, server } = await start('a');
+      await server.pause();
+      await expect(open([node], { timeoutMs: 50 }).get('key')).rejects.toThrow(' 50 ms');
+    });
+
+    test('reset is passed on, and clears a server that gains keys', async () => {
+      const [a, b] = [await start('a'), await start('b')];
+      const { pool } = open([a.node, b.node], {
+        reset: (redis) => (client === 'ioredis' ? redis.flushdb() : redis.flushDb()),
+      });
+      await expect.poll(() => pool.status().up, POLLING).toBe(2);
+      await a.admin.set('key', 'stale');
+      pool.setNodes([a.node]);
+      await expect.poll(() => a.admin.get('key'), POLLING).toBe(null);
+    });
+
+    test('with failover: false, a call fails if its server is down', async () => {
+      const [a, b] = [await start('a'), await start('b')];
+      const { pool, get } = open([a.node, b.node], { failover: false });
+      await expect.poll(() => pool.status().up, POLLING).toBe(2);
+      await a.server.kill();
+      await expect(get(keyOwnedBy(pool, 'a'))).rejects.toThrow();
+    });
 
     test.each(['reloads its data', 'restarts'])('while a server %s, its calls fail over', async (event) => {
       const [a, b] = [await start('a', ...SLOW_LOADING, '--rdbcompression', 'no'), await start('b')];

@@ -1,22 +1,28 @@
 /** A pool of Redis servers, with node-redis. */
 import { once } from 'node:events';
-import { type NodeSource, openPool } from '@dsys/hashring/pool';
+import { type NodeSource, openPool, type PoolOptions } from '@dsys/hashring/pool';
 import { createClient } from 'redis';
 
-export function openRedisPool(nodes: NodeSource<{ id: string; url: string }>) {
+type Server = { id: string; url: string; weight?: number };
+type RedisPoolOptions = Omit<PoolOptions<Server, ReturnType<typeof openClient>>, 'nodes' | 'open'>;
+
+export function openRedisPool(nodes: NodeSource<Server>, { failover = true, ...poolOptions }: RedisPoolOptions = {}) {
   return openPool({
     nodes,
-    open: ({ url }) => {
-      const socket = { reconnectStrategy: (retries: number) => Math.min(50 * retries, 500) };
-      const redis = createClient({ url, socket, disableOfflineQueue: true }).on('error', () => {});
-      redis.connect().catch(() => {}); // It retries forever, even with a wrong password, so do not await it.
-      return redis;
-    },
+    open: openClient,
     close: (redis) => redis.destroy(),
     probe: async (redis, { signal }) => {
       if (!redis.isReady) await once(redis, 'ready', { signal }); // Rejects with the reason why it cannot connect.
       await redis.ping();
     },
-    failover: true,
+    failover,
+    ...poolOptions,
   });
+}
+
+function openClient({ url }: Server) {
+  const socket = { reconnectStrategy: (retries: number) => Math.min(50 * retries, 500) };
+  const redis = createClient({ url, socket, disableOfflineQueue: true }).on('error', () => {});
+  redis.connect().catch(() => {}); // It retries forever, even with a wrong password, so do not await it.
+  return redis;
 }
