@@ -187,6 +187,19 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     );
   });
 
+  test('if an old owner has crashed, a repeated copy asks for a backup before it discards the earlier copies', async () => {
+    const { servers, project, move, crash, contentsOf } = await copied();
+    const copies = await contentsOf(servers.d);
+    writeFileSync(stateFileOf(project, '.txt'), 'copying'); // As if the crash had interrupted the last page.
+    await crash('c');
+
+    await expect(move('copy')).rejects.toThrow(/since the copy: c; .*back up the new owners, delete move-\S+\.runs/);
+    expect(await contentsOf(servers.d)).toEqual(copies);
+    rmSync(stateFileOf(project, '.runs'));
+    await move('copy');
+    await move('clean');
+  });
+
   test('if an old owner has older data, recopy does not advise merging it into intact copies', async () => {
     const { servers, move, crash } = await copied();
     await servers.d.redis.save();
