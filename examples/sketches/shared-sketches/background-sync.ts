@@ -28,7 +28,8 @@ export async function startSyncing(
   }
   const sync = chained(() => checkAndShare().then(checkLoad));
   await checkAndShare();
-  const timer = setInterval(() => sync().catch(console.error), SYNC_MS).unref();
+  // Only the text is logged, because after a refused login, ioredis attaches the password to the error.
+  const timer = setInterval(() => sync().catch((error) => console.error(String(error))), SYNC_MS).unref();
   return {
     sync,
     /** Stops the timer, and syncs once more. Rejects after `STOP_TIMEOUT_MS`, so that Redis cannot block a shutdown. */
