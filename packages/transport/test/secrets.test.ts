@@ -1,7 +1,9 @@
+import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { openNats } from '../src/nats/index.js';
 import { addressText, errorText } from '../src/secrets.js';
+import { openWebSocket } from '../src/websocket/index.js';
 
 test.each([
   ['cannot reach nats://app:my secret@broker:4222, or so', 'cannot reach ***@broker:4222, or so'],
@@ -35,6 +37,11 @@ test('openNats does not quote a URL in place of its options or connection', asyn
   for (const connection of [url, async () => url]) {
     await expect(openNats({ self: 'a', connection })).rejects.toThrow('a NATS connection, got "other text"');
   }
+});
+
+test('a printed WebSocket transport does not show its token', () => {
+  const transport = openWebSocket({ self: 'a', token: 'secret' });
+  expect(inspect(transport, { depth: null }) + JSON.stringify(transport)).not.toContain('secret');
 });
 
 // The steps of a pattern cannot be counted. These texts take milliseconds in linear time, and an hour or more otherwise.

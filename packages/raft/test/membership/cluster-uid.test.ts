@@ -173,8 +173,8 @@ describe('an initial member that has acknowledged only entry 1', () => {
     expect(harness.applied('n3')).toEqual(['x']);
   });
 
-  test('a late rejection of entry 1 has no effect once the leader has compacted that entry', () => {
-    const harness = withHungDisk({ keepBytes: 0 });
+  /** Restarts n3, and removes its rejection of entry 1 from the network. */
+  function restartAndTakeRejection(harness: Apart) {
     harness.restart('n3');
     harness.wake('n1');
     harness.deliver({ to: 'n3' });
@@ -182,6 +182,21 @@ describe('an initial member that has acknowledged only entry 1', () => {
     harness.deliver({ to: 'n3' });
     const rejection = harness.take('n3', 'n1');
     expect(rejection.message).toMatchObject({ result: { rejectedIndex: 1 } });
+    return rejection;
+  }
+
+  test('a late rejection of entry 1 has no effect once it has caught up', () => {
+    const harness = withHungDisk();
+    const rejection = restartAndTakeRejection(harness);
+    restartAndWrite(harness);
+
+    harness.inject(rejection);
+    expect(harness.waiting({ type: 'appendEntries' })).toEqual([]);
+  });
+
+  test('a late rejection of entry 1 has no effect once the leader has compacted that entry', () => {
+    const harness = withHungDisk({ keepBytes: 0 });
+    const rejection = restartAndTakeRejection(harness);
 
     // The leader keeps no entries for a member that has been silent for long.
     for (let i = 0; i < 100; i++) harness.heartbeat('n1', ['n1', 'n2']);
@@ -193,6 +208,13 @@ describe('an initial member that has acknowledged only entry 1', () => {
     expect(harness.waiting({ type: 'appendEntries' })).toEqual([]);
     restartAndWrite(harness);
     expect(harness.applied('n3')).toEqual(['x']);
+  });
+
+  test('a bare core compacts entry 1 alone, so that saved simulations replay', () => {
+    const harness = withHungDisk({ keepBytes: 0, tolerateLastingFaults: false });
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.settle(['n1']);
+    expect(harness.state('n1').log.baseIndex).toBe(1);
   });
 
   test('a bare core does not resend the entry, so that saved simulations replay', () => {
