@@ -1,12 +1,11 @@
 /** The group of a file that `--out` replaces. */
 import { chmodSync, chownSync, statSync } from 'node:fs';
-import { chown } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { describeWith, type Program } from '@dsys/machine-kit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { dsys, file } from './dsys.js';
 
-vi.mock('node:fs/promises', { spy: true });
-afterEach(() => vi.mocked(chown).mockReset());
+afterEach(() => vi.restoreAllMocks());
 
 const { uid, gid: ownGroup } = statSync(file('own', ''));
 const [owner, team] =
@@ -28,7 +27,11 @@ describeWith([SECOND_GROUP], 'overwriting a file of another group', () => {
   });
 
   test("gives the writer's group only the rights of all users, if the group cannot be preserved", async () => {
-    vi.mocked(chown).mockRejectedValue(new Error('EPERM: operation not permitted'));
+    // The system would not refuse this user, who has just set that group.
+    const handle = await open(file('own', ''));
+    await handle.close();
+    vi.spyOn(Object.getPrototypeOf(handle), 'chown').mockRejectedValue(new Error('EPERM: operation not permitted'));
+
     expect(await overwriteTeamFile(0o660)).toEqual({ uid, gid: ownGroup, mode: 0o600 });
     expect(await overwriteTeamFile(0o664)).toEqual({ uid, gid: ownGroup, mode: 0o644 });
   });
