@@ -1,4 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
+import { redacted } from './secrets.js';
 import type { NodeId } from './transport.js';
 
 /** Maximum length of a node ID, in UTF-8 bytes. */
@@ -16,7 +17,7 @@ export function checkNodeId(option: string, id: NodeId): void {
 
 /** Throws unless `peers` is a Map. Passing a plain object is a common mistake. */
 export function checkPeers(peers: ReadonlyMap<NodeId, string>): void {
-  if (typeof peers?.keys !== 'function') throw wrongType('peers', 'a Map from node IDs to addresses', peers);
+  if (typeof peers?.keys !== 'function') throw wrongType('peers', 'a Map from node IDs to addresses', redacted(peers));
 }
 
 function isNodeId(id: string): boolean {

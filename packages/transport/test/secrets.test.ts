@@ -39,6 +39,12 @@ test('openNats does not quote a URL in place of its options or connection', asyn
   }
 });
 
+test('openWebSocket does not quote a URL in place of its options or peers', () => {
+  const url = 'wss://hub?token=secret';
+  expect(() => openWebSocket(url)).toThrow('options must be an object, got "other text"');
+  expect(() => openWebSocket({ self: 'a', peers: url })).toThrow('to addresses, got "other text"');
+});
+
 test('a printed WebSocket transport does not show its token', () => {
   const transport = openWebSocket({ self: 'a', token: 'secret' });
   expect(inspect(transport, { depth: null }) + JSON.stringify(transport)).not.toContain('secret');

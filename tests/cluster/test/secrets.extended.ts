@@ -190,7 +190,11 @@ describeWith([OPENSSL], 'over TCP', () => {
     const tls = newIssuer()('app');
     const address = await newAddress();
     const options = { tls, log, timeoutMs: 500 };
-    const client = openClient({ ...options, nodes: { n1: `https://${address}` }, headers: { authorization: MARKER } });
+    const client = openClient({
+      ...options,
+      nodes: { n1: `https://app:${MARKER}@${address}` },
+      headers: { authorization: MARKER },
+    });
     onTestFinished(() => client.close());
 
     const result = await client.propose(Uint8Array.of(1));

@@ -1,4 +1,4 @@
-import { outOfRange, wrongType } from '@dsys/codec';
+import { hideProperties, outOfRange, wrongType } from '@dsys/codec';
 import type { RedirectRule } from './redirects.js';
 import type { Reply } from './wire-format.js';
 
@@ -26,6 +26,7 @@ export class Nodes {
       throw wrongType('nodes', 'an object that maps node IDs to URLs', nodes);
     }
     this.urls = new Map(Object.entries(nodes));
+    hideProperties(this, 'urls'); // A URL may contain a password or a token.
     for (const [id, url] of this.urls) if (typeof url !== 'string') throw wrongType(`nodes.${id}`, 'a URL', url);
     const [first] = this.urls.keys();
     if (first === undefined) throw outOfRange('nodes', 'one node or more', 0);

@@ -5,10 +5,15 @@
 import { RingError } from '../errors.js';
 import { warnOnce } from '../misuse.js';
 
-/** The user and password of a URL, up to its last `@`. A colon that starts a port or is part of `[::1]` does not match. */
-const USER_INFO = /\/\/[^:/[]*:(?!\d+[/?#]).*@/s;
+/** The start of a URL's `//user:password@`. The colon of a port, as in `//host:80/`, or of `//[::1]` does not match. */
+const BEFORE_PASSWORD = /\/\/[^:/[]*:(?!\d+[/?#])/;
 
-const maskPassword = (text: string): string => text.replace(USER_INFO, '//***@');
+/** Masks a URL's user and password. A password may contain any character, so it is taken to end at the last `@`. */
+export function maskPassword(text: string): string {
+  const start = text.search(BEFORE_PASSWORD);
+  const end = text.lastIndexOf('@');
+  return start >= 0 && start < end ? `${text.slice(0, start)}//***${text.slice(end)}` : text;
+}
 
 /** Returns the name of a node in messages. */
 export const nodeName = (id: string): string => `node ${JSON.stringify(maskPassword(id))}`;
@@ -18,7 +23,7 @@ export const withoutPassword = (error: unknown): unknown =>
   error instanceof RingError ? new RingError(error.code, maskPassword(error.message)) : error;
 
 export function warnOfPassword(id: string): void {
-  if (!USER_INFO.test(id)) return;
+  if (maskPassword(id) === id) return;
   warnOnce(
     'a node ID contains a password, which status() and events show, and changing it moves keys. Use { id, url } instead. A new ID moves keys too, so treat it as replacing those nodes.',
   );

@@ -1,43 +1,62 @@
 /** Node IDs that are URLs with passwords. */
+import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { openPool } from '../../src/pool/index.js';
 import { TestClock } from './clock.js';
 
 const URL = 'redis://:secret@cache:6379';
 const open = (node) => node;
-let openPool: typeof import('../../src/pool/index.js').openPool;
 let warnings: string[];
 
-// A warning is printed once per process, so each test loads its own copy of the modules.
-beforeEach(async () => {
-  vi.resetModules();
-  ({ openPool } = await import('../../src/pool/index.js'));
+beforeEach(() => {
   warnings = [];
   vi.spyOn(console, 'warn').mockImplementation((message) => warnings.push(message));
 });
 afterEach(() => vi.restoreAllMocks());
 
 /** Returns the error of a call to a node that fails its probe. */
-async function errorOf(node): Promise<string> {
+async function errorOf(node, probe = () => false): Promise<string> {
   const clock = new TestClock();
-  const pool = openPool({ nodes: [node], open, probe: () => false, clock });
+  const pool = openPool({ nodes: [node], open, probe, clock });
   const failed = pool.run('key', open).catch(({ message }) => message);
   await clock.advance(1_000);
   await pool.close();
   return failed;
 }
 
-test.each([URL, 'redis://app:se/c@ret@cache:6379', 'redis://app:1secret@cache:6379'])(
-  'the password in the ID %s is masked in errors, and causes one warning',
+test.each([URL, 'redis://app:se/c@r t@cache:6379', 'redis://app:1secret@cache:6379'])(
+  'the password in the ID %s is masked in errors',
   async (id) => {
-    for (let i = 0; i < 2; i++) {
-      expect(await errorOf(id)).toBe(
-        'every node is ejected (Error: the probe of node "redis://***@cache:6379" returned false)',
-      );
-    }
-    expect(warnings).toEqual([expect.stringContaining('Use { id, url } instead')]);
-    expect(warnings[0]).not.toContain('cache');
+    expect(await errorOf(id)).toBe(
+      'every node is ejected (Error: the probe of node "redis://***@cache:6379" returned false)',
+    );
   },
 );
+
+test("a password is masked in the text of a client's error, and other words stay", async () => {
+  const probe = () => Promise.reject(new Error(`http://proxy:80 cannot reach ${URL} as a@b`));
+  expect(await errorOf({ id: 'a', url: URL }, probe)).toBe(
+    'every node is ejected (Error: http://proxy:80 cannot reach redis://***@cache:6379 as a@b)',
+  );
+});
+
+test('IDs with passwords cause one warning, which shows none of them', async () => {
+  // The warning is printed once per process, so this test loads its own copy of the modules.
+  vi.resetModules();
+  const fresh = await import('../../src/pool/index.js');
+  await fresh.openPool({ nodes: [URL, `${URL}0`], open }).close();
+  expect(warnings).toEqual([expect.stringContaining('Use { id, url } instead')]);
+  expect(warnings[0]).not.toContain('cache');
+});
+
+test('a printed pool shows no URL, even while a node drains', async () => {
+  const pool = openPool({ nodes: [{ id: 'a', url: URL }], open });
+  const release = await pool.run('key', (_, { hold }) => hold());
+  pool.setNodes([{ id: 'b', url: URL }]);
+  expect(inspect(pool, { depth: null })).not.toContain('secret');
+  release();
+  await pool.close();
+});
 
 test.each(['http://host:8080/users/@me', 'https://host:443?mail=a@b', 'http://[::1]/@a', 'n1@host:7000'])(
   'the ID %s has no password, so it is shown whole',
