@@ -89,7 +89,7 @@ async function followMessages(setup: Setup, known: Changes) {
     outcome.errors += stderr;
     if (stderr.includes('run recopy')) await move('recopy');
 
-    for (const id of /back up (.*?), then delete/.exec(stderr)?.[1].split(', ') ?? []) {
+    for (const id of /back up (.*?) to a new file, let the new owners save/.exec(stderr)?.[1].split(', ') ?? []) {
       Object.assign(outcome.backups, await contentsOf(await restoredBackupOf(servers[id])));
     }
 
@@ -182,7 +182,7 @@ describeWith([REDIS], 'the program for stopped writers', () => {
 
     await expect(move('clean')).rejects.toThrow('the copies on d may be lost or outdated');
     const { stdout } = await move('recopy');
-    expect(stdout.match(/^\S+(?= differs on d.*back up c before you run clean)/gm).sort()).toEqual(
+    expect(stdout.match(/^\S+(?= differs on d.*back up c to a new file before you run clean)/gm).sort()).toEqual(
       [changed, prolonged].sort(),
     );
   });
@@ -212,7 +212,19 @@ describeWith([REDIS], 'the program for stopped writers', () => {
     const key = keys.find((each) => routeOf(each) === 'cd')!;
     await oldOwner(key).incr(key);
     await crash('d');
-    expect((await move('recopy')).stdout.match(/^\S+ had changed on c/gm)).toEqual([`${key} had changed on c`]);
+    const { stdout } = await move('recopy');
+    expect(stdout.match(/^\S+(?= had changed on c.*stop any writer)/gm)).toEqual([key]);
+  });
+
+  test('if a new owner has crashed before the switch, a repeated copy asks for recopy first', async () => {
+    const { servers, move, crash, contentsOf } = await copied();
+    const copies = await contentsOf(servers.d);
+    await crash('d');
+
+    await expect(move('copy')).rejects.toThrow(/the copies on d may be lost or outdated; .*run recopy/);
+    await move('recopy');
+    expect(await contentsOf(servers.d)).toEqual(copies);
+    await expect(move('copy')).rejects.toThrow('switch to the new ring');
   });
 
   test('declaring a server intact covers neither another server nor its next restart', async () => {
