@@ -252,6 +252,13 @@ describe('a body that cannot be sent', () => {
     },
   );
 
+  test('a missing body with a content-length is refused, as when a parser has skipped the request', async () => {
+    const { pool, route } = openRouter([]);
+    onTestFinished(() => pool.close());
+    const request = { method: 'POST', path: '/', headers: { 'content-length': '13' }, body: undefined };
+    await expect(route('key', request)).rejects.toThrow('has a content-length, but no body');
+  });
+
   test('a stream that fails rejects the call with its error', async () => {
     const { send } = await setUp();
     const body = createReadStream(join(newFolder('router-'), 'missing'));
