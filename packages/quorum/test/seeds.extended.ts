@@ -5,7 +5,8 @@ import { describe, expect, test } from 'vitest';
 import { innerOf } from '../sim/changes.js';
 import { RUN } from '../sim/cluster.js';
 import { RELEASES, system as upgrades } from '../sim/quorum-upgrades.system.js';
-import { isStable, NEW } from '../src/rebalancing/ring-transition.js';
+import { needsNewer } from '../src/entry-points/upgrade-testing.js';
+import { isStable, KNOWN, NEW } from '../src/rebalancing/ring-transition.js';
 import { CONTROLS, SYSTEMS } from './seeds.js';
 
 test.each(SYSTEMS)('%s: all guarantees hold under faults', (_name, system, options) => {
@@ -21,8 +22,15 @@ describe('if a node loses its disk, and runs the older release', () => {
   const IN_CHANGE = { seed: 121000006, node: 'n3', restartUs: 12_000_000 };
   const IN_REFILL = { seed: 179001090, node: 'n2', restartUs: 17_000_000 };
 
+  /** Only a node that has lost its disk runs the older release, which makes that case common. */
+  const olderAfterLoss = {
+    ...upgrades,
+    software: (_id, { disk, records }) => (disk > 1 && !needsNewer(records) ? RELEASES.older : RELEASES.newer),
+  };
+  const LEAVING = { system: olderAfterLoss, seed: 98, node: 'n1', restartUs: 8_500_000 };
+
   /** Restarts the node just after the seed's run would have ended, and returns the rings of n5 some seconds later. */
-  function ringsAfterRestart({ seed, node, restartUs }, release: 'older' | 'newer') {
+  function ringsAfterRestart({ system = upgrades, seed, node, restartUs }, release: 'older' | 'newer') {
     class WithRestart extends Simulation {
       protected begin() {
         super.begin();
@@ -32,19 +40,27 @@ describe('if a node loses its disk, and runs the older release', () => {
         this.request({ type: 'inject', action: restart, inUs: restartUs });
       }
     }
-    const software = (id, start) => RELEASES[start.as] ?? upgrades.software(id, start);
-    const simulation = new WithRestart({ ...upgrades, software }, { ...RUN, seed, tailUs: 8_000_000 });
+    const software = (id, start) => RELEASES[start.as] ?? system.software(id, start);
+    const simulation = new WithRestart({ ...system, software }, { ...RUN, seed, tailUs: 8_000_000 });
     expect(simulation.run().violation).toBeNull();
     return innerOf(simulation.world.nodes.get('n5').executor.core).state.rings;
   }
 
-  test.each([IN_CHANGE, IN_REFILL])('quorum-upgrades reports no violation with seed $seed', ({ seed }) => {
-    expect(simulate(upgrades, { ...RUN, seed }).violation).toBeNull();
-  });
+  test.each([IN_CHANGE, IN_REFILL, LEAVING])(
+    'quorum-upgrades reports no violation with seed $seed',
+    ({ system = upgrades, seed }) => {
+      expect(simulate(system, { ...RUN, seed }).violation).toBeNull();
+    },
+  );
 
   test('a membership change waits at its last step until that node is upgraded', () => {
     expect(ringsAfterRestart(IN_CHANGE, 'older')).toMatchObject({ step: NEW, next: { version: 4 } });
     expect(ringsAfterRestart(IN_CHANGE, 'newer').now.version).toBeGreaterThanOrEqual(4);
+  });
+
+  test('a membership change that removes that node waits until it is upgraded', () => {
+    expect(ringsAfterRestart(LEAVING, 'older')).toMatchObject({ step: KNOWN, next: { ids: ['n2', 'n3', 'n4', 'n5'] } });
+    expect(ringsAfterRestart(LEAVING, 'newer').now.ids).not.toContain('n1');
   });
 
   test('a refill waits until that node is upgraded', () => {
