@@ -37,3 +37,36 @@ describe('if a hung learner forwards writes, but serves no read', () => {
     expect((await simulateService(system, { ...options, seed })).violation?.detail).toMatch(/^No "get" succeeded/);
   });
 });
+
+test('raft-lasting adds a voter while one that joined earlier is the leader', async () => {
+  const choice = { core: ['n1', 'n2', 's1', 's2'], outside: ['n3'] };
+  const plan = { ...choice, faults: [], flushUs: {}, idleUs: null };
+
+  const nodes = new Map<string, RaftNode>();
+  const remember = (method) => async (options) => {
+    nodes.set(options.id, await RaftNode[method](options));
+    return nodes.get(options.id);
+  };
+  const subject = logNodes({ bootstrap: remember('bootstrap'), join: remember('join'), restart: remember('restart') });
+  const { system, options } = lastingFaultsSystem('joined-leader', {
+    ...subject,
+    steps: ['add voter', 'add voter'],
+    async startMember(machine) {
+      const handle = await subject.startMember(machine);
+      const node = nodes.get(machine.env.id);
+      async function change(requested) {
+        if (requested.member.id === 's2') await node.transferLeadership('s1');
+        return handle.change(requested);
+      }
+      return { ...handle, change };
+    },
+  });
+
+  const liveness = { ...options.liveness, plan };
+  const { violation } = await simulateService(
+    { ...system, chooseCore: () => choice },
+    { ...options, seed: 1, liveness },
+  );
+  expect(violation).toBeNull();
+  expect(nodes.get('s2').status().leader).toBe('s1');
+});
