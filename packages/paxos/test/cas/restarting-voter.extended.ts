@@ -37,10 +37,6 @@ test.each([
   expect(system.excludesPlan(plan)).toBe(true);
 });
 
-test.each([
-  ['fast disks', planOf(200_000, 500_000)],
-  ['rare restarts', planOf(870_000, 5_000_000)],
-  ['no membership change', { ...planOf(870_000, 1_270_000), core: ['n1', 'n2'] }],
-])('the scenarios keep a restarting voter with %s', (_, plan) => {
-  expect(lastingFaultsSystem('cas', casNodes(CasRegister)).system.excludesPlan(plan)).toBe(false);
+test('the scenarios keep a restarting voter if the disks are fast', () => {
+  expect(lastingFaultsSystem('cas', casNodes(CasRegister)).system.excludesPlan(planOf(200_000, 500_000))).toBe(false);
 });

@@ -11,7 +11,29 @@ test('R51: RaftNode keeps working while faults last', { timeout: 600_000 }, asyn
 
 test('raft-lasting waits for a refusal that slow disks delay by more than two minutes', async () => {
   const { system, options } = systems['raft-lasting']!;
-  const { violation, virtualUs } = await simulateService(system, { ...options, seed: 70193554 });
+  const plan = {
+    core: ['n3', 'n5', 'n6', 'n7', 's1', 's2'],
+    outside: ['n1', 'n2', 'n4'],
+    faults: [
+      { kind: 'slow-disk', node: 'n1', afterUs: 0, flushUs: 13_500_000 },
+      { kind: 'receive-only', node: 'n2', afterUs: 0 },
+      { kind: 'slow-disk', node: 'n4', afterUs: 3_774_999, flushUs: 9_000_000 },
+    ],
+    flushUs: {
+      n1: 810_404,
+      n2: 1_373_976,
+      n3: 1_210_055,
+      n4: 764_283,
+      n5: 1_034_672,
+      n6: 959_632,
+      n7: 945_060,
+      s1: 463_474,
+      s2: 1_119_164,
+    },
+    idleUs: null,
+  };
+  const liveness = { ...options.liveness, plan };
+  const { violation, virtualUs } = await simulateService(system, { ...options, seed: 70193554, liveness });
   expect(violation).toBeNull();
   expect(virtualUs).toBeGreaterThan(160_000_000);
 });

@@ -1,6 +1,45 @@
 import { expect, test } from 'vitest';
 import { hasKnownStall, stallsWithoutPreVote } from '../src/lasting/known-stalls.js';
 
+const ELECTIONS = { hasElections: true };
+const BALLOTS = { hasBallots: true };
+
+/** Returns a plan with a fault of n3. The flush times are those of n1 and n2, and then those of the operator's spares. */
+function planOf(fault, flushesMs) {
+  const core = ['n1', 'n2', 's1', 's2'].slice(0, flushesMs.length);
+  const flushUs = Object.fromEntries(core.map((id, i) => [id, 1_000 * flushesMs[i]]));
+  return { core, outside: ['n3'], faults: fault === null ? [] : [{ ...fault, node: 'n3' }], flushUs, idleUs: null };
+}
+
+const lag = (lagUs) => ({ kind: 'far-behind', lagUs });
+const RESTARTS = { kind: 'crash-loop', downUs: 170_000, upUs: 5_000_000 };
+const VERY_SLOW = { kind: 'slow-disk', flushUs: 3_000_000 };
+const DEAD = { kind: 'dead' };
+
+test.each([
+  ['a restarting voter and a slow majority', RESTARTS, [10, 300], { elections: true, ballots: true }],
+  ['a restarting voter and a fast majority', RESTARTS, [299, 299], { elections: false, ballots: false }],
+  ['a lagging voter and a slow majority', lag(300_000), [10, 300], { elections: true, ballots: true }],
+  ['a shorter lag and a slow majority', lag(299_999), [10, 300], { elections: false, ballots: false }],
+  ['a lagging voter and a fast majority', lag(6_000_000), [299, 299], { elections: false, ballots: false }],
+  ['a lagging voter and a slow spare', lag(300_000), [10, 10, 300, 10], { elections: true, ballots: true }],
+  ['a very slow voter and a slow majority', VERY_SLOW, [10, 300], { elections: true, ballots: false }],
+  ['a very slow voter and a fast majority', VERY_SLOW, [299, 299], { elections: false, ballots: false }],
+  ['a dead voter and a slow majority', DEAD, [10, 300], { elections: false, ballots: false }],
+  ['an operator, a dead voter and a slow majority', DEAD, [10, 300, 10, 10], { elections: false, ballots: true }],
+  ['an operator, a dead voter and a fast majority', DEAD, [10, 299, 10, 10], { elections: false, ballots: false }],
+  ['an operator, no fault and a slow majority', null, [10, 300, 10, 10], { elections: false, ballots: false }],
+])('hasKnownStall with %s', (_, fault, flushesMs, expected) => {
+  const plan = planOf(fault, flushesMs);
+  expect({ elections: hasKnownStall(plan, ELECTIONS), ballots: hasKnownStall(plan, BALLOTS) }).toEqual(expected);
+  expect(hasKnownStall(plan, {})).toBe(false);
+});
+
+test('hasKnownStall keeps a lagging voter if the majority can do without its slow disk', () => {
+  const plan = { ...planOf(lag(300_000), [10, 300]), core: ['n1', 'n2', 'n4', 'n5'] };
+  expect(hasKnownStall(plan, ELECTIONS)).toBe(false);
+});
+
 test.each([
   ['a slow majority and one fast disk', false, [900, 200, 900], true],
   ['the same disks and pre-vote', true, [900, 200, 900], false],
@@ -45,10 +84,10 @@ test.each([
 });
 
 test.each([
-  ['a service that adds members', true, ['s1', 's2'], 480_000, true],
-  ['a shorter lag', true, ['s1', 's2'], 479_999, false],
-  ['no membership change', true, [], 480_000, false],
-  ['a node class', false, ['s1', 's2'], 480_000, false],
+  ['a service that adds members', true, ['s1', 's2'], 300_000, true],
+  ['a shorter lag', true, ['s1', 's2'], 299_999, false],
+  ['no membership change', true, [], 300_000, false],
+  ['a node class', false, ['s1', 's2'], 300_000, false],
 ])('hasKnownStall with a member that is far behind, and %s', (_, admitsDisks, spares, lagUs, expected) => {
   const faults = [{ kind: 'far-behind', node: 'n3', lagUs }];
   const plan = { core: ['n1', 'n2', ...spares], outside: ['n3'], faults, flushUs: {}, idleUs: null };
