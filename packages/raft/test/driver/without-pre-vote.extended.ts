@@ -9,19 +9,24 @@ import { RAFT_NODE } from '../../sim/option-tables.js';
 import { systems } from '../../sim/options.systems.js';
 import { RaftNode } from '../../src/driver/index.js';
 
+/** These disks are slower than those that `raft-options` draws. */
+const PLAN = {
+  core: ['n1', 'n2', 'n3'],
+  outside: [],
+  faults: [],
+  flushUs: { n1: 985_637, n2: 219_765, n3: 827_474 },
+  idleUs: [3_818_976, 16_997_648],
+};
+
 const scenario = systems['raft-options'];
-const RUN = { ...scenario.options, seed: 56201114 };
+const RUN = { ...scenario.options, seed: 56201114, liveness: { ...scenario.options.liveness, plan: PLAN } };
 const RESTARTS_MS = { n1: 35_000, n2: 45_000, n3: 55_000 };
 
-test('an outdated voter with a faster disk stalls the cluster, and raft-options discounts the seed', async () => {
-  expect((await simulateService(scenario.system, RUN)).violation?.invariant).toBe(STALLED);
-  expect(await scenario.runSeed(RUN)).toMatchObject({ violation: null, discounted: expect.stringContaining('stall') });
-});
-
-test('a wrong history fails the seed despite its known stall', async () => {
-  const judge = () => ({ verdict: 'illegal', detail: 'a stale read' });
-  const { runSeed } = drawnOptionsSystem('raft-options', { ...logNodes(RaftNode), judge }, RAFT_NODE);
-  expect(await runSeed(RUN)).toMatchObject({ violation: { detail: expect.stringContaining('a stale read') } });
+test('an outdated voter with a faster disk stalls the cluster', async () => {
+  expect((await scenario.runSeed(RUN)).violation).toMatchObject({
+    invariant: STALLED,
+    detail: expect.stringMatching(/needs these options: .*preVote: false/),
+  });
 });
 
 /** Simulates the seed while an operator restarts the members one at a time, with this value of the option. */

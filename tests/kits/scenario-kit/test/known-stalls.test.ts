@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasKnownStall, stallsWithoutPreVote } from '../src/lasting/known-stalls.js';
+import { hasKnownStall, isReadStallOfLaggingLeader } from '../src/lasting/known-stalls.js';
 
 const ELECTIONS = { hasElections: true };
 const BALLOTS = { hasBallots: true };
@@ -41,17 +41,15 @@ test('hasKnownStall keeps a lagging voter if the majority can do without its slo
 });
 
 test.each([
-  ['a slow majority and one fast disk', false, [900, 200, 900], true],
-  ['the same disks and pre-vote', true, [900, 200, 900], false],
-  ['a fast majority', false, [900, 100, 299], false],
-  ['a fast majority and slow spares', false, [100, 100, 100, 900, 900], false],
-  ['a fast spare that may join slow voters', false, [900, 900, 900, 200, 900], true],
-  ['similar disks', false, [900, 500, 900], false],
-])('stallsWithoutPreVote with %s', (_, preVote, flushesMs, expected) => {
-  const core = ['n1', 'n2', 'n3', 's1', 's2'].slice(0, flushesMs.length);
-  const flushUs = Object.fromEntries(core.map((id, i) => [id, 1_000 * flushesMs[i]]));
-  const drawn = new Map([['start.nodeOptions.preVote', new Set([preVote])]]);
-  expect(stallsWithoutPreVote({ core, outside: [], faults: [], flushUs, idleUs: null }, { drawn })).toBe(expected);
+  ['stalled reads and a long lag', ELECTIONS, lag(2_000_000), '"get"', true],
+  ['a shorter lag', ELECTIONS, lag(1_999_999), '"get"', false],
+  ['another fault', ELECTIONS, DEAD, '"get"', false],
+  ['stalled writes', ELECTIONS, lag(2_000_000), '"put"', false],
+  ['a stall of all operations', ELECTIONS, lag(2_000_000), 'operation', false],
+  ['a protocol without a leader', BALLOTS, lag(2_000_000), '"get"', false],
+])('isReadStallOfLaggingLeader with %s', (_, subject, fault, stalled, expected) => {
+  const detail = `No ${stalled} succeeded for 60 s, until 80 s.`;
+  expect(isReadStallOfLaggingLeader(planOf(fault, [10, 10]), detail, subject)).toBe(expected);
 });
 
 const cut = (node, ...peers) => ({ kind: 'partial-links', node, peers });

@@ -28,12 +28,12 @@ interface Trial {
 /**
  * Wraps the scenario of a `ServiceSystem`, which takes its options from `drawsOf(run)`.
  *
- * @param isKnownStall - Whether a stall is a stated limit of the drawn options, which makes its seed inconclusive.
- * `excludesPlan` cannot prevent such a run, because it does not know the options.
+ * @param isKnownStall - Whether a stall is a stated limit, which makes its seed inconclusive. Unlike `excludesPlan`, it
+ * keeps the runs in which the drawn options avoid that stall.
  */
 export function optionScenario(
   build: (drawsOf: DrawsOf) => SystemModule,
-  isKnownStall: (plan: LivenessPlan, draws: OptionDraws) => boolean = () => false,
+  isKnownStall: (plan: LivenessPlan, detail: string) => boolean = () => false,
 ): OptionScenario {
   const drawsByRun = new WeakMap<object, OptionDraws>();
   const scenario = build((run) => drawsByRun.get(run)!);
@@ -54,7 +54,7 @@ export function optionScenario(
       return draws;
     };
     const result = await simulateService(systemWith(createDraws), options);
-    if (result.violation?.invariant !== STALLED || !isKnownStall(result.liveness!.plan, draws)) {
+    if (result.violation?.invariant !== STALLED || !isKnownStall(result.liveness!.plan, result.violation.detail)) {
       return { report: reportOf(result, scenario.judge, scenario.minimumActivity), draws };
     }
 
