@@ -28,6 +28,7 @@ describe('if a node loses its disk, and runs the older release', () => {
     software: (_id, { disk, records }) => (disk > 1 && !needsNewer(records) ? RELEASES.older : RELEASES.newer),
   };
   const LEAVING = { system: olderAfterLoss, seed: 98, node: 'n1', restartUs: 8_500_000 };
+  const AT_REST = { system: olderAfterLoss, seed: 75, node: 'n4', restartUs: 8_500_000 };
 
   /** Restarts the node just after the seed's run would have ended, and returns the rings of n5 some seconds later. */
   function ringsAfterRestart({ system = upgrades, seed, node, restartUs }, release: 'older' | 'newer') {
@@ -46,7 +47,7 @@ describe('if a node loses its disk, and runs the older release', () => {
     return innerOf(simulation.world.nodes.get('n5').executor.core).state.rings;
   }
 
-  test.each([IN_CHANGE, IN_REFILL, LEAVING])(
+  test.each([IN_CHANGE, IN_REFILL, LEAVING, AT_REST])(
     'quorum-upgrades reports no violation with seed $seed',
     ({ system = upgrades, seed }) => {
       expect(simulate(system, { ...RUN, seed }).violation).toBeNull();
@@ -61,6 +62,13 @@ describe('if a node loses its disk, and runs the older release', () => {
   test('a membership change that removes that node waits until it is upgraded', () => {
     expect(ringsAfterRestart(LEAVING, 'older')).toMatchObject({ step: KNOWN, next: { ids: ['n2', 'n3', 'n4', 'n5'] } });
     expect(ringsAfterRestart(LEAVING, 'newer').now.ids).not.toContain('n1');
+  });
+
+  test('a cluster at rest refills that node once it is upgraded', () => {
+    const diskAfter = (release) => ringsAfterRestart(AT_REST, release).topology.disks.find(({ id }) => id === 'n4');
+    const [lost, refilled] = [diskAfter('older'), diskAfter('newer')];
+    expect(refilled.diskId).not.toBe(lost.diskId);
+    expect(refilled.state).toBe('filled');
   });
 
   test('a refill waits until that node is upgraded', () => {
