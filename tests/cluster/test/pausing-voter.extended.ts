@@ -41,11 +41,11 @@ function run(Node, stopsVoter: boolean) {
 }
 
 test.each([
-  ['Raft', RaftNode],
-  ['Multi-Paxos', MultiPaxosNode],
-])('on %s, calls and a membership change stall until the pausing voter is stopped', async (_, Node) => {
+  ['Raft', RaftNode, 'The operator waited 440 s'],
+  ['Multi-Paxos', MultiPaxosNode, 'succeeded for 60 s'],
+])('on %s, a membership change stalls until the pausing voter is stopped', async (_, Node, stall) => {
   const stalled = await run(Node, false);
-  expect(stalled.violation?.detail).toContain('succeeded for 60 s');
+  expect(stalled.violation?.detail).toContain(stall);
 
   const remedied = await run(Node, true);
   expect(remedied.violation).toBeNull();
