@@ -10,9 +10,9 @@ const BEFORE_PASSWORD = /\/\/[^:/[]*:(?!\d+[/?#])/;
 
 /** Masks a URL's user and password. A password may contain any character, so it is taken to end at the last `@`. */
 export function maskPassword(text: string): string {
-  const start = text.search(BEFORE_PASSWORD);
   const end = text.lastIndexOf('@');
-  return start >= 0 && start < end ? `${text.slice(0, start)}//***${text.slice(end)}` : text;
+  const start = end < 0 ? -1 : text.slice(0, end).search(BEFORE_PASSWORD);
+  return start < 0 ? text : `${text.slice(0, start)}//***${text.slice(end)}`;
 }
 
 /** Returns the name of a node in messages. */

@@ -58,13 +58,16 @@ test('a printed pool shows no URL, even while a node drains', async () => {
   await pool.close();
 });
 
-test.each(['http://host:8080/users/@me', 'https://host:443?mail=a@b', 'http://[::1]/@a', 'n1@host:7000'])(
-  'the ID %s has no password, so it is shown whole',
-  async (id) => {
-    expect(await errorOf(id)).toContain(id);
-    expect(warnings).toEqual([]);
-  },
-);
+test.each([
+  'http://host:8080/users/@me',
+  'https://host:443?mail=a@b',
+  'http://[::1]/@a',
+  'n1@host:7000',
+  'ssh://git@host:22',
+])('the ID %s has no password, so it is shown whole', async (id) => {
+  expect(await errorOf(id)).toContain(id);
+  expect(warnings).toEqual([]);
+});
 
 test('a node with an ID and a separate URL causes no warning', async () => {
   expect(await errorOf({ id: 'a', url: URL })).toContain('node "a"');
