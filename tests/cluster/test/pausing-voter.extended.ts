@@ -19,7 +19,7 @@ const PLAN = {
 };
 
 /** Simulates the plan while an operator tries to promote a broken learner. If `stopsVoter`, n3 is stopped midway. */
-function run(Node, stopsVoter: boolean) {
+function run(Node, seed: number, stopsVoter: boolean) {
   const subject = logNodes(Node);
   const { system, options } = lastingFaultsSystem('pausing-voter', {
     ...subject,
@@ -36,18 +36,19 @@ function run(Node, stopsVoter: boolean) {
   expect(system.excludesPlan(PLAN)).toBe(true);
   return simulateService(
     { ...system, chooseCore: () => CHOICE },
-    { ...options, seed: 1, liveness: { ...options.liveness, plan: PLAN } },
+    { ...options, seed, liveness: { ...options.liveness, plan: PLAN } },
   );
 }
 
+// Only some seeds stall: on Raft, about half. A change in a protocol's messages may require another seed.
 test.each([
-  ['Raft', RaftNode, 'The operator waited 440 s'],
-  ['Multi-Paxos', MultiPaxosNode, 'succeeded for 60 s'],
-])('on %s, a membership change stalls until the pausing voter is stopped', async (_, Node, stall) => {
-  const stalled = await run(Node, false);
+  ['Raft', RaftNode, 3, 'The operator waited 440 s'],
+  ['Multi-Paxos', MultiPaxosNode, 1, 'succeeded for 60 s'],
+])('on %s, a membership change stalls until the pausing voter is stopped', async (_, Node, seed, stall) => {
+  const stalled = await run(Node, seed, false);
   expect(stalled.violation?.detail).toContain(stall);
 
-  const remedied = await run(Node, true);
+  const remedied = await run(Node, seed, true);
   expect(remedied.violation).toBeNull();
   // The run ends with the operator's step.
   expect(remedied.virtualUs).toBeGreaterThan(1_000 * STOP_AT_MS);
