@@ -263,7 +263,8 @@ describeWith([OPENSSL], 'every service', () => {
       await restarted.call!();
       expect(restarted.subject.health()).toMatchObject({ ready: true, warnings: [] });
       await restartOn('old');
-      await call!().catch(call);
+      // An etcd client repeats the result of a failed handshake for 100 ms, and the restart can take less.
+      await vi.waitFor(call!, { timeout: 60_000 });
       await until('the client is ready', () => subject.health().ready);
     });
 
