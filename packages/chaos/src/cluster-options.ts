@@ -22,7 +22,7 @@ const NODE: OptionNames<NodeOptions> = {
 const LINK: OptionNames<LinkFaults> = { cut: true, delayMs: true, bytesPerSecond: true, resetRate: true };
 
 export function checkClusterOptions(options: ClusterOptions<string, string>): void {
-  const { nodes, ports = [], readyTimeoutMs } = resolveOptions('cluster', options, CLUSTER, { strict: true });
+  const { nodes, ports = [], readyTimeoutMs } = resolveOptions('cluster', options, CLUSTER);
   checkProgressOptions(options);
   requireOneOf({ proxyPorts: options.proxyPorts ?? 'shared' }, ['shared', 'per-caller']);
   if (readyTimeoutMs !== undefined) requireNumbers({ readyTimeoutMs }, 1);
@@ -54,7 +54,7 @@ function checkNode(
   if (typeof node !== 'object' || node === null) throw wrongType(at, 'an object with a command', node);
   if ('external' in node) return checkExternalNode(at, node);
 
-  const { command, env, ready, after = [], autoStart = true, user } = resolveOptions(at, node, NODE, { strict: true });
+  const { command, env, ready, after = [], autoStart = true, user } = resolveOptions(at, node, NODE);
   requireFunctions({ [`${at}.command`]: command });
   requireOneOf({ [`${at}.autoStart`]: autoStart }, [true, false]);
   if (env !== undefined) requireFunctions({ [`${at}.env`]: env });
@@ -71,10 +71,10 @@ function checkNode(
 }
 
 function checkExternalNode(at: string, node: ExternalNodeOptions<string>): void {
-  const { external, ready } = resolveOptions(at, node, { external: true, ready: true }, { strict: true });
+  const { external, ready } = resolveOptions(at, node, { external: true, ready: true });
   if (typeof external !== 'object') throw wrongType(`${at}.external`, 'an object with a port', external);
   const names = { port: true, stop: true, start: true } as const;
-  const { stop, start } = resolveOptions(`${at}.external`, external, names, { strict: true });
+  const { stop, start } = resolveOptions(`${at}.external`, external, names);
   if (ready !== undefined) requireFunctions({ [`${at}.ready`]: ready });
   if (stop !== undefined) requireFunctions({ [`${at}.external.stop`]: stop });
   if (stop !== undefined || start !== undefined) requireFunctions({ [`${at}.external.start`]: start });
@@ -86,12 +86,7 @@ export function checkProgressOptions({ onProgress, signal }: ProgressOptions): v
 }
 
 export function checkLinkFaults(faults: LinkFaults): void {
-  const {
-    cut = null,
-    delayMs = 0,
-    bytesPerSecond,
-    resetRate = 0,
-  } = resolveOptions('link', faults, LINK, { strict: true });
+  const { cut = null, delayMs = 0, bytesPerSecond, resetRate = 0 } = resolveOptions('link', faults, LINK);
   requireOneOf({ cut }, ['hold', 'drop', null]);
   requireNumbers({ delayMs }, 0);
   requireNumbers({ resetRate }, 0, 1);

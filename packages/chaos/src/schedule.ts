@@ -96,7 +96,7 @@ const LONG_FAULT_MS = 8000;
  * @category Recording
  */
 export function randomFaults(options: RandomFaultsOptions = {}): (context: FaultContext) => Promise<void> {
-  resolveOptions('randomFaults', options, NAMES, { strict: true });
+  resolveOptions('randomFaults', options, NAMES);
   const { kinds = KINDS, count = 5, durationMs = 2000 } = options;
   requireSubsets({ kinds }, KINDS);
   requireIntegers({ count }, 1);

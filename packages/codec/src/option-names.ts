@@ -16,11 +16,11 @@ export type OptionNames<T> = { readonly [K in keyof T]-?: true | Extract<keyof T
  */
 export interface UnknownOptionPolicy {
   /**
-   * Whether an unknown option throws instead of printing a warning.
+   * A sentence for the end of the error message, such as a consequence of correcting the name.
    *
-   * @defaultValue `false`
+   * @defaultValue none
    */
-  readonly strict?: boolean;
+  readonly advice?: string;
   /**
    * Suggestions for likely mistakes that do not resemble the correct name, such as `{ replicationFactor: 'n' }`.
    *
@@ -29,10 +29,7 @@ export interface UnknownOptionPolicy {
   readonly suggestions?: Readonly<Record<string, string>>;
 }
 
-/** Bounds the memory and log output of a caller that passes objects with ever-changing keys. */
-const MAX_WARNINGS = 100;
 const MAX_NAME_LENGTH = 64;
-const warned = new Set<string>();
 
 /**
  * Returns the options with every deprecated name replaced by its current name. The input is never modified.
@@ -70,7 +67,7 @@ export function resolveOptions<T extends object>(
   const table = names as Readonly<Record<string, true | string>>;
   const given = options as Record<string, unknown>;
   for (const name of Object.keys(given)) {
-    if (!Object.hasOwn(table, name) && given[name] !== undefined) reportUnknown(caller, name, table, policy);
+    if (!Object.hasOwn(table, name) && given[name] !== undefined) throw unknownOption(caller, name, table, policy);
   }
 
   let resolved = given;
@@ -90,21 +87,18 @@ export function resolveOptions<T extends object>(
 
 const ownValues = (object: object): PropertyDescriptorMap => Object.getOwnPropertyDescriptors({ ...object });
 
-function reportUnknown(
+function unknownOption(
   caller: string,
   option: string,
   table: Readonly<Record<string, true | string>>,
-  { strict = false, suggestions = {} }: UnknownOptionPolicy = {},
-): void {
+  { advice, suggestions = {} }: UnknownOptionPolicy = {},
+): RangeError {
   const name = option.slice(0, MAX_NAME_LENGTH);
-  const id = `${caller} ${name}`;
-  if (!strict && (warned.has(id) || warned.size >= MAX_WARNINGS)) return;
   const nearest = Object.hasOwn(suggestions, name) ? suggestions[name] : nearestName(name, table);
-  const problem = `${caller}: unknown option ${JSON.stringify(name)}`;
-  const remedy = nearest === undefined ? '' : ` Did you mean "${nearest}"?`;
-  if (strict) throw Object.assign(new RangeError(`${problem}.${remedy}`), { code: 'bad-option', option });
-  warned.add(id);
-  (globalThis as { console?: { warn(message: string): void } }).console?.warn(`${problem} is ignored.${remedy}`);
+  const remedy =
+    nearest === undefined ? `The options are: ${Object.keys(table).join(', ')}.` : `Did you mean "${nearest}"?`;
+  const message = `${caller}: unknown option ${JSON.stringify(name)}. ${remedy}${advice ? ` ${advice}` : ''}`;
+  return Object.assign(new RangeError(message), { code: 'bad-option', option });
 }
 
 /**

@@ -35,7 +35,7 @@ export function pbft(of: PbftCluster): Protocol<PbftTypes>;
 export function pbft(of: PbftCluster, given: ReplicaContext = {}, array?: unknown): Protocol<PbftTypes> {
   const context = Array.isArray(array) ? {} : given;
   const cluster = checkCluster(of);
-  resolveOptions('pbft', context, { history: true, publicKeys: true }, { strict: true });
+  resolveOptions('pbft', context, { history: true, publicKeys: true });
 
   return {
     name: 'pbft',

@@ -142,7 +142,7 @@ class ProcessCluster implements Cluster<string, string> {
   }
 
   async stop(id: string, options: { readonly timeoutMs?: number } = {}): Promise<number | null> {
-    const { timeoutMs = 30_000 } = resolveOptions('stop', options, { timeoutMs: true }, { strict: true });
+    const { timeoutMs = 30_000 } = resolveOptions('stop', options, { timeoutMs: true });
     requireNumbers({ timeoutMs }, 0);
     this.resume(id); // A paused process cannot handle the signal.
     let exitCode: number | null = null;
@@ -177,7 +177,7 @@ class ProcessCluster implements Cluster<string, string> {
   }
 
   partition(from: Side, to?: Side, options: { readonly oneWay?: boolean } = {}): void {
-    const { oneWay = false } = resolveOptions('partition', options, { oneWay: true }, { strict: true });
+    const { oneWay = false } = resolveOptions('partition', options, { oneWay: true });
     requireOneOf({ oneWay }, [true, false]);
     const others = to ?? this.ids.filter((id) => ![from].flat().includes(id));
     if (others.length === 0) throw outOfRange('to', '"client" if no other node is left', to);

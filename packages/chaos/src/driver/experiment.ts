@@ -51,7 +51,7 @@ export async function experiment<Id extends string>(
   cluster: Cluster<Id>,
   options: ExperimentOptions<NoInfer<Id>>,
 ): Promise<ExperimentResult> {
-  const run = new Run(cluster, resolveOptions('experiment', options, NAMES, { strict: true }));
+  const run = new Run(cluster, resolveOptions('experiment', options, NAMES));
   const {
     request,
     fault,

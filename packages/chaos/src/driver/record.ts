@@ -50,7 +50,7 @@ const NAMES: OptionNames<RecordOptions> = {
  * @category Recording
  */
 export async function record(cluster: Cluster, options: RecordOptions): Promise<RecordResult> {
-  const run = new Run(cluster, resolveOptions('record', options, NAMES, { strict: true }));
+  const run = new Run(cluster, resolveOptions('record', options, NAMES));
   const {
     workload,
     faults = ({ progress }) => progress(10 * run.minSuccesses),

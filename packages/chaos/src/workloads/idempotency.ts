@@ -41,7 +41,7 @@ export interface IdempotencyOptions {
  * @category Workloads
  */
 export function idempotencyWorkload(options: IdempotencyOptions): Workload {
-  const { send, read } = resolveOptions('idempotencyWorkload', options, { send: true, read: true }, { strict: true });
+  const { send, read } = resolveOptions('idempotencyWorkload', options, { send: true, read: true });
   requireFunctions({ send, read });
   const failedKeys: number[] = [];
   let isServing = true;

@@ -75,7 +75,7 @@ export interface ListAppendOptions {
  */
 export function listAppendWorkload(options: ListAppendOptions): Workload {
   const names = { transact: true, level: true, keys: true, maxSteps: true } as const;
-  resolveOptions('listAppendWorkload', options, names, { strict: true });
+  resolveOptions('listAppendWorkload', options, names);
   const { transact, level = 'serializable', keys = 4, maxSteps = 4 } = options;
   requireFunctions({ transact });
   requireOneOf({ level }, ISOLATION_LEVELS);

@@ -55,7 +55,7 @@ interface Owner {
  * @category Workloads
  */
 export function lockWorkload<Handle>(options: LockOptions<Handle>): Workload {
-  resolveOptions('lockWorkload', options, { acquire: true, release: true, hold: true, ttlMs: true }, { strict: true });
+  resolveOptions('lockWorkload', options, { acquire: true, release: true, hold: true, ttlMs: true });
   const { acquire, release, hold, ttlMs = Number.POSITIVE_INFINITY } = options;
   requireFunctions({ acquire, release });
   if (hold !== undefined) requireFunctions({ hold });

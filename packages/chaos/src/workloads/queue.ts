@@ -49,7 +49,7 @@ export interface QueueOptions {
  */
 export function queueWorkload(options: QueueOptions): Workload {
   const names = { enqueue: true, pending: true, read: true, allowDuplicates: true, drainTimeoutMs: true } as const;
-  resolveOptions('queueWorkload', options, names, { strict: true });
+  resolveOptions('queueWorkload', options, names);
   const { enqueue, pending, read, allowDuplicates = false, drainTimeoutMs = 120_000 } = options;
   requireFunctions({ enqueue, pending, read });
   requireOneOf({ allowDuplicates }, [true, false]);

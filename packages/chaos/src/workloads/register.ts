@@ -39,7 +39,7 @@ export interface RegisterOptions {
  */
 export function registerWorkload(options: RegisterOptions): Workload {
   const names = { read: true, write: true, keys: true } as const;
-  const { read, write, keys = 3 } = resolveOptions('registerWorkload', options, names, { strict: true });
+  const { read, write, keys = 3 } = resolveOptions('registerWorkload', options, names);
   requireFunctions({ read, write });
   requireIntegers({ keys }, 1);
 

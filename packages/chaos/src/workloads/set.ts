@@ -30,7 +30,7 @@ export interface SetOptions {
  * @category Workloads
  */
 export function setWorkload(options: SetOptions): Workload {
-  const { add, read } = resolveOptions('setWorkload', options, { add: true, read: true }, { strict: true });
+  const { add, read } = resolveOptions('setWorkload', options, { add: true, read: true });
   requireFunctions({ add, read });
   let lastElement = 0;
   return {

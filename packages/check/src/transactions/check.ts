@@ -76,7 +76,7 @@ export function checkTransactions(
 }
 
 function settingsOf(options: TransactionOptions): Required<TransactionOptions> {
-  const given = resolveOptions('checkTransactions', options, OPTION_NAMES, { strict: true });
+  const given = resolveOptions('checkTransactions', options, OPTION_NAMES);
   const { level = 'serializable', steps = 50_000_000 } = given;
   if (!ISOLATION_LEVELS.includes(level)) throw outOfRange('level', `one of ${ISOLATION_LEVELS.join(', ')}`, level);
   if (!Number.isInteger(steps) || steps < 1) throw outOfRange('steps', 'a positive integer', steps);

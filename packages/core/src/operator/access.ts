@@ -46,7 +46,7 @@ type AccessCheck = (
 /** Validates the options. An unknown one throws, because a misspelled `token` would leave the API open. */
 export function createAccessCheck(caller: string, given: AdminOptions): AccessCheck {
   const names = { allowedHosts: true, token: true, metricsToken: true } as const;
-  const options = resolveOptions(caller, optionsOrIndex(given), names, { strict: true });
+  const options = resolveOptions(caller, optionsOrIndex(given), names);
   const isAllowed = createHostCheck(options.allowedHosts);
   const isAuthorized = 'token' in options ? createTokenCheck(options.token) : null;
   const isScraper = createScraperCheck(options);

@@ -81,7 +81,7 @@ function checkArguments(pages: Pages<unknown>, options: ImportOptions): void {
   if (!isObject(pages) || !(Symbol.asyncIterator in pages || Symbol.iterator in pages)) {
     throw wrongType('pages', 'an iterable of pages, such as the result of export()', pages);
   }
-  resolveOptions('import', requireOptions(options), { expectedKeys: true, onProgress: true }, { strict: true });
+  resolveOptions('import', requireOptions(options), { expectedKeys: true, onProgress: true });
   const { expectedKeys, onProgress } = options;
   if (expectedKeys !== undefined) integer('expectedKeys', expectedKeys, 0, Number.MAX_SAFE_INTEGER);
   if (onProgress !== undefined && typeof onProgress !== 'function') {

@@ -60,7 +60,7 @@ function registeredTypeOf(name: string, given: unknown): RegisteredType {
 const EXPECTED = 'a class with toBytes() and a static fromBytes(), or { is, toBytes, fromBytes }';
 
 function classCodec(option: string, entry: { class?: unknown }): Codec {
-  resolveOptions(option, entry as object, { class: true, maxArgumentBytes: true }, { strict: true });
+  resolveOptions(option, entry as object, { class: true, maxArgumentBytes: true });
   const type = Object(entry.class) as Pick<Codec, 'fromBytes'> & { readonly prototype?: Serializable };
   const { prototype } = type;
   if (typeof prototype?.toBytes !== 'function') throw wrongType(option, EXPECTED, entry.class);
@@ -80,7 +80,7 @@ function customCodec(option: string, entry: object): Codec {
   const { is, toBytes, fromBytes } = entry as Partial<Codec>;
   if ([is, toBytes, fromBytes].some((each) => typeof each !== 'function')) throw wrongType(option, EXPECTED, entry);
   const names = { is: true, toBytes: true, fromBytes: true, maxArgumentBytes: true };
-  return resolveOptions(option, entry, names, { strict: true }) as Codec;
+  return resolveOptions(option, entry, names) as Codec;
 }
 
 function checkLossless(option: string, value: Partial<Serializable>): void {

@@ -224,8 +224,7 @@ const OTHER_NAMES = {
   clock: true,
 } as const;
 const RUN_NAMES = { idempotent: true, failover: true, timeoutMs: true, signal: true } as const;
-const STRICT = {
-  strict: true,
+const POLICY = {
   suggestions: { servers: 'nodes', dialect: 'placement', epsilon: 'bounded', healthCheck: 'probe' },
 };
 
@@ -243,7 +242,7 @@ const systemClock: PoolClock = {
 export function settingsOf<N extends RingNode, C>(options: PoolOptions<N, C>): Settings<N, C> {
   // The error must not quote a URL, which may contain a password.
   if (typeof options === 'string') throw wrongType('options', 'an object', 'a string');
-  resolveOptions('openPool', options, { ...HOOKS, ...OTHER_NAMES }, STRICT);
+  resolveOptions('openPool', options, { ...HOOKS, ...OTHER_NAMES }, POLICY);
   for (const name of Object.keys(HOOKS) as (keyof typeof HOOKS)[]) {
     if (name === 'open' || options[name] !== undefined) checkFunction(name, options[name]);
   }
@@ -279,7 +278,7 @@ export function runSettingsOf(
   pool: Pick<RunSettings, 'failover' | 'timeoutMs'>,
   options: RunOptions = {},
 ): RunSettings {
-  if (!hasOnlyRunNames(options)) resolveOptions('Pool.run', options, RUN_NAMES, STRICT);
+  if (!hasOnlyRunNames(options)) resolveOptions('Pool.run', options, RUN_NAMES, POLICY);
   const { idempotent = false, failover = pool.failover, timeoutMs = pool.timeoutMs, signal } = options;
   if (signal !== undefined && typeof signal?.addEventListener !== 'function') {
     throw wrongType('signal', 'an AbortSignal', signal);

@@ -3,16 +3,15 @@ import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/c
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ReadOptions } from '../backend.js';
 
-const STRICT = { strict: true };
-const STRICT_WITH_TTL = { strict: true, suggestions: { ttl: 'ttlSeconds' } };
-const STRICT_WITH_LEASE = { strict: true, suggestions: { ttl: 'lease', ttlSeconds: 'lease' } };
+const WITH_TTL = { suggestions: { ttl: 'ttlSeconds' } };
+const WITH_LEASE = { suggestions: { ttl: 'lease', ttlSeconds: 'lease' } };
 
 export const CALL_NAMES: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const READ_NAMES: OptionNames<ReadOptions> = { timeoutMs: true, signal: true, stale: true };
 
 /** Rejects unknown option names. */
 export function checkNames<T extends object>(caller: string, options: T, names: NoInfer<OptionNames<T>>): T {
-  const policy = 'ttlSeconds' in names ? STRICT_WITH_TTL : 'lease' in names ? STRICT_WITH_LEASE : STRICT;
+  const policy = 'ttlSeconds' in names ? WITH_TTL : 'lease' in names ? WITH_LEASE : undefined;
   return resolveOptions(caller, options, names, policy);
 }
 

@@ -236,9 +236,7 @@ export class KvMember extends Kv {
   #deadline(method: string, options: CallOptions): shared.Deadline {
     const { clock, settings } = this.#embedded;
     const names = { timeoutMs: true, signal: true } as const;
-    const { timeoutMs = settings.timeoutMs, signal } = resolveOptions(method, requireOptions(options), names, {
-      strict: true,
-    });
+    const { timeoutMs = settings.timeoutMs, signal } = resolveOptions(method, requireOptions(options), names);
     shared.checkSignal(signal);
     return shared.deadlineIn(clock, shared.timeoutOf(timeoutMs), signal);
   }

@@ -52,7 +52,7 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
 
 /** Starts a store with one member, whose log is in memory. */
 export async function openInMemory(given: InMemoryOptions = {}): Promise<KvMember> {
-  const options = resolveOptions('openKv', requireOptions(given), IN_MEMORY_OPTION_NAMES, { strict: true });
+  const options = resolveOptions('openKv', requireOptions(given), IN_MEMORY_OPTION_NAMES);
   const id = 'local';
   const settings = settingsOf({
     ...options,

@@ -63,7 +63,7 @@ async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMemb
     avoidLeadership: true,
   } as const;
 
-  const policy = { strict: true, suggestions: sharedTcp.SUGGESTIONS };
+  const policy = { suggestions: sharedTcp.SUGGESTIONS };
   const given = resolveOptions('openKv', requireOptions(options) as KvOptions, names, policy);
 
   // A name counts even if its value is undefined, so that an unset environment variable never selects the memory.

@@ -161,5 +161,5 @@ function historyLimitsOf(history: HistoryOptions): HistoryLimits {
 
 function group<T extends object>(option: string, given: T, names: OptionNames<T>): T {
   if (Object(given) !== given) throw wrongType(option, `an object with ${Object.keys(names).join(' or ')}`, given);
-  return resolveOptions(option, given, names, { strict: true });
+  return resolveOptions(option, given, names);
 }

@@ -60,7 +60,7 @@ export interface TestKvCluster {
  * ```
  */
 export async function testKvCluster(options: TestKvClusterOptions = {}): Promise<TestKvCluster> {
-  resolveOptions('testKvCluster', requireOptions(options), { ...OPTION_NAMES, clock: true }, { strict: true });
+  resolveOptions('testKvCluster', requireOptions(options), { ...OPTION_NAMES, clock: true });
   const { clock = systemClock(), ...common } = options;
   const listed = common.members ?? shared.DEFAULT_MEMBERS;
   const { member, partition, heal, crash, wipe, restart, close } = await shared.startMemoryCluster<KvMember>(
@@ -95,6 +95,6 @@ export async function openKvIn(environment: SimulatedEnvironment, options: Simul
   if (typeof environment?.transport?.send !== 'function') {
     throw wrongType('environment', 'the ServiceEnv of a simulated node', environment);
   }
-  resolveOptions('openKvIn', requireOptions(options), OPTION_NAMES, { strict: true });
+  resolveOptions('openKvIn', requireOptions(options), OPTION_NAMES);
   return kvMemberOf(await startSimulated(environment, options).started);
 }

@@ -177,7 +177,7 @@ export async function restoreReplica(
   chunks: AsyncIterable<Uint8Array>,
   options: RestoreReplicaOptions,
 ): Promise<void> {
-  const { id, cluster } = resolveOptions('restoreReplica', options, { cluster: true, id: true }, { strict: true });
+  const { id, cluster } = resolveOptions('restoreReplica', options, { cluster: true, id: true });
   const { name, ids, mark, start } = checkCluster(cluster);
   if (!ids.includes(id)) throw outOfRange('id', `one of ${ids.join(', ')}`, id);
 

@@ -14,10 +14,10 @@ export function checkChange(change: ConfigurationChange): CheckedChange {
     replaceReplica: replica = null,
     addClients = [],
     removeClients = [],
-  } = resolveOptions('change', change, { replaceReplica: true, addClients: true, removeClients: true }, STRICT);
+  } = resolveOptions('change', change, { replaceReplica: true, addClients: true, removeClients: true });
 
   if (replica !== null) {
-    resolveOptions('replaceReplica', replica, { id: true, newId: true, publicKey: true }, STRICT);
+    resolveOptions('replaceReplica', replica, { id: true, newId: true, publicKey: true });
     checkNodeId('replaceReplica.id', replica.id);
     checkNodeId('replaceReplica.newId', replica.newId ?? replica.id);
   }
@@ -30,14 +30,12 @@ export function checkChange(change: ConfigurationChange): CheckedChange {
     },
     addClients: checkList('addClients', addClients).map((client, i) => {
       const publicKey = checkKey(`addClients[${i}].publicKey`, client?.publicKey);
-      resolveOptions(`addClients[${i}]`, client, { name: true, publicKey: true }, STRICT);
+      resolveOptions(`addClients[${i}]`, client, { name: true, publicKey: true });
       return { name: checkName(`addClients[${i}].name`, client.name ?? publicKey), publicKey };
     }),
     removeClients: checkList('removeClients', removeClients).map((name, i) => checkName(`removeClients[${i}]`, name)),
   };
 }
-
-const STRICT = { strict: true } as const;
 
 function checkKey(field: string, key: string): string {
   if (typeof key !== 'string') throw wrongType(field, 'a string', key);

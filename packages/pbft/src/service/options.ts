@@ -39,7 +39,7 @@ export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinitio
   if (Object.prototype.toString.call(accept) !== '[object Function]') {
     throw wrongType('accept', 'a synchronous function (caller, name, args) that returns true for a valid call', accept);
   }
-  resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES, { strict: true });
+  resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES);
   checkInteger('maxFormatVersion', maxFormatVersion, FIRST_SERVICE_VERSION, UPGRADE_VERSION);
   return { handlers, accept, maxFormatVersion, nodeOptions, metrics, log: logOf(options.log) };
 }

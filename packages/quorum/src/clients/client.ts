@@ -545,7 +545,7 @@ function describeFailure(attempt: Exchange): string {
 const LIST_OPTION_NAMES: OptionNames<ListOptions> = { prefix: true, after: true, limit: true, signal: true };
 
 function listRequestOf(options: ListOptions): ListRequest {
-  const resolved = resolveOptions('QuorumClient.list', options, LIST_OPTION_NAMES, { strict: true });
+  const resolved = resolveOptions('QuorumClient.list', options, LIST_OPTION_NAMES);
   const { prefix = '', after = null, limit = 100 } = resolved;
   if (prefix !== '') checkText('prefix', prefix, MAX_KEY_BYTES);
   if (after !== null) checkText('after', after, MAX_KEY_BYTES);

@@ -127,11 +127,7 @@ export function checkChange(
 
 export function checkList(options: ListOptions): Fields<'list', never> {
   const names: OptionNames<ListOptions> = { prefix: true, after: true, limit: true, signal: true };
-  const {
-    prefix = '',
-    after = null,
-    limit = 100,
-  } = resolveOptions('QuorumNode.list', options, names, { strict: true });
+  const { prefix = '', after = null, limit = 100 } = resolveOptions('QuorumNode.list', options, names);
   if (prefix !== '') checkText('prefix', prefix, MAX_KEY_BYTES);
   if (after !== null) checkText('after', after, MAX_KEY_BYTES);
   return { prefix, after, limit: checkInteger('limit', limit, 1, MAX_PAGE_KEYS) };

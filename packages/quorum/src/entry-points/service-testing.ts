@@ -74,12 +74,12 @@ export interface QuorumTestCluster<V = unknown> {
 export async function testCluster<V = unknown>(
   options: QuorumTestClusterOptions<V> = {},
 ): Promise<QuorumTestCluster<V>> {
-  resolveOptions('testCluster', requireOptions(options), { ...STORE_OPTION_NAMES, clock: true }, { strict: true });
+  resolveOptions('testCluster', requireOptions(options), { ...STORE_OPTION_NAMES, clock: true });
   const { clock = systemClock(), members: listed = shared.DEFAULT_MEMBERS, ...common } = options;
   const { member, partition, heal, crash, wipe, restart, close } = await shared.startMemoryCluster(
     { listed, clock, ownsClock: options.clock === undefined },
     ({ id, transport, storage, random: source }, changes) => {
-      const given = resolveOptions('restart', { ...common, ...changes }, STORE_OPTION_NAMES, { strict: true });
+      const given = resolveOptions('restart', { ...common, ...changes }, STORE_OPTION_NAMES);
       if (!Array.isArray(given.members)) throw outOfRange('members', 'an array of node IDs', given.members);
 
       const members = shared.addressesOf(given.members);

@@ -76,7 +76,7 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
   } as const;
 
   const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
-  resolveOptions('openQuorum', requireOptions(options), names, { strict: true, suggestions });
+  resolveOptions('openQuorum', requireOptions(options), names, { suggestions });
   const settings = settingsOf(options);
   const healthOf = (node: QuorumNode) => (): Health =>
     (host.credentials?.addTo(node.health()) as Health | undefined) ?? node.health();

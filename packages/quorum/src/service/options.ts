@@ -39,7 +39,7 @@ export function settingsOf<V>(options: StoreOptions<V>): Settings {
   const common = shared.commonSettingsOf(options);
   const { n, prefixes, resolve, nodeOptions = {} } = options;
   checkResolver(resolve);
-  nodeSettingsOf(resolveOptions('nodeOptions', nodeOptions, TUNING_NAMES, { strict: true }));
+  nodeSettingsOf(resolveOptions('nodeOptions', nodeOptions, TUNING_NAMES));
   const replication = { ...(n !== undefined && { n }), ...(prefixes !== undefined && { prefixes }) };
   const { rules } = checkCluster({ cluster: common.name, nodes: common.members, ...replication });
   return { ...common, replication, rules: rules.toString(16) };

@@ -45,7 +45,7 @@ export function livenessSettings(given: true | LivenessOptions, tolerated: Toler
     throw wrongType('liveness', 'a boolean or an object with options', given);
   }
 
-  const options = resolveOptions('liveness', given === true ? {} : given, OPTION_NAMES, { strict: true });
+  const options = resolveOptions('liveness', given === true ? {} : given, OPTION_NAMES);
   const {
     maxOutside = 0,
     faults = KINDS.filter((kind) => isTolerated(kind, tolerated)),

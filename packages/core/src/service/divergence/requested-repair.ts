@@ -70,7 +70,7 @@ export class RepairRequests {
 
   /** Starts a repair, and resolves once all members have the chosen state. */
   async repair(given: RepairOptions): Promise<void> {
-    const { from, ...options } = resolveOptions('repair', requireOptions(given), OPTION_NAMES, { strict: true });
+    const { from, ...options } = resolveOptions('repair', requireOptions(given), OPTION_NAMES);
     if (typeof from !== 'string') throw wrongType('from', 'the ID of the member with the correct state', from);
 
     const deadline = this.deadlineOf(options);

@@ -84,7 +84,7 @@ const OPTION_NAMES: OptionNames<RestoreOptions> = {
  * ```
  */
 export async function restoreKv(options: RestoreOptions): Promise<RestoreResult> {
-  const given = resolveOptions('restoreKv', requireOptions(options), OPTION_NAMES, { strict: true });
+  const given = resolveOptions('restoreKv', requireOptions(options), OPTION_NAMES);
   const { dir, name, id, address, dropAuth = false } = given;
   shared.checkName(name);
   shared.peerOf('address', id, address);

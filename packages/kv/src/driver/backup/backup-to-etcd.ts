@@ -48,7 +48,7 @@ const MAX_PAGES_PER_CHUNK = 128;
  * ```
  */
 export async function exportEtcdSnapshot(options: BackupSourceOptions): Promise<EtcdSnapshot> {
-  const given = resolveOptions('exportEtcdSnapshot', requireOptions(options), SOURCE_OPTION_NAMES, { strict: true });
+  const given = resolveOptions('exportEtcdSnapshot', requireOptions(options), SOURCE_OPTION_NAMES);
   const chunks = chunksOf(given);
   try {
     const file = await openBackupFile(chunks);

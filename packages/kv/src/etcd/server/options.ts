@@ -156,7 +156,7 @@ const OPTION_NAMES: OptionNames<EtcdServerOptions> = {
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
 export function settingsOf(given: EtcdServerOptions, maxRequestBytes: number): Settings {
-  const options = resolveOptions('serveEtcd', given, OPTION_NAMES, { strict: true });
+  const options = resolveOptions('serveEtcd', given, OPTION_NAMES);
   const { listen = '127.0.0.1:2379', insecure = false, allowedHosts = [] } = options;
   const { host, port } = parseAddress('listen', listen, { lowestPort: 0 });
   const tls = options.tls === undefined ? undefined : tlsOf(options.tls);
@@ -236,7 +236,7 @@ function clientUrlOf(text: string): string {
 
 export function tlsOf(given: EtcdServerTls): PemCredentials {
   const credentials = checkCredentials(given, ['cert']);
-  resolveOptions('tls', given, { cert: true, key: true, ca: true, crl: true, passphrase: true }, { strict: true });
+  resolveOptions('tls', given, { cert: true, key: true, ca: true, crl: true, passphrase: true });
   if (credentials.crl !== undefined && credentials.ca === undefined) {
     throw wrongType('tls.ca', 'set, because a revocation list applies to client certificates', undefined);
   }

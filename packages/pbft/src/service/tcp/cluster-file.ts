@@ -64,7 +64,7 @@ function clientsOf(given: ClusterFile['clients'], { replicas }: Cluster): Map<st
   const keys = new Set(replicas.map(({ publicKey }) => publicKey));
   for (const [i, client] of given.entries()) {
     const field = `clients[${i}]`;
-    resolveOptions(field, client, { name: true, publicKey: true }, { strict: true });
+    resolveOptions(field, client, { name: true, publicKey: true });
     checkNodeId(`${field}.name`, client.name);
     const publicKey = `${PublicKey.from(client.publicKey)}`;
     if (names.has(client.name)) throw outOfRange(`${field}.name`, 'unique among members and clients', client.name);

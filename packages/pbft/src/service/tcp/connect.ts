@@ -71,7 +71,7 @@ const RETRY_MS = 200;
 export async function connect<Definition extends { readonly commands: unknown; readonly queries?: unknown }>(
   options: PbftConnectOptions & DefinitionOption<Definition>,
 ): Promise<PbftServiceClient<Definition['commands'], NonNullable<Definition['queries']>>> {
-  resolveOptions('connect', requireOptions(options) as object, OPTION_NAMES, { strict: true });
+  resolveOptions('connect', requireOptions(options) as object, OPTION_NAMES);
   checkSignal(options.signal);
   const timeoutMs = timeoutOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const maxQueuedBytes = maxQueuedBytesOf(options.maxQueuedBytes);

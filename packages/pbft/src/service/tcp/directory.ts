@@ -97,7 +97,7 @@ export class Directory {
     class PinnedMonitor extends CredentialMonitor {
       override replace(given: PinnedCredentials): void {
         const names = { cert: true, key: true } as const;
-        const { cert, key = tls.key } = resolveOptions('setCredentials', given, names, { strict: true });
+        const { cert, key = tls.key } = resolveOptions('setCredentials', given, names);
         super.replace({ cert, key });
       }
     }

@@ -81,7 +81,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
   options: PbftReplicateOptions & PbftDefinition<S, C, Q> & SynchronousCommands<Async>,
 ): Promise<PbftMember> {
   const names = { ...MEMBER_OPTION_NAMES, ...OWN_OPTION_NAMES };
-  resolveOptions('replicate', requireOptions(options) as object, names, { strict: true, suggestions: SUGGESTIONS });
+  resolveOptions('replicate', requireOptions(options) as object, names, { suggestions: SUGGESTIONS });
   const settings = memberSettingsOf(options);
   const { log } = settings;
   const { signal } = options;
