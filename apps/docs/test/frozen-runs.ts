@@ -1,6 +1,6 @@
 /** Links to runs of the player, with what their pages showed when they were written down. */
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';
@@ -14,7 +14,7 @@ export interface FrozenRun {
 }
 
 /** The state that a link shows. */
-export function shownBy<V extends Vocabulary>(scene: Scene<V>, link: string): FrozenRun {
+export function shownBy<V extends ProtocolTypes>(scene: Scene<V>, link: string): FrozenRun {
   const demo = demoOf(scene);
   const run = decodeRun(link, demo);
   const replay = new Replay(demo, run.options);
@@ -23,7 +23,7 @@ export function shownBy<V extends Vocabulary>(scene: Scene<V>, link: string): Fr
 }
 
 /** Shared links must keep their meaning. This pins a protocol’s bytes, its steps and the narration. */
-export function holdRuns<V extends Vocabulary>(scene: Scene<V>, folder: URL): void {
+export function holdRuns<V extends ProtocolTypes>(scene: Scene<V>, folder: URL): void {
   test.each(readdirSync(folder))('the run %s plays as it did when it was written down', (name) => {
     const fixture = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as FrozenRun;
     expect(shownBy(scene, fixture.link)).toEqual(fixture);

@@ -1,5 +1,5 @@
 /** Tests Play with a fake clock. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { twoPhaseScene } from '../demos/explore/scene.js';
 import { type Play, TICK_MS } from '../demos/kit/use-play.js';
@@ -14,16 +14,16 @@ import { playerOf as pageOf } from './player-page.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-interface Player<V extends Vocabulary> {
+interface Player<V extends ProtocolTypes> {
   readonly run: RunInPage<SceneOptions, string, Stage<V>>;
   readonly play: Play<string>;
 }
 
 /** Play outside a tour. `tour.test.ts` covers the tours. */
-const playerOf = <V extends Vocabulary>(scene: Scene<V>): Player<V> => pageOf({ ...scene, tour: undefined });
+const playerOf = <V extends ProtocolTypes>(scene: Scene<V>): Player<V> => pageOf({ ...scene, tour: undefined });
 
 /** Presses Play, and lets time pass until it stops. Returns its sentences. */
-function played<V extends Vocabulary>({ run, play }: Player<V>): string[] {
+function played<V extends ProtocolTypes>({ run, play }: Player<V>): string[] {
   const narrated: string[] = [];
   play.toggle();
   while (play.isPlaying.value && narrated.length < 100) {

@@ -1,4 +1,4 @@
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { replay } from '@dsys/sim';
 import { describe, expect, test, vi } from 'vitest';
 import { twoPhaseScene } from '../demos/explore/scene.js';
@@ -85,7 +85,7 @@ test('without faults a seed elects a leader and loses nothing', () => {
 });
 
 /** Runs the test that the page offers after one event, in each variant, without a change but for its imports. */
-async function runOffered<V extends Vocabulary>(scene: Scene<V>): Promise<void> {
+async function runOffered<V extends ProtocolTypes>(scene: Scene<V>): Promise<void> {
   const systems = (await import(scene.from)) as Record<string, unknown>;
   for (const { id, exported, system, opening = [] } of scene.variants) {
     expect(systems[exported], id).toBe(system);

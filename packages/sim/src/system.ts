@@ -1,4 +1,4 @@
-import type { Answer, Input, Protocol, Random, Ref, Vocabulary } from '@dsys/core';
+import type { Answer, Input, Protocol, ProtocolTypes, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import type { Monitor } from './checking/monitor.js';
@@ -9,7 +9,7 @@ import type { Machine } from './world/machine.js';
 import type { World } from './world/world.js';
 
 /** Describes how to simulate a protocol: its nodes, client workload and invariants. */
-export interface System<V extends Vocabulary, Op = unknown> extends LivenessHooks {
+export interface System<V extends ProtocolTypes, Op = unknown> extends LivenessHooks {
   /** Name of the system in saved runs. */
   readonly name: string;
   /** The protocol under test. */
@@ -89,7 +89,7 @@ export interface NodeStart {
 }
 
 /** Generates client operations and interprets their responses. Operations must be JSON. */
-export interface Workload<V extends Vocabulary, Op> {
+export interface Workload<V extends ProtocolTypes, Op> {
   /** Generates a client's `count`-th operation. `isPeaceful` is true in the recovery phase. */
   next(random: Random, client: number, count: number, isPeaceful: boolean): Op;
   /** Returns whether clients may send requests to this node. By default, all nodes accept them. */

@@ -1,9 +1,9 @@
 /** Runs seeds, and reports how to reproduce the first failure. */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { type SimulateOptions, type SimulationResult, type System, simulate } from '../src/index.js';
 
 /** Throws at the first violation, with the line that replays it. */
-export function allHold<V extends Vocabulary>(
+export function allHold<V extends ProtocolTypes>(
   system: System<V>,
   options: Omit<SimulateOptions, 'seed'>,
   seeds: Iterable<number>,

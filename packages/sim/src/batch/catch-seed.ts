@@ -1,5 +1,5 @@
 import { type OptionNames, resolveOptions, withoutUndefined } from '@dsys/codec';
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { checkObject } from '../checked.js';
 import { JUDGED } from '../checking/violation.js';
 import { type Run, replayActions, runOf } from '../runs/run.js';
@@ -38,7 +38,7 @@ export interface ReproduceOptions {
 const LIMIT_NAMES: OptionNames<ReproduceOptions> = { judge: true, signal: true, onProgress: true };
 
 /** Reruns a failing seed with recording enabled, and shrinks the run. Returns null if the seed does not fail. */
-export function reproduceSeed<V extends Vocabulary, Op>(
+export function reproduceSeed<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   options: SimulateOptions,
   limits: ReproduceOptions = {},
@@ -97,7 +97,7 @@ function wholeRun(system: { readonly name: string }, result: SimulationResult, j
 const MAX_CHECKED_REPLAYS = 3_000;
 
 /** Like `shrink`, but runs the history checker at the end of each replay. */
-function shrinkWithChecker<V extends Vocabulary>(
+function shrinkWithChecker<V extends ProtocolTypes>(
   system: System<V>,
   result: SimulationResult,
   judge: Judge,

@@ -10,11 +10,11 @@ import {
   type Input,
   type Output,
   type Protocol,
+  type ProtocolTypes,
   type Recovered,
   type Ref,
   type Rename,
   suspendResumeInput,
-  type Vocabulary,
 } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { type Appended, MemoryDisk } from '@dsys/wal';
@@ -29,7 +29,7 @@ import { PeerList, type PeerListOwner } from './peer-list.js';
 import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.js';
 
 /** The synchronous callbacks through which a node reaches its {@link World}. */
-export interface NodeCallbacks<V extends Vocabulary> {
+export interface NodeCallbacks<V extends ProtocolTypes> {
   /** Called once per receiver of a message, in order. */
   sent(node: SimNode<V>, to: NodeId, bytes: Uint8Array, lane: Lane): void;
   /** Called when the request with this `ref` is answered. */
@@ -48,7 +48,7 @@ export interface NodeCallbacks<V extends Vocabulary> {
  * A node of a {@link World}: the `Executor` from `@dsys/core` with an in-memory disk, a state machine and a local
  * clock. I/O that the executor requests stays pending until the scheduler completes it.
  */
-export class SimNode<V extends Vocabulary> implements ScheduledNode {
+export class SimNode<V extends ProtocolTypes> implements ScheduledNode {
   readonly id: NodeId;
   state: 'up' | 'down' | 'failed' | 'paused' = 'down';
   /** The reason why the node failed, or null. */
@@ -536,7 +536,7 @@ function unreadable(error: unknown): Error {
   return wrapped;
 }
 
-const machineOf = <V extends Vocabulary>(system: System<V>, id: NodeId): Machine =>
+const machineOf = <V extends ProtocolTypes>(system: System<V>, id: NodeId): Machine =>
   system.machine === undefined ? noMachine() : system.machine(id);
 
 function readWhole(disk: MemoryDisk, name: string): Uint8Array {

@@ -1,5 +1,5 @@
 /** Snapshot I/O of a simulated node. Tasks complete one at a time. */
-import type { Executor, Vocabulary, WriteSnapshot } from '@dsys/core';
+import type { Executor, ProtocolTypes, WriteSnapshot } from '@dsys/core';
 import type { MemoryDisk } from '@dsys/wal';
 import { digestOf } from '../runs/digest.js';
 
@@ -24,7 +24,7 @@ export function jobText(job: SnapshotJob): string {
 }
 
 /** Executes the task and notifies the executor. No flush may be pending. */
-export function doJob<V extends Vocabulary>(
+export function doJob<V extends ProtocolTypes>(
   job: SnapshotJob,
   disk: MemoryDisk,
   executor: Executor<V>,

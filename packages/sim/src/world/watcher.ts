@@ -1,10 +1,10 @@
-import type { Input, Output, Vocabulary } from '@dsys/core';
+import type { Input, Output, ProtocolTypes } from '@dsys/core';
 import type { Frame } from './network.js';
 import type { PendingOperation } from './operations.js';
 import type { SimNode } from './sim-node.js';
 
 /** Callbacks that notify a scheduler of events, so that it does not have to enumerate the enabled actions. */
-export interface Watcher<V extends Vocabulary> {
+export interface Watcher<V extends ProtocolTypes> {
   /** Called when a frame is sent. */
   sent(frame: Frame): void;
   /** Called when a flush starts. The scheduler decides when it completes. */

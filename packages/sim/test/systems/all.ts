@@ -24,6 +24,6 @@ export const OPTIONS: Omit<SimulateOptions, 'seed'> = {
   ...HOW_RUN,
   operations: 60,
   maxUs: 4_000_000,
-  tailUs: 500_000,
+  recoveryUs: 500_000,
   clients: 8,
 };

@@ -16,7 +16,7 @@ import type { Bundle } from './bundle.js';
 import type { Job } from './engine.js';
 import type { Io } from './io.js';
 import type { Options } from './options.js';
-import { catchSeed, runJobs } from './pool.js';
+import { reproduceSeed, runJobs } from './pool.js';
 import { startProgress } from './progress.js';
 import { saveRun } from './saved-run.js';
 import type { Place } from './systems.js';
@@ -156,7 +156,7 @@ export async function describe(
 async function shrunk(io: Io, bundle: Bundle, job: Job): Promise<ReproducedSeed | null> {
   const progress = startProgress(io, 20_000, 'replays at most');
   try {
-    return await catchSeed(bundle.url, job, io.signal, ({ actions, replays }) =>
+    return await reproduceSeed(bundle.url, job, io.signal, ({ actions, replays }) =>
       progress.update(replays, `${actions} actions are left`),
     );
   } finally {

@@ -3,19 +3,19 @@
  * instance.
  */
 import {
-  type CaughtSeed,
-  catchSeed,
-  catchServiceSeed,
   isService,
   JUDGED,
   type Profile,
   profileAlone,
   profileNamed,
+  type ReproducedSeed,
   type Run,
   readSystemModule,
   replay,
   replayService,
   reportOf,
+  reproduceSeed,
+  reproduceServiceSeed,
   type SeedReport,
   type ShrinkOptions,
   type SimulateOptions,
@@ -101,12 +101,12 @@ export class Engine {
   }
 
   /** Shrinks a failing seed's run until it is minimal or `signal` aborts. */
-  async catch(job: Job, signal: AbortSignal, onProgress: ShrinkProgress): Promise<CaughtSeed | null> {
+  async catch(job: Job, signal: AbortSignal, onProgress: ShrinkProgress): Promise<ReproducedSeed | null> {
     const options = this.optionsOf(job);
     if (options === null) return null;
     const system = systemNamed(this.module, job.variant);
     const more = { judge: this.module.judge, signal, onProgress };
-    return isService(system) ? await catchServiceSeed(system, options, more) : catchSeed(system, options, more);
+    return isService(system) ? await reproduceServiceSeed(system, options, more) : reproduceSeed(system, options, more);
   }
 
   /** A seed from its first event to its last, with its report. */

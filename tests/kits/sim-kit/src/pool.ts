@@ -1,6 +1,6 @@
 /** Workers with one job each at a time. */
 import { Worker } from 'node:worker_threads';
-import type { CaughtSeed } from '@dsys/sim';
+import type { ReproducedSeed } from '@dsys/sim';
 import type { Job, Ran, ShrinkProgress } from './engine.js';
 import type { Order, Reply, WorkerStart } from './worker.js';
 
@@ -52,12 +52,12 @@ export async function runJobs({ url, workers, next, onRan, signal }: PoolOptions
 }
 
 /** A short run of a seed that breaks something. When the signal fires, what is there is taken. */
-export async function catchSeed(
+export async function reproduceSeed(
   url: URL,
   job: Job,
   signal: AbortSignal,
   onProgress: ShrinkProgress,
-): Promise<CaughtSeed | null> {
+): Promise<ReproducedSeed | null> {
   const stop = new SharedArrayBuffer(4);
   const worker = start(url, stop);
   const onAbort = () => void Atomics.store(new Int32Array(stop), 0, 1);

@@ -1,6 +1,6 @@
 /** The entry point of a bundle. In a worker, it runs jobs one at a time until it is stopped. */
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
-import type { CaughtSeed } from '@dsys/sim';
+import type { ReproducedSeed } from '@dsys/sim';
 import { Engine, type Job, type Ran } from './engine.js';
 
 /** To a worker. */
@@ -9,7 +9,7 @@ export type Order = { readonly type: 'run' | 'catch'; readonly job: Job };
 /** From a worker: one for each order, and how far it is. */
 export type Reply =
   | { readonly type: 'ran'; readonly job: Job; readonly ran: Ran }
-  | { readonly type: 'caught'; readonly job: Job; readonly caught: CaughtSeed | null }
+  | { readonly type: 'caught'; readonly job: Job; readonly caught: ReproducedSeed | null }
   | { readonly type: 'shrinking'; readonly actions: number; readonly replays: number }
   /** The system threw where nothing may. */
   | { readonly type: 'threw'; readonly job: Job; readonly stack: string };

@@ -40,7 +40,7 @@ test('a mistake that no seed finds is named', async () => {
     import { lock } from 'SIM/test/systems/lock.js';
     export const system = lock;
     export const variants = { same: { ...lock, name: 'same' } };
-    export const options = { ...OPTIONS, maxUs: 200_000, tailUs: 100_000 };`,
+    export const options = { ...OPTIONS, maxUs: 200_000, recoveryUs: 100_000 };`,
   );
   const missed = await checkout.sim('right', '--table', '--seeds', '1', '--operations', '1');
   expect(missed.code).toBe(1);
