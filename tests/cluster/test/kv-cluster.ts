@@ -14,7 +14,7 @@ export type Protocol = 'raft' | 'multi-paxos' | 'caspaxos';
 type Status = Pick<RaftStatus, 'id' | 'role' | 'leader' | 'members' | 'appliedIndex' | 'snapshotIndex'> &
   Partial<Pick<RaftStatus, 'term' | 'commitIndex' | 'isInDoubt'>> &
   Partial<Pick<MultiPaxosStatus, 'ballot' | 'chosenIndex'>> &
-  Partial<Pick<CasRegisterStatus, 'votes'>>;
+  Partial<Pick<CasRegisterStatus, 'isVoter'>>;
 
 export class KvCluster {
   readonly cluster: Cluster;
@@ -136,7 +136,7 @@ export class KvCluster {
   /** Waits until these nodes have applied everything committed so far or, for CASPaxos, are voting. */
   async caughtUp(...ids: readonly string[]): Promise<void> {
     if (this.protocol === 'caspaxos') {
-      for (const id of ids) await until(`${id} votes`, async () => (await this.status(id))?.votes ?? false);
+      for (const id of ids) await until(`${id} votes`, async () => (await this.status(id))?.isVoter ?? false);
       return;
     }
     const leading = await until('the status of the leader', async () => this.status(await this.leader()));

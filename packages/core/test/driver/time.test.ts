@@ -268,7 +268,7 @@ describe('a core that relies on elapsed time is notified of a system suspend', (
       wakeAfter: (delayMs, wake) => manual.wakeAfter(delayMs, wake),
       nextTurn: (turn) => manual.nextTurn(turn),
     };
-    const protocol = { ...puppet.protocol, afterStandstill: () => ({ type: 'do' as const, outputs: [] }) };
+    const protocol = { ...puppet.protocol, onSuspendResume: () => ({ type: 'do' as const, outputs: [] }) };
     const { driver } = await stage({ protocol, clock });
     await manual.settle();
     vi.setSystemTime(8000);

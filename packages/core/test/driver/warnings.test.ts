@@ -17,14 +17,14 @@ async function withWarnings(...before: readonly TransportWarning[]) {
   first.driver.tell({ type: 'do', outputs: [{ type: 'persist', id: 1, writes: ['begun'] }] });
   await first.clock.settle();
   await first.driver.close();
-  let troubles = [...before];
-  let tell: (trouble: TransportWarning) => void = () => undefined;
+  let warnings = [...before];
+  let tell: (warning: TransportWarning) => void = () => undefined;
   const dialled: string[] = [];
   const transport = Object.assign(Object.create(first.network.join('x')) as Transport, {
     self: 'a',
     peerAddresses: () => new Map(['b', 'd'].map((id) => [id, 'new:1'])),
     setPeers: (peers: ReadonlyMap<string, string>) => void dialled.push([...peers.values()].join()),
-    troubles: () => troubles,
+    warnings: () => warnings,
     on: (_: string, listener: typeof tell) => {
       tell = listener;
       return () => {
@@ -40,23 +40,23 @@ async function withWarnings(...before: readonly TransportWarning[]) {
       puppet.first = [{ type: 'peers', peers }];
     },
   });
-  const begin = (trouble: TransportWarning): void => {
-    troubles.push(trouble);
-    tell(trouble);
+  const begin = (warning: TransportWarning): void => {
+    warnings.push(warning);
+    tell(warning);
   };
-  return { ...one, dialled, begin, end: () => (troubles = []) };
+  return { ...one, dialled, begin, end: () => (warnings = []) };
 }
 
 test('a transport warning is emitted, logged and listed in health, and does not affect readiness', async () => {
   const certificate: TransportWarning = { kind: 'certificate', peer: 'a', expiresAt: 5, detail: 'It runs out' };
   const { driver, clock, lines, begin, end } = await withWarnings(certificate);
   const received: string[] = [];
-  driver.on('trouble', ({ kind, peer }) => received.push(`${kind} ${peer}`));
+  driver.on('warning', ({ kind, peer }) => received.push(`${kind} ${peer}`));
   await clock.settle();
   begin({ kind: 'claimed-twice', peer: 'c', addresses: ['x:1', 'y:1'], detail: 'Two processes say that they are c' });
   expect(received).toEqual(['certificate a', 'claimed-twice c']); // The first one predates the listener.
   expect(lines.filter(({ level, fields }) => level === 'warn' && 'kind' in fields)).toHaveLength(2);
-  expect(driver.status().troubles).toHaveLength(2);
+  expect(driver.status().warnings).toHaveLength(2);
   expect(driver.health()).toMatchObject({
     ready: true,
     warnings: [

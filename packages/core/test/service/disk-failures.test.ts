@@ -62,7 +62,7 @@ test('a repaired member stays excluded until its marker has been removed, and th
     transfer: { expire() {}, isSending: false },
     node: {
       status: () => ({}),
-      logView: () => ({ handedIndex: 9, durable: { snapshotIndex: 9 } }),
+      logView: () => ({ applyingIndex: 9, durable: { snapshotIndex: 9 } }),
       takeSnapshot() {},
       on: () => () => {},
     },

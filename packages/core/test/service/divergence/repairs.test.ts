@@ -277,7 +277,7 @@ describe('an attempt to repair', () => {
       node: {
         ...node,
         takeSnapshot,
-        logView: () => ({ handedIndex: 30, durable }),
+        logView: () => ({ applyingIndex: 30, durable }),
         on: () => vi.fn(),
         health: () => ({ live: true }),
       },
