@@ -1,0 +1,3 @@
+import type { Rows } from './rows.js';
+
+export const rows: Rows = {};
