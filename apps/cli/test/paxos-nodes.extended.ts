@@ -219,6 +219,6 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
     kind: 'dsys-cas-register-disk',
     identity: { id: 'n1', cluster: 'flags' },
     keys: 2,
-    hasForgotten: false,
+    hasLostState: false,
   });
 });

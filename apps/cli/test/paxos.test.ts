@@ -20,7 +20,14 @@ const diskOf = (id: string) => join(folder, id);
 async function start(id: string, name = 'leader of shard 7'): Promise<void> {
   const storage = await openLog(diskOf(id), { segmentBytes: 1 << 20, idleMs: 0 });
   const transport = network.join(id);
-  const node = await PaxosNode.bootstrap({ name, acceptors: ['n1', 'n2', 'n3'], id, transport, storage, learnMs: 20 });
+  const node = await PaxosNode.bootstrap({
+    name,
+    acceptors: ['n1', 'n2', 'n3'],
+    id,
+    transport,
+    storage,
+    learnIntervalMs: 20,
+  });
   const server = createServer(operatorListener(node));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   running.set(id, { node, server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/paxos` });

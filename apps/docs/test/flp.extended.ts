@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { codeFor } from '../demos/flp/code.js';
 import { flpDemo, rules } from '../demos/flp/demo.js';
 import type { Action, State } from '../demos/flp/state.js';
-import { decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS, sameBut } from '../demos/flp/system.js';
+import { canonicalize, decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS } from '../demos/flp/system.js';
 import { player } from './played.js';
 
 const play = player(flpDemo);
@@ -56,7 +56,7 @@ test.each([
   ['a leader', 24],
 ] as const)('with %s they decide within %i deliveries, in whatever order', (what, steps) => {
   const system = { ...SYSTEMS[what], initial: () => [play().state.net] };
-  expect(lasso(system, { decided, sameBut })).toMatchObject({ decides: true, steps });
+  expect(lasso(system, { decided, canonicalize })).toMatchObject({ decides: true, steps });
   expect(play(under(what)).sentence).toContain(`at most ${steps} deliveries`);
 });
 
@@ -97,7 +97,7 @@ test('the code that is shown delivers the same to the same cores', () => {
     .replace(/^import.*$/gm, '')
     .replace(/\nfor \(const \{ state[\s\S]*$/, '\nreturn world;');
   const world = new Function('paxos', 'coreSystem', 'coresOf', program)(paxos, coreSystem, coresOf);
-  expect(sameBut(world)).toBe(sameBut(state.net));
+  expect(canonicalize(world)).toBe(canonicalize(state.net));
 });
 
 test('a link that holds anything else is refused, and so is a message that isn’t there', () => {

@@ -68,7 +68,7 @@ class CasService implements Service {
 
   watch(listener: (event: object) => void, onFailure: (failure: Error) => void): void {
     this.node.on('failed', onFailure);
-    this.node.on('abstains', listener);
+    this.node.on('votingDisabled', listener);
     this.node.on('configuration', listener);
     this.node.on('disk', (event) => listener({ ...event, type: 'disk' }));
   }

@@ -69,7 +69,7 @@ export const casMembersSystem = ({
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: CAS_POOL.indexOf(id), ...options }),
   workload: casMembersWorkload,
   monitors: [changesFollow, disksHold, casMembersAgree, casCoverage, ...more],
-  atPeace: casMembersConverged,
+  checkAfterRecovery: casMembersConverged,
 });
 
 /** Simulation options. A change takes two flushes and four messages, each up to `scaleUs` long. */
@@ -77,10 +77,10 @@ export const CAS_RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 100_000,
   clients: CLIENTS,
   thinkUs: 20_000,
-  peaceThinkUs: 300_000,
+  recoveryThinkUs: 300_000,
   tolerated: { spacing: [100, 250, 600, 1_500] },
   maxUs: 15_000_000,
-  tailUs: 2_000_000,
+  recoveryUs: 2_000_000,
 };
 
 /** Formats a node for traces. */

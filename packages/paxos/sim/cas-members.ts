@@ -90,7 +90,7 @@ function see({ voters, next, era }: CasMembers, isAsked: boolean, sometimes: (wh
 /**
  * Convergence check after the fault-free phase: no change is incomplete, and all members know the latest configuration.
  */
-export const casMembersConverged: NonNullable<System<CasTypes, CasMembersOp>['atPeace']> = (world) => {
+export const casMembersConverged: NonNullable<System<CasTypes, CasMembersOp>['checkAfterRecovery']> = (world) => {
   const states = [...world.nodes.values()].flatMap(({ executor }) =>
     executor === null ? [] : [(executor.core as CasPaxosCore).state],
   );

@@ -41,7 +41,7 @@ export function rowSystem({
     }),
     workload,
     monitors: [decisionsAgree, votesAgree, memoriesLast, coverage, ...more],
-    atPeace: allDecided,
+    checkAfterRecovery: allDecided,
   };
 }
 
@@ -71,11 +71,11 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 100_000,
   clients: 16,
   thinkUs: 20_000,
-  peaceThinkUs: 300_000,
+  recoveryThinkUs: 300_000,
   tolerated: { spacing: [100, 250, 600, 1_500] },
   maxUs: 30_000_000,
   // Allows for two failed ballots, one successful ballot, and all nodes querying for the decision.
-  tailUs: 1_500_000,
+  recoveryUs: 1_500_000,
 };
 
 /** Formats messages and nodes for traces. */

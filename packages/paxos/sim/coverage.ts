@@ -70,7 +70,7 @@ export const FIRST_FAULT_FREE_INSTANCE = 500_000;
  * Convergence check after the fault-free phase: a decision known to one node is known to every node that has seen the
  * instance.
  */
-export const allDecided: NonNullable<System<RowTypes, Proposal>['atPeace']> = (world) => {
+export const allDecided: NonNullable<System<RowTypes, Proposal>['checkAfterRecovery']> = (world) => {
   const rows = Array.from(world.nodes.values(), ({ id, executor }) => ({ id, row: executor?.core as Row | undefined }));
   const decided = new Set<number>();
   for (const { id, row } of rows) {

@@ -42,7 +42,7 @@ export function instanceSystem({
 
 const proposals = (proposers: readonly string[]): Workload<PaxosTypes, Op> => ({
   next: (_random, client, count) => `${client}.${count}`,
-  takes: (id) => proposers.includes(id),
+  acceptsClients: (id) => proposers.includes(id),
   describe: (value) => ({ f: 'propose', value }),
   input: (value, ref) => ({ type: 'propose', commands: [{ ref, bytes: new TextEncoder().encode(value) }] }),
   outcome(_value, answer) {

@@ -58,7 +58,7 @@ export function logSystem({
     isMachineDurable,
     workload,
     monitors: [slotsAgree, disksHold, coverage, ...more],
-    atPeace: logsConverged,
+    checkAfterRecovery: logsConverged,
   };
 }
 
@@ -90,7 +90,7 @@ export function membersSystem({
     machine: store,
     workload: work,
     monitors: [slotsAgree, disksHold, membersAgree, coverage, ...more],
-    atPeace: membersConverged,
+    checkAfterRecovery: membersConverged,
   };
 }
 
@@ -103,10 +103,10 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   clients: 8,
   stay: true,
   thinkUs: 100_000,
-  peaceThinkUs: 600_000,
+  recoveryThinkUs: 600_000,
   tolerated: { spacing: [50, 150, 400, 1_000] },
   maxUs: 20_000_000,
-  tailUs: 4_000_000,
+  recoveryUs: 4_000_000,
 };
 
 /** Formats a node for traces. */

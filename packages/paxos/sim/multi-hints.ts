@@ -33,10 +33,10 @@ const OUTAGES = {
 export const HINTED_RUN: typeof RUN = {
   ...RUN,
   maxUs: 5_000_000,
-  tailUs: 5_000_000,
+  recoveryUs: 5_000_000,
   // With fewer clients, all would be waiting for a partitioned leader, and none would give a hint or read from it.
   clients: 40,
   thinkUs: 400_000,
-  peaceThinkUs: 2_000_000,
+  recoveryThinkUs: 2_000_000,
   tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000, mixes: [{}, OUTAGES] },
 };

@@ -104,7 +104,7 @@ const MAX_LAG = 32;
  * Convergence check after the fault-free phase: all nodes run and follow one leader, and state machines with equal
  * applied indexes are equal.
  */
-export const logsConverged: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (world) => {
+export const logsConverged: NonNullable<System<MultiPaxosTypes, Op>['checkAfterRecovery']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;

@@ -149,7 +149,7 @@ const MAX_LAG = 32;
  * Convergence check after the fault-free phase: all current voters follow one leader and have its slots. Other nodes
  * may lag but must not diverge.
  */
-export const membersConverged: NonNullable<System<MultiPaxosTypes, MembersOp>['atPeace']> = (world) => {
+export const membersConverged: NonNullable<System<MultiPaxosTypes, MembersOp>['checkAfterRecovery']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;

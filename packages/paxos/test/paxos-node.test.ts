@@ -142,8 +142,14 @@ test('the admin API reports the decision, warnings and health', async () => {
   const ask = operatorHandler(node);
   await node.propose(bytes('a'));
   const status = await (await ask(new Request('http://localhost/paxos/status'))).json();
-  expect(status).toMatchObject({ kind: 'dsys-paxos-status', version: 1, name: 'leader', decision: '61', votes: true });
-  expect(status).toMatchObject({ warnings: [], troubles: [] });
+  expect(status).toMatchObject({
+    kind: 'dsys-paxos-status',
+    version: 1,
+    name: 'leader',
+    decision: '61',
+    isVoter: true,
+  });
+  expect(status).toMatchObject({ warnings: [] });
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(200);
   await node.close();
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(503);

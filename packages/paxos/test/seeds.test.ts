@@ -6,7 +6,7 @@ import { variants } from '../sim/system.js';
 import { SINGLE } from './seeds.js';
 
 test.each(SINGLE)('%s: each instance decides one value under fault injection', (_name, system, run) => {
-  const { failure, totals } = runSeeds(system, { ...run, operations: 150, tailUs: 900_000 }, 1, 1);
+  const { failure, totals } = runSeeds(system, { ...run, operations: 150, recoveryUs: 900_000 }, 1, 1);
   expect(failure).toBeNull();
   expect(totals.sometimes['a value is chosen']).toBeGreaterThan(20);
   expect(totals.sometimes['two ballots conflict']).toBeGreaterThan(0);

@@ -51,7 +51,7 @@ export const threeNodes: System<CasTypes, 'add'> = {
     seed: NODES.indexOf(id),
     basicProposer: true,
     retryMs: { min: 300, max: 500 }, // A pause is long enough to be seen, and ends before a ballot would.
-    sweepMs: 86_400_000, // No key is deleted here.
+    tombstoneGcIntervalMs: 86_400_000, // No key is deleted here.
   }),
   monitors: [eachCountsOnce],
   workload: {

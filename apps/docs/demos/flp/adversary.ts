@@ -1,6 +1,6 @@
 /** The network of the FLP theorem: it delivers every message eventually, but in an order that prevents a decision. */
 import { type Action, type State, start, step } from './state.js';
-import { ACCEPTORS, type InFlightMessage, messagesIn, type Net, numberOf, sameBut, stateIn } from './system.js';
+import { ACCEPTORS, canonicalize, type InFlightMessage, messagesIn, type Net, numberOf, stateIn } from './system.js';
 
 export const deliveries = (links: string): Action[] =>
   links.split(' ').map((link) => ({ type: 'deliver', from: link[0]!, to: link[2]! }));
@@ -16,7 +16,7 @@ let livelockSteps: ReadonlyMap<string, Action> | undefined;
  */
 export function stallingDelivery({ net }: State): Action {
   livelockSteps ??= stepsByState(LIVELOCK);
-  const scripted = livelockSteps.get(sameBut(net));
+  const scripted = livelockSteps.get(canonicalize(net));
   if (scripted !== undefined) return scripted;
   const messages = messagesIn(net).sort((a, b) => a.number - b.number);
   const { from, to } = messages.find((message) => !choosesValue(net, message)) ?? messages[0]!;
@@ -27,7 +27,7 @@ function stepsByState(actions: readonly Action[]): Map<string, Action> {
   const steps = new Map<string, Action>();
   let state = start();
   for (const action of actions) {
-    steps.set(sameBut(state.net), action);
+    steps.set(canonicalize(state.net), action);
     state = step(state, action);
   }
   return steps;

@@ -5,7 +5,7 @@ import type { Rules } from '../kit/use-play.js';
 import { deliveries, LIVELOCK, stallingDelivery } from './adversary.js';
 import { narrate } from './narration.js';
 import { type Action, nextMessage, type Options, readAction, type State, start, step } from './state.js';
-import { decisionIn, sameBut } from './system.js';
+import { canonicalize, decisionIn } from './system.js';
 
 const goals: readonly Goal<Action, State>[] = [
   {
@@ -42,7 +42,7 @@ export const flpDemo: Demo<Options, Action, State> = {
   intro: () =>
     'A wants tea and B wants coffee. Each needs both x and y. Press Play to see the network prevent a decision.',
   goals,
-  digest: ({ net, under, deliveries: count }) => digestOf([sameBut(net), under, count]),
+  digest: ({ net, under, deliveries: count }) => digestOf([canonicalize(net), under, count]),
   readOptions: () => ({}),
   readAction,
 };

@@ -4,6 +4,7 @@ import { checkLasso } from '@dsys/theorems';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
 import {
   ACCEPTORS,
+  canonicalize,
   decided,
   decisionIn,
   ESCAPES,
@@ -14,7 +15,6 @@ import {
   type Net,
   PROPOSERS,
   SYSTEMS,
-  sameBut,
   stateIn,
 } from './system.js';
 
@@ -59,7 +59,7 @@ export function step(state: State, action: Action): State {
   if (under === 'a coin' && inFlight.action !== nextMessage(state)!.action)
     throw new RangeError('The coin has picked another message. Press Play.');
   const after = [...SYSTEMS[under].next(net)].find((each) => each.action === inFlight.action)!.state;
-  const trail = [...state.trail, { net, text: sameBut(net), action: inFlight.action }];
+  const trail = [...state.trail, { net, text: canonicalize(net), action: inFlight.action }];
   const started = PROPOSERS.filter((id) => stateIn(after, id).attempts > stateIn(net, id).attempts);
   const steps = [...state.steps, `deliver ${action.from}>${action.to}`, ...started.map((id) => `timeout ${id}`)];
   return { net: after, under, deliveries: deliveries + 1, steps, trail, loop: loopTo(after, trail, under) };
@@ -67,12 +67,12 @@ export function step(state: State, action: Action): State {
 
 /** The length of the cycle that ends here, if `checkLasso` confirms that it can repeat forever. */
 function loopTo(net: Net, trail: State['trail'], under: Escape): number | null {
-  const text = sameBut(net);
+  const text = canonicalize(net);
   const from = trail.findLastIndex((place) => place.text === text);
   if (from === -1 || under === 'a coin') return null;
   const loop = trail.slice(from).map(({ action }) => action);
   const system = { ...SYSTEMS[under], initial: () => [trail[from]!.net] };
-  const problem = checkLasso(system, { from: 0, path: [], loop }, { decided, sameBut, turns: 2 });
+  const problem = checkLasso(system, { from: 0, path: [], loop }, { decided, canonicalize, turns: 2 });
   return problem === null ? loop.length : null;
 }
 

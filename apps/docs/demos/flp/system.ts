@@ -77,7 +77,7 @@ const opening = systemWith({
 const systemWhere = (mayBegin: (net: Net, id: string) => boolean): System =>
   systemWith({
     // A message is always in flight, so timers fire only in `complete`.
-    onTheWay: 0,
+    maxInFlight: 0,
     complete(net) {
       for (const id of PROPOSERS)
         if (decisionIn(net) === null && isAnswered(net, id) && mayBegin(net, id))
@@ -107,7 +107,7 @@ export function initialNet(): Net {
  * The state as text, with rounds renumbered to the lowest values that keep their order. Ballots grow without bound but
  * are only compared, so states with equal text behave identically.
  */
-export function sameBut(net: Net): string {
+export function canonicalize(net: Net): string {
   const proposers = PROPOSERS.map((id) => {
     const { round, attempt, votes } = stateIn(net, id);
     const own = [...votes].filter(

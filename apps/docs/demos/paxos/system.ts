@@ -10,7 +10,7 @@ import { textOf } from './labels.js';
 export type Op = string;
 
 /** Learners ask for the decision at their start, and then once a day: it comes without that. */
-const OPTIONS = { learnMs: 86_400_000, retryMs: { min: 300, max: 5_000 } };
+const OPTIONS = { learnIntervalMs: 86_400_000, retryMs: { min: 300, max: 5_000 } };
 
 const oneValue: Monitor<PaxosTypes, string | null> = {
   name: 'One value is chosen',
@@ -52,7 +52,7 @@ function paxosSystem(of: PaxosInstance, change = (right: Protocol<PaxosTypes>) =
     monitors: [oneValue],
     workload: {
       next: () => 'red',
-      takes: (id) => proposers.includes(id),
+      acceptsClients: (id) => proposers.includes(id),
       describe: (value) => ({ f: 'propose', value }),
       input: (value, ref) => ({ type: 'propose', commands: [{ ref, bytes: new TextEncoder().encode(value) }] }),
       outcome(_value, answer) {

@@ -6,7 +6,7 @@ import {
   readString,
   requireOptions,
   writeBytes,
-  writers,
+  writerPool,
   writeString,
   wrongType,
 } from '@dsys/codec';
@@ -29,7 +29,7 @@ export const isRemovalOrRead = ({ change }: CasRequest): boolean => change === '
 /** An argument often becomes the value of its key. */
 const ARGUMENT = /* @__PURE__ */ ownedBytes(MAX_ARGUMENT_BYTES);
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
 /**
  * Encodes a request as a command for {@link casPaxos}. Throws `EncodeError` if the key, name or argument is too long.

@@ -75,7 +75,7 @@ test('a stopped node provides no backup part, because its storage may have chang
   const node = await start(memoryNetwork(), 'n1', 'restart', { ...options, storage: openMemory(disk) });
   await node.set('k', bytes('2'));
   expect((await ended.backup()).outcome).toBe('unavailable');
-  expect(ended.status().votes).toBe(false);
+  expect(ended.status().isVoter).toBe(false);
 });
 
 test('backup format version 1 is stable, and any truncation or corruption is rejected', async () => {

@@ -111,7 +111,7 @@ test('the admin API reports status and health', async () => {
     version: 1,
     cluster: 'flags',
     keys: 1,
-    votes: true,
+    isVoter: true,
   });
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(200);
 });

@@ -5,7 +5,7 @@ import { CAS } from '../seeds.js';
 
 test('registers on three nodes are linearizable under fault injection', () => {
   const [[, system, run]] = CAS;
-  const { failure, totals } = runSeeds(system, { ...run, operations: 200, tailUs: 500_000 }, 1, 2);
+  const { failure, totals } = runSeeds(system, { ...run, operations: 200, recoveryUs: 500_000 }, 1, 2);
   expect(failure).toBeNull();
   for (const [what, count] of Object.entries(totals.sometimes)) expect(count, what).toBeGreaterThan(0);
 });

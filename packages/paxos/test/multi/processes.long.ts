@@ -20,7 +20,7 @@ test('every acknowledged word is in the list exactly once, whichever process is 
   };
   await Promise.all(IDS.map(start));
   const nodes = Object.fromEntries(IDS.map((id) => [id, `http://${clients[id]}/`]));
-  const client = openClient({ nodes, tryMs: 5_000, patienceMs: LIMIT_MS });
+  const client = openClient({ nodes, timeoutMs: 5_000, attemptTimeoutMs: LIMIT_MS });
   const added: string[] = [];
   const add = async (word: string) => {
     const { outcome } = await client.propose(new TextEncoder().encode(word));

@@ -1,5 +1,13 @@
 /** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
-import type { Ballot, ConfigurationEpoch, LogMember, LogMessage, LogRecord, Said, SlotEntry } from '../../src/index.js';
+import type {
+  Ballot,
+  ConfigurationEpoch,
+  LogMember,
+  LogMessage,
+  LogMessageBody,
+  LogRecord,
+  SlotEntry,
+} from '../../src/index.js';
 import { encodeChange } from '../../src/multi/codec/members.js';
 import { checkMembers } from '../../src/multi/membership/configuration.js';
 
@@ -43,7 +51,7 @@ const eras: ConfigurationEpoch[] = [
 ];
 const snapshot = { name: 'taken-7-1-1', index: 7, term: 1, timeMs: 400, bytes: 301, checksum: 'c0ffee', eras };
 
-const SAID: Record<string, Said> = {
+const SAID: Record<string, LogMessageBody> = {
   prepare: { type: 'prepare', ballot, first: 8, newest: 3, reads: 2 },
   'promise without votes': { type: 'promise', ballot: higher, first: 8, votes: [], next: null, chosenIndex: 7 },
   'promise with a hole, and two ballots': {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { MULTI } from '../seeds.js';
 
 test.each(MULTI)('%s: logs agree under fault injection', (_name, system, run) => {
-  const brief = { ...run, operations: 150, maxUs: 20_000_000, tailUs: 2_000_000 };
+  const brief = { ...run, operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };
   const { failure, totals } = runSeeds(system, brief, 1, 2);
   expect(failure).toBeNull();
   expect(totals.acknowledged).toBeGreaterThan(150);

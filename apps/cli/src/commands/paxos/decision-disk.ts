@@ -11,7 +11,7 @@ import { folderJson, warningsText } from './warnings.js';
 type DecisionDisk = Pick<ClosedRecords, 'log'> & { readonly state: DiskState };
 
 export function decisionOverview(context: Context, folder: string, { log, state }: DecisionDisk): string {
-  const { identity, decision, promised, vote, hasForgotten } = state;
+  const { identity, decision, promised, vote, hasLostState } = state;
   if (identity === null && log.damage === null) return `${folder}: the log was never initialized by a node\n`;
 
   const ownerText =
@@ -32,7 +32,7 @@ export function decisionOverview(context: Context, folder: string, { log, state 
     'Start the node: it no longer votes, but learns the decision from the others.',
   );
   const forgotten =
-    hasForgotten && log.damage === null
+    hasLostState && log.damage === null
       ? context.wrapped('the log was damaged once, so this acceptor never votes again.')
       : '';
   const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;

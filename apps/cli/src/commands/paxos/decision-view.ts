@@ -12,12 +12,12 @@ export function decisionView(nodes: readonly OperatorStatus[]): View<OperatorSta
     head: `instance ${showText(nodes[0]!.name)}: ${decisionText}`,
     isAgreed: decisions.length < 2,
     columns: [{ title: 'node' }, { title: 'decision' }, { title: 'votes' }, { title: 'highest ballot' }],
-    row({ id, decision, votes, promised, ballot }) {
+    row({ id, decision, isVoter, promised, ballot }) {
       const highest = promised ?? ballot;
       return [
         showText(id),
         decision === null ? 'not known' : 'known',
-        votes ? 'yes' : 'no',
+        isVoter ? 'yes' : 'no',
         highest === null ? '–' : shownBallot(highest),
       ];
     },

@@ -73,12 +73,12 @@ function shown(context: Context, folder: string, { log, records }: ClosedRecords
   const ofRegisters = ofDecision === null ? orNull(() => readRegisterDisk(records)) : null;
   if (ofRegisters !== null) {
     const disk = { log, state: ofRegisters };
-    const isHealthy = isWhole && !ofRegisters.hasForgotten;
+    const isHealthy = isWhole && !ofRegisters.hasLostState;
     return { text: registerOverview(context, folder, disk), said: registerJson(disk), isHealthy };
   }
 
   const disk = { log, state: ofDecision ?? readDisk(records) }; // throws an error that describes the invalid records
-  const isHealthy = isWhole && !disk.state.hasForgotten;
+  const isHealthy = isWhole && !disk.state.hasLostState;
   return { text: decisionOverview(context, folder, disk), said: decisionJson(disk), isHealthy };
 }
 

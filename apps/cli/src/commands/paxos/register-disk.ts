@@ -10,7 +10,7 @@ import { folderJson, warningsText } from './warnings.js';
 type RegisterDisk = Pick<ClosedRecords, 'log'> & { readonly state: RegisterDiskState };
 
 export function registerOverview(context: Context, folder: string, { log, state }: RegisterDisk): string {
-  const { identity, keys, valueBytes, emptyKeys, hasForgotten } = state;
+  const { identity, keys, valueBytes, emptyKeys, hasLostState } = state;
   const ownerText =
     identity === null
       ? 'a node with an unreadable identity'
@@ -22,7 +22,7 @@ export function registerOverview(context: Context, folder: string, { log, state 
   ];
   const ends = 'it no longer votes, but serves requests.';
   const warnings = warningsText(context, log, `Start the node: ${ends}`);
-  const forgotten = hasForgotten && log.damage === null ? context.wrapped(`the log was damaged once, so ${ends}`) : '';
+  const forgotten = hasLostState && log.damage === null ? context.wrapped(`the log was damaged once, so ${ends}`) : '';
   const head = `${folder}: ${ownerText}, started ${plural(log.boot, 'time')}\n\n`;
   return head + facts(context, lines) + (warnings + forgotten === '' ? '' : `\n${forgotten}${warnings}`);
 }

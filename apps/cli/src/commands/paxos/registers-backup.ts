@@ -30,7 +30,7 @@ export async function backUpRegisters(
   { nodes, file, json }: { readonly nodes: readonly Reached[]; readonly file: string; readonly json: boolean },
 ): Promise<number> {
   // Two URLs may reach the same node, and a joining node does not know the members yet.
-  const voting = new Map(nodes.flatMap(({ url, status }) => (status.votes ? [[status.id, url] as const] : [])));
+  const voting = new Map(nodes.flatMap(({ url, status }) => (status.isVoter ? [[status.id, url] as const] : [])));
   const all = Math.max(...nodes.map(({ status }) => status.members?.voters.length ?? 0));
   if (2 * voting.size <= all) {
     throw inputError(

@@ -5,7 +5,7 @@ import { count } from '../../shared/table.js';
 
 /** The status table for CASPaxos. */
 export function registersView(nodes: readonly CasOperatorStatus[]): View<CasOperatorStatus> {
-  const voters = nodes.filter(({ votes }) => votes).length;
+  const voters = nodes.filter(({ isVoter }) => isVoter).length;
   return {
     head: `registers ${showText(nodes[0]!.cluster)}: ${voters} of the ${count(nodes.length)} nodes here vote`,
     isAgreed: true,
@@ -16,8 +16,8 @@ export function registersView(nodes: readonly CasOperatorStatus[]): View<CasOper
       { title: 'deleted', align: 'right' },
       { title: 'waiting', align: 'right' },
     ],
-    row({ id, votes, keys, deletedKeys, waiting }) {
-      return [showText(id), votes ? 'yes' : 'no', ...[keys, deletedKeys, waiting].map(count)];
+    row({ id, isVoter, keys, deletedKeys, waiting }) {
+      return [showText(id), isVoter ? 'yes' : 'no', ...[keys, deletedKeys, waiting].map(count)];
     },
   };
 }
