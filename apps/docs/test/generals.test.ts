@@ -1,4 +1,4 @@
-import { every, oralMessages, run, signedMessages } from '@dsys/generals';
+import { exploreAll, oralMessages, run, signedMessages } from '@dsys/generals';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/generals/code.js';
 import { generalsDemo } from '../demos/generals/demo.js';
@@ -59,8 +59,8 @@ test.each(['spoken', 'signed'] as const)('the code that is shown ends where all 
   const program = codeFor(state).replace(/^import.*$/m, '');
   const printed: unknown[][] = [];
   const console = { log: (...values: unknown[]) => printed.push(values) };
-  new Function('oralMessages', 'signedMessages', 'run', 'every', 'console', program)(
-    ...[oralMessages, signedMessages, run, every, console],
+  new Function('oralMessages', 'signedMessages', 'run', 'exploreAll', 'console', program)(
+    ...[oralMessages, signedMessages, run, exploreAll, console],
   );
   expect(printed).toEqual([[executionOf(state).decisions, true, true]]);
 });

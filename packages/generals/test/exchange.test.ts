@@ -24,7 +24,7 @@ test.each([
     tolerated: { crash: false },
     clients: 4,
     operations: 4,
-    tailUs: 2_000_000,
+    recoveryUs: 2_000_000,
     thinkUs: 1_000_000,
   };
   for (let seed = 1; seed <= 6; seed++) {

@@ -1,5 +1,5 @@
 import { Driver, ManualClock } from '@dsys/core/driver';
-import { GENTLE, simulate } from '@dsys/sim';
+import { NO_FAULTS, simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
 import { oralMessages, phaseKing, signedMessages, toProtocol } from '../src/index.js';
@@ -8,8 +8,15 @@ import { worldOf } from './simulations.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 /** Bounded message delays and no other faults, so that the synchronous model holds. */
-const profile = { ...GENTLE, latencyUs: [1000, 40_000], slowOneIn: 0, lossOneIn: 0, repeatOneIn: 20 } as const;
-const calm = { profile, giveUpUs: 2_000_000, thinkUs: 500_000, tailUs: 1_000_000, clients: 4, operations: 4 };
+const profile = { ...NO_FAULTS, latencyUs: [1000, 40_000], slowOneIn: 0, lossOneIn: 0, repeatOneIn: 20 } as const;
+const calm = {
+  profile,
+  clientTimeoutUs: 2_000_000,
+  thinkUs: 500_000,
+  recoveryUs: 1_000_000,
+  clients: 4,
+  operations: 4,
+};
 
 test('in simulation, one traitor breaks agreement among three nodes but not among four', () => {
   const lie = ({ said, ...frame }, to) => ({ ...frame, said: said.map(() => (to === 'n1' ? 0 : 1)) });

@@ -79,7 +79,7 @@ test('a read with an unknown outcome is retried', () => {
 
 test('a side without a node that accepts clients is rejected', () => {
   const { workload } = primaryBackup;
-  const closed = { ...primaryBackup, workload: { ...workload, takes: (id) => id === 'primary' } };
+  const closed = { ...primaryBackup, workload: { ...workload, acceptsClients: (id) => id === 'primary' } };
   expect(() => gilbertLynch(closed, { ...plain, side: ['primary'] })).toThrow(
     expect.objectContaining({ option: 'side' }),
   );

@@ -18,17 +18,17 @@ test.each([
   const found = classify(store());
   expect([found.cap, found.pacelc]).toEqual([cap, pacelc]);
   expect([found.readMs, found.writeMs].map(Math.round)).toEqual([readMs, writeMs]);
-  expect(found.whole.requests.length).toBeGreaterThan(100);
+  expect(found.connected.requests.length).toBeGreaterThan(100);
 });
 
 test.each([
   ['Raft', raftStore, 107, 84],
   ['Multi-Paxos', multiPaxosStore, 107, 84],
 ])('%s is unavailable on the minority side and available on the majority side', (_name, store, ...times) => {
-  const { cap, pacelc, side, parted, readMs, writeMs } = classify(store());
+  const { cap, pacelc, side, partitioned, readMs, writeMs } = classify(store());
   expect([readMs, writeMs].map(Math.round)).toEqual(times);
   expect([cap, pacelc, side]).toEqual(['CP', 'PC/EC', ['n3']]);
-  const served = parted.requests.map(({ node, outcome }) => (outcome === 'answered') === (node !== 'n3'));
+  const served = partitioned.requests.map(({ node, outcome }) => (outcome === 'answered') === (node !== 'n3'));
   expect(served).not.toContain(false);
 });
 
@@ -52,7 +52,7 @@ test('an isolated reader gets a stale value with R = 1, and no value with R = 2'
 });
 
 test('a scenario is deterministic, and another seed changes the latencies', () => {
-  const requestsOf = (seed) => classify(quorumStore({ r: 2, w: 2 }), { seed }).whole.requests;
+  const requestsOf = (seed) => classify(quorumStore({ r: 2, w: 2 }), { seed }).connected.requests;
   expect(requestsOf(1)).toEqual(requestsOf(1));
   expect(requestsOf(1)).not.toEqual(requestsOf(2));
 });
@@ -100,18 +100,18 @@ test('lost writes and non-numeric results are errors, not stale reads', () => {
 });
 
 test('stale reads without a partition rule out CP, and do not appear in the partitioned history', () => {
-  const { cap, pacelc, parted, connected } = classify(lagging);
-  expect([cap, pacelc, parted.contradiction]).toEqual(['P', 'P–/EL', null]);
+  const { cap, pacelc, partitioned, connected } = classify(lagging);
+  expect([cap, pacelc, partitioned.contradiction]).toEqual(['P', 'P–/EL', null]);
   expect(connected.contradiction).not.toBeNull();
-  const hurried = classify(hasty()).parted;
+  const hurried = classify(hasty()).partitioned;
   for (const request of hurried.contradiction) expect(hurried.requests).toContain(request);
 });
 
 test('a write that is acknowledged during a partition and lost afterwards violates C', () => {
-  const { cap, parted } = classify(losing);
+  const { cap, partitioned } = classify(losing);
   expect(cap).toBe('P');
-  expect(parted.requests.filter(({ f, outcome }) => f === 'read' && outcome === 'answered')).toEqual([]);
-  expect(parted.contradiction.at(-1)).toMatchObject({ f: 'read', node: 'n1' });
+  expect(partitioned.requests.filter(({ f, outcome }) => f === 'read' && outcome === 'answered')).toEqual([]);
+  expect(partitioned.contradiction.at(-1)).toMatchObject({ f: 'read', node: 'n1' });
 });
 
 test('clients run only at nodes that accept requests', () => {
@@ -122,8 +122,8 @@ test('clients run only at nodes that accept requests', () => {
     system: { ...store.system, workload: { ...workload, acceptsClients: (id) => id !== 'n3' } },
   };
   expect(() => classify(witness)).toThrow('each side has a node that accepts clients');
-  const { cap, parted } = classify(witness, { side: ['n2', 'n3'] });
-  expect([cap, new Set(parted.requests.map(({ node }) => node))]).toEqual(['AP', new Set(['n1', 'n2'])]);
+  const { cap, partitioned } = classify(witness, { side: ['n2', 'n3'] });
+  expect([cap, new Set(partitioned.requests.map(({ node }) => node))]).toEqual(['AP', new Set(['n1', 'n2'])]);
 });
 
 test('invalid options are rejected by name', () => {

@@ -3,7 +3,7 @@ import { paxos } from '@dsys/paxos';
 import { dropDeadLetters } from '../../paxos/sim/dead-letters.js';
 import { coreSystem, coresOf } from '../src/index.js';
 
-const options = () => ({ retryMs: { min: 1, max: 1 }, learnMs: 86_400_000 });
+const options = () => ({ retryMs: { min: 1, max: 1 }, learnIntervalMs: 86_400_000 });
 
 /** One instance in which the first two nodes propose. With `mayRetry`, they keep starting new ballots. */
 export const instance = (acceptors, { mayRetry = false } = {}) =>

@@ -9,15 +9,15 @@ export function codeFor(state: State): string {
     const orders = Array.from({ length: nodes }, (_, to) => (to === 0 ? "''" : `'${wordOf(state, from, to)}'`));
     return `  ${from}: [${orders.join(', ')}],`;
   });
-  // With more generals and rounds `every` refuses, or takes a minute.
+  // With more generals and rounds `exploreAll` refuses, or takes a minute.
   const isCountable = withstands === 1 || nodes <= 5;
   const all = [
     '',
     '// And all wars with as many traitors:',
-    `console.log(every(protocol, { nodes: ${nodes}, traitors: ${traitors.length} }));`,
+    `console.log(exploreAll(protocol, { nodes: ${nodes}, traitors: ${traitors.length} }));`,
   ];
   return [
-    `import { ${isCountable ? 'every, ' : ''}${protocol}, run } from '@dsys/generals';`,
+    `import { ${isCountable ? 'exploreAll, ' : ''}${protocol}, run } from '@dsys/generals';`,
     '',
     `const protocol = ${protocol}({ traitors: ${withstands} });`,
     '// The words of each traitor to each general.',

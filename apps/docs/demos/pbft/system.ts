@@ -91,7 +91,7 @@ export function systemOf(scene: Scene): System<PbftTypes, Buyer> {
     name: 'house',
     protocol,
     nodes: REPLICAS,
-    options: (id) => ({ viewChangeMs: TIMEOUT_MS[id]! }),
+    options: (id) => ({ viewChangeTimeoutMs: TIMEOUT_MS[id]! }),
     machine: () => new Ledger(),
     guard: (id) => guardOf(clusterOf, id),
     ...(tamper !== null && { tamper }),

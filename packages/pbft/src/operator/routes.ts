@@ -50,7 +50,6 @@ export interface OperatorStatus
     | 'abstains'
     | 'peers'
     | 'warnings'
-    | 'troubles'
   > {
   /** Identifies the type of response. */
   readonly kind: 'dsys-pbft-status';
@@ -143,11 +142,11 @@ export function routesOf(node: PbftNode, service?: { health(): ServiceHealth }):
 
 function statusOf(node: PbftNode): Omit<OperatorStatus, 'health'> {
   const { id, cluster, state, boot, epoch, view, primary, isActive, f, quorum, ...rest } = node.status();
-  const { executed, stable, waiting, isVoter, abstains, peers, warnings, troubles } = rest;
+  const { executed, stable, waiting, isVoter, abstains, peers, warnings } = rest;
   return {
     kind: 'dsys-pbft-status',
     version: 1,
     ...{ id, cluster, state, boot, epoch, view, primary, isActive, f, quorum },
-    ...{ executed, stable, waiting, isVoter, abstains, peers, warnings, troubles },
+    ...{ executed, stable, waiting, isVoter, abstains, peers, warnings },
   };
 }

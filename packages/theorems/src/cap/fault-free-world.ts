@@ -2,7 +2,7 @@
  * A simulation without random faults: frames arrive in order, disks respond, and timers fire on time. Each action takes
  * 0.1 ms and is recorded for replay.
  */
-import type { Vocabulary } from '@dsys/core';
+import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant, named, RUN_VERSION, type Run, type SimAction, type System, World } from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
 
@@ -15,7 +15,7 @@ export interface ClientResponse {
   readonly answer: unknown;
 }
 
-export class FaultFreeWorld<V extends Vocabulary, Op> {
+export class FaultFreeWorld<V extends ProtocolTypes, Op> {
   readonly world: World<V, Op>;
   private readonly actions: [at: number, action: string][] = [];
   private readonly maxSteps: number;

@@ -15,7 +15,6 @@ import type { Run, System } from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
 import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
-import { acceptsClients } from './accepts-clients.js';
 import { type ClientResponse, FaultFreeWorld } from './fault-free-world.js';
 
 const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
@@ -125,7 +124,7 @@ function runSchedule<V extends ProtocolTypes, Op>(
 
   const { workload } = system;
   for (const part of [near, far]) {
-    if (!part.some((id) => acceptsClients(workload, id))) {
+    if (!part.some((id) => workload.acceptsClients?.(id) !== false)) {
       throw outOfRange('side', 'chosen so that each side has a node that accepts clients', side.join());
     }
   }

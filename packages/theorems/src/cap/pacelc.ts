@@ -6,7 +6,6 @@ import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { below, type ProtocolTypes, seededRandom } from '@dsys/core';
 import { TheoremsError } from '../errors.js';
 import { withOptions } from '../option-aliases.js';
-import { acceptsClients } from './accepts-clients.js';
 import {
   Clients,
   type Settings,
@@ -110,7 +109,7 @@ function measure<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: Clas
     throw outOfRange('side', 'a non-empty proper subset of the nodes', side.join());
   }
 
-  const places = nodes.filter((id) => acceptsClients(store.system.workload!, id));
+  const places = nodes.filter((id) => store.system.workload!.acceptsClients?.(id) !== false);
   const far = places.filter((id) => cut.includes(id));
   const near = places.filter((id) => !cut.includes(id));
   if (far.length === 0 || near.length === 0) {

@@ -4,7 +4,7 @@
  *
  *     client at n1 ──► n1 ──delay──► n2        A request to a remote node takes one extra delay in each direction.
  */
-import { between, type Random, type Vocabulary } from '@dsys/core';
+import { between, type ProtocolTypes, type Random } from '@dsys/core';
 import { describeInvariant, named, type SimNode, type System, type Watcher, World } from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
 
@@ -23,7 +23,7 @@ interface Due {
 const FLUSH_US = 500;
 const APPLY_US = 10;
 
-export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
+export class TimedWorld<V extends ProtocolTypes, Op> implements Watcher<V> {
   readonly world: World<V, Op>;
   readonly delayUs: number;
   /** Pending events, sorted by time. */

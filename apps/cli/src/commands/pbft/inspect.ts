@@ -49,8 +49,8 @@ export const inspectCommand: CommandSpec<object> = {
 
       await context.write(head + facts(context, lines));
       if (log.damage !== null) await context.write(`\n${context.wrapped(`damaged: ${log.damage.reason}`)}`);
-      if (state.hasForgotten) await context.write('\n  it has lost records once, and never votes again\n');
+      if (state.hasLostState) await context.write('\n  it has lost records once, and never votes again\n');
     }
-    return log.damage !== null || state.hasForgotten ? EXIT.finding : EXIT.ok;
+    return log.damage !== null || state.hasLostState ? EXIT.finding : EXIT.ok;
   },
 };
