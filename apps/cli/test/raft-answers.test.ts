@@ -114,7 +114,7 @@ test('status exits with 1 for two leaders, two clusters or different voters', as
   const members = { voters: [{ ...n2, id: 'n1' }, n2], outgoing: null, learners: [] };
   const url = await nodeThat(
     () => undefined,
-    () => ({ id: 'n2', term: 9, clusterNumber: 7, members }),
+    () => ({ id: 'n2', term: 9, clusterUid: 7, members }),
   );
   await until(async () => (await dsys(`raft status --url ${nodes.urls}`)).code === 0);
   const { code, out } = await dsys(`raft status --url ${nodes.urls},${url}`);

@@ -7,10 +7,10 @@ export function contradictionsAmong(found: readonly Found[]): string[] {
   const nodes = found.flatMap(({ status }) => (status === null ? [] : [status]));
   const sentences: string[] = [];
 
-  // Nodes from the first release, and nodes that have just joined, have no cluster UID.
+  // A node that has just joined has no cluster UID yet.
   const clusters = grouped(
-    nodes.filter(({ clusterNumber }) => typeof clusterNumber === 'number'),
-    ({ clusterNumber }) => `number ${clusterNumber}`,
+    nodes.filter(({ clusterUid }) => typeof clusterUid === 'number'),
+    ({ clusterUid }) => `number ${clusterUid}`,
   );
   if (clusters.size > 1) {
     sentences.push(`TWO CLUSTERS have this name, and their data differ: ${shown(clusters, 'belongs to', 'belong to')}`);
