@@ -32,14 +32,13 @@ test('a backoff does not expire during a flush', () => {
 });
 
 test.each([
-  [true, 300, 400],
-  [true, 5_000, 0],
-  [false, 300, 0],
+  [300, 400],
+  [5_000, 0],
 ])(
-  'with tolerateLastingFaults %s and hungDiskMs %i, a flush of a fifth of the election timeout gives a backoff of %i ms',
-  (tolerateLastingFaults, hungDiskMs, backoffMs) => {
+  'with hungDiskMs %i, a flush of a fifth of the election timeout gives a backoff of %i ms',
+  (hungDiskMs, backoffMs) => {
     const electionTimeoutMs = { min: 2_000, max: 4_000 };
-    const settings = { electionTimeoutMs, hungDiskMs, maxDiskBackoffMs: 5_000, tolerateLastingFaults };
+    const settings = { electionTimeoutMs, hungDiskMs, maxDiskBackoffMs: 5_000 };
     const s = { settings, diskBackoffMs: 0, diskBackoffUntil: 1, inFlight: [], leading: null };
     recordFlush(s, 400);
     expect(s).toMatchObject({ diskBackoffMs: backoffMs, diskBackoffUntil: null });
