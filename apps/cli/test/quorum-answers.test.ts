@@ -16,9 +16,9 @@ function older(ring: object = {}, more: object = {}, ids = 'n1 n2 n3') {
     cluster: 'carts',
     keys: 0,
     hints: 0,
-    troubles: [],
+    warnings: [],
     health: { live: true, ready: true, reasons: [], warnings: [] },
-    ring: { ...stable, step: 'rest', toMove: 0, conflicts: [], standing: 'member', ...ring },
+    ring: { ...stable, step: 'rest', pendingTransfers: 0, conflicts: [], membership: 'member', ...ring },
     ...more,
   };
 }
@@ -47,7 +47,7 @@ afterEach(() => {
 
 /** Runs a command. The mock returns each status once, and then repeats the last one and completes the change. */
 async function run(call: string, statuses: object[], given: Given = {}) {
-  const requests: { nodes: string; lost: string[]; instead?: true }[] = [];
+  const requests: { nodes: string; lost: string[]; replacePending?: true }[] = [];
   let complete: (() => void) | undefined;
   server = createServer(async (request, response) => {
     if (request.method === 'GET') {
@@ -86,12 +86,17 @@ test.each([
   ['replace n4 n5=n5:7000 --yes', pending('n1 n2 n3 n4', 'moved'), 'n1 n2 n3 n5'],
   ['add n4=n4:7000 --replace-pending', { ...pending('n1 n2', 'both'), lost: ['n3'] }, 'n1 n2 n4'],
 ])('%s edits the target of a pending change (%#)', async (call, ring, nodes) => {
-  expect((await run(call, [current(ring)])).requests).toEqual([{ nodes, lost: [], instead: true }]);
+  expect((await run(call, [current(ring)])).requests).toEqual([{ nodes, lost: [], replacePending: true }]);
 });
 
 test('a change prints its progress, and the remedy for a node that is down', async () => {
-  const moving = { ...pending('n1 n2 n3 n4', 'moving'), toMove: 1200, scannedPercent: 40, waitingFor: ['n1', 'n3'] };
-  const stuck = current({ ...moving, toMove: 0, scannedPercent: 100, waitingFor: ['n3'] }, { down: ['n3'] });
+  const moving = {
+    ...pending('n1 n2 n3 n4', 'moving'),
+    pendingTransfers: 1200,
+    scannedPercent: 40,
+    waitingFor: ['n1', 'n3'],
+  };
+  const stuck = current({ ...moving, pendingTransfers: 0, scannedPercent: 100, waitingFor: ['n3'] }, { down: ['n3'] });
   const { code, err } = await run('add n4=n4:7000', [current(), current(moving), current(moving), stuck, stuck]);
   expect([code, ...err.split('\n')]).toEqual([
     0,
@@ -145,8 +150,12 @@ test.each([
   ['add n4=n4:7000', older(), { nodes: 'n1 n2 n3 n4', lost: [] }],
   ['add n5=n5:7000', older(changingTo('n1 n2 n3 n4', 'new')), { nodes: 'n1 n2 n3 n4 n5', lost: [] }],
   ['remove n4 --lost --yes', older(changingTo('n1 n2 n3 n4', 'both')), { nodes: 'n1 n2 n3', lost: ['n4'] }],
-  ['remove n3 --instead --yes', older(changingTo('n1 n3', 'known')), { nodes: 'n1 n2', lost: [], instead: true }],
-  ['remove n2 --force --yes', older({}, { troubles: [unreachable('n2')] }, 'n1 n2'), { nodes: 'n1', lost: ['n2'] }],
+  [
+    'remove n3 --replace-pending --yes',
+    older(changingTo('n1 n3', 'known')),
+    { nodes: 'n1 n2', lost: [], replacePending: true },
+  ],
+  ['remove n2 --force --yes', older({}, { warnings: [unreachable('n2')] }, 'n1 n2'), { nodes: 'n1', lost: ['n2'] }],
 ])('%s sends an older node only the fields that it knows', async (call, status, request) => {
   const { code, requests } = await run(call, [status]);
   expect([code, requests]).toEqual([0, [request]]);
@@ -171,9 +180,9 @@ test.each([
     'peers are refilling\nthe refill is waiting for n3',
   ],
   ['status', current({ ...pending('n1 n2', 'both'), lost: ['n3'] }), 1, 'n3 was declared lost'],
-  ['status', current({}, { health: removed, troubles: [unreachable('n9')] }), 0, 'warning by n1: cannot reach n9'],
+  ['status', current({}, { health: removed, warnings: [unreachable('n9')] }), 0, 'warning by n1: cannot reach n9'],
   ['status', older(), 0, 'store carts: n1, n2, n3\n\n'],
-  ['status', older({}, { troubles: [unreachable('n3')] }), 1, 'n3 is unreachable from n1'],
+  ['status', older({}, { warnings: [unreachable('n3')] }), 1, 'n3 is unreachable from n1'],
   ['ring', current(), 0, 'store carts, ring 1, epoch 4\n'],
   ['ring', older(), 0, 'store carts, ring 1\n'],
   ['add-prefix likes/ counter', older(), 1, 'upgrade all nodes first'],

@@ -104,7 +104,9 @@ test('add, replace, ring and inspect work on a running store', async () => {
 test('a node that fails permanently while joining can be removed', async () => {
   await start('n4', 'join');
   const [{ node }] = running as [{ node: QuorumNode }];
-  const isTaken = new Promise<void>((resolve) => void node.on('ring', ({ step }) => step === 'both' && resolve()));
+  const isTaken = new Promise<void>(
+    (resolve) => void node.on('ringChange', ({ step }) => step === 'both' && resolve()),
+  );
   const added = quorum('add', 'n4=n4:7000');
   await isTaken;
   const { node: joining, server } = running.pop()!;
@@ -120,7 +122,9 @@ test('removing a lost node keeps the other joining nodes', async () => {
   await start('n4', 'join');
   await start('n5', 'join');
   const [{ node }] = running as [{ node: QuorumNode }];
-  const isTaken = new Promise<void>((resolve) => void node.on('ring', ({ step }) => step === 'both' && resolve()));
+  const isTaken = new Promise<void>(
+    (resolve) => void node.on('ringChange', ({ step }) => step === 'both' && resolve()),
+  );
   const added = quorum('add', 'n4=n4:7000', 'n5=n5:7000');
   await isTaken;
   const [{ node: joining, server }] = running.splice(3, 1) as [{ node: QuorumNode; server: Server }];
@@ -158,7 +162,7 @@ test('adding a node in the last step of a change keeps the node that just joined
   ]);
 });
 
-test('a removal with --instead removes no node that only the other change was to remove', async () => {
+test('a removal with --replace-pending removes no node that only the other change was to remove', async () => {
   await start('n4', 'join');
   await quorum('add', 'n4=n4:7000');
   const [{ node }] = running as [{ node: QuorumNode }];
@@ -167,10 +171,10 @@ test('a removal with --instead removes no node that only the other change was to
   const { node: dead, server } = running.pop()!;
   server.close();
   await dead.close();
-  const isKnown = new Promise((resolve) => void node.on('ring', resolve));
+  const isKnown = new Promise((resolve) => void node.on('ringChange', resolve));
   const other = node.changeMembers(node.status().ring.members.filter(({ id }) => id !== 'n3'));
   await isKnown;
-  const removed = await quorum('remove', 'n4', '--lost', '--instead', '--yes');
+  const removed = await quorum('remove', 'n4', '--lost', '--replace-pending', '--yes');
   expect(removed.out).toContain('then  n1, n2, n3\n');
   expect(await other).toEqual({ outcome: 'other-change' });
   expect(node.status().ring.nodes).toEqual(['n1', 'n2', 'n3']);
@@ -185,7 +189,9 @@ test.each([
   async ([command, ...more], then) => {
     await start('n5', 'join');
     const [, { node }] = running as [unknown, { node: QuorumNode }];
-    const areKnown = running.slice(0, 3).map((each) => new Promise((resolve) => void each.node.on('ring', resolve)));
+    const areKnown = running
+      .slice(0, 3)
+      .map((each) => new Promise((resolve) => void each.node.on('ringChange', resolve)));
     void node.changeMembers(['n2', 'n3', 'n4'].map((id) => ({ id, address: `${id}:7000` })));
     await Promise.all(areKnown);
     urls.delete('n1'); // A node that leaves may answer unknown.
@@ -207,7 +213,7 @@ test('a backup has all keys and restores into a new store', async () => {
   const two = ['backup', join(folder, 'two'), '--url', `${urls.get('n1')},${urls.get('n2')}`];
   const refused = await dsys(['quorum', ...two]);
   expect([refused.code, refused.err]).toEqual([3, expect.stringContaining('no response from n3')]);
-  const printed = JSON.parse((await dsys(['quorum', ...two, '--without', 'n3', '--json'])).out);
+  const printed = JSON.parse((await dsys(['quorum', ...two, '--skip-nodes', 'n3', '--json'])).out);
   expect(printed).toMatchObject({ kind: 'dsys-quorum-backup', from: ['n1', 'n2'], missing: ['n3'], keys: 2 });
   const partly = ['restore', join(folder, 'two'), join(folder, 'partly'), '--id', 'n1', '--cluster', 'carts-3'];
   expect((await dsys(['quorum', ...partly])).out).toContain('The backup lacks what n3 alone had.');

@@ -2,7 +2,7 @@
  * Counters and sets on five nodes. Every increment counts once, and no element is lost or resurrected. `npm run sim --
  * quorum-merging`
  */
-import { below, type Vocabulary } from '@dsys/core';
+import { below, type ProtocolTypes } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
 import { amountEntry, countIn, encodePut, encodeRemove } from '../src/records/crdt.js';
@@ -50,7 +50,7 @@ export const workload: Workload<QuorumTypes, Part> = {
 };
 
 /** Checks that every acknowledged increment was counted, and no rejected one. */
-export function miscounted<V extends Vocabulary>(world: World<V, Part>): string | null {
+export function miscounted<V extends ProtocolTypes>(world: World<V, Part>): string | null {
   const all = world.history().filter(({ f }) => f === 'count');
   for (const [key, [first]] of copiesIn(world)) {
     if (!key.startsWith('counter/')) continue;
@@ -64,7 +64,7 @@ export function miscounted<V extends Vocabulary>(world: World<V, Part>): string 
 /**
  * Checks that an added element is present unless its removal was requested, and absent if it was removed afterwards.
  */
-export function misplaced<V extends Vocabulary>(world: World<V, Part>): string | null {
+export function misplaced<V extends ProtocolTypes>(world: World<V, Part>): string | null {
   const copies = copiesIn(world);
   const [added, asked, removed, metByRemoval] = [new Set(), new Set(), new Set(), new Set()];
   const history = world
@@ -96,7 +96,7 @@ export const system: System<QuorumTypes, Part> = {
   nodes: NODES.map(({ id }) => id),
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: NODES.findIndex((node) => node.id === id) }),
   workload,
-  atPeace: (world) => replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
+  checkAfterRecovery: (world) => replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
 };
 
 /** Frames are never duplicated, because a duplicate increment would count twice. */

@@ -25,7 +25,7 @@ export const system: System<ChangeTypes, RegisterOp> = {
       answer.outcome === 'changed' ? { type: 'ok' } : registers.outcome(op, answer, machine),
   }),
   monitors: [moving],
-  atPeace: somebodyWaits,
+  checkAfterRecovery: somebodyWaits,
 };
 
 /** Disks are never lost, because they hold the fences. */

@@ -22,5 +22,5 @@ export const system: System<ChangeTypes, Part> = {
       answer.outcome === 'changed' ? { type: 'ok' } : parts.outcome(op, answer, machine),
   }),
   monitors: [moving],
-  atPeace: (world) => somebodyWaits(world) ?? replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
+  checkAfterRecovery: (world) => somebodyWaits(world) ?? replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
 };

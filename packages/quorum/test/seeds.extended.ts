@@ -42,7 +42,7 @@ describe('if a node loses its disk, and runs the older release', () => {
       }
     }
     const software = (id, start) => RELEASES[start.as] ?? system.software(id, start);
-    const simulation = new WithRestart({ ...system, software }, { ...RUN, seed, tailUs: 8_000_000 });
+    const simulation = new WithRestart({ ...system, software }, { ...RUN, seed, recoveryUs: 8_000_000 });
     expect(simulation.run().violation).toBeNull();
     return innerOf(simulation.world.nodes.get('n5').executor.core).state.rings;
   }

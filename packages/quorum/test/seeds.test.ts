@@ -6,5 +6,5 @@ import { SYSTEMS } from './seeds.js';
 const FIRST = SYSTEMS.filter(([name]) => name === 'a store with siblings' || name === 'linearizable keys');
 
 test.each(FIRST)('%s: all guarantees hold under faults', (_name, system, options) => {
-  expect(runSeeds(system, { ...options, operations: 60, tailUs: 800_000 }, 1, 1).failure).toBeNull();
+  expect(runSeeds(system, { ...options, operations: 60, recoveryUs: 800_000 }, 1, 1).failure).toBeNull();
 });

@@ -90,7 +90,7 @@ test('the older release rejects storage that has an epoch, and the error gives t
 });
 
 test('nodes join and leave while some run the older release', { tags: 'extended' }, () => {
-  const { failure, totals } = runSeeds(system, { ...RUN, operations: 200, tailUs: 800_000 }, 7, 1);
+  const { failure, totals } = runSeeds(system, { ...RUN, operations: 200, recoveryUs: 800_000 }, 7, 1);
   expect(failure).toBeNull();
   expect(totals.sometimes['a message of version 2 is delivered']).toBeGreaterThan(0);
 });

@@ -24,7 +24,6 @@ import {
   encodeRequest,
   httpTransport,
   isUrl,
-  type Line,
   type Reply,
 } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
@@ -101,8 +100,6 @@ export interface StoreClientOptions extends ClientTelemetryOptions {
    * @defaultValue HTTP to the URLs in `nodes`
    */
   readonly transport?: ClientTransport;
-  /** @deprecated Use `transport`. */
-  readonly line?: Line;
   /**
    * Overall timeout of a request, including retries, in milliseconds.
    *
@@ -226,8 +223,6 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
   headers: true,
   fetch: true,
   transport: true,
-  // `customTransport` needs the original name, because the two options have different interfaces.
-  line: true,
   timeoutMs: true,
   tryMs: 'timeoutMs',
   attemptTimeoutMs: true,
@@ -242,10 +237,6 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
   const { nodes, tls, headers, fetch, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs })) {
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
-  }
-
-  if (options.line !== undefined && options.transport !== undefined && !Object.is(options.line, options.transport)) {
-    throw outOfRange('line', 'omitted or equal to transport, which replaces it', options.line);
   }
 
   const custom = customTransport(options);

@@ -4,7 +4,7 @@
  * `@dsys/core/snapshots`. Each part holds the node's log records: its identity, its rings and its keys.
  */
 import { BrandedError } from '@dsys/codec';
-import { type PartsFormat, readParts, sealPart } from '@dsys/core/snapshots';
+import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { MAX_NAMES } from '../codec/limits.js';
 import { decodeRecord, encodeRecords } from '../codec/records.js';
@@ -69,7 +69,7 @@ export function backUp({ id, placement, rings, history, settings, tables }: Quor
     }
   }
 
-  return sealPart(FORMAT, all());
+  return encodeBackupPart(FORMAT, all());
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The remote client: all methods over HTTP, and failover between nodes. */
 import { codecLaws } from '@dsys/codec/testing';
-import { doorOf, lineOverHttp, listenForClients } from '@dsys/core/clients';
+import { createClientHandler, httpTransport, listenForClients } from '@dsys/core/clients';
 import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
@@ -44,18 +44,18 @@ async function withStore(run) {
 }
 
 /** An in-process client transport. `intercept` can respond in place of a node. */
-function lineTo(nodes, intercept = () => null) {
-  const listeners = new Map(nodes.map((node) => [node.id, doorOf(clientAdapter(node))]));
+function transportTo(nodes, intercept = () => null) {
+  const listeners = new Map(nodes.map((node) => [node.id, createClientHandler(clientAdapter(node))]));
   const asked = [];
   return {
     asked,
     isAuthenticated: false,
-    async ask(id, _url, question, signal) {
+    async request(id, _url, encoded, signal) {
       asked.push(id);
       return (
-        (await intercept(id, () => listeners.get(id)(question, { signal }))) ?? {
+        (await intercept(id, () => listeners.get(id)(encoded, { signal }))) ?? {
           type: 'reply',
-          bytes: await listeners.get(id)(question, { signal }),
+          bytes: await listeners.get(id)(encoded, { signal }),
         }
       );
     },
@@ -93,7 +93,7 @@ test('a client reads and writes over HTTP like a local node', () =>
 
 test('a client lists the keys under a prefix page by page', () =>
   withStore(async (nodes) => {
-    const store = openStore({ nodes: urls, line: lineTo(nodes) });
+    const store = openStore({ nodes: urls, transport: transportTo(nodes) });
     for (const key of ['a/1', 'a/2', 'a/3', 'b/1']) await store.put(key, bytes('one'));
     const keys = [];
     let after = null;
@@ -115,32 +115,36 @@ test.each([
 ])("a write with the outcome %s has the node's reason, and is sent once", (outcome, reason, cause) =>
   withStore(async ([node]) => {
     node.put = async () => ({ outcome, reason });
-    const line = lineTo([node]);
-    expect(await openStore({ nodes: { n1: '' }, line }).put('x', bytes('one'))).toEqual({ outcome, reason, cause });
-    expect(line.asked).toEqual(['n1']);
+    const transport = transportTo([node]);
+    expect(await openStore({ nodes: { n1: '' }, transport }).put('x', bytes('one'))).toEqual({
+      outcome,
+      reason,
+      cause,
+    });
+    expect(transport.asked).toEqual(['n1']);
   }),
 );
 
 test('a client fails over from an unreachable node and keeps using the next one', () =>
   withStore(async (nodes) => {
-    const line = lineTo(nodes, (id) => (id === 'n1' ? { type: 'unsent', reason: 'away' } : null));
-    const store = openStore({ nodes: urls, line });
+    const transport = transportTo(nodes, (id) => (id === 'n1' ? { type: 'unsent', reason: 'away' } : null));
+    const store = openStore({ nodes: urls, transport });
     expect(await store.put('x', bytes('one'))).toEqual({ outcome: 'stored' });
     expect(textsOf((await store.get('x')).values)).toEqual(['one']);
-    expect(line.asked).toEqual(['n1', 'n2', 'n2']);
+    expect(transport.asked).toEqual(['n1', 'n2', 'n2']);
   }));
 
 test('a read is retried, but a write that a node may have received is not', () =>
   withStore(async (nodes) => {
-    const line = lineTo(nodes, async (id, deliver) => {
+    const transport = transportTo(nodes, async (id, deliver) => {
       if (id !== 'n1') return null;
       await deliver();
       return { type: 'lost', reason: 'the reply got lost' };
     });
-    const store = openStore({ nodes: urls, line });
+    const store = openStore({ nodes: urls, transport });
     expect(await store.getCounter('likes/1').add()).toEqual({ outcome: 'unknown', cause: 'n1: the reply got lost' });
     expect(await store.getCounter('likes/1').read()).toEqual({ outcome: 'found', count: 1 });
-    expect(line.asked).toEqual(['n1', 'n2']);
+    expect(transport.asked).toEqual(['n1', 'n2']);
   }));
 
 test('a client discovers new members from authenticated nodes and drops removed ones', async () => {
@@ -149,9 +153,9 @@ test('a client discovers new members from authenticated nodes and drops removed 
   const start = (id, how) =>
     QuorumNode[how]({ cluster: 'shop', nodes, id, transport: network.join(id), storage: openMemory() });
   const all = [await start('n1', 'bootstrap'), await start('n2', 'join')];
-  const line = { ...lineTo(all), isAuthenticated: true };
+  const transport = { ...transportTo(all), isAuthenticated: true };
   const clock = new ManualClock();
-  const store = openStore({ nodes: { n1: '' }, line, clock });
+  const store = openStore({ nodes: { n1: '' }, transport, clock });
   try {
     await store.put('x', bytes('one'));
     await all[0].changeMembers([{ id: 'n1' }, { id: 'n2', url: 'https://n2' }]);
@@ -160,7 +164,7 @@ test('a client discovers new members from authenticated nodes and drops removed 
     await turns();
     await all[0].changeMembers([{ id: 'n2', url: 'https://n2' }]);
     expect(textsOf((await store.get('x')).values)).toEqual(['one']);
-    expect(line.asked.at(-1)).toBe('n2');
+    expect(transport.asked.at(-1)).toBe('n2');
   } finally {
     store.close();
     for (const node of all) await node.close();
@@ -168,11 +172,19 @@ test('a client discovers new members from authenticated nodes and drops removed 
 });
 
 test('a client keeps using the current members while the new ones are not up', async () => {
-  const transport = memoryNetwork().join('n1');
   const nodes = [{ id: 'n1' }];
-  const node = await QuorumNode.bootstrap({ cluster: 'shop', nodes, id: 'n1', transport, storage: openMemory() });
-  const line = { ...lineTo([node], (id) => (id === 'n2' ? { type: 'unsent' } : null)), isAuthenticated: true };
-  const store = openStore({ nodes: { n1: '' }, line });
+  const node = await QuorumNode.bootstrap({
+    cluster: 'shop',
+    nodes,
+    id: 'n1',
+    transport: memoryNetwork().join('n1'),
+    storage: openMemory(),
+  });
+  const transport = {
+    ...transportTo([node], (id) => (id === 'n2' ? { type: 'unsent' } : null)),
+    isAuthenticated: true,
+  };
+  const store = openStore({ nodes: { n1: '' }, transport });
   try {
     void node.changeMembers([{ id: 'n2', url: 'https://n2' }]);
     await turns();
@@ -194,7 +206,7 @@ test('many concurrent requests cause no listener warning', () =>
     const warnings = [];
     const note = ({ name }) => warnings.push(name);
     process.on('warning', note);
-    const store = openStore({ nodes: urls, line: lineTo(nodes) });
+    const store = openStore({ nodes: urls, transport: transportTo(nodes) });
     try {
       await Promise.all(Array.from({ length: 20 }, (_, i) => store.get(`${i}`)));
       await turns();
@@ -207,7 +219,7 @@ test('many concurrent requests cause no listener warning', () =>
 
 test("an invalid request is rejected with the node's reason", () =>
   withStore(async (nodes) => {
-    const store = openStore({ nodes: urls, line: lineTo(nodes) });
+    const store = openStore({ nodes: urls, transport: transportTo(nodes) });
     await expect(store.get('likes/1')).rejects.toMatchObject({ code: 'request-refused' });
     await expect(store.get('account/1', { r: 1 })).rejects.toThrow('r must be omitted');
     await expect(store.put('x', 'one')).rejects.toMatchObject({ code: 'bad-option' });
@@ -222,14 +234,14 @@ test("an invalid request is rejected with the node's reason", () =>
 
 test('a value above the request size limit is rejected with the reason', { tags: 'extended' }, () =>
   withStore(async ([node]) => {
-    const listener = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
-    const http = lineOverHttp();
+    const listener = await listenForClients({ node: clientAdapter(node), maxRequestBytes: 1_000 });
+    const http = httpTransport();
     let asked = 0;
-    const ask = (...question) => {
+    const request = (...encoded) => {
       if (asked++ > 0) store.close(); // otherwise it would be retried until `timeoutMs`
-      return http.ask(...question);
+      return http.request(...encoded);
     };
-    const store = openStore({ nodes: { n1: listener.url }, line: { isAuthenticated: false, ask } });
+    const store = openStore({ nodes: { n1: listener.url }, transport: { isAuthenticated: false, request } });
     try {
       await expect(store.put('x', new Uint8Array(2_000))).rejects.toThrow('a request has at most 1000 bytes');
     } finally {
@@ -248,7 +260,7 @@ test('a client fails over from a node that is partitioned from its peers', async
       QuorumNode.bootstrap({ cluster: 'shop', nodes, id, clock, transport: network.join(id), storage: openMemory() }),
     ),
   );
-  const store = openStore({ nodes: urls, line: lineTo(all) });
+  const store = openStore({ nodes: urls, transport: transportTo(all) });
   try {
     network.cut('n1', 'n2');
     network.cut('n1', 'n3');
@@ -269,8 +281,8 @@ test.each([
   [{ nodes: {} }, 'nodes must be a map with at least one node'],
   [{ nodes: { n1: 'shop.example' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: { n1: 'http://[' } }, 'nodes.n1 must be an http or https URL'],
-  [{ nodes: urls, line: {} }, 'line must be an object with an ask method'],
-  [{ nodes: urls, line: { ask: () => null }, timeoutMs: 0 }, 'timeoutMs must be more than 0 ms'],
+  [{ nodes: urls, transport: {} }, 'transport must be an object with a request method'],
+  [{ nodes: urls, transport: { request: () => null }, timeoutMs: 0 }, 'timeoutMs must be more than 0 ms'],
 ])('openStore rejects %j', (options, message) => {
   expect(() => openStore(options)).toThrow(message);
 });

@@ -1,7 +1,7 @@
 /** Compatibility between clients and nodes of the previous release, this one, and a mock next release. */
 import { ByteReader } from '@dsys/codec';
 import { readFormatVersion } from '@dsys/codec/schema';
-import { doorOf } from '@dsys/core/clients';
+import { createClientHandler } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
@@ -43,15 +43,15 @@ async function withClient(words, run) {
     storage: openMemory(),
   });
   const asked = [];
-  let door = null;
+  let handler = null;
   const startAs = (release) => {
-    door = doorOf(clientAdapterWith(release, node));
+    handler = createClientHandler(clientAdapterWith(release, node));
   };
-  const ask = async (_id, _url, question, signal) => {
-    asked.push(question[2]); // after the header of the generic client protocol
-    return { type: 'reply', bytes: await door(question, { signal }) };
+  const request = async (_id, _url, encoded, signal) => {
+    asked.push(encoded[2]); // after the header of the generic client protocol
+    return { type: 'reply', bytes: await handler(encoded, { signal }) };
   };
-  const store = openStoreWith(words, { nodes: { n1: '' }, line: { isAuthenticated: false, ask } });
+  const store = openStoreWith(words, { nodes: { n1: '' }, transport: { isAuthenticated: false, request } });
   try {
     await run({ store, startAs, versions: () => asked.splice(0) });
   } finally {

@@ -30,7 +30,7 @@ test('replacing a node under load loses no write', async () => {
   expect(d.status().ring).toMatchObject({ version: 1, standing: 'new' });
   expect(await d.put('x', text('early'))).toEqual({ outcome: 'unavailable' });
   const steps = [];
-  b.on('ring', ({ version, step }) => steps.push(`${version} ${step}`));
+  b.on('ringChange', ({ version, step }) => steps.push(`${version} ${step}`));
   const left = new Promise((resolve) => a.on('left', resolve));
   const next = ['n2', 'n3', 'n4'].map((id) => ({ id }));
   let isOver = false;

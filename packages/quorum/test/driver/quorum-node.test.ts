@@ -61,7 +61,7 @@ test('a restarted node has its data', async () => {
   await node.close();
   const again = await begin(partsOf('n1', memoryNetwork(), disk, alone), 'restart');
   expect(textsOf(await again.get('x'))).toEqual(['one']);
-  expect(again.status()).toMatchObject({ keys: 1, hints: 0, versionName: '1.1.0@n1', isTrusted: true });
+  expect(again.status()).toMatchObject({ keys: 1, hints: 0, actorId: '1.1.0@n1', countsForLinearizable: true });
 });
 
 test('the admin API reports the key count and health', async () => {
@@ -83,7 +83,7 @@ describe('a clear error', () => {
     ['half a surrogate pair', (node) => node.get('\ud800'), 'key must be 1 to 1024 bytes'],
     ['a value over the maximum', (node) => node.put('x', bytes('12345')), 'value must be at most 4 bytes'],
     ['a value that is not bytes', (node) => node.put('x', null), 'value must be a Uint8Array'],
-    ['a listener that is not a function', async (node) => node.on('forgot', null), 'listener must be a function'],
+    ['a listener that is not a function', async (node) => node.on('dataLoss', null), 'listener must be a function'],
     ['a negative timestamp', (node) => node.put('x', bytes('a'), { timestampMs: -1 }), 'timestampMs must be'],
   ])('for %s', async (_what, ask, message) => {
     const more = { prefixes: { 'account/': 'linearizable' }, maxValueBytes: 4 };

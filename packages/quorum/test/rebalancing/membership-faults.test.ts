@@ -1,5 +1,5 @@
 /** Faults during membership changes. `membership-faults.extended.ts` repeats the scenarios in format version 1. */
-import { doorOf } from '@dsys/core/clients';
+import { createClientHandler } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -78,12 +78,15 @@ describe('running nodes', () => {
     const left = new Promise((resolve) => a.on('left', resolve));
     await b.changeMembers(membersOf('n2', 'n3'));
     await left;
-    const doors = new Map([a, b, c].map((node) => [node.id, doorOf(clientAdapter(node))]));
-    const line = {
+    const handlers = new Map([a, b, c].map((node) => [node.id, createClientHandler(clientAdapter(node))]));
+    const transport = {
       isAuthenticated: false,
-      ask: async (id, _url, question, signal) => ({ type: 'reply', bytes: await doors.get(id)(question, { signal }) }),
+      request: async (id, _url, encoded, signal) => ({
+        type: 'reply',
+        bytes: await handlers.get(id)(encoded, { signal }),
+      }),
     };
-    const store = openStore({ nodes: { n1: '', n2: '', n3: '' }, line });
+    const store = openStore({ nodes: { n1: '', n2: '', n3: '' }, transport });
     expect.soft((await store.put('x', new Uint8Array(1))).outcome).toBe('stored');
     expect.soft((await store.get('x')).outcome).toBe('found');
     expect(a.health().ready).toBe(false);

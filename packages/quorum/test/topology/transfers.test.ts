@@ -124,9 +124,9 @@ test.each([
   ['a finished scan', { shard: SHARDS }, null, 9],
   ['a scan with a full queue', { tasks: Array(64) }, null, 9],
   ['a scan without sent tasks', { sent: new Map() }, null, 5],
-])('the deadline of %s is that of the scan only if it can continue', (_, fields, writeAgainAt, deadline) => {
+])('the deadline of %s is that of the scan only if it can continue', (_, fields, writeRetryAt, deadline) => {
   const moving = { phase: 'offer', shard: 0, scanAt: 5, tasks: [], sent: new Map([[1, { at: 9 }]]), ...fields };
-  expect(transferDeadline({ rebalance: moving, writeRetryAt: writeAgainAt })).toBe(deadline);
+  expect(transferDeadline({ rebalance: moving, writeRetryAt: writeRetryAt })).toBe(deadline);
 });
 
 test('a draining node takes part between two changes', () => {

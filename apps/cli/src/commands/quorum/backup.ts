@@ -24,7 +24,6 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     listOption('--skip-nodes <ids>', 'nodes that are down; data that only they hold is not backed up'),
     ...connectionOptionsFor('quorum'),
   ],
-  deprecatedFlags: { '--without': '--skip-nodes' },
   json: 'one JSON object: kind "dsys-quorum-backup"',
   examples: [
     ['dsys quorum backup monday.backup --url http://localhost:9101,http://localhost:9102', 'back the store up'],

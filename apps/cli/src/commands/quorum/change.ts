@@ -49,7 +49,6 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
     unneededYesOption(),
     ...connectionOptionsFor('quorum'),
   ],
-  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [['dsys quorum add n4=10.0.0.4:7000 --url http://localhost:9101', 'a fourth node']],
   run: (context, options, specs) =>
@@ -71,7 +70,6 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
     'A removed ID can be added again on an empty disk.',
   operands: [['<ids...>', 'the nodes to remove']],
   options: [...lossOptions(), replacePendingOption(), yesOption(), ...connectionOptionsFor('quorum')],
-  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [
     ['dsys quorum remove n1 --url http://localhost:9102', 'remove n1 before shutting it down'],
@@ -108,7 +106,6 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
     ['<node>', 'the new one: ID=ADDRESS'],
   ],
   options: [...lossOptions(), replacePendingOption(), yesOption(), ...connectionOptionsFor('quorum')],
-  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [['dsys quorum replace n3 n4=10.0.0.4:7000 --url http://localhost:9101', 'replace a machine']],
   run: (context, options, [id, spec]) =>

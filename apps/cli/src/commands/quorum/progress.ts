@@ -78,7 +78,7 @@ export class ProgressReporter {
     const waiting = waitingFor.length === 0 ? '' : `, waiting for ${names(waitingFor)}`;
     const rings = members.map(({ status }) => status.ring);
     const numbers = transfersText(
-      rings.reduce((sum, { toMove }) => sum + toMove, 0),
+      rings.reduce((sum, { pendingTransfers }) => sum + pendingTransfers, 0),
       Math.min(...rings.map(({ scannedPercent = 100 }) => scannedPercent)),
     );
     const now = { phase: phase + refill + waiting, numbers, remedy: remedyOf(status) };

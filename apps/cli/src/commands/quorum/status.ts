@@ -114,7 +114,7 @@ function rowOf({ id, ring, keys, hints, heapBytes, quotaBytes }: Status): string
   return [
     showText(id),
     count(ring.version),
-    phase === 'rest' ? '–' : `${phase}${transfersText(ring.toMove, ring.scannedPercent)}`,
+    phase === 'rest' ? '–' : `${phase}${transfersText(ring.pendingTransfers, ring.scannedPercent)}`,
     count(keys),
     count(hints),
     heapBytes === undefined || !quotaBytes ? '–' : `${Math.floor((100 * heapBytes) / quotaBytes)} %`,

@@ -17,12 +17,12 @@ export interface Changed {
 
 type Ring = OperatorStatus['ring'];
 type NewInRing = 'epoch' | 'targetMembers' | 'voters' | 'waitingFor' | 'lost' | 'refilling' | 'scannedPercent';
-type NewInStatus = 'storeId' | 'replicationFactor' | 'down' | 'heapBytes' | 'quotaBytes' | 'addedPrefixes' | 'warnings';
+type NewInStatus = 'storeId' | 'replicationFactor' | 'down' | 'heapBytes' | 'quotaBytes' | 'addedPrefixes';
 type WithOptional<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
 /** The status of a node of any release. Older releases lack the optional fields. */
 export type Status = WithOptional<Omit<OperatorStatus, 'ring'>, NewInStatus> & {
-  readonly ring: WithOptional<Omit<Ring, 'pendingTransfers' | 'membership'>, NewInRing>;
+  readonly ring: WithOptional<Ring, NewInRing>;
 };
 
 /** A node that has responded. */
@@ -39,7 +39,7 @@ export const operatorsOf = (context: Context, options: OperatorOptions): StoreOp
 /** Returns the reachable members, starting with the one that has the latest topology. */
 export const membersOf = (found: readonly Found<Status>[]): Responder[] =>
   found
-    .flatMap((each) => (each.status !== null && each.status.ring.standing === 'member' ? [each] : []))
+    .flatMap((each) => (each.status !== null && each.status.ring.membership === 'member' ? [each] : []))
     .sort(
       ({ status: { ring: a } }, { status: { ring: b } }) => b.version - a.version || (b.epoch ?? 0) - (a.epoch ?? 0),
     );
@@ -84,7 +84,7 @@ export async function latestOf(
   if (split !== null) throw inputError(split.message, split.hint);
   const [latest] = membersOf(found);
   if (latest !== undefined) return { ...latest, found };
-  const why = found.map((each) => `${each.url}: ${each.status === null ? each.problem : each.status.ring.standing}`);
+  const why = found.map((each) => `${each.url}: ${each.status === null ? each.problem : each.status.ring.membership}`);
   throw inputError(`no node of the store answers: ${why.join('; ')}`, 'Pass other nodes with --url.');
 }
 
@@ -100,8 +100,8 @@ export const isChanging = (status: Status): boolean =>
 export const hasEpoch = ({ ring }: Status): boolean => (ring.epoch ?? 0) > 0;
 
 /** Returns the members of either ring to which this node's transport cannot connect. It may still dial removed nodes. */
-export const unreachableFrom = ({ ring, warnings, troubles }: Status): string[] =>
-  (warnings ?? troubles)
+export const unreachableFrom = ({ ring, warnings }: Status): string[] =>
+  warnings
     .flatMap((warning) => (warning.kind === 'unreachable' ? [warning.peer] : []))
     .filter((id) => ring.nodes.includes(id) || ring.next?.includes(id));
 

@@ -75,10 +75,10 @@ export async function submitChange(
     await refuseStalePlan(operators, found, status);
   }
 
-  // The target already includes the pending change. Before the first epoch, `instead` also resolves conflicts between
-  // operators, so only they may set it. Older nodes do not know the name `replacePending`.
-  const instead = options.replacePending || (hasEpoch(status) && isChanging(status));
-  const body = { nodes: change.nodes, lost: change.lost, ...(instead && { instead }) };
+  // The target already includes the pending change. Before the first epoch, `replacePending` also resolves conflicts between
+  // operators, so only they may set it.
+  const replacePending = options.replacePending || (hasEpoch(status) && isChanging(status));
+  const body = { nodes: change.nodes, lost: change.lost, ...(replacePending && { replacePending }) };
   const reporter = new ProgressReporter(context, operators, found);
   let answer = await request(context, operators, reporter, coordinator, body);
   if (answer.outcome === 'other-change') answer = await follow(reporter, change);
