@@ -201,7 +201,6 @@ const resumed = new WeakSet<object>();
 export const system: ServiceSystem<unknown> = {
   name: 'pbft-ledger',
   nodes: [...MEMBERS, ...CLIENTS],
-  enforcesPeers: true,
   globals: 'simulated',
   limits: { maxFrameBytes: 8 << 20, maxQueueBytes: 32 << 20 },
   prepare(run): Shared {

@@ -144,7 +144,6 @@ async function start(env: ServiceEnv): Promise<Store> {
 export const system: ServiceSystem<Store, Op> = {
   name: 'quorum-large-values',
   nodes: NODES,
-  enforcesPeers: true,
   limits: { maxFrameBytes: 8 << 20, maxQueueBytes: 32 << 20, maxQueueFrames: 4_096 },
   prepare(run) {
     const links = { ...randomLinks(run.random), reportsActivity: false };

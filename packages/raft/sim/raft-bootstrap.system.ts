@@ -75,7 +75,6 @@ const oneCluster: ServiceInvariant<Member, number | null> = {
 export const system: ServiceSystem<Member, Op> = {
   name: 'raft-bootstrap',
   nodes: NODES,
-  enforcesPeers: true,
   start,
   invariants: [oneCluster],
   workload: {

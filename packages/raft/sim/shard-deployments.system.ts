@@ -61,7 +61,6 @@ async function runScript({ clock, note }: ServiceEnv, shared: Shared, coordinato
 export const system: ServiceSystem<Coordinator, Operation> = {
   name: 'shard-deployments',
   nodes: [...SHARDS.flat(), CALLER],
-  enforcesPeers: true,
   prepare(run) {
     const site = new Site(run);
     const script = operate(site);

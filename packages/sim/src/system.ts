@@ -38,9 +38,13 @@ export interface System<V extends ProtocolTypes, Op = unknown> extends LivenessH
   /**
    * Whether two nodes exchange frames only while each lists the other as a peer, as on a real transport. A node that has
    * listed no peers since its start accepts all nodes. Raft and Multi-Paxos nodes then also run the peer exchange, which
-   * reconnects them after a missed membership change. A recording replays only with the value that it was made with.
+   * reconnects them after a missed membership change.
    *
-   * @defaultValue `false`
+   * With `false`, every node reaches every other, which hides a node that does not know a new member. It suits a model
+   * check of the protocol alone, because the exchange's timer and frames add states. A recording replays only with the
+   * value that it was made with.
+   *
+   * @defaultValue `true`
    */
   readonly enforcesPeers?: boolean;
   /** Client workload. Without it, there are no clients. */

@@ -54,6 +54,7 @@ export function raftSystem(
     name: 'raft',
     protocol,
     nodes,
+    enforcesPeers: false, // The page shows only Raft's own timers and messages, and not the peer exchange.
     options: (id) => ({ ...PAPER, bootstrap: initial.includes(id) ? bootstrap : null, ...options }),
     machine: () => wordList([]),
     monitors: [...properties, figure8],

@@ -64,7 +64,12 @@ export function exploreSpace({
   const { machine: _none, ...system } = membersSystem({ options: BOUNDED, nodes: INITIAL_MEMBERS });
   const protocol = timeless(system.protocol, spoil);
   const world: LogWorld = new World(
-    { ...(hasNodeRules ? asMultiPaxosNodes(system) : system), protocol, monitors: [slotsAgree, membersAgree, counted] },
+    {
+      ...(hasNodeRules ? asMultiPaxosNodes(system) : system),
+      protocol,
+      enforcesPeers: false,
+      monitors: [slotsAgree, membersAgree, counted],
+    },
     { network: 'set', recordHistory: false, fused: true, budget: {} },
   ).boot();
   for (const action of world.enabled()) if (action.type === 'flushed') world.perform(action);

@@ -57,12 +57,15 @@ export function exploreMembers({
   });
   const ask = { node: 'n1', client: 0, op: { f: 'change', voters: ['n2', 'n3', 'n4'], learners: [] } } as const;
   const budget = { timeouts: 3, crashes: crashes + (from === 'halfway' ? 1 : 0), asks: [ask] };
-  const world: MembersWorld = new World(system, {
-    network: 'set',
-    recordHistory: false,
-    fused: fused || 'machine',
-    budget,
-  }).boot();
+  const world: MembersWorld = new World(
+    { ...system, enforcesPeers: false },
+    {
+      network: 'set',
+      recordHistory: false,
+      fused: fused || 'machine',
+      budget,
+    },
+  ).boot();
   lead(world, from);
   if (isQuiet)
     for (const action of world.enabled())

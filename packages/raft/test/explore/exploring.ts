@@ -81,12 +81,15 @@ export function exploreSpace(space: Space): Exploration<RaftWorld> {
     options: { ...BOUNDED, ...(oneByOne && { appendBytes: 1 }) },
     monitors: [oneLeaderATerm, logsAgree, asked, happens],
   });
-  const world: RaftWorld = new World(space.hasNodeRules ? asRaftNodes(system) : system, {
-    network: 'set',
-    recordHistory: false,
-    fused: fused || 'machine',
-    budget: { crashes },
-  }).boot();
+  const world: RaftWorld = new World(
+    { ...(space.hasNodeRules ? asRaftNodes(system) : system), enforcesPeers: false },
+    {
+      network: 'set',
+      recordHistory: false,
+      fused: fused || 'machine',
+      budget: { crashes },
+    },
+  ).boot();
   for (const action of world.enabled()) if (action.type === 'flushed') world.perform(action); // The bootstrap is on all disks.
   after?.(world);
   return explore(cluster(world, space), {

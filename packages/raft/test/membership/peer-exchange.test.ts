@@ -41,7 +41,7 @@ test.each([
   expect(viewOf(commitIndex).committed()).toEqual(expected);
 });
 
-test('with enforcesPeers, a simulated voter that missed an addition follows the new member after the exchange', () => {
+test('a simulated voter that missed an addition follows the new member after the exchange', () => {
   class Run extends Simulation<never, never> {
     runUntil(atMs: number): void {
       while (this.world.now < 1_000 * atMs) expect(this.step() || this.world.violation()).toBe(true);
@@ -51,7 +51,7 @@ test('with enforcesPeers, a simulated voter that missed an addition follows the 
       this.begin();
     }
   }
-  const system = { ...membersSystem({ nodes: ['n1', 'n2', 'n3', 'n4'], monitors: [] }), enforcesPeers: true };
+  const system = membersSystem({ nodes: ['n1', 'n2', 'n3', 'n4'], monitors: [] });
   const run = new Run(system, { seed: 1, profile: NO_FAULTS, clients: 0 });
   const { world } = run;
   const leaderOf = (id: string) => stateOf(world.nodes.get(id).executor.core).leader;

@@ -52,7 +52,7 @@ export class Life<S> {
       () => host.localMs(),
       () => host.suspendedMs(),
     );
-    this.transport = new (system.enforcesPeers === true ? PeerListTransport : LifeTransport)(
+    this.transport = new (system.enforcesPeers === false ? LifeTransport : PeerListTransport)(
       id,
       host.carrier,
       system.limits,

@@ -42,10 +42,10 @@ export interface ServiceSystem<S, Op = unknown> extends LivenessHooks {
   prepare?(run: ServiceRun<S>): unknown;
   /**
    * Whether `env.transport` has `setPeers`, and connects two nodes only while each lists the other, as a real transport
-   * does. A process that has not called `setPeers` accepts all nodes. Set it if your cluster changes its members. A
-   * recording replays only with the value that it was made with.
+   * does. A process that has not called `setPeers` accepts all nodes. With `false`, every node reaches every other,
+   * as on a transport without a peer list. A recording replays only with the value that it was made with.
    *
-   * @defaultValue `false`
+   * @defaultValue `true`
    */
   readonly enforcesPeers?: boolean;
   /** Client workload. Without it, there are no clients. */

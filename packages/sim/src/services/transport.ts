@@ -101,7 +101,7 @@ export class LifeTransport implements Transport {
   }
 }
 
-/** The transport of a system with `enforcesPeers`. It routes by ID, and only stores the addresses. */
+/** The default transport, which enforces a peer list. It routes by ID, and only stores the addresses. */
 export class PeerListTransport extends LifeTransport {
   /** Null until `setPeers` is called, in which case all nodes are peers. */
   private peers: ReadonlyMap<NodeId, string> | null = null;

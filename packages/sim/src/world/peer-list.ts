@@ -1,4 +1,4 @@
-/** The peers of a simulated node in a system with `enforcesPeers`. It runs the same peer exchange as a driver. */
+/** The peers of a simulated node. It runs the same peer exchange as a driver. */
 import { type MembershipView, type Peer, PeerExchange, type PeerExchangeHost, type Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 
@@ -42,6 +42,11 @@ export class PeerList {
     return this.listed === null || other === this.owner.id || this.all().some(({ id }) => id === other);
   }
 
+  /** Returns the exchange's deadline. A node that has listed no peers has none to ask, and needs no timer. */
+  deadline(): number | null {
+    return this.listed === null ? null : (this.exchange?.deadline() ?? null);
+  }
+
   clone(owner: PeerListOwner): PeerList {
     const copy = new PeerList(owner);
     copy.listed = this.listed;
@@ -51,7 +56,8 @@ export class PeerList {
   }
 
   fingerprint(now: number, rename?: Rename): string {
-    const listed = this.listed?.map(({ id }) => rename?.(id) ?? id).sort() ?? '*';
+    if (this.listed === null) return '';
+    const listed = this.listed.map(({ id }) => rename?.(id) ?? id).sort();
     return `>${listed};${this.exchange?.fingerprint(now, rename) ?? ''}`;
   }
 

@@ -70,7 +70,7 @@ export class SimNode<V extends ProtocolTypes> implements ScheduledNode {
   work: ApplyWork | null = null;
   jobs: readonly SnapshotJob[] = [];
   nextRef: Ref = 1;
-  /** Null unless the system enforces peer lists. */
+  /** Null while the node is down, or if the system disables `enforcesPeers`. */
   private peers: PeerList | null = null;
   private isFull = false;
   private willFail = false;
@@ -155,7 +155,7 @@ export class SimNode<V extends ProtocolTypes> implements ScheduledNode {
     );
 
     this.executor = new Executor<V>({ protocol, core, host: this.host(), nextPosition, appliedIndex });
-    if (system.enforcesPeers === true) this.peers = new PeerList(this.peerListOwner()).begin(now);
+    if (system.enforcesPeers !== false) this.peers = new PeerList(this.peerListOwner()).begin(now);
     this.executor.start(outputs, now);
   }
 
@@ -363,7 +363,7 @@ export class SimNode<V extends ProtocolTypes> implements ScheduledNode {
   deadline(): number | null {
     const deadline = Math.min(
       this.executor?.deadline() ?? Number.POSITIVE_INFINITY,
-      this.peers?.exchange?.deadline() ?? Number.POSITIVE_INFINITY,
+      this.peers?.deadline() ?? Number.POSITIVE_INFINITY,
     );
     return deadline === Number.POSITIVE_INFINITY ? null : deadline;
   }

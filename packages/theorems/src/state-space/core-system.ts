@@ -107,6 +107,7 @@ function createSystem<V extends ProtocolTypes>(
     protocol,
     nodes: Object.keys(nodes),
     options: optionsFor,
+    enforcesPeers: false, // The theorems are about the protocol's own steps, without the peer exchange.
     workload: {
       next: (_random, client) => `${client}`,
       describe: (value) => ({ f: 'propose', value }),

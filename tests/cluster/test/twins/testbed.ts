@@ -131,7 +131,6 @@ export async function inTestbed(
   const system: ServiceSystem<object> = {
     name: 'twins',
     nodes: [...service.members, ...service.clients, OPERATOR],
-    enforcesPeers: true,
     globals: service.globals ?? 'forbidden',
     // The defaults of the real transports.
     limits: { maxFrameBytes: 8 << 20, maxQueueBytes: 32 << 20, maxQueueFrames: 65_536 },

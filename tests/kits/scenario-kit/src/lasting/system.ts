@@ -79,7 +79,6 @@ export function lastingFaultsSystem(name: string, subject: Subject): SystemModul
   const system: ServiceSystem<Endpoint, Op> = {
     name,
     nodes: [...FOUNDERS, ...SPARES, CLIENT],
-    enforcesPeers: true,
     ...(globals !== undefined && { globals }),
     chooseCore: (random) => chooseCore(random, subject),
     excludesPlan: (plan) => hasKnownStall(plan, subject),

@@ -114,7 +114,6 @@ export function lifeCycleSystem<M extends Member, C, Op>(
   const system: ServiceSystem<Process<M | C>, Op> = {
     name,
     nodes: [...INITIAL_MEMBERS, SPARE, CLIENT],
-    enforcesPeers: true,
     prepare(run) {
       const shared: Shared<M, C> = { operator: new Operator(new Cluster<M, C>(run, application)) };
 

@@ -47,7 +47,6 @@ export function membershipSystem(name: string, protocol: Protocol, judge: Judge)
   const system: ServiceSystem<Process, Op> = {
     name,
     nodes: [...POOL, CONSOLE],
-    enforcesPeers: true,
     prepare(run) {
       const machines = new Machines(run, protocol);
       const shared: Shared = { machines, operator: new Operator(run, machines) };

@@ -48,7 +48,7 @@ const ANSWERED = 'a read is answered';
 export function readSpace<V extends ProtocolTypes, Op>(space: ReadSpace<V, Op>) {
   const { system, reader, inspect } = space;
   const world = new World(
-    { ...system, monitors: [readsAreCurrent(inspect)] },
+    { ...system, enforcesPeers: false, monitors: [readsAreCurrent(inspect)] },
     { recordHistory: false, fused: true, budget: {} },
   ).boot();
   type State = typeof world;
