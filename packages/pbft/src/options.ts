@@ -84,17 +84,6 @@ export interface PbftOptions {
   readonly waitingBytes?: number;
 }
 
-/** Settings of a bare PBFT core. `PbftNode` sets the additional one itself. */
-export interface PbftCoreOptions extends PbftOptions {
-  /**
-   * Whether the backoff for overload applies only to `viewChangeTimeoutMs`. Otherwise it also multiplies the longer timeout
-   * of a slow disk, and a faulty primary can then last for minutes. `PbftNode` sets it.
-   *
-   * @defaultValue `false`
-   */
-  readonly tolerateLastingFaults?: boolean;
-}
-
 export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
   incarnation: true,
   viewChangeTimeoutMs: true,
@@ -112,8 +101,6 @@ export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
   waitingRequests: 'maxPendingRequests',
   waitingBytes: 'maxPendingBytes',
 };
-
-const CORE_OPTION_NAMES: OptionNames<PbftCoreOptions> = { ...PBFT_OPTION_NAMES, tolerateLastingFaults: true };
 
 /** Corrections for likely mistakes that do not resemble the right name. */
 export const PBFT_SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -139,7 +126,6 @@ export interface Settings {
   readonly openBytes: number;
   readonly waitingRequests: number;
   readonly waitingBytes: number;
-  readonly tolerateLastingFaults?: true;
 }
 
 /** One day. Sums of timeouts stay far below 2^53. */
@@ -147,15 +133,10 @@ const MAX_MS = 86_400_000;
 const MAX_BYTES: number = 2 ** 40;
 
 /** Fills in the defaults. Throws a `RangeError` or `TypeError` that names an invalid option. */
-export function withDefaults(given: PbftCoreOptions): Settings {
-  const options = resolveOptions('pbft', given, CORE_OPTION_NAMES, { suggestions: PBFT_SUGGESTIONS });
+export function withDefaults(given: PbftOptions): Settings {
+  const options = resolveOptions('pbft', given, PBFT_OPTION_NAMES, { suggestions: PBFT_SUGGESTIONS });
   const { incarnation = 1, viewChangeTimeoutMs = 2_000, pipeline = 8, acceptBundles = true } = options;
   if (typeof acceptBundles !== 'boolean') throw wrongType('acceptBundles', 'a boolean', acceptBundles);
-
-  const { tolerateLastingFaults = false } = options;
-  if (typeof tolerateLastingFaults !== 'boolean') {
-    throw wrongType('tolerateLastingFaults', 'a boolean', tolerateLastingFaults);
-  }
 
   const { resendMs = Math.min(300, viewChangeTimeoutMs) } = options;
   const { batchDelayMs = Math.min(20, Math.floor(resendMs / 10)) } = options;
@@ -172,6 +153,5 @@ export function withDefaults(given: PbftCoreOptions): Settings {
     openBytes: checkInteger('maxBytesPerClient', maxBytesPerClient, 1, MAX_BYTES),
     waitingRequests: checkInteger('maxPendingRequests', maxPendingRequests, 1, 1_000_000),
     waitingBytes: checkInteger('maxPendingBytes', maxPendingBytes, 1, MAX_BYTES),
-    ...(tolerateLastingFaults && { tolerateLastingFaults }),
   }));
 }

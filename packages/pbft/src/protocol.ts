@@ -15,9 +15,6 @@ import type { PbftTypes } from './types.js';
  * the result of {@link signaturesIn} for incoming frames, both with the configuration of the core's current epoch.
  * Reconfiguration requires a state machine without `appliedIndex`.
  *
- * With a custom driver, set the core's option `tolerateLastingFaults`, as the node class does. It is off by default only
- * so that saved simulations replay. Without it, a faulty primary can last for minutes if disks are slow.
- *
  * @throws A `RangeError` or `TypeError` that names an invalid field of the cluster.
  * @example
  * ```ts

@@ -57,7 +57,7 @@ export class Epochs extends Scenario<PbftTypes, PbftCore> {
 
   /** Each replica nX also holds the key 10 + X, for a rotation. */
   constructor() {
-    super(pbft(clusterOf(4, { checkpointSlots: 4 })), { tolerateLastingFaults: true, batchDelayMs: 0 });
+    super(pbft(clusterOf(4, { checkpointSlots: 4 })), { batchDelayMs: 0 });
     for (const [i, id] of this.initial.ids.entries()) this.start(id, [keyOf(i + 1), keyOf(i + 11)]);
     this.run();
   }

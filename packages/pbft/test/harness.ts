@@ -5,7 +5,7 @@ import {
   checkCluster,
   type PbftCluster,
   type PbftCore,
-  type PbftCoreOptions,
+  type PbftOptions,
   type PbftMessage,
   type PbftRecord,
   type PbftTypes,
@@ -20,8 +20,8 @@ export class Harness extends Scenario<PbftTypes, PbftCore> {
   /** Message types that `settle` does not deliver. */
   readonly held = new Set<PbftMessage['type']>();
 
-  constructor({ n = 4, ...more }: Partial<PbftCluster> & { readonly n?: number } = {}, options: PbftCoreOptions = {}) {
-    super(pbft(clusterOf(n, more)), { tolerateLastingFaults: true, batchDelayMs: 0, ...options });
+  constructor({ n = 4, ...more }: Partial<PbftCluster> & { readonly n?: number } = {}, options: PbftOptions = {}) {
+    super(pbft(clusterOf(n, more)), { batchDelayMs: 0, ...options });
     this.cluster = checkCluster(clusterOf(n, more));
     for (const id of this.cluster.ids) this.boot(id);
     this.settle();

@@ -250,7 +250,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
     resolveOptions(`PbftNode.${how}`, given, OPTION_NAMES, { suggestions: SUGGESTIONS });
     const { id, transport, storage, stateMachine, threads, log, clock, nextKey } = given;
     const cluster = checkCluster(given.cluster);
-    const options = withDefaults({ ...pickOptions(given, PBFT_OPTION_NAMES), tolerateLastingFaults: true });
+    const options = withDefaults(pickOptions(given, PBFT_OPTION_NAMES));
     const keys = [given.key, ...(nextKey === undefined ? [] : [nextKey])].map((key) =>
       key instanceof SigningKey ? key : SigningKey.from(key),
     );

@@ -6,7 +6,7 @@ import { broadcastStatus } from '../checkpoints/catch-up.js';
 import { type Cluster, checkpointSlotsOf } from '../cluster.js';
 import { PbftCore } from '../core.js';
 import { withAliases } from '../deprecated-state.js';
-import { type PbftCoreOptions, withDefaults } from '../options.js';
+import { type PbftOptions, withDefaults } from '../options.js';
 import { execute } from '../ordering/execution.js';
 import { advance } from '../ordering/normal-case.js';
 import { endOf, slotUpTo } from '../ordering/slots.js';
@@ -58,7 +58,7 @@ export interface ReplicaContext {
 export function recover(
   initial: Cluster,
   context: ReplicaContext,
-  options: PbftCoreOptions,
+  options: PbftOptions,
   recovery: Recovery,
   records: readonly StoredRecord[],
   now: number,

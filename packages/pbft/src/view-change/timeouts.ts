@@ -30,11 +30,11 @@ const DECAY = 0.9;
 
 /** The current view change timeout, including backoff. */
 export function viewChangeTimeout(s: PbftState): number {
-  const { viewChangeMs, tolerateLastingFaults } = s.settings;
+  const { viewChangeMs } = s.settings;
   const overloadFactor = 2 ** s.overloadDoublings;
 
   // A slow disk also looks like overload. Multiplying the two allowances would count that one cause twice.
-  const diskMs = WRITES_PER_TIMEOUT * s.writeLatencyMs * (tolerateLastingFaults ? 1 : overloadFactor);
+  const diskMs = WRITES_PER_TIMEOUT * s.writeLatencyMs;
   const baseMs = Math.max(viewChangeMs * overloadFactor, diskMs);
   const doublings = Math.max(0, s.viewChangeAttempts - 1);
   return Math.min(baseMs * 2 ** doublings, viewChangeMs * 2 ** DOUBLINGS);

@@ -188,14 +188,9 @@ test('slow writes on all disks extend the timeout and cause no view change, unti
 });
 
 test.each([
-  [true, 2_000, 16_000],
-  [true, 100, 8_000],
-  [false, 2_000, 64_000],
-])(
-  'with tolerateLastingFaults: %s, two doublings for overload and writes of %i ms give a timeout of %i ms',
-  (tolerateLastingFaults, writeLatencyMs, timeoutMs) => {
-    const { state } = new Harness().core('n2');
-    const settings = { ...state.settings, tolerateLastingFaults };
-    expect(viewChangeTimeout({ ...state, settings, overloadDoublings: 2, writeLatencyMs })).toBe(timeoutMs);
-  },
-);
+  [2_000, 16_000],
+  [100, 8_000],
+])('two doublings for overload and writes of %i ms give a timeout of %i ms', (writeLatencyMs, timeoutMs) => {
+  const { state } = new Harness().core('n2');
+  expect(viewChangeTimeout({ ...state, overloadDoublings: 2, writeLatencyMs })).toBe(timeoutMs);
+});
