@@ -59,28 +59,4 @@ export type { Verdict } from './synchronous/verdict.js';
 
 // Deprecated exports.
 
-export {
-  type Begin,
-  type Betrayal,
-  type CoinHand,
-  type Deception,
-  type EveryOptions,
-  type EveryResult,
-  type ExchangeWords,
-  every,
-  type Findings,
-  type HeardSoFar,
-  hexagon,
-  type NotTaken,
-  type OverANetworkOptions,
-  overANetwork,
-  type Place,
-  type QuestionOptions,
-  question,
-  type RoundsWords,
-  type Said,
-  type Seen,
-  type Testimony,
-  type Told,
-  type Treason,
-} from './deprecated.js';
+export { every } from './deprecated.js';

@@ -68,7 +68,7 @@ export class ClientProcess implements Layer {
       this.timestamps = new Timestamps(START_MS + (below(random, 3) - 1) * HOUR_MS);
       this.probe = null;
     }
-    const resendAt = below(random, 4) === 0 ? now + below(random, core.state.settings.viewChangeMs) : null;
+    const resendAt = below(random, 4) === 0 ? now + below(random, core.state.settings.viewChangeTimeoutMs) : null;
     this.calls.set(--this.lastRef, { ref, operation, timestamp: null, resendAt });
     if (below(random, 30) === 0) this.fillReplyCache(core, START_MS + (2 + below(random, 100)) * HOUR_MS, now, out);
   }

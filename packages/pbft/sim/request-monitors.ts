@@ -84,13 +84,13 @@ export const boundedWaiting = (honest: readonly string[]): Monitor<PbftTypes, re
  * bound from the core's own function would grow with a bug in that function.
  */
 export function allowedTimeoutMs({
-  settings: { viewChangeMs },
+  settings: { viewChangeTimeoutMs },
   writeLatencyMs,
   viewChangeAttempts,
   overloadDoublings,
 }: State): number {
   const backoff = 2 ** (Math.max(viewChangeAttempts - 1, 0) + overloadDoublings);
-  return Math.min(backoff * Math.max(viewChangeMs, 8 * writeLatencyMs), 64 * viewChangeMs);
+  return Math.min(backoff * Math.max(viewChangeTimeoutMs, 8 * writeLatencyMs), 64 * viewChangeTimeoutMs);
 }
 
 function age(before: Ages | null, s: State): Ages {
@@ -120,13 +120,13 @@ function age(before: Ages | null, s: State): Ages {
 const SLACK_INTERVALS = 3;
 
 function checkAges({ intervals, timeoutMs }: Ages, s: State, report: Report): void {
-  const { resendMs, viewChangeMs } = s.settings;
+  const { resendMs, viewChangeTimeoutMs } = s.settings;
   const suspects = (s.suspicions[s.replica]?.view ?? -1) >= s.view;
   for (const [digest, { all, vouched }] of intervals) {
     const { request, vouches } = s.pendingRequests.get(digest)!;
     if (!suspects && (vouched - SLACK_INTERVALS) * resendMs > timeoutMs)
       report.broken(`${s.id} has waited ${vouched} intervals for ${nameOf(request)} without suspecting the primary.`);
-    if (vouches.length <= s.cluster.f && (all - SLACK_INTERVALS) * resendMs > 5 * viewChangeMs + timeoutMs)
+    if (vouches.length <= s.cluster.f && (all - SLACK_INTERVALS) * resendMs > 5 * viewChangeTimeoutMs + timeoutMs)
       report.broken(`${s.id} has kept ${nameOf(request)} for ${all} intervals without f + 1 vouches.`);
   }
 }
@@ -159,12 +159,12 @@ export const boundedMemory = (honest: readonly string[]): Monitor<PbftTypes, nul
     const check = (what: string, size: number, limit: number) => {
       if (size > limit) report.broken(`${node} holds ${size} ${what}; the limit is ${limit}.`);
     };
-    check('pending requests', s.pendingRequests.size, 2 * s.settings.waitingRequests);
+    check('pending requests', s.pendingRequests.size, 2 * s.settings.maxPendingRequests);
     check('quota entries', s.quotaUsage.size, 2 * s.pendingRequests.size);
     check('checkpoints', s.checkpointVotes.size, windowSlots / checkpointSlots + ids.length);
     const callers = [...Array.from(s.pendingRequests.values(), ({ refs }) => refs), ...s.callersByIndex.values()];
     check('calls for bundles', s.bundleResults.size, callers.flat().length);
-    check('queued requests', s.proposalQueue.length, 2 * s.settings.waitingRequests);
+    check('queued requests', s.proposalQueue.length, 2 * s.settings.maxPendingRequests);
     // A replica that lags, or whose own checkpoint is late, also buffers the slots in between.
     const lag = Math.abs(s.lastExecuted - lowWatermark(s));
     check('slots', s.slots.size, lag + 2 * (windowSlots + checkpointSlots));

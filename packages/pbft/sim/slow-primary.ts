@@ -31,7 +31,7 @@ export class SlowPrimary implements Layer {
 
   private act(core: PbftCore, now: number): Outputs {
     const { settings, peers } = core.state;
-    this.actAt = now + DELAY * settings.viewChangeMs;
+    this.actAt = now + DELAY * settings.viewChangeTimeoutMs;
     const out: Outputs = [];
     if (this.old.length > 0) out.push({ type: 'send', to: peers, message: { type: 'requests', requests: this.old } });
     const requests = this.held.slice(0, 1);

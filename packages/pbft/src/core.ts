@@ -37,7 +37,6 @@ import {
   onState,
   sendChunk,
 } from './checkpoints/state-transfer.js';
-import { type StateInit, withAliases } from './deprecated-state.js';
 import { fingerprintState } from './fingerprint.js';
 import type { PbftMessage } from './message.js';
 import { execute, onApplied } from './ordering/execution.js';
@@ -73,8 +72,8 @@ export class PbftCore implements CoreOf<PbftTypes> {
    *
    * @internal
    */
-  constructor(state: StateInit) {
-    this.s = withAliases(state);
+  constructor(state: PbftState) {
+    this.s = state;
   }
 
   /** Processes one input at time `now`, in milliseconds, and returns the outputs for the driver. */

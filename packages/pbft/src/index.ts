@@ -69,21 +69,3 @@ export type { Caller, PendingRequest, QuotaUsage } from './ordering/state.js';
 export type { FinalSnapshot } from './reconfiguration/state.js';
 export type { Body, PbftState, Slot } from './state.js';
 export type { PendingWrite } from './storage/state.js';
-
-// Deprecated exports.
-
-export {
-  type Accusation,
-  type Base,
-  type Claim,
-  claimsIn,
-  convicts,
-  evidence,
-  type Lent,
-  type Mark,
-  type PbftWords,
-  type Share,
-  type Taken,
-  type Told,
-  type Waiting,
-} from './deprecated.js';

@@ -1,6 +1,5 @@
-import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { withCallerNames } from './option-checks.js';
 
 /** Options of one replica. They may differ between replicas. */
 export interface PbftOptions {
@@ -72,16 +71,6 @@ export interface PbftOptions {
    * @defaultValue 128 MiB
    */
   readonly maxPendingBytes?: number;
-  /** @deprecated Use `viewChangeTimeoutMs`. */
-  readonly viewChangeMs?: number;
-  /** @deprecated Use `maxRequestsPerClient`. */
-  readonly openRequests?: number;
-  /** @deprecated Use `maxBytesPerClient`. */
-  readonly openBytes?: number;
-  /** @deprecated Use `maxPendingRequests`. */
-  readonly waitingRequests?: number;
-  /** @deprecated Use `maxPendingBytes`. */
-  readonly waitingBytes?: number;
 }
 
 export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
@@ -95,11 +84,6 @@ export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
   maxBytesPerClient: true,
   maxPendingRequests: true,
   maxPendingBytes: true,
-  viewChangeMs: 'viewChangeTimeoutMs',
-  openRequests: 'maxRequestsPerClient',
-  openBytes: 'maxBytesPerClient',
-  waitingRequests: 'maxPendingRequests',
-  waitingBytes: 'maxPendingBytes',
 };
 
 /** Corrections for likely mistakes that do not resemble the right name. */
@@ -110,31 +94,18 @@ export const PBFT_SUGGESTIONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A replica's options with the defaults filled in. The fields use the deprecated option names, because they are part
- * of the exported state.
+ * A replica's options with the defaults filled in.
  *
  * @internal
  */
-export interface Settings {
-  readonly incarnation: number;
-  readonly viewChangeMs: number;
-  readonly resendMs: number;
-  readonly pipeline: number;
-  readonly batchDelayMs: number;
-  readonly acceptBundles: boolean;
-  readonly openRequests: number;
-  readonly openBytes: number;
-  readonly waitingRequests: number;
-  readonly waitingBytes: number;
-}
+export type Settings = Required<PbftOptions>;
 
 /** One day. Sums of timeouts stay far below 2^53. */
 const MAX_MS = 86_400_000;
 const MAX_BYTES: number = 2 ** 40;
 
-/** Fills in the defaults. Throws a `RangeError` or `TypeError` that names an invalid option. */
-export function withDefaults(given: PbftOptions): Settings {
-  const options = resolveOptions('pbft', given, PBFT_OPTION_NAMES, { suggestions: PBFT_SUGGESTIONS });
+/** Fills in the defaults, and leaves out any other fields. Throws a `RangeError` or `TypeError` for an invalid value. */
+export function withDefaults(options: PbftOptions): Settings {
   const { incarnation = 1, viewChangeTimeoutMs = 2_000, pipeline = 8, acceptBundles = true } = options;
   if (typeof acceptBundles !== 'boolean') throw wrongType('acceptBundles', 'a boolean', acceptBundles);
 
@@ -142,16 +113,16 @@ export function withDefaults(given: PbftOptions): Settings {
   const { batchDelayMs = Math.min(20, Math.floor(resendMs / 10)) } = options;
   const { maxRequestsPerClient = 128, maxBytesPerClient = 8 << 20 } = options;
   const { maxPendingRequests = 10_000, maxPendingBytes = 128 << 20 } = options;
-  return withCallerNames(given, PBFT_OPTION_NAMES, () => ({
+  return {
     incarnation: checkInteger('incarnation', incarnation, 1),
-    viewChangeMs: checkInteger('viewChangeTimeoutMs', viewChangeTimeoutMs, 1, MAX_MS),
+    viewChangeTimeoutMs: checkInteger('viewChangeTimeoutMs', viewChangeTimeoutMs, 1, MAX_MS),
     resendMs: checkInteger('resendMs', resendMs, 1, viewChangeTimeoutMs),
     pipeline: checkInteger('pipeline', pipeline, 1, 1_000),
     batchDelayMs: checkInteger('batchDelayMs', batchDelayMs, 0, resendMs),
     acceptBundles,
-    openRequests: checkInteger('maxRequestsPerClient', maxRequestsPerClient, 1, 1_000_000),
-    openBytes: checkInteger('maxBytesPerClient', maxBytesPerClient, 1, MAX_BYTES),
-    waitingRequests: checkInteger('maxPendingRequests', maxPendingRequests, 1, 1_000_000),
-    waitingBytes: checkInteger('maxPendingBytes', maxPendingBytes, 1, MAX_BYTES),
-  }));
+    maxRequestsPerClient: checkInteger('maxRequestsPerClient', maxRequestsPerClient, 1, 1_000_000),
+    maxBytesPerClient: checkInteger('maxBytesPerClient', maxBytesPerClient, 1, MAX_BYTES),
+    maxPendingRequests: checkInteger('maxPendingRequests', maxPendingRequests, 1, 1_000_000),
+    maxPendingBytes: checkInteger('maxPendingBytes', maxPendingBytes, 1, MAX_BYTES),
+  };
 }

@@ -9,7 +9,6 @@ import type { AuthenticationFields } from './authentication/state.js';
 import type { BundleFields } from './bundles/state.js';
 import type { CheckpointFields } from './checkpoints/state.js';
 import { type Cluster, primaryOf } from './cluster.js';
-import type { DeprecatedFields } from './deprecated-state.js';
 import type { Certificate, Checkpoint, NewView, Request, StableCheckpoint, ViewChange, Vote } from './message.js';
 import type { Settings } from './options.js';
 import type { OrderingFields, PendingRequest } from './ordering/state.js';
@@ -18,12 +17,12 @@ import type { StorageFields } from './storage/state.js';
 import type { ViewChangeFields } from './view-change/state.js';
 
 /**
- * The fields of a replica's state, in one flat object for speed. Its slots, maps and mutable arrays are modified in
+ * A replica's state, in one flat object for speed. Its slots, maps and mutable arrays are modified in
  * place and never shared between states. Everything else is immutable.
  *
  * @internal
  */
-export interface PbftFields
+export interface PbftState
   extends OrderingFields,
     ViewChangeFields,
     CheckpointFields,
@@ -68,13 +67,6 @@ export interface PbftFields
   /** The NEW-VIEW of the last view entered, kept for retransmission. Null in view 0. */
   newView: NewView | null;
 }
-
-/**
- * The state of a replica, with the deprecated names of its fields.
- *
- * @internal
- */
-export interface PbftState extends PbftFields, DeprecatedFields {}
 
 /**
  * The logged messages for one sequence number.

@@ -25,15 +25,3 @@ export type { Rules } from './flp/rules.js';
 export { type Configuration, type Valencies, type ValencyOptions, valency } from './flp/valency.js';
 export type { Limits, Trace } from './state-space/configuration-graph.js';
 export { type CoreSystemOptions, coreSystem, coresOf } from './state-space/core-system.js';
-
-// Deprecated exports.
-
-export {
-  type Escape,
-  judgeConsensus,
-  type Trio,
-  type TryStoreOptions,
-  tryStore,
-  type Way,
-  withoutOne,
-} from './deprecated.js';

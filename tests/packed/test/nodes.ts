@@ -127,7 +127,7 @@ export const NODES: Readonly<Record<string, (exports: never) => unknown>> = {
   PublicKey: () => keys[0]!.publicKey,
   SigningKey: () => keys[0],
   PbftClient: ({ PbftClient }: typeof PbftClients) =>
-    PbftClient.open({ cluster: ledger, key: keys[0]!, transport: memoryNetwork().join('c'), tryMs: 1 }),
+    PbftClient.open({ cluster: ledger, key: keys[0]!, transport: memoryNetwork().join('c'), timeoutMs: 1 }),
   QuorumNode: ({ QuorumNode }: typeof Quorum) => (alone ??= QuorumNode.bootstrap(storeOfOne())),
   RaftNode: (_: typeof Raft) => (started ??= leader()),
 };

@@ -9,7 +9,7 @@ import { encodeCommand, withSessions } from '@dsys/core/sessions';
 import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
 import { CasRegister, foundLog, foundRegisters, MultiPaxosNode, PaxosNode } from '@dsys/paxos/driver';
 import { PbftClient } from '@dsys/pbft/clients';
-import { answerClients, PbftNode } from '@dsys/pbft/driver';
+import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import { openStoreBackup } from '@dsys/quorum';
 import { foundStore, QuorumNode } from '@dsys/quorum/driver';
 import { type MemoryNetwork, memoryNetwork, type Transport } from '@dsys/transport';
@@ -170,9 +170,9 @@ describe('PBFT', () => {
     const stores = new Map(FOUR.map((id) => [id, new Store()]));
     const nodes = await restart('pbft', FOUR, async (resources) => {
       const own = { ...resources, key: replicaKey(resources.id), stateMachine: stores.get(resources.id)! };
-      const options = { cluster: PBFT_CLUSTER, clients: PBFT_CLIENTS, threads: 0, viewChangeMs: 60_000 };
-      const node = await PbftNode.restart({ ...options, ...own, openRequests: 16, waitingRequests: 100 });
-      answerClients(node, clientNetwork.join(node.id));
+      const options = { cluster: PBFT_CLUSTER, clients: PBFT_CLIENTS, threads: 0, viewChangeTimeoutMs: 60_000 };
+      const node = await PbftNode.restart({ ...options, ...own, maxRequestsPerClient: 16, maxPendingRequests: 100 });
+      serveClients(node, clientNetwork.join(node.id));
       return node;
     });
     for (const node of nodes) expect(node.status()).toMatchObject({ stable: 8, abstains: null });
@@ -181,7 +181,13 @@ describe('PBFT', () => {
     // Request timestamps come from the clock. A different client keeps the test independent of the current date.
     const key = CLIENT_KEYS.bob;
     const transport = clientNetwork.join(`${key.publicKey}`);
-    const client = PbftClient.open({ cluster: PBFT_CLUSTER, key, transport, patienceMs: 500, tryMs: NO_TIMEOUT_MS });
+    const client = PbftClient.open({
+      cluster: PBFT_CLUSTER,
+      key,
+      transport,
+      broadcastAfterMs: 500,
+      timeoutMs: NO_TIMEOUT_MS,
+    });
     running.push(client);
     const result = await client.propose(encode({ op: 'add', key: 'total', value: 1 }));
     expect(result.outcome === 'applied' && decode(result.answer)).toBe(56);

@@ -111,7 +111,7 @@ export function timersIn(state: State): ReadonlyMap<string, number> {
     if (viewChangeAt !== null) timers.set(id, viewChangeAt);
     // The core sets its timer once the request has enough vouches, and counts from the request's arrival.
     else if (oldest !== undefined && isActive && primaryIn(view) !== id)
-      timers.set(id, Math.max(oldest.arrivedAt, viewEnteredAt) + settings.viewChangeMs);
+      timers.set(id, Math.max(oldest.arrivedAt, viewEnteredAt) + settings.viewChangeTimeoutMs);
   }
   return timers;
 }

@@ -49,10 +49,6 @@ export interface ExploreAllResult<Message, V extends Value = Value> {
   readonly agreementViolations: number;
   /** Number of executions that violate validity, for example by disobeying a loyal commander (IC2). */
   readonly validityViolations: number;
-  /** @deprecated Use `agreementViolations`. */
-  readonly disagreements: number;
-  /** @deprecated Use `validityViolations`. */
-  readonly disobediences: number;
   /** An execution that violates agreement or validity, or null. */
   readonly example: Execution<Message, V> | null;
 }
@@ -141,7 +137,7 @@ export function exploreAll<State, Message, V extends Value = Value>(
     }
   }
 
-  return { ...total, disagreements: total.agreementViolations, disobediences: total.validityViolations, example };
+  return { ...total, example };
 }
 
 class Budget {

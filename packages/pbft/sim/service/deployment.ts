@@ -99,20 +99,15 @@ export class Deployment {
     return encodeRequest({ ...request, signature: KEYS.get('c1')!.sign(requestText(this.cluster, request)) });
   }
 
-  /** Returns a client that sends no greeting and accepts only equal replies, like that of the first release. */
-  bareClient(transport: Transport, clock: Clock): PbftClient {
-    return PbftClient.open({
-      cluster: this.cluster,
-      key: KEYS.get(transport.self)!,
-      transport: watched(transport),
-      clock,
-    });
-  }
-
   connect<C, Q>(transport: Transport, clock: Clock): PbftServiceClient<C, Q> {
     return serviceClientOf({
       ...{ clock, log, handlers: undefined, timeoutMs: 30_000, maxQueuedBytes: undefined },
-      client: this.bareClient(transport, clock),
+      client: PbftClient.open({
+        cluster: this.cluster,
+        key: KEYS.get(transport.self)!,
+        transport: watched(transport),
+        clock,
+      }),
       metrics: new MetricSet(undefined, {}),
       credentials: new CredentialMonitor(),
     });

@@ -61,8 +61,8 @@ export function isValidToken(cluster: Cluster, replica: NodeId, name: string, ke
  */
 function textOf(cluster: Cluster, replica: NodeId, name: string): Uint8Array {
   const writer = new ByteWriter();
-  // Clients of every release sign exactly these bytes.
-  writeString(writer, 'dsys-pbft client at the door'); // The wording is deprecated, but the bytes are frozen.
+  // Clients sign this text, so it must never change.
+  writeString(writer, 'dsys-pbft client at the door');
   writeFixedBytes(writer, cluster.mark, cluster.mark.length);
   writeString(writer, replica);
   writeString(writer, name);

@@ -8,8 +8,3 @@ export type { ProposeResult, RequestOptions } from '@dsys/core/clients';
 export type { Approval, ReconfigureResult, Transition } from '../reconfiguration/types.js';
 export { type ClientCredentials, clientCredentials } from './auth-token.js';
 export { PbftClient, type PbftClientOptions } from './client.js';
-
-// Deprecated exports.
-
-export type { Proposed } from '@dsys/core/clients';
-export { type Introduction, introduction } from './deprecated.js';

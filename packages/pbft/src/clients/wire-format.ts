@@ -1,8 +1,7 @@
 /**
  * Wire format of a replica's reply to a client. The client's message is the output of `encodeRequest`, a watch
  * (`version 2 │ epoch`) or a bundle. The result of a watch is the transition that ends that epoch, and the result of a
- * bundle is the list of its requests' results. A service's client starts each connection with a greeting (`version 4`),
- * which asks for the full text of errors. Earlier releases refuse it as malformed.
+ * bundle is the list of its requests' results.
  *
  *     version 1 │ kind │ view │ …
  *
@@ -89,9 +88,11 @@ export function decodeResults(bytes: Uint8Array): readonly Uint8Array[] {
   return results;
 }
 
+/**
+ * A service's client starts each connection with this message, and ignores the reply. Without it, a member of release
+ * 0.11.10 omits the messages of built-in errors. Later releases always send them, and refuse the greeting as malformed.
+ */
 export const GREETING: Uint8Array = /* @__PURE__ */ Uint8Array.of(4);
-
-export const isGreeting = (bytes: Uint8Array): boolean => bytes.length === 1 && bytes[0] === GREETING[0];
 
 const WATCH_VERSION = 2;
 

@@ -5,21 +5,12 @@
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import { type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
 import { requestDigest } from '../authentication/digest.js';
-import {
-  encodeReply,
-  encodeResults,
-  isGreeting,
-  MAX_RESULTS_BYTES,
-  type Reply,
-  watchedEpoch,
-} from '../clients/wire-format.js';
+import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.js';
 import type { Cluster } from '../cluster.js';
 import { decodeRequests } from '../codec/bundles.js';
 import { encodeAs, TRANSITION } from '../codec/reconfiguration.js';
 import { isReconfiguration, type Request } from '../message.js';
-import { withCallerNames } from '../option-checks.js';
 import type { BundleApplied } from '../ordering/callers.js';
-import { withResult } from '../reply-cache/results.js';
 import { LargeResults } from './large-results.js';
 import type { PbftNode, RequestResult } from './pbft-node.js';
 
@@ -38,17 +29,11 @@ export interface ServeClientsOptions {
    * @defaultValue 8 MiB
    */
   readonly maxBytesPerClient?: number;
-  /** @deprecated Use `maxRequestsPerClient`. */
-  readonly openRequests?: number;
-  /** @deprecated Use `maxBytesPerClient`. */
-  readonly openBytes?: number;
 }
 
 const OPTION_NAMES: OptionNames<ServeClientsOptions> = {
   maxRequestsPerClient: true,
   maxBytesPerClient: true,
-  openRequests: 'maxRequestsPerClient',
-  openBytes: 'maxBytesPerClient',
 };
 
 /** Maximum number and size of the requests in flight of all clients. Beyond these, clients must retry later. */
@@ -80,16 +65,6 @@ export function serveClients(
   transport: WatchedTransport,
   options: ServeClientsOptions = {},
 ): () => Promise<void> {
-  return serveClientsWith(node, transport, options, null);
-}
-
-/** @param legacyFormOf - Converts a service's result for a client that has sent no greeting. */
-export function serveClientsWith(
-  node: PbftNode,
-  transport: WatchedTransport,
-  options: ServeClientsOptions,
-  legacyFormOf: ((result: Uint8Array) => Uint8Array) | null,
-): () => Promise<void> {
   const { maxRequestsPerClient = 128, maxBytesPerClient = 8 << 20 } = resolveOptions(
     'serveClients',
     options,
@@ -100,11 +75,9 @@ export function serveClientsWith(
     throw wrongType('transport', 'a transport that emits connection events', transport);
   }
 
-  withCallerNames(options, OPTION_NAMES, () => {
-    for (const [option, value] of Object.entries({ maxRequestsPerClient, maxBytesPerClient })) {
-      if (!Number.isSafeInteger(value) || value < 1) throw outOfRange(option, '1 or more', value);
-    }
-  });
+  for (const [option, value] of Object.entries({ maxRequestsPerClient, maxBytesPerClient })) {
+    if (!Number.isSafeInteger(value) || value < 1) throw outOfRange(option, '1 or more', value);
+  }
   transport.delayAcknowledgements?.();
 
   const open = new Map<string, { readonly requests: number; readonly bytes: number }>();
@@ -128,18 +101,9 @@ export function serveClientsWith(
     return { type: 'result', view: node.view, bytes: encodeAs(TRANSITION, transition) };
   }
 
-  const greeted = new Set<string>();
-  const unsubscribe = transport.on('down', ({ peer }) => void greeted.delete(peer));
-  const readableBy = (client: string, outcome: Uint8Array): Uint8Array =>
-    legacyFormOf === null || greeted.has(client) ? outcome : withResult(outcome, legacyFormOf);
   const large = new LargeResults();
 
-  async function serve(
-    from: string,
-    bytes: Uint8Array,
-    requests: readonly Request[],
-    signal: AbortSignal,
-  ): Promise<Reply> {
+  async function serve(bytes: Uint8Array, requests: readonly Request[], signal: AbortSignal): Promise<Reply> {
     const { view } = node;
     const digestOf = (request: Request) => requestDigest(node.configuration(), request);
     const kept = requests.length === 1 && !large.isEmpty ? large.take(digestOf(requests[0]!)) : undefined;
@@ -149,9 +113,9 @@ export function serveClientsWith(
       ? node.request(bytes, { signal })
       : node.requestInTurn(bytes, requests, signal));
     if (result.outcome !== 'applied') return rejectionOf(result, view);
-    if (requests.length < 2) return { type: 'result', view, bytes: readableBy(from, result.result) };
+    if (requests.length < 2) return { type: 'result', view, bytes: result.result };
 
-    const results = (result as BundleApplied).results.map((each) => readableBy(from, each));
+    const { results } = result as BundleApplied;
     const resultBytes = results.reduce((sum, { length }) => sum + length + 16, 0);
     if (resultBytes <= Math.min(MAX_RESULTS_BYTES, calls.maxBodyBytes)) {
       return { type: 'result', view, bytes: encodeResults(results) };
@@ -166,11 +130,6 @@ export function serveClientsWith(
     watch: transport,
     maxServing: OPEN,
     async onRequest(bytes, { from, signal }) {
-      if (isGreeting(bytes)) {
-        greeted.add(from);
-        return encodeReply({ type: 'result', view: node.view, bytes });
-      }
-
       const epoch = watchedEpoch(bytes);
       if (epoch !== null) return encodeReply(await watch(from, epoch, signal));
 
@@ -192,7 +151,7 @@ export function serveClientsWith(
       open.set(from, { requests: before.requests + count, bytes: before.bytes + bytes.length });
       allBytes += bytes.length;
       try {
-        return encodeReply(await serve(from, bytes, requests, signal));
+        return encodeReply(await serve(bytes, requests, signal));
       } finally {
         const now = open.get(from)!;
         if (now.requests === count) {
@@ -205,10 +164,7 @@ export function serveClientsWith(
     },
   });
 
-  return () => {
-    unsubscribe();
-    return calls.close();
-  };
+  return () => calls.close();
 }
 
 /** Resolves when the node enters its next epoch, or when the signal aborts. */

@@ -12,7 +12,3 @@ export { type ServeClientsOptions, serveClients } from './client-server.js';
 export type { PbftHealth, PbftHealthReason, PbftStatus } from './health.js';
 export { PbftNode, type PbftNodeEvents, type PbftNodeOptions, type RequestResult } from './pbft-node.js';
 export { WrongKey } from './replica-keys.js';
-
-// Deprecated exports.
-
-export { type AnswerOptions, answerClients } from './deprecated.js';

@@ -23,7 +23,6 @@ import { approveChange, checkApprovals, outcomeIn, requestFor } from '../keys/ap
 import { checkHistory } from '../keys/history.js';
 import { SigningKey } from '../keys/index.js';
 import { isReconfiguration, type Request } from '../message.js';
-import { pickOptions } from '../option-checks.js';
 import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.js';
 import { pbft } from '../protocol.js';
 import { isUpgrade } from '../reconfiguration/format-upgrade.js';
@@ -131,14 +130,10 @@ export interface PbftNodeEvents extends Omit<DriverEvents<PbftTypes>, 'event'> {
    * This replica does not vote, because its log has lost records (`damaged`) or its disk or key was replaced (`replaced`).
    */
   readonly votingDisabled: { readonly type: 'votingDisabled'; readonly reason: 'damaged' | 'replaced' };
-  /** @deprecated Use `votingDisabled`. */
-  readonly abstains: Extract<PbftEvent, { type: 'abstains' }>;
   /**
    * Another replica has signed two conflicting votes. Any third party can check the proof with `verifyEquivocation`.
    */
   readonly equivocation: { readonly type: 'equivocation'; readonly proof: EquivocationProof };
-  /** @deprecated Use `equivocation`. */
-  readonly liar: Extract<PbftEvent, { type: 'liar' }>;
 }
 
 /**
@@ -250,7 +245,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
     resolveOptions(`PbftNode.${how}`, given, OPTION_NAMES, { suggestions: SUGGESTIONS });
     const { id, transport, storage, stateMachine, threads, log, clock, nextKey } = given;
     const cluster = checkCluster(given.cluster);
-    const options = withDefaults(pickOptions(given, PBFT_OPTION_NAMES));
+    const options = withDefaults(given);
     const keys = [given.key, ...(nextKey === undefined ? [] : [nextKey])].map((key) =>
       key instanceof SigningKey ? key : SigningKey.from(key),
     );
@@ -307,7 +302,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
 
       contact = new PeerContact(state, now);
       const admission = new Admission({
-        viewChangeTimeoutMs: options.viewChangeMs,
+        viewChangeTimeoutMs: options.viewChangeTimeoutMs,
         now,
         view: () => core.state.view,
       });

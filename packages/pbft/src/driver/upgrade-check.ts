@@ -14,18 +14,18 @@ export async function checkUpgraded(
   { signal }: CallOptions,
 ): Promise<ReconfigureResult | null> {
   const { state } = driver.core as PbftCore;
-  const { resendMs, viewChangeMs } = state.settings;
+  const { resendMs, viewChangeTimeoutMs } = state.settings;
   const clock = given ?? systemClock();
   try {
     for (let waitedMs = 0; !isQuorumUpgraded(state); waitedMs += resendMs) {
       if (signal?.aborted || driver.status().state !== 'running') return { outcome: 'unknown' };
 
-      if (waitedMs >= viewChangeMs) {
+      if (waitedMs >= viewChangeTimeoutMs) {
         const { ids, quorum } = state.cluster;
         const silent = ids.filter((_, i) => i !== state.replica && !state.upgradedPeers.includes(i));
         return {
           outcome: 'rejected',
-          reason: `${quorum} replicas must support reconfiguration, but ${silent.join(', ')} did not confirm it; upgrade or start them, and submit the approvals again`,
+          reason: `${quorum} replicas must support reconfiguration, but ${silent.join(', ')} did not confirm it; start them, or upgrade them (through release 0.11.10, or with all replicas stopped), and submit the approvals again`,
         };
       }
 

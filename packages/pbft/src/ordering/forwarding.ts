@@ -129,7 +129,7 @@ function shareOf(s: PbftState, limit: number): number {
 
 function markResent(s: PbftState, waiting: PendingRequest, now: number): PendingRequest {
   const { digest, isVerified, resendMs } = waiting;
-  const { viewChangeMs } = s.settings;
+  const { viewChangeTimeoutMs } = s.settings;
   const own: Vouch = { digest, replica: s.replica, signature: UNSIGNED };
 
   // A replica that abstains may not hold its member key, and an invalid vouch would invalidate every frame that has it.
@@ -143,8 +143,8 @@ function markResent(s: PbftState, waiting: PendingRequest, now: number): Pending
     ...waiting,
     vouches,
     resendAt: now + pauseMs,
-    resendMs: Math.min(2 * pauseMs, viewChangeMs),
-    expiresAt: waiting.expiresAt ?? now + EXPIRY_TIMEOUTS * viewChangeMs,
+    resendMs: Math.min(2 * pauseMs, viewChangeTimeoutMs),
+    expiresAt: waiting.expiresAt ?? now + EXPIRY_TIMEOUTS * viewChangeTimeoutMs,
     relayedAt: isFirstRelay ? now : waiting.relayedAt,
   };
 

@@ -190,18 +190,18 @@ function addPending(
     return null;
   }
 
-  const { openRequests, openBytes, waitingRequests, waitingBytes, resendMs } = s.settings;
+  const { maxRequestsPerClient, maxBytesPerClient, maxPendingRequests, maxPendingBytes, resendMs } = s.settings;
   const part = source === s.replica ? 1 : 1 / s.cluster.ids.length;
   const { length } = request.operation;
   const [totalShare, clientShare] = sharesOf(source, request);
   const all = s.quotaUsage.get(totalShare) ?? NOTHING;
   const ofClient = s.quotaUsage.get(clientShare) ?? NOTHING;
-  if (all.requests >= Math.ceil(waitingRequests * part)) return 'waitingRequests';
-  if (ofClient.requests >= openRequests) return 'openRequests';
+  if (all.requests >= Math.ceil(maxPendingRequests * part)) return 'waitingRequests';
+  if (ofClient.requests >= maxRequestsPerClient) return 'openRequests';
 
   // A single request is always accepted, regardless of its size.
-  if (all.requests > 0 && all.bytes + length > waitingBytes * part) return 'waitingBytes';
-  if (ofClient.requests > 0 && ofClient.bytes + length > openBytes) return 'openBytes';
+  if (all.requests > 0 && all.bytes + length > maxPendingBytes * part) return 'waitingBytes';
+  if (ofClient.requests > 0 && ofClient.bytes + length > maxBytesPerClient) return 'openBytes';
 
   s.quotaUsage.set(totalShare, { requests: all.requests + 1, bytes: all.bytes + length });
   s.quotaUsage.set(clientShare, { requests: ofClient.requests + 1, bytes: ofClient.bytes + length });

@@ -54,11 +54,3 @@ export function decodeOutcome(bytes: Uint8Array): RequestOutcome {
   reader.end();
   return found;
 }
-
-/** Returns an encoded outcome with its result converted, if it has one. */
-export function withResult(bytes: Uint8Array, convert: (result: Uint8Array) => Uint8Array): Uint8Array {
-  const decoded = decodeOutcome(bytes);
-  if (decoded.outcome !== 'executed') return bytes;
-  const result = convert(decoded.result);
-  return result === decoded.result ? bytes : encodeOutcome({ outcome: 'executed', result });
-}

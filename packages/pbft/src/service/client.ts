@@ -182,7 +182,7 @@ function explained(kind: Operation['kind'], command: string, result: Uint8Array)
   }
 
   const isBuiltIn = BUILT_IN_ERRORS.includes(name);
-  // Members of the first release omit the message of a built-in error.
+  // A reply cache of format version 3 omits the message of a built-in error.
   if (message !== FAILURE_MARKER.message && !(isBuiltIn && message === '')) return result;
 
   const explanation = `it threw (${name}), but too few members report the same message. The members log the message at level debug, and programming errors at level warn.`;

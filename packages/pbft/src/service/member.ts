@@ -27,7 +27,7 @@ import type { NodeId, Transport, WatchedTransport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 import type { Cluster } from '../cluster.js';
 import { UPGRADE_VERSION } from '../codec/limits.js';
-import { serveClientsWith } from '../driver/client-server.js';
+import { serveClients } from '../driver/client-server.js';
 import { PbftNode, type PbftNodeOptions } from '../driver/pbft-node.js';
 import type { SigningKey } from '../keys/index.js';
 import { isMember } from '../reconfiguration/epoch-change.js';
@@ -38,7 +38,7 @@ import { type ConsentExchange, FormatUpgrader } from './format-upgrader.js';
 import type { MemberSettings } from './options.js';
 import { type ChecksumFile, ReplayVerifier } from './replay-verifier.js';
 import { Executor } from './replicated/executor.js';
-import { serviceRulesOf, withoutRuntimeText } from './replicated/signed-results.js';
+import { serviceRulesOf } from './replicated/signed-results.js';
 import { stateMachineOf } from './replicated/state-machine.js';
 import { errorLog, memberHealth, observeMember } from './telemetry.js';
 import type { PbftMember } from './types.js';
@@ -103,7 +103,7 @@ export async function startMember(settings: MemberSettings, environment: MemberE
   const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine });
   await verifier?.start(node, environment.signal);
 
-  const stopServing = serveClientsWith(node, environment.clientTransport, {}, withoutRuntimeText);
+  const stopServing = serveClients(node, environment.clientTransport);
   const upgrader = new FormatUpgrader({ node, key, consents, clock, log });
   const events = new Emitter<Pick<ServiceEvents, 'closed'>>(['closed']);
   let closing: Promise<void> | undefined;

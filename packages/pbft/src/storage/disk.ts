@@ -9,8 +9,6 @@ export interface DiskState {
   readonly identity: Identity | null;
   /** Whether the log has ever lost records. If so, the replica never votes again. */
   readonly hasLostState: boolean;
-  /** @deprecated Use `hasLostState`. */
-  readonly hasForgotten: boolean;
   /** The replica's view. It does not vote in any lower view. */
   readonly view: number;
   /** Sequence number of the checkpoint from which the replica restarts, or 0 if there is none. */
@@ -36,13 +34,12 @@ export interface DiskState {
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   if (!Array.isArray(records)) throw wrongType('records', 'an array of records', records);
 
-  const { identity, hasForgotten, view, base, slots } = replay(records);
+  const { identity, hasLostState, view, base, slots } = replay(records);
   const all = [...slots.values()];
   const stable = base?.stable.sequence ?? 0;
   return {
     identity,
-    hasLostState: hasForgotten,
-    hasForgotten,
+    hasLostState,
     view,
     stable,
     slots: {

@@ -1,12 +1,11 @@
 /** Crash recovery. Restores all votes from the log, so that the replica never contradicts them. */
-import { BrandedError, outOfRange } from '@dsys/codec';
+import { BrandedError, outOfRange, resolveOptions } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { broadcastStatus } from '../checkpoints/catch-up.js';
 import { type Cluster, checkpointSlotsOf } from '../cluster.js';
 import { PbftCore } from '../core.js';
-import { withAliases } from '../deprecated-state.js';
-import { type PbftOptions, withDefaults } from '../options.js';
+import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.js';
 import { execute } from '../ordering/execution.js';
 import { advance } from '../ordering/normal-case.js';
 import { endOf, slotUpTo } from '../ordering/slots.js';
@@ -63,7 +62,7 @@ export function recover(
   records: readonly StoredRecord[],
   now: number,
 ): Recovered<PbftTypes> {
-  const settings = withDefaults(options);
+  const settings = withDefaults(resolveOptions('pbft', options, PBFT_OPTION_NAMES, { suggestions: PBFT_SUGGESTIONS }));
   const { id, damage } = recovery;
   const identity: Identity = { cluster: initial.name, group: 0, id, incarnation: settings.incarnation };
   const logged = replay(records);
@@ -87,7 +86,7 @@ export function recover(
     }
   }
 
-  const isDamaged = damage !== null || past.hasForgotten;
+  const isDamaged = damage !== null || past.hasLostState;
   const isReplaced = settings.incarnation > 1 || !isMember(cluster, id, publicKeys);
   const abstainReason = isDamaged ? 'damaged' : isReplaced ? 'replaced' : null;
   const s = initialState(
@@ -165,7 +164,7 @@ function initialState(given: Given, recovery: Recovery, past: ReplayedState, now
 
   // List every field instead of spreading: a spread gives each state its own hidden class, which forces the engine to
   // recompile.
-  const s = withAliases({
+  const s: PbftState = {
     cluster,
     settings,
     identity,
@@ -245,7 +244,7 @@ function initialState(given: Given, recovery: Recovery, past: ReplayedState, now
     resumePosition: damage?.resumeAt ?? null,
     writeRetryAt: null,
     isEssentialRefused: false,
-  });
+  };
 
   // A corrupted log is discarded, and its slots are fetched from the other replicas.
   if (damage === null) for (const slot of past.slots.values()) restoreSlot(s, slot);

@@ -42,7 +42,7 @@ export interface ReplayedState {
   /** Null if the storage is not initialized. */
   readonly identity: Identity | null;
   readonly mark: Uint8Array | null;
-  readonly hasForgotten: boolean;
+  readonly hasLostState: boolean;
   /** The latest epoch in the log. The view and the slots belong to it. */
   readonly epoch: number;
   /** The transitions, from epoch 0 on. In a corrupted log, they may not reach `epoch`. */
@@ -71,7 +71,7 @@ export function replay(records: readonly StoredRecord[]): ReplayedState {
   let past: ReplayedState = {
     identity: null,
     mark: null,
-    hasForgotten: false,
+    hasLostState: false,
     epoch: 0,
     history: [],
     finalSnapshot: null,
@@ -112,7 +112,7 @@ export function replay(records: readonly StoredRecord[]): ReplayedState {
         past = { ...past, identity: record.identity, mark: record.mark };
         break;
       case 'forgot':
-        past = { ...past, hasForgotten: true };
+        past = { ...past, hasLostState: true };
         break;
       case 'view':
         past = { ...past, view: Math.max(past.view, record.view) };

@@ -30,14 +30,14 @@ const DECAY = 0.9;
 
 /** The current view change timeout, including backoff. */
 export function viewChangeTimeout(s: PbftState): number {
-  const { viewChangeMs } = s.settings;
+  const { viewChangeTimeoutMs } = s.settings;
   const overloadFactor = 2 ** s.overloadDoublings;
 
   // A slow disk also looks like overload. Multiplying the two allowances would count that one cause twice.
   const diskMs = WRITES_PER_TIMEOUT * s.writeLatencyMs;
-  const baseMs = Math.max(viewChangeMs * overloadFactor, diskMs);
+  const baseMs = Math.max(viewChangeTimeoutMs * overloadFactor, diskMs);
   const doublings = Math.max(0, s.viewChangeAttempts - 1);
-  return Math.min(baseMs * 2 ** doublings, viewChangeMs * 2 ** DOUBLINGS);
+  return Math.min(baseMs * 2 ** doublings, viewChangeTimeoutMs * 2 ** DOUBLINGS);
 }
 
 /**
@@ -46,7 +46,7 @@ export function viewChangeTimeout(s: PbftState): number {
  */
 export function newViewTimeout(s: PbftState): number {
   const slots = Math.max(0, s.lastExecuted - lowWatermark(s));
-  return viewChangeTimeout(s) + s.settings.viewChangeMs * Math.floor(slots / SLOTS_PER_TIMEOUT);
+  return viewChangeTimeout(s) + s.settings.viewChangeTimeoutMs * Math.floor(slots / SLOTS_PER_TIMEOUT);
 }
 
 /** Adjusts the deadlines and the backoff after a slot is executed. */
@@ -150,5 +150,5 @@ export function decayBackoff(s: PbftState, now: number): void {
 
 function setOverload(s: PbftState, doublings: number, now: number): void {
   s.overloadDoublings = doublings;
-  s.overloadUntil = doublings === 0 ? null : now + OVERLOAD_TIMEOUTS * s.settings.viewChangeMs * 2 ** doublings;
+  s.overloadUntil = doublings === 0 ? null : now + OVERLOAD_TIMEOUTS * s.settings.viewChangeTimeoutMs * 2 ** doublings;
 }

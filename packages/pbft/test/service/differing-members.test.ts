@@ -2,9 +2,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
 import { defineService } from '../../src/service/replicated/definition.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import { errorIn } from '../../src/service/replicated/signed-results.js';
-import { linkedCluster } from './linked-cluster.js';
 import { virtualTime } from './virtual-time.js';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
@@ -101,17 +98,6 @@ test('a cluster upgrades only once every member consents, and health names the m
   await pass(1_000);
   expect(versions()).toEqual([4, 4, 4, 4]);
   await expect(run(cluster.restart('n2', { maxFormatVersion: 6 }))).rejects.toThrow('maxFormatVersion');
-});
-
-test('a client that sends no greeting gets a built-in error without its message', async () => {
-  const { bareClient, run } = await linkedCluster({ bytesPerMs: 1e6, lanes: 2 });
-  const parse = () => bareClient.propose(encodeOperation('commands', 'parse', ['{']));
-  for (const result of [await run(parse()), ...(await run(Promise.all([parse(), parse()])))])
-    expect(result.outcome === 'applied' && errorIn(result.answer)).toEqual({
-      name: 'SyntaxError',
-      message: '',
-      code: null,
-    });
 });
 
 test.each([3, 4])(

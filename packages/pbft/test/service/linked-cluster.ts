@@ -32,9 +32,8 @@ export async function linkedCluster(shape: LinkShape, limits: Partial<PbftCluste
   const members = await run(Promise.all(machines.map((each) => deployment.start(each, { ...files, nodeOptions }))));
   const uplink = narrowed(clients.join('c1'), clock, shape);
   const db = deployment.connect<typeof files.commands, typeof files.queries>(uplink, clock);
-  const bareClient = deployment.bareClient(clients.join('c2'), clock);
-  onTestFinished(async () => void (await run(Promise.all([db, bareClient, ...members].map((each) => each.close())))));
+  onTestFinished(async () => void (await run(Promise.all([db, ...members].map((each) => each.close())))));
   await run(db.call.put());
   const peerBytes = () => machines.reduce((sum, { transport }) => sum + transport.sentBytes(), 0);
-  return { ...time, db, bareClient, members, peers, uplink, peerBytes };
+  return { ...time, db, members, peers, uplink, peerBytes };
 }

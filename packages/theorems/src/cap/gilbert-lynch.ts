@@ -9,11 +9,10 @@
  * register then gives up availability openly.
  */
 import { same } from '@dsys/check';
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
-import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
 import { type ClientResponse, FaultFreeWorld } from './fault-free-world.js';
 
@@ -24,7 +23,6 @@ const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
   clientTimeoutMs: true,
   maxSteps: true,
   hint: true,
-  patienceMs: 'clientTimeoutMs',
 };
 
 /** Options of {@link gilbertLynch}. */
@@ -41,8 +39,6 @@ export interface GilbertLynchOptions<Op> {
    * @defaultValue 60,000
    */
   readonly clientTimeoutMs?: number;
-  /** @deprecated Use `clientTimeoutMs`. */
-  readonly patienceMs?: number;
   /**
    * Maximum number of simulation steps.
    *
@@ -101,13 +97,7 @@ export function gilbertLynch<V extends ProtocolTypes, Op>(
   system: System<V, Op>,
   options: GilbertLynchOptions<Op>,
 ): Partition<Op> {
-  return withOptions('gilbertLynch', options, OPTION_NAMES, (resolved) => runSchedule(system, resolved));
-}
-
-function runSchedule<V extends ProtocolTypes, Op>(
-  system: System<V, Op>,
-  options: GilbertLynchOptions<Op>,
-): Partition<Op> {
+  resolveOptions('gilbertLynch', options, OPTION_NAMES);
   const { write, read, side, clientTimeoutMs = 60_000, maxSteps = 100_000, hint = hintIn } = options;
   if (typeof system?.protocol?.recover !== 'function') throw wrongType('system', 'a System from @dsys/sim', system);
   if (system.workload === undefined) throw wrongType('system.workload', 'a Workload from @dsys/sim', undefined);

@@ -2,10 +2,9 @@
  * Measures the CAP and PACELC class of a store (Abadi, *Consistency Tradeoffs in Modern Distributed Database System
  * Design*, 2012).
  */
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { below, type ProtocolTypes, seededRandom } from '@dsys/core';
 import { TheoremsError } from '../errors.js';
-import { withOptions } from '../option-aliases.js';
 import {
   Clients,
   type Settings,
@@ -24,7 +23,6 @@ const OPTION_NAMES: OptionNames<ClassifyOptions> = {
   seed: true,
   maxSteps: true,
   hint: true,
-  patienceMs: 'clientTimeoutMs',
 };
 
 /** Options of {@link classify}. */
@@ -64,12 +62,8 @@ export interface Classification {
   readonly side: readonly string[];
   /** The requests during the partition. A contradiction may include a later read that misses an acknowledged write. */
   readonly partitioned: StoreTrial;
-  /** @deprecated Use `partitioned`. */
-  readonly parted: StoreTrial;
   /** The concurrent requests without a partition. */
   readonly connected: StoreTrial;
-  /** @deprecated Use `connected`. */
-  readonly whole: StoreTrial;
 }
 
 /**
@@ -95,10 +89,7 @@ export function classify<V extends ProtocolTypes, Op>(
   store: Store<V, Op>,
   options: ClassifyOptions = {},
 ): Classification {
-  return withOptions('classify', options, OPTION_NAMES, (resolved) => measure(store, resolved));
-}
-
-function measure<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: ClassifyOptions): Classification {
+  resolveOptions('classify', options, OPTION_NAMES);
   const settings = settingsOf(store, options);
   const { nodes } = store.system;
   const { side = nodes.slice(Math.ceil(nodes.length / 2)), requests = 400, seed = 0 } = options;
@@ -166,8 +157,6 @@ function measure<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: Clas
     side: cut,
     partitioned,
     connected,
-    parted: partitioned,
-    whole: connected,
   };
 }
 

@@ -1,9 +1,8 @@
 /** Runs scripted requests and partitions against a store, and checks the history for linearizability. */
 import { type HistoryEvent, linearizable, register } from '@dsys/check';
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type ProtocolTypes, type Random, seededRandom } from '@dsys/core';
 import type { System } from '@dsys/sim';
-import { withOptions } from '../option-aliases.js';
 import { checkFunction } from '../state-space/configuration-graph.js';
 import { hintIn } from './gilbert-lynch.js';
 import { type ClientResponse, TimedWorld } from './timed-world.js';
@@ -14,7 +13,6 @@ const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
   seed: true,
   maxSteps: true,
   hint: true,
-  patienceMs: 'clientTimeoutMs',
 };
 
 /** One register of a simulated system. */
@@ -50,8 +48,6 @@ export interface StoreScenarioOptions {
    * @defaultValue 5,000
    */
   readonly clientTimeoutMs?: number;
-  /** @deprecated Use `clientTimeoutMs`. */
-  readonly patienceMs?: number;
   /**
    * Seed for random delays, which make one message in three take 2 to 8 times as long.
    *
@@ -116,14 +112,7 @@ export function runStoreScenario<V extends ProtocolTypes, Op>(
   steps: readonly StoreStep[],
   options: StoreScenarioOptions = {},
 ): StoreTrial {
-  return withOptions('runStoreScenario', options, OPTION_NAMES, (resolved) => runSteps(store, steps, resolved));
-}
-
-function runSteps<V extends ProtocolTypes, Op>(
-  store: Store<V, Op>,
-  steps: readonly StoreStep[],
-  options: StoreScenarioOptions,
-): StoreTrial {
+  resolveOptions('runStoreScenario', options, OPTION_NAMES);
   const settings = settingsOf(store, options);
   if (!Array.isArray(steps)) throw wrongType('steps', 'a list of steps', steps);
 
@@ -142,7 +131,7 @@ function runSteps<V extends ProtocolTypes, Op>(
   return clients.trial();
 }
 
-export type Settings = Required<Omit<StoreScenarioOptions, 'seed' | 'patienceMs'>>;
+export type Settings = Required<Omit<StoreScenarioOptions, 'seed'>>;
 
 /** Checks the store, and fills in the defaults. */
 export function settingsOf<V extends ProtocolTypes, Op>(store: Store<V, Op>, options: StoreScenarioOptions): Settings {

@@ -3,8 +3,7 @@
  * this file.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { withOptions } from '../option-aliases.js';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Limits } from '../state-space/configuration-graph.js';
 import { initialOf } from '../state-space/initial-configuration.js';
 import { checkedSystem } from '../state-space/validation.js';
@@ -21,9 +20,6 @@ const OPTION_NAMES: OptionNames<CheckLassoOptions<unknown> & Limits> = {
   assumption: true,
   maxStates: true,
   signal: true,
-  sameBut: 'canonicalize',
-  owed: 'fairActions',
-  under: 'assumption',
 };
 
 /** Options of {@link checkLasso}. Pass the same rules as to {@link lasso}. */
@@ -41,8 +37,6 @@ export interface CheckLassoOptions<S> extends Rules<S> {
    * @defaultValue none
    */
   readonly assumption?: Leader | Pause;
-  /** @deprecated Use `assumption`. */
-  readonly under?: Leader | Pause;
 }
 
 /**
@@ -60,17 +54,7 @@ export interface CheckLassoOptions<S> extends Rules<S> {
  * ```
  */
 export function checkLasso<S>(system: TransitionSystem<S>, lasso: Lasso, options: CheckLassoOptions<S>): string | null {
-  return withOptions<CheckLassoOptions<S> & Limits, string | null>('checkLasso', options, OPTION_NAMES, (resolved) =>
-    replayLasso(system, lasso, resolved),
-  );
-}
-
-/** Implements `checkLasso` for options whose names are already resolved. */
-export function replayLasso<S>(
-  system: TransitionSystem<S>,
-  lasso: Lasso,
-  options: CheckLassoOptions<S>,
-): string | null {
+  resolveOptions<CheckLassoOptions<S> & Limits>('checkLasso', options, OPTION_NAMES);
   const checked = checkedSystem(system);
   const { turns = 10, assumption } = options;
   checkRules(options);

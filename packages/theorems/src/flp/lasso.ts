@@ -9,9 +9,8 @@
  * counters.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import type { OptionNames } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { TheoremsError } from '../errors.js';
-import { withOptions } from '../option-aliases.js';
 import {
   type Configurations,
   configurationsOf,
@@ -30,7 +29,7 @@ import {
 import { initialOf } from '../state-space/initial-configuration.js';
 import { checkedSystem, listOf } from '../state-space/validation.js';
 import { type Assumption, allowed, checkAssumption } from './assumptions.js';
-import { replayLasso } from './check-lasso.js';
+import { checkLasso } from './check-lasso.js';
 import { fairCycle, type Undecided } from './fair-cycle.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
 
@@ -41,9 +40,6 @@ const OPTION_NAMES: OptionNames<LassoOptions<unknown>> = {
   assumption: true,
   maxStates: true,
   signal: true,
-  sameBut: 'canonicalize',
-  owed: 'fairActions',
-  under: 'assumption',
 };
 
 /** Options of {@link lasso}. */
@@ -54,8 +50,6 @@ export interface LassoOptions<S> extends Rules<S>, Limits {
    * @defaultValue none
    */
   readonly assumption?: Assumption;
-  /** @deprecated Use `assumption`. */
-  readonly under?: Assumption;
 }
 
 /** An infinite run: `path` once, then `loop` forever. An empty loop means that the run stops without a decision. */
@@ -90,10 +84,7 @@ export type LassoResult =
  * ```
  */
 export function lasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): LassoResult {
-  return withOptions('lasso', options, OPTION_NAMES, (resolved) => findLasso(system, resolved));
-}
-
-function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): LassoResult {
+  resolveOptions('lasso', options, OPTION_NAMES);
   const { assumption } = options;
   checkRules(options);
   if (assumption !== undefined) checkAssumption(assumption, 'leader', 'pause', 'coin');
@@ -115,8 +106,8 @@ function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): La
 
   const lassoAt = (id: number, loop: readonly string[]): LassoResult => {
     const right = { ...traceTo(found, id), loop };
-    const { assumption: _, under: _under, ...rules } = options;
-    const wrong = replayLasso(system, right, {
+    const { assumption: _, ...rules } = options;
+    const wrong = checkLasso(system, right, {
       ...{ ...rules, turns: 2 },
       ...(assumption !== undefined && assumption.type !== 'coin' && { assumption }),
     });

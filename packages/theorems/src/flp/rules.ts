@@ -16,8 +16,6 @@ export interface Rules<S> {
    * @defaultValue the whole state
    */
   readonly canonicalize?: (state: S) => string;
-  /** @deprecated Use `canonicalize`. */
-  readonly sameBut?: (state: S) => string;
   /**
    * Returns the actions that must eventually happen if they stay enabled (weak fairness), such as deliveries and steps
    * of correct processes.
@@ -25,8 +23,6 @@ export interface Rules<S> {
    * @defaultValue all enabled actions
    */
   readonly fairActions?: (state: S) => Iterable<string>;
-  /** @deprecated Use `fairActions`. */
-  readonly owed?: (state: S) => Iterable<string>;
 }
 
 /** Throws `TypeError` if a rule is not a function. */

@@ -52,8 +52,6 @@ export interface Valencies {
   readonly univalent: ReadonlyMap<Decision, number>;
   /** Number of configurations from which no value can be decided. */
   readonly undecidable: number;
-  /** @deprecated Use `undecidable`. */
-  readonly hopeless: number;
   /** Number of configurations that contain a decision. */
   readonly decided: number;
   /** Number of configurations that contain different decisions. */
@@ -102,7 +100,6 @@ class Finding implements Valencies {
   readonly bivalent: number = 0;
   readonly univalent: Map<Decision, number> = new Map();
   readonly undecidable: number = 0;
-  readonly hopeless: number = 0;
   readonly decided: number = 0;
   readonly disagreeing: number = 0;
   readonly critical: number = 0;
@@ -123,7 +120,7 @@ class Finding implements Valencies {
       if (isSeveral(own)) this.disagreeing++;
 
       if (bits === 0) {
-        this.hopeless = ++this.undecidable;
+        this.undecidable++;
       } else if (isSeveral(bits)) {
         this.bivalent++;
       } else {

@@ -3,10 +3,9 @@
  * are instant, so message order is the only source of nondeterminism apart from timeouts and proposals.
  */
 import { type TransitionSystem, worldSystem } from '@dsys/check';
-import { isMap, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { isMap, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Input, Protocol, ProtocolTypes } from '@dsys/core';
 import { type SimAction, type System, World } from '@dsys/sim';
-import { withOptions } from '../option-aliases.js';
 import { checkFunction } from './configuration-graph.js';
 
 const OPTION_NAMES: OptionNames<CoreSystemOptions<ProtocolTypes>> = {
@@ -16,7 +15,6 @@ const OPTION_NAMES: OptionNames<CoreSystemOptions<ProtocolTypes>> = {
   timeouts: true,
   maxInFlight: true,
   complete: true,
-  onTheWay: 'maxInFlight',
 };
 
 /** Options of {@link coreSystem}. */
@@ -48,8 +46,6 @@ export interface CoreSystemOptions<V extends ProtocolTypes> {
    * @defaultValue unlimited
    */
   readonly maxInFlight?: number;
-  /** @deprecated Use `maxInFlight`. */
-  readonly onTheWay?: number;
   /**
    * Called after each step. Drop obsolete messages here to reduce the number of states.
    *
@@ -75,13 +71,7 @@ export function coreSystem<V extends ProtocolTypes>(
   protocol: Protocol<V>,
   options: CoreSystemOptions<V>,
 ): TransitionSystem<World<V, string>> {
-  return withOptions('coreSystem', options, OPTION_NAMES, (resolved) => createSystem(protocol, resolved));
-}
-
-function createSystem<V extends ProtocolTypes>(
-  protocol: Protocol<V>,
-  options: CoreSystemOptions<V>,
-): TransitionSystem<World<V, string>> {
+  resolveOptions('coreSystem', options, OPTION_NAMES);
   const { nodes, options: optionsFor = () => ({}), ask = propose, timeouts = 0 } = options;
   const { maxInFlight = Number.POSITIVE_INFINITY, complete } = options;
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a Protocol from @dsys/core', protocol);

@@ -25,7 +25,7 @@ export const BUILT_IN_ERRORS: readonly string[] = [
   'URIError',
 ];
 
-/** Clients of every release can read the marker. It is part of checkpoints, so it must never change. */
+/** Stands for a command's error. It is part of checkpoints, so it must never change. */
 export const FAILURE_MARKER: ThrownError = { name: 'Error', message: 'its error is not available', code: null };
 
 /** Returns the error in a result, or null if it has none. It throws if the bytes are malformed. */
@@ -35,8 +35,8 @@ export function errorIn(result: Uint8Array): ThrownError | null {
   return { name, message, code };
 }
 
-/** Returns the result as version 3 signs it, which is also what the clients of that version expect. */
-export function withoutRuntimeText(result: Uint8Array): Uint8Array {
+/** Returns the result as version 3 signs it. */
+function withoutRuntimeText(result: Uint8Array): Uint8Array {
   const error = errorIn(result);
   if (error === null || !BUILT_IN_ERRORS.includes(error.name)) return result;
   return encodeThrown({ name: error.name, message: '', code: null });
