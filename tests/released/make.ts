@@ -177,6 +177,23 @@ const RECIPES: Readonly<Record<Release, Recipe>> = {
     dataWriter: ['write-data-0.10.0.ts', 'safety-mark-writer.ts', ...DATA_WRITER_OF_0_8],
     compiledSnippets: true,
   },
+  '0.11.10': {
+    parts: ['node', 'data'],
+    node: { module: 'api.ts' },
+    dataWriter: [
+      'write-data.ts',
+      'write-levels.ts',
+      'cluster-writer.ts',
+      'standard-clusters.ts',
+      'api.ts',
+      'clusters-0.4.0.ts',
+      'clusters-0.5.0.ts',
+      'write-data-0.10.0.ts',
+      'safety-mark-writer.ts',
+      ...DATA_WRITER_OF_0_8,
+    ],
+    compiledSnippets: true,
+  },
 };
 
 const here = dirname(fileURLToPath(import.meta.url));

@@ -13,6 +13,11 @@ import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 /** The ports are fixed, so test files take turns: each holds this port while it runs. */
 const LOCK_PORT = 7600;
 
+/** The format level that a service must have reached when it accepts a call. */
+export const FORMAT_LEVEL = 6;
+
+export type ReleasedData = ReturnType<typeof useReleasedData>;
+
 /** Gives each test of the calling file an empty folder, and fails it if a member logs an error. */
 export function useReleasedData(release: Release) {
   const lock = createServer();

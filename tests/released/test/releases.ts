@@ -25,6 +25,7 @@ export const COMMITS = {
   '0.9.0': { commit: 'b903048a' },
   '0.10.0': { commit: 'a33e5788' },
   '0.11.0': { commit: '5ef8ec5e' },
+  '0.11.10': { commit: '771bd299' },
 } as const satisfies Record<string, Commits>;
 
 export type Release = keyof typeof COMMITS;
