@@ -29,8 +29,7 @@ export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
   input(op, ref, diskOf) {
     if (op.f !== 'change') return casWorkload.input(op, ref, diskOf);
     const voters = op.voters.map((id) => ({ id, incarnation: diskOf(id) }));
-    // A node's changes are `strict`, and those in saved simulations are not.
-    return { type: 'changeMembers', ref, target: { voters }, strict: ref % 2 === 0 };
+    return { type: 'changeMembers', ref, target: { voters } };
   },
   outcome(op, answer, machine) {
     if (op.f !== 'change') return casWorkload.outcome(op, answer, machine);

@@ -1,10 +1,9 @@
-/** CASPaxos scenarios: `npm run sim -- cas`, `cas-five`, `cas-members`, `cas-node-options`, `cas-upgrades`. */
+/** CASPaxos scenarios: `npm run sim -- cas`, `cas-five`, `cas-members`, `cas-upgrades`. */
 import { randomRelease, systemTable } from '@dsys/scenario-kit/systems';
 import { mockCasUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { CAS_MEMBERS_GROUP, CAS_RUN, CAS_SHOW, casMembersSystem, casSystem } from './cas-cluster.js';
 import { casMembersJudge } from './cas-members.js';
 import { casJudge } from './cas-work.js';
-import { asCasRegisters } from './node-rules.js';
 import { versions } from './versions.js';
 
 /** Clients also contact non-members, so reaching enough acknowledged requests takes longer. */
@@ -22,12 +21,6 @@ export const systems = systemTable(DEFAULTS, {
     options: MEMBERS_RUN,
     judge: casMembersJudge,
     system: casMembersSystem(),
-  },
-  /** The same, with the options that `CasRegister` sets. */
-  'cas-node-options': {
-    options: MEMBERS_RUN,
-    judge: casMembersJudge,
-    system: asCasRegisters(casMembersSystem()),
   },
   /** Upgrades and rollbacks during membership changes. */
   'cas-upgrades': {

@@ -94,6 +94,9 @@ export function membersSystem({
   };
 }
 
+/** Time by which a node's campaign backoff can outlast the faults: twice its 10 s maximum, with the jitter. */
+export const BACKOFF_US = 20_000_000;
+
 /**
  * Simulation options. Faults are spaced to allow elections, and clients pause between requests so that few of them
  * fail.
@@ -106,7 +109,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   recoveryThinkUs: 600_000,
   tolerated: { spacing: [50, 150, 400, 1_000] },
   maxUs: 20_000_000,
-  recoveryUs: 4_000_000,
+  recoveryUs: BACKOFF_US + 4_000_000,
 };
 
 /** Formats a node for traces. */

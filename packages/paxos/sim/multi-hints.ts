@@ -5,7 +5,7 @@ import type { MultiPaxosTypes } from '../src/index.js';
 import { leaseFreeBallotOf } from '../src/multi/election/leader-down.js';
 import type { Accept } from '../src/multi/message.js';
 import { isSameBallot } from '../src/multi/state.js';
-import { type LogOptions, logSystem, RUN } from './multi-cluster.js';
+import { BACKOFF_US, type LogOptions, logSystem, RUN } from './multi-cluster.js';
 import { stateOf } from './multi-disks.js';
 import type { Op } from './multi-store.js';
 
@@ -33,7 +33,7 @@ const OUTAGES = {
 export const HINTED_RUN: typeof RUN = {
   ...RUN,
   maxUs: 5_000_000,
-  recoveryUs: 5_000_000,
+  recoveryUs: BACKOFF_US + 5_000_000,
   // With fewer clients, all would be waiting for a partitioned leader, and none would give a hint or read from it.
   clients: 40,
   thinkUs: 400_000,

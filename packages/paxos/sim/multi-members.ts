@@ -23,15 +23,12 @@ interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
   readonly minVoters?: number;
-  /** Whether about half of the changes are `strict`, and half of the transfers set `allowDistant`, as a node's do. */
-  readonly mixesStrict?: boolean;
 }
 
 export const membersWorkload = ({
   changes = 8,
   transfers = 3,
   minVoters = 2,
-  mixesStrict = false,
 }: Unrest = {}): Workload<MultiPaxosTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
@@ -47,13 +44,11 @@ export const membersWorkload = ({
       : workload.describe(op);
   },
   input(op, ref, diskOf) {
-    if (op.f === 'transfer') {
-      return { type: 'transfer', ref, to: op.to, ...(mixesStrict && { allowDistant: ref % 2 === 0 }) };
-    }
+    if (op.f === 'transfer') return { type: 'transfer', ref, to: op.to };
     if (op.f !== 'change') return workload.input(op, ref, diskOf);
     const named = (ids: readonly string[]) => ids.map((id) => ({ id, incarnation: diskOf(id), address: id }));
     const target = { voters: named(op.voters), learners: named(op.learners) };
-    return { type: 'changeMembers', ref, target, ...(mixesStrict && { strict: ref % 2 === 0 }) };
+    return { type: 'changeMembers', ref, target };
   },
   outcome(op, answer, machine) {
     if (op.f !== 'change' && op.f !== 'transfer') return workload.outcome(op, answer, machine);

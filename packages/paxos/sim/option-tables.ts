@@ -86,7 +86,6 @@ export const CAS_REGISTER: OptionSpace<CasRegisterOptions> = {
     batchBytes: [512, 4_096, 1 << 20],
     maxObsoleteRecords: [16, 100_000],
     maxObsoleteBytes: [4_096, 1 << 20],
-    basicProposer: { exempt: 'It is internal to the visualizations.' },
     ballotMs: ALIAS,
     patienceMs: ALIAS,
     sweepMs: ALIAS,

@@ -1,14 +1,7 @@
 /** Option validation shared by the three protocols. */
-import { wrongType } from '@dsys/codec';
 import { checkInteger as integer } from '@dsys/codec/schema';
 
 export { integer };
-
-/** Returns the value of a boolean option, which is off by default. */
-export function flag(option: string, value = false): boolean {
-  if (typeof value !== 'boolean') throw wrongType(option, 'true or false', value);
-  return value;
-}
 
 /** A table of option names: `true` for a current option, or the current name for a deprecated one. */
 type NameTable = Readonly<Record<string, true | string>>;

@@ -119,17 +119,3 @@ test('disk summaries have hasLostState and hasForgotten', () => {
   for (const read of [main.readDisk, main.readRegisterDisk])
     expect(read([])).toMatchObject({ hasLostState: false, hasForgotten: false });
 });
-
-test('an unknown option warns once and suggests the right name', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  track(await PaxosNode.bootstrap({ ...parts(), ...INSTANCE, ...{ learnInterval: 5 } }));
-  track(await MultiPaxosNode.bootstrap({ ...parts(), ...GROUP, stateMachine: NO_MACHINE, ...{ alpha: 5 } }));
-  const register = track(await CasRegister.bootstrap({ ...parts(), ...GROUP, ...{ timeoutMs: 5 } }));
-  await register.get('a', { signl: null } as object);
-  expect(warn.mock.calls.flat()).toEqual([
-    expect.stringMatching(/^PaxosNode: .*"learnInterval".*"learnIntervalMs"/),
-    expect.stringMatching(/^MultiPaxosNode: .*"alpha".*"reconfigurationDelaySlots"/),
-    expect.stringMatching(/^CasRegister: .*"timeoutMs".*"requestTimeoutMs"/),
-    expect.stringMatching(/^CasRegister: .*"signl".*"signal"/),
-  ]);
-});

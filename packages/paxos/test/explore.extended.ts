@@ -12,9 +12,9 @@ test('two proposers, three nodes: one value in every state', () => {
   for (const [what, count] of Object.entries(sometimes)) expect(count, what).toBeGreaterThan(0);
 });
 
-test('with the options that PaxosNode sets, two nodes with asynchronous disks have one value in every state', () => {
+test('two nodes with asynchronous disks have one value in every state', () => {
   const of = { ...THREE, acceptors: ['n1', 'n2'] };
-  const { violation, isComplete, sometimes } = exploreSpace({ ...SMALL, of, fused: false, hasNodeRules: true });
+  const { violation, isComplete, sometimes } = exploreSpace({ ...SMALL, of, fused: false });
   expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
   for (const [what, count] of Object.entries(sometimes)) expect(count, what).toBeGreaterThan(0);
 });

@@ -10,7 +10,6 @@ import type { Protocol } from '@dsys/core';
 import { named, type SimAction, World } from '@dsys/sim';
 import { dropDeadLetters } from '../sim/dead-letters.js';
 import { instanceSystem, type Op, stateOf, THREE } from '../sim/instance.js';
-import { asPaxosNodes } from '../sim/node-rules.js';
 import type { PaxosInstance, PaxosTypes } from '../src/index.js';
 
 export type PaxosWorld = World<PaxosTypes, Op>;
@@ -30,8 +29,6 @@ export interface Space {
   readonly protocol?: Protocol<PaxosTypes>;
   /** Keeps frames that can no longer have an effect. This adds many states without new node behavior. */
   readonly keepsDeadLetters?: boolean;
-  /** Gives the cores the options that `PaxosNode` would. */
-  readonly hasNodeRules?: boolean;
   readonly maxStates: number;
   readonly order?: 'breadth' | 'depth';
   readonly onProgress?: NonNullable<ExploreOptions<PaxosWorld>['onProgress']>;
@@ -42,7 +39,7 @@ export function exploreSpace(space: Space): Exploration<PaxosWorld> {
   const { keepsDeadLetters = false } = space;
   const options = { retryMs: { min: 1, max: 1 }, learnIntervalMs: 86_400_000 };
   const cores = instanceSystem({ of, options, ...(protocol && { protocol }) });
-  const world: PaxosWorld = new World(space.hasNodeRules ? asPaxosNodes(cores) : cores, {
+  const world: PaxosWorld = new World(cores, {
     network: 'set',
     recordHistory: false,
     fused,

@@ -11,7 +11,7 @@ export class Harness extends Scenario<PaxosTypes, PaxosCore> {
     release?: ReturnType<typeof paxos>,
   ) {
     const { acceptors = ['n1', 'n2', 'n3'], proposers = acceptors, learners = acceptors } = instance;
-    super(release ?? paxos({ name: 'test', ...instance, acceptors }), { tolerateLastingFaults: true, ...options });
+    super(release ?? paxos({ name: 'test', ...instance, acceptors }), options);
     this.join(...new Set([...acceptors, ...proposers, ...learners]));
   }
 

@@ -4,16 +4,14 @@ import { CAS_RUN } from '../sim/cas-cluster.js';
 import { casMembersJudge } from '../sim/cas-members.js';
 import { RUN } from '../sim/cluster.js';
 import { RUN as MULTI_RUN } from '../sim/multi-cluster.js';
-import { systems as multi, NODE_RUN } from '../sim/multi-paxos.systems.js';
+import { systems as multi } from '../sim/multi-paxos.systems.js';
 import { judge } from '../sim/multi-store.js';
 import { system as fast } from '../sim/paxos-fast.system.js';
-import { system as nodeRules } from '../sim/paxos-node-rules.system.js';
 import { system as classic } from '../sim/system.js';
 
 export const SINGLE = [
   ['three nodes', classic, RUN],
   ['four nodes with fast rounds', fast, RUN],
-  ['three nodes with the options of PaxosNode', nodeRules, RUN],
 ] as const;
 
 const multiRun = { ...MULTI_RUN, judge };
@@ -21,7 +19,7 @@ export const MULTI = [
   ['three nodes', multi['multi-paxos']!.system, multiRun],
   ['five nodes of which two choose and four elect', multi['multi-paxos-flexible']!.system, multiRun],
   ['three nodes with overlapping reads', multi['multi-paxos-overlap']!.system, multiRun],
-  ['three nodes with the options of MultiPaxosNode', multi['multi-paxos-node-rules']!.system, { ...NODE_RUN, judge }],
+  ['three nodes with a short hungDiskMs', multi['multi-paxos-hung-disk']!.system, multiRun],
 ] as const;
 
 const casRun = { ...CAS_RUN, judge: casMembersJudge };

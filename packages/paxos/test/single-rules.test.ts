@@ -81,15 +81,8 @@ test('the log is compacted once per 64 rounds, and keeps the vote and the promis
   expect(harness.node('n1').writing.map((write) => 'compactTo' in write)).toEqual([false, false, true, false]);
 });
 
-test('in a bare core, a promise is essential even behind a vote, unless its compaction rewrites the vote', () => {
-  const harness = new Harness({}, { tolerateLastingFaults: undefined });
-  receive(harness, accept(ballotOf(3)));
-  for (const round of [63, 64, 65]) receive(harness, prepare(ballotOf(round)));
-  expect(harness.node('n1').writing.map(({ essential }) => essential)).toEqual([false, true, false, true]);
-});
-
-test('with tolerateLastingFaults, only a promise that queues behind a vote is not essential', () => {
-  const harness = new Harness({}, { tolerateLastingFaults: true });
+test('only a promise that queues behind a vote is not essential', () => {
+  const harness = new Harness();
   const essential = () => harness.node('n1').writing.map((write) => write.essential);
   for (const message of [prepare(ballotOf(3)), accept(ballotOf(3)), prepare(ballotOf(4))]) receive(harness, message);
   expect(essential()).toEqual([true, false, false]);

@@ -49,7 +49,6 @@ export const threeNodes: System<CasTypes, 'add'> = {
   nodes: NODES,
   options: (id) => ({
     seed: NODES.indexOf(id),
-    basicProposer: true,
     retryMs: { min: 300, max: 500 }, // A pause is long enough to be seen, and ends before a ballot would.
     tombstoneGcIntervalMs: 86_400_000, // No key is deleted here.
   }),

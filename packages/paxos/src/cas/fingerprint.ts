@@ -74,7 +74,7 @@ const state = structural<CasState>(
     removedMembers: voters,
     floor: ballot,
     versions: byNode,
-    backoffUntilMs: (atMs, at) => time(atMs ?? null, at),
+    backoffUntilMs: time,
     epochReports: onlyIf(isChanging, byNode),
     epochSinceMs: onlyIf(isChanging, time),
     slots: unordered(entry(value, slot)),

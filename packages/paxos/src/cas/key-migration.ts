@@ -53,10 +53,9 @@ const lastBallotOf = ({ promised, vote }: Cell): Ballot => vote?.ballot ?? promi
  * Whether this node migrates a key without waiting for another. A restart ends its claim, or a node that keeps restarting
  * would preempt the key's other proposers at every start.
  */
-function goesFirst({ id, boot, nodes, settings }: CasState, cell: Cell): boolean {
+function goesFirst({ id, boot, nodes }: CasState, cell: Cell): boolean {
   const last = lastBallotOf(cell);
-  if (last.id !== id) return !nodes.includes(last.id);
-  return last.boot === boot || !settings.tolerateLastingFaults;
+  return last.id === id ? last.boot === boot : !nodes.includes(last.id);
 }
 
 /**
@@ -64,8 +63,7 @@ function goesFirst({ id, boot, nodes, settings }: CasState, cell: Cell): boolean
  * ballots are fast, and a node that keeps restarting never measures them. It would preempt the others after every start.
  */
 function takeoverDelayMs({ settings }: CasState): number {
-  const minDelayMs = settings.tolerateLastingFaults ? MIN_TAKEOVER_SHARE * settings.requestTimeoutMs : 0;
-  return Math.max(minDelayMs, TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs);
+  return Math.max(MIN_TAKEOVER_SHARE * settings.requestTimeoutMs, TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs);
 }
 
 /** Builds this node's progress report. */

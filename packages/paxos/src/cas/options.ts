@@ -1,6 +1,6 @@
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
-import { flag, integer, renamedInteger } from '../option-checks.js';
+import { integer, renamedInteger } from '../option-checks.js';
 
 /** Per-node settings of CASPaxos. */
 export interface CasOptions {
@@ -87,13 +87,6 @@ export interface CasOptions {
    * @defaultValue 32 MiB
    */
   readonly maxObsoleteBytes?: number;
-  /**
-   * Runs the proposer with fixed timeouts, plain exponential backoff and an unpruned ballot history. It is for
-   * visualizations, whose saved runs must produce the same messages in every release.
-   *
-   * @internal
-   */
-  readonly basicProposer?: boolean;
   /** @deprecated Use `ballotTimeoutMs`. */
   readonly ballotMs?: number;
   /** @deprecated Use `requestTimeoutMs`. */
@@ -108,18 +101,8 @@ export interface CasOptions {
   readonly spareRecords?: number;
 }
 
-/** Settings of a bare CASPaxos core. `CasRegister` sets the additional one itself. */
-export interface CasCoreOptions extends CasOptions {
-  /**
-   * Whether the proposer guards against nodes that stay faulty. It then repeats an unanswered prepare in the same ballot,
-   * and a fast phase 1 does not shorten its timeouts. It does not keep yielding to a node that keeps restarting, and after
-   * its own restart, it migrates no key ahead of the others. A membership change ends with `unknown` if the members stop
-   * responding. `CasRegister` sets it.
-   *
-   * @defaultValue `false`
-   */
-  readonly tolerateLastingFaults?: boolean;
-}
+/** Settings of a bare CASPaxos core, which are the same as a node's. */
+export interface CasCoreOptions extends CasOptions {}
 
 export const CAS_OPTION_NAMES: OptionNames<CasOptions> = {
   incarnation: true,
@@ -135,7 +118,6 @@ export const CAS_OPTION_NAMES: OptionNames<CasOptions> = {
   batchBytes: true,
   maxObsoleteRecords: true,
   maxObsoleteBytes: true,
-  basicProposer: true,
   ballotMs: 'ballotTimeoutMs',
   patienceMs: 'requestTimeoutMs',
   sweepMs: 'tombstoneGcIntervalMs',
@@ -143,8 +125,6 @@ export const CAS_OPTION_NAMES: OptionNames<CasOptions> = {
   waiting: 'maxPendingRequests',
   spareRecords: 'maxObsoleteRecords',
 };
-
-const CORE_OPTION_NAMES: OptionNames<CasCoreOptions> = { ...CAS_OPTION_NAMES, tolerateLastingFaults: true };
 
 /** Corrections for likely mistakes that do not resemble the right name. */
 export const CAS_SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -164,7 +144,7 @@ const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function withDefaults(given: CasCoreOptions): CasSettings {
-  const options = resolveOptions('casPaxos', given, CORE_OPTION_NAMES, { suggestions: CAS_SUGGESTIONS });
+  const options = resolveOptions('casPaxos', given, CAS_OPTION_NAMES, { suggestions: CAS_SUGGESTIONS });
   const renamed = renamedInteger(given, CAS_OPTION_NAMES);
   const { retryMs = { min: 10, max: 1_000 } } = options;
   if (typeof retryMs !== 'object' || retryMs === null) throw wrongType('retryMs', '{ min, max }', retryMs);
@@ -188,8 +168,6 @@ export function withDefaults(given: CasCoreOptions): CasSettings {
 
   return {
     ...settings,
-    basicProposer: options.basicProposer === true,
-    tolerateLastingFaults: flag('tolerateLastingFaults', options.tolerateLastingFaults),
     ballotMs: settings.ballotTimeoutMs,
     patienceMs: settings.requestTimeoutMs,
     sweepMs: settings.tombstoneGcIntervalMs,

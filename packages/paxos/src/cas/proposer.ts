@@ -101,7 +101,7 @@ function startPhase2(
   const { value, answers } = changesOn(s, t, work, { ballot, base, floor });
   if (answers.length === 0) return finish(s, t, key, work);
 
-  const vote = voteOn(base, floor, { ballot, value }, s.settings.basicProposer);
+  const vote = voteOn(base, floor, { ballot, value });
   s.round = Math.max(s.round, ballot.round + 1); // Each vote is also a promise for the next round.
   const firstSentMs = work.attempt?.firstSentMs;
   work.attempt = {
@@ -278,7 +278,7 @@ export function onWorkDue(s: CasState, t: Turn): void {
 
 /** Whether no other node has responded to a prepare, and no higher ballot is known. */
 function isUnanswered(s: CasState, key: string, { ballot, vote, promises, refusals }: CasAttempt): boolean {
-  if (!s.settings.tolerateLastingFaults || vote !== null || refusals.length > 0) return false;
+  if (vote !== null || refusals.length > 0) return false;
   return promises.every(({ from }) => from === s.id) && isUsable(ballot, cellOf(s, key).promised);
 }
 

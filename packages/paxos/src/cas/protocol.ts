@@ -10,9 +10,6 @@ import type { CasTypes } from './types.js';
  * Returns CASPaxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. Create its commands
  * with {@link encodeRequest}. To run it in a service, use `CasRegister` from `@dsys/paxos/driver`.
  *
- * With a custom driver, set the core's option `tolerateLastingFaults`, as the node class does. It is off by default only
- * so that saved simulations replay. Without it, one faulty node can keep preempting the others.
- *
  * @throws `RangeError` or `TypeError` if an option is invalid.
  * @example
  * ```ts

@@ -85,6 +85,7 @@ export function* recovering(
       round: 0,
       backoffMs: 0,
       phaseMs: 0,
+      backoffUntilMs: null,
       wakeAtMs: null,
       tombstoneGcAtMs: null,
       hasIdentity: replayed.identity !== null && damage === null,

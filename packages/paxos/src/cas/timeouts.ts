@@ -20,8 +20,8 @@ export interface TimeoutFields {
   backoffMs: number;
   /** Moving average of the duration of a phase, or 0 if it is unknown or negligible. */
   phaseMs: number;
-  /** When the estimates become outdated. It is absent until there has been a backoff, which keeps saved runs valid. */
-  backoffUntilMs?: number | null;
+  /** When the estimates become outdated. `null` while no phase has been slow. */
+  backoffUntilMs: number | null;
   /** Lower bound on the timers in `proposals`. */
   wakeAtMs: number | null;
 }
@@ -40,8 +40,6 @@ export function phase2TimeoutMs(s: CasState, { sinceMs, firstSentMs = sinceMs }:
 
 /** Updates the estimates after a quorum has responded to a phase. */
 export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs, firstSentMs, vote }: CasAttempt): void {
-  if (s.settings.basicProposer) return;
-
   // If the votes are as slow as the promises for a repeated prepare, it was not a single stall. So back off at once.
   if (vote !== null && firstSentMs !== undefined) setBackoff(s, Math.max(s.backoffMs, t.now - sinceMs));
 
@@ -59,7 +57,7 @@ export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs, firstSe
 
   // A full disk stores promises but no votes. Phase 2 may then need a slow disk that phase 1 did not wait for, so a fast
   // phase 1 is no evidence that the timeout suffices.
-  if (s.settings.tolerateLastingFaults && vote === null && !isSlow) return;
+  if (vote === null && !isSlow) return;
 
   work.expiredMs = 0;
   setBackoff(s, nextBackoffMs(s.backoffMs, durationMs, s.settings.ballotTimeoutMs));
@@ -67,7 +65,7 @@ export function recordPhase(s: CasState, t: Turn, work: Work, { sinceMs, firstSe
 
 /** Backs off after a response to an earlier ballot, if a phase for that key has timed out. */
 export function recordLateResponse(s: CasState, t: Turn, work: Work | undefined): void {
-  if (work === undefined || work.expiredMs === 0 || s.settings.basicProposer) return;
+  if (work === undefined || work.expiredMs === 0) return;
   setBackoff(s, Math.max(s.backoffMs, work.expiredMs));
   s.backoffUntilMs = t.now + OUTDATED_MS;
   work.expiredMs = 0;
@@ -96,7 +94,7 @@ export function pauseMs({ settings, random, phaseMs, nodes }: CasState, { refuse
  * Returns how long to wait before preempting another proposer, or 0. If this node has promised that proposer's ballot
  * for an existing key but has not voted in it, the ballot is probably about to finish.
  */
-export function yieldMs({ id, random, phaseMs, settings }: CasState, work: Work, cell: Cell): number {
+export function yieldMs({ id, random, phaseMs }: CasState, work: Work, cell: Cell): number {
   const { promised, vote } = cell;
   if (phaseMs === 0 || vote === null || promised!.id === id || isImpliedByVote(cell) || work.yieldedTo === promised) {
     return 0;
@@ -105,7 +103,7 @@ export function yieldMs({ id, random, phaseMs, settings }: CasState, work: Work,
   // A proposer that has not used its last turn gets no other. It may keep restarting, and never reach phase 2.
   const { yieldedTo } = work;
   const hasWastedTurn = yieldedTo?.id === promised!.id && compareBallots(vote.ballot, yieldedTo) < 0;
-  if (settings.tolerateLastingFaults && hasWastedTurn) return 0;
+  if (hasWastedTurn) return 0;
 
   work.yieldedTo = promised;
   // The proposer with the shortest delay gets the next ballot. For fairness, each rejection shortens the delay.

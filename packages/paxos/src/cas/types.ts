@@ -35,18 +35,11 @@ export type CasChangeAnswer =
       readonly message: string;
     };
 
-/** Input that requests a membership change. */
+/** Input that requests a membership change. A voter is removed only after the remaining voters have stored a new vote. */
 export interface CasInput {
   readonly type: 'changeMembers';
   readonly ref: Ref;
   readonly target: CasTarget;
-  /**
-   * Whether a voter is removed only after the remaining voters have stored a new vote. `CasRegister` always sets it.
-   * Without it, removing a voter can stop the cluster if another cannot write.
-   *
-   * @defaultValue `false`
-   */
-  readonly strict?: boolean;
 }
 
 /** Events of CASPaxos. */

@@ -56,16 +56,13 @@ export function voteOn(
   base: CasVote | null,
   floor: Ballot | null,
   { ballot, value }: Pick<CasVote, 'ballot' | 'value'>,
-  keepsOwnRuns = false,
 ): CasVote {
   if (base === null) return { ballot, since: ballot.round, value, earlier: NO_RUNS, forgotten: floor };
 
   const { since, earlier, forgotten } = base;
   if (isNextBallot(base.ballot, ballot)) return { ballot, since, value, earlier, forgotten };
 
-  const runs = [{ ballot: base.ballot, since }, ...earlier].filter(
-    (run) => keepsOwnRuns || !isSameProposer(run.ballot, ballot),
-  );
+  const runs = [{ ballot: base.ballot, since }, ...earlier].filter((run) => !isSameProposer(run.ballot, ballot));
   const cut = runs[MAX_RUNS];
   return {
     ballot,

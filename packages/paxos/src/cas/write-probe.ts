@@ -1,5 +1,5 @@
 /**
- * The check that precedes the removal of a voter in a `strict` membership change.
+ * The check that precedes the removal of a voter in a membership change.
  *
  * The joint configuration needs votes from a majority of the target, and cannot be left without them. A response to a
  * `greeting` does not show that a node can vote, because a full disk rejects only votes. The coordinator therefore reads

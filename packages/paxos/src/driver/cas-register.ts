@@ -256,7 +256,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
    */
   async changeMembers(target: CasTarget, options: CallOptions = {}): Promise<CasChangeResult> {
     const checked = checkTarget(target);
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked, strict: true }) as const;
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
     return (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult;
   }
 

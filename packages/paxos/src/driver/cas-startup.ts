@@ -10,7 +10,6 @@ import { casPaxos } from '../cas/protocol.js';
 import type { CasTypes } from '../cas/types.js';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
 import { pickOptions } from '../option-checks.js';
-import { casCoreOptions } from './core-options.js';
 
 /**
  * Options for {@link CasRegister.restart} and {@link CasRegister.join}. The node learns the current members from its
@@ -45,7 +44,7 @@ export function startCasDriver(
 ): Promise<Driver<CasTypes>> {
   const maxBytes = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
   const protocol = withRecordLimit(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
-  const checked = withDefaults(casCoreOptions(given));
+  const checked = withDefaults(pickOptions(given, CAS_OPTION_NAMES));
 
   // The driver reports a missing transport or storage.
   const maxPayloadBytes = Number.isNaN(maxBytes) ? Number.POSITIVE_INFINITY : Math.max(1, maxBytes - OVERHEAD_BYTES);

@@ -1,9 +1,11 @@
-/** Fits a Multi-Paxos node's size options to the limits of its transport and storage. */
+/** Fits a Multi-Paxos node's size options to the limits of its transport, storage and heap. */
 import { ByteReader, outOfRange } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
+import { defaultSnapshotAfterEntries } from '@dsys/core/driver';
 import { RECORD_BYTES } from '../multi/codec/records.js';
-import type { LogSettings } from '../multi/options.js';
+import { defaultMaxChunkBytes, LOG_OPTION_NAMES, type LogSettings, withDefaults } from '../multi/options.js';
 import type { MultiPaxosTypes } from '../multi/types.js';
+import { pickOptions } from '../option-checks.js';
 import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
 
 /** Overhead reserved in a message for up to three ballots and the cluster name. */
@@ -14,10 +16,13 @@ const OVERHEAD_BYTES = 1_000;
 const MAX_ENCODING_RATIO = 20;
 
 /**
- * Lowers the size options to fit this node's frame and record limits. If a promise exceeded the frame limit, no leader
- * could ever be elected again.
+ * Returns the options of the node's core, with sizes that fit its frame and record limits. If a promise exceeded the
+ * frame limit, no leader could ever be elected again.
  */
-export function clampSizes({ transport, storage }: MultiPaxosRestartOptions, options: LogSettings): LogSettings {
+export function coreOptionsOf(given: MultiPaxosRestartOptions): LogSettings {
+  const { transport, storage, snapshotAfterEntries = defaultSnapshotAfterEntries(given.clock) } = given;
+  const options = withDefaults({ ...pickOptions(given, LOG_OPTION_NAMES), snapshotAfterEntries });
+
   const frameBytes = transport?.maxFrameBytes ?? Number.POSITIVE_INFINITY;
   const recordBytes = storage?.maxRecordBytes ?? Number.POSITIVE_INFINITY;
   if (recordBytes < RECORD_BYTES + OVERHEAD_BYTES) {
@@ -33,8 +38,7 @@ export function clampSizes({ transport, storage }: MultiPaxosRestartOptions, opt
     commandBytes: Math.min(options.commandBytes, maxBytes),
     appendBytes: Math.min(options.appendBytes, Math.ceil(frameBytes / MAX_ENCODING_RATIO)),
     chunkBytes: Math.min(options.chunkBytes, frameBytes - OVERHEAD_BYTES),
-    // Half of a frame is left for the snapshot's metadata.
-    maxChunkBytes: Math.min(options.maxChunkBytes, Math.floor(frameBytes / 2)),
+    maxChunkBytes: defaultMaxChunkBytes(given, frameBytes),
   };
 }
 

@@ -43,7 +43,7 @@ const MAX_REQUESTS = 5;
 /** Starts a comparison with the next leader. Call it at a start, and before the promise rises. */
 export function startHistoryCheck(s: LogState): void {
   const { chosenIndex: index, historyCheck: previous, readNumber } = s;
-  if (!s.settings.tolerateLastingFaults || index === 0) return;
+  if (index === 0) return;
 
   const maxOrigin = previous?.index === index ? previous.maxOrigin : maxOriginOfLastChosen(s);
   s.historyCheck = { index, maxOrigin, readNumber, requestsLeft: MAX_REQUESTS, requestedRound: null };

@@ -1,7 +1,7 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { electionRangeOf } from '@dsys/core';
+import { electionRangeOf, MAX_GROWN_CHUNK_BYTES, READ_OVERLAP_MS } from '@dsys/core';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
-import { flag, integer, renamedInteger } from '../option-checks.js';
+import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
 import { MAX_INCARNATION } from './membership/disk-generation.js';
 
@@ -132,32 +132,22 @@ export interface MultiPaxosOptions {
   readonly changeSlots?: number;
 }
 
-/** Settings of a bare Multi-Paxos core. `MultiPaxosNode` sets the additional ones itself. */
+/** Settings of a bare Multi-Paxos core. `MultiPaxosNode` does not accept the additional ones. */
 export interface MultiPaxosCoreOptions extends MultiPaxosOptions {
   /**
    * Time in ms after which a heartbeat round or read-index request in flight no longer delays the next one. With `null`,
-   * one is in flight at a time, which costs a read up to one more round trip for each. `MultiPaxosNode` sets it to 4.
+   * one is in flight at a time, which costs a read up to one more round trip for each.
    *
-   * @defaultValue `null`
+   * @defaultValue 4
    */
   readonly readOverlapMs?: number | null;
   /**
    * Size up to which chunks grow beyond `chunkBytes` while the round trip limits a transfer, in bytes, up to 16 MiB.
-   * `MultiPaxosNode` sets it to 4 MiB, or less to fit its frames, unless `chunkBytes` is given.
+   * The default fits every driver whose frames can hold a command. `MultiPaxosNode` derives it from its frames instead.
    *
-   * @defaultValue 0 (chunks do not grow)
+   * @defaultValue Half of `commandBytes`, and at most 4 MiB. If `chunkBytes` is given, chunks do not grow.
    */
   readonly maxChunkBytes?: number;
-  /**
-   * Whether the node guards against voters that stay slow or faulty. It then backs off between campaigns while no slot
-   * gets chosen, and a `strict` membership change adds a voter only after that voter has stored a new entry. It also
-   * compares its last chosen slot with each leader's, to detect lost votes. A `hungDiskMs` below the election timeout
-   * adapts to slow flushes, and a leader that has been removed accepts no further membership change. `MultiPaxosNode`
-   * sets this option.
-   *
-   * @defaultValue `false`
-   */
-  readonly tolerateLastingFaults?: boolean;
 }
 
 export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
@@ -187,7 +177,6 @@ const CORE_OPTION_NAMES: OptionNames<MultiPaxosCoreOptions> = {
   ...LOG_OPTION_NAMES,
   readOverlapMs: true,
   maxChunkBytes: true,
-  tolerateLastingFaults: true,
 };
 
 /** Corrections for likely mistakes that do not resemble the right name. */
@@ -220,7 +209,9 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
 
   const min = integer('electionTimeoutMs.min', electionTimeoutMs.min, 3, MAX_MS);
   const max = integer('electionTimeoutMs.max', electionTimeoutMs.max, min, MAX_MS);
-  const { heartbeatMs = 60 } = options;
+  const commandBytes = integer('commandBytes', options.commandBytes ?? 1 << 20, 0, MAX_ENTRY_BYTES);
+  const { heartbeatMs = 60, readOverlapMs = READ_OVERLAP_MS } = options;
+  const maxChunkBytes = options.maxChunkBytes ?? defaultMaxChunkBytes(options, commandBytes);
   const settings = {
     incarnation: integer('incarnation', options.incarnation ?? 1, 1, MAX_INCARNATION),
     seed: integer('seed', options.seed ?? 0, 0),
@@ -230,7 +221,7 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     appendBytes: integer('appendBytes', options.appendBytes ?? 128 << 10, 1, MAX_ENTRY_BYTES),
     windowBytes: integer('windowBytes', options.windowBytes ?? 4 << 20, 1),
     maxUnchosenBytes: renamed('maxUnchosenBytes', options.maxUnchosenBytes ?? 32 << 20, 1, 1 << 30),
-    commandBytes: integer('commandBytes', options.commandBytes ?? 1 << 20, 0, MAX_ENTRY_BYTES),
+    commandBytes,
     snapshotAfterBytes: snapshotAfterBytes === null ? null : integer('snapshotAfterBytes', snapshotAfterBytes, 1),
     snapshotAfterEntries: integer(
       'snapshotAfterEntries',
@@ -240,9 +231,9 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     snapshotAfterPercent: integer('snapshotAfterPercent', options.snapshotAfterPercent ?? 100, 0, 100),
     keepBytes: integer('keepBytes', options.keepBytes ?? 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes ?? 256 << 10, 1, MAX_ENTRY_BYTES),
-    maxChunkBytes: integer('maxChunkBytes', options.maxChunkBytes ?? 0, 0, MAX_ENTRY_BYTES),
+    maxChunkBytes: integer('maxChunkBytes', maxChunkBytes, 0, MAX_ENTRY_BYTES),
     leaseReads: leaseOf(options.leaseReads ?? null),
-    readOverlapMs: options.readOverlapMs == null ? null : integer('readOverlapMs', options.readOverlapMs, 1),
+    readOverlapMs: readOverlapMs === null ? null : integer('readOverlapMs', readOverlapMs, 1),
     reconfigurationDelaySlots: renamed(
       'reconfigurationDelaySlots',
       options.reconfigurationDelaySlots ?? 1_000,
@@ -251,7 +242,6 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     ),
     hungDiskMs: integer('hungDiskMs', options.hungDiskMs ?? min, 1),
     maxDiskBackoffMs: integer('maxDiskBackoffMs', options.maxDiskBackoffMs ?? 10_000, 0, MAX_MS),
-    tolerateLastingFaults: flag('tolerateLastingFaults', options.tolerateLastingFaults),
   };
   if (heartbeatMs * 2 >= min) {
     throw outOfRange('heartbeatMs', `less than half of electionTimeoutMs.min, which is ${min}`, heartbeatMs);
@@ -262,6 +252,11 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     unchosenBytes: settings.maxUnchosenBytes,
     changeSlots: settings.reconfigurationDelaySlots,
   };
+}
+
+/** Returns the size up to which chunks grow in frames of `frameBytes`. Half of a frame is left for the snapshot's metadata. */
+export function defaultMaxChunkBytes({ chunkBytes }: MultiPaxosOptions, frameBytes: number): number {
+  return chunkBytes === undefined ? Math.min(MAX_GROWN_CHUNK_BYTES, Math.floor(frameBytes / 2)) : 0;
 }
 
 function leaseOf(lease: MultiPaxosOptions['leaseReads']): LogSettings['leaseReads'] {

@@ -10,9 +10,6 @@ import type { MultiPaxosTypes } from './types.js';
  * Returns Multi-Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it in a
  * service, use `MultiPaxosNode` from `@dsys/paxos/driver`.
  *
- * With a custom driver, set the core's option `tolerateLastingFaults`, as the node class does. It is off by default only
- * so that saved simulations replay. Without it, candidates on slow disks can preempt each other forever.
- *
  * @throws `RangeError` or `TypeError` if an option is invalid.
  * @throws {@link NonIntersectingQuorums} if the quorums of the two phases do not intersect.
  * @example

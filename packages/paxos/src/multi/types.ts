@@ -98,19 +98,13 @@ export type MultiPaxosInput =
   | { readonly type: 'read'; readonly ref: Ref }
   /**
    * Changes the membership. The result is `changed` once the old members are no longer needed, or `unknown` if this
-   * node loses leadership. It is safe to repeat the request on the next leader.
+   * node loses leadership. It is safe to repeat the request on the next leader. The change is proposed only after a
+   * quorum of the target, and each new voter, has stored a new entry.
    */
   | {
       readonly type: 'changeMembers';
       readonly ref: Ref;
       readonly target: LogTarget;
-      /**
-       * Whether a quorum of the target must store a new entry before the change is proposed. `MultiPaxosNode` always sets
-       * it. Without it, removing a voter can stop the cluster if another has just crashed or cannot write.
-       *
-       * @defaultValue `false`
-       */
-      readonly strict?: boolean;
       /** @internal Whether the change is from a service's registry, whose leader has checked that all members can read it. */
       readonly isRegistered?: boolean;
     }
@@ -120,18 +114,7 @@ export type MultiPaxosInput =
    * Transfers leadership to a voter. The result is `transferred` once it leads. Until then, proposals return
    * `transferring`.
    */
-  | {
-      readonly type: 'transfer';
-      readonly ref: Ref;
-      readonly to: NodeId;
-      /**
-       * Whether the target may respond later than a quorum does. `MultiPaxosNode` always sets it. Without it, a transfer
-       * times out if the target's round trip is more than a heartbeat interval longer than the quorum's.
-       *
-       * @defaultValue `false`
-       */
-      readonly allowDistant?: boolean;
-    }
+  | { readonly type: 'transfer'; readonly ref: Ref; readonly to: NodeId }
   /**
    * Revokes the lease after a system suspend, during which the clock stopped. The next acknowledged heartbeat round
    * renews it.

@@ -35,8 +35,8 @@ export function persistChanges(s: PaxosState, out: Outputs): void {
   s.inFlight = [...s.inFlight, { id: ++s.lastId, saved }];
   // Essential writes succeed on a nearly full disk. Values are not essential, because they can be large. The two kinds
   // never share a flush, so promises that queue behind a vote are not essential either: a full disk would discard them
-  // with the vote.
-  const followsVote = s.settings.tolerateLastingFaults && last.vote !== s.durable.vote;
+  // with the vote. Otherwise each ballot would cost two flushes, and a slow disk could fall ever further behind.
+  const followsVote = last.vote !== s.durable.vote;
   const essential = !followsVote && writes.every(({ type }) => type !== 'vote' && type !== 'chosen');
   out.push({ type: 'persist', id: s.lastId, writes, essential, ...(compactTo !== null && { compactTo }) });
 }

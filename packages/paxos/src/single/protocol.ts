@@ -10,9 +10,6 @@ import type { PaxosTypes } from './types.js';
  * Returns single-decree Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it
  * in a service, use `PaxosNode` from `@dsys/paxos/driver`.
  *
- * With a custom driver, set the core's option `tolerateLastingFaults`, as the node class does. It is off by default only
- * so that saved simulations replay. Without it, an acceptor with a slow disk can fall ever further behind.
- *
  * @throws `RangeError` or `TypeError` if the instance is invalid.
  * @throws {@link NonIntersectingQuorums} if the quorums of the two phases do not intersect.
  * @example

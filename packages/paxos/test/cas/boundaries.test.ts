@@ -23,8 +23,8 @@ const copyOf = (harness: Harness, fields: Partial<CasState> = {}): CasState =>
   Object.assign(harness.core('n1').clone().state, fields);
 
 /** Returns a copy of n1 with one pending request, which sets `a` to 1. */
-function withRequest(fields: Partial<CasState> = {}, options: CasOptions = {}): { s: CasState; work: Work } {
-  const harness = new Harness(options);
+function withRequest(fields: Partial<CasState> = {}): { s: CasState; work: Work } {
+  const harness = new Harness();
   harness.ask('n1', 'set', '1');
   const s = copyOf(harness, fields);
   return { s, work: s.proposals.get('a')! };
@@ -72,9 +72,8 @@ describe('requests', () => {
     expect(receive(harness, 'n3', promise)).toMatchObject([{ type: 'accept', vote: { value: null } }]);
   });
 
-  test("a vote omits its proposer's earlier runs unless it must keep them", () => {
-    const runs = (keeps: boolean) => voteOn(voteOf(B3), null, { ballot: B7, value: null }, keeps).earlier;
-    expect([false, true].map(runs)).toEqual([[], [{ ballot: B3, since: 3 }]]);
+  test("a vote omits its proposer's earlier runs", () => {
+    expect(voteOn(voteOf(B3), null, { ballot: B7, value: null }).earlier).toEqual([]);
   });
 
   test('a ballot without requests is not cancelled as internal', () => {
@@ -84,13 +83,10 @@ describe('requests', () => {
     expect(s.proposals.has('a')).toBe(true);
   });
 
-  test.each([
-    [false, 100],
-    [true, 0],
-  ])('with basicProposer %s, a late response sets the backoff to %i ms', (basicProposer, backoffMs) => {
-    const { s, work } = withRequest({}, { basicProposer });
+  test('a late response raises the backoff to the timeout that expired', () => {
+    const { s, work } = withRequest();
     recordLateResponse(s, { now: 0 } as never, { ...work, expiredMs: 100 });
-    expect(s.backoffMs).toBe(backoffMs);
+    expect(s.backoffMs).toBe(100);
   });
 
   test('a clone of a proposer that waits to retry has no ballot in progress', () => {

@@ -2,14 +2,9 @@
 import { expect, test } from 'vitest';
 import { exploreSpace } from './exploring.js';
 
-test('with the options that CasRegister sets, a request and its repeated prepare violate no invariant', () => {
+test('a request and its repeated prepare violate no invariant', () => {
   const asked = [{ node: 'n1', op: { f: 'append', key: 'a', value: 'x' } }] as const;
-  const { violation, isComplete, states } = exploreSpace({
-    asked,
-    hasNodeRules: true,
-    retries: true,
-    maxStates: 20_000,
-  });
+  const { violation, isComplete, states } = exploreSpace({ asked, retries: true, maxStates: 20_000 });
   expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
   expect(states).toBeGreaterThan(50);
 });

@@ -9,7 +9,6 @@ import { type SimAction, World } from '@dsys/sim';
 import { casSystem } from '../../sim/cas-cluster.js';
 import { changesFollow, disksHold } from '../../sim/cas-monitors.js';
 import type { CasOp } from '../../sim/cas-work.js';
-import { asCasRegisters } from '../../sim/node-rules.js';
 import { type CasGroup, type CasPaxosCore, type CasTypes, compareBallots } from '../../src/index.js';
 
 export type CasWorld = World<CasTypes, CasOp>;
@@ -18,8 +17,6 @@ export type CasWorld = World<CasTypes, CasOp>;
 export interface Space {
   readonly asked: readonly { readonly node: string; readonly op: CasOp }[];
   readonly protocol?: (of: CasGroup) => Protocol<CasTypes>;
-  /** Gives the cores the options that `CasRegister` would. */
-  readonly hasNodeRules?: boolean;
   /** Lets a ballot time out before its request does, so that the proposer tries again. */
   readonly retries?: boolean;
   readonly maxStates: number;
@@ -27,7 +24,7 @@ export interface Space {
 
 const stateOf = (world: CasWorld, id: string) => (world.nodes.get(id)!.executor!.core as CasPaxosCore).state;
 
-export function exploreSpace({ asked, protocol, hasNodeRules, retries, maxStates }: Space): Exploration<CasWorld> {
+export function exploreSpace({ asked, protocol, retries, maxStates }: Space): Exploration<CasWorld> {
   const day = 86_400_000;
   const options = {
     ballotTimeoutMs: retries ? 500 : day,
@@ -38,7 +35,7 @@ export function exploreSpace({ asked, protocol, hasNodeRules, retries, maxStates
   };
   const system = casSystem({ options, ...(protocol && { protocol }) });
   const world: CasWorld = new World(
-    { ...(hasNodeRules ? asCasRegisters(system) : system), monitors: [changesFollow, disksHold] },
+    { ...system, monitors: [changesFollow, disksHold] },
     {
       network: 'set',
       recordHistory: false,

@@ -15,7 +15,6 @@ export class Harness extends Scenario<CasTypes, CasPaxosCore> {
   constructor(options: CasCoreOptions = {}, ids = ['n1', 'n2', 'n3']) {
     const members = ids.map((id) => ({ id, address: `at ${id}` }));
     super(casPaxos({ cluster: 'test', members, changes: { append } }), {
-      tolerateLastingFaults: true,
       retryMs: { min: 1, max: 1 },
       ...options,
     });

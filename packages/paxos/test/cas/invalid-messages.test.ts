@@ -39,9 +39,10 @@ const promised = (part: CasPart) =>
 const setting = (harness: Harness) => harness.ask('n1', 'set', '2');
 const deleting = (harness: Harness) => harness.ask('n1', 'delete');
 
+/** Adds a voter. Unlike a removal, that needs no timer. */
 function changing(harness: Harness): void {
   harness.join('n4');
-  harness.change('n1', ['n1', 'n2', 'n4']);
+  harness.change('n1', ['n1', 'n2', 'n3', 'n4']);
 }
 
 const otherMark = (harness: Harness) => (harness.state('n1').configurationHash ^ 1) >>> 0;

@@ -21,9 +21,9 @@ export const casRows: readonly Row[] = [
     id: 'P7r',
     sentence: 'A read returns after phase 1 without writing its value back.',
     file: 'src/cas/proposer.ts',
-    find: '  const vote = voteOn(base, floor, { ballot, value }, s.settings.basicProposer);',
+    find: '  const vote = voteOn(base, floor, { ballot, value });',
     replace:
-      '  if (value === (base?.value ?? null)) {\n    for (const [i, request] of work.requests.splice(0).entries()) answerRequest(s, t, request, answers[i]!);\n    return finish(s, t, key, work);\n  }\n  const vote = voteOn(base, floor, { ballot, value }, s.settings.basicProposer);',
+      '  if (value === (base?.value ?? null)) {\n    for (const [i, request] of work.requests.splice(0).entries()) answerRequest(s, t, request, answers[i]!);\n    return finish(s, t, key, work);\n  }\n  const vote = voteOn(base, floor, { ballot, value });',
     killedBy: SCENARIOS,
     regression: 'P7: once a read returns a value, later reads cannot return an older one',
     systems: BOTH,

@@ -1,5 +1,6 @@
 /** CASPaxos membership changes that are invalid, repeated, or lose their coordinator. */
 import { expect, test } from 'vitest';
+import { decodeMembers } from '../../src/cas/codec/members.js';
 import { begun, eraOf, NEW, OLD, until } from './members-harness.js';
 
 test('a change does not start if the target has no reachable majority', () => {
@@ -29,11 +30,11 @@ test('a node with corrupted storage is not added', () => {
 
 test('a change without a majority times out', () => {
   const harness = begun({ requestTimeoutMs: 1_000 });
-  const ref = harness.change('n1', ['n1', 'n2', 'n4']);
-  harness.settle(['n1', 'n4']);
+  const ref = harness.change('n1', [...OLD, 'n4', 'n5']);
+  harness.settle(['n1', 'n4', 'n5']);
   for (let i = 0; i < 30; i++) {
     harness.wake('n1');
-    harness.settle(['n1', 'n4']);
+    harness.settle(['n1', 'n4', 'n5']);
   }
   expect(harness.outcome(ref)).toBe('unknown');
 });
@@ -51,7 +52,11 @@ test('repeating a change that is in progress returns its result', () => {
 test('a change completes although its coordinator crashed before announcing the decision', () => {
   const harness = begun();
   harness.change('n1', ['n2', 'n3', 'n4']);
-  until(harness, () => ['n2', 'n3'].every((id) => harness.state(id).slots.get('')?.durable.vote));
+  const hasVotedForJoint = (id: string): boolean => {
+    const value = harness.state(id).slots.get('')?.durable.vote?.value;
+    return value != null && decodeMembers(value)!.era === 2;
+  };
+  until(harness, () => ['n2', 'n3'].every(hasVotedForJoint));
   expect(eraOf(harness, 'n2')).toBe(1);
   harness.take();
   until(harness, () => eraOf(harness, 'n4') === 3, ['n2', 'n3', 'n4']);

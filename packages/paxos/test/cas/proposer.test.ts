@@ -23,8 +23,8 @@ const accepted = (ballot: Ballot): CasPart => ({ type: 'accepted', key: 'a', bal
 const refused = (ballot: Ballot): CasPart => ({ type: 'refused', key: 'a', ballot, promised: ballotOf(20, 'n3') });
 
 /** Returns a cluster in which n1 has promised its own ballot of round 10, to append `!`. */
-function preparing(ids = THREE, options: ConstructorParameters<typeof Harness>[0] = {}) {
-  const harness = new Harness(options, ids);
+function preparing(ids = THREE) {
+  const harness = new Harness({}, ids);
   receive(harness, 'n2', { type: 'refused', key: 'b', ballot: ballotOf(1, 'n1'), promised: ballotOf(9) });
   const ref = harness.ask('n1', 'append', '!');
   harness.flush('n1');
@@ -235,13 +235,4 @@ test('a proposer that does not vote skips phase 1 too', () => {
   harness.done('n1', 'set', '1');
   harness.ask('n1', 'set', '2');
   expect(sent(harness, { to: 'n2' })).toMatchObject([{ type: 'accept' }]);
-});
-
-test('the basic proposer measures no phases', () => {
-  const { harness, ballot } = preparing(THREE, { basicProposer: true });
-  harness.now = 400;
-  receive(harness, 'n2', promise(ballot));
-  harness.wake('n1');
-  receive(harness, 'n2', accepted(ballot));
-  expect(harness.state('n1')).toMatchObject({ phaseMs: 0, backoffMs: 0 });
 });

@@ -107,7 +107,7 @@ test('the joint configuration is proposed once all new voters and a majority of 
 
 test.each([
   [[], { outcome: 'not-caught-up', members: ['n2', 'n4'] }],
-  [['n4'], { outcome: 'unknown' }],
+  [['n4'], { outcome: 'not-caught-up', members: ['n2', 'n3'] }],
 ])('with responses from %j, a change ends at requestTimeoutMs with %j', (responders, answer) => {
   const harness = new Harness({ requestTimeoutMs: 1_000 });
   const ref = harness.change('n1', TARGET);
@@ -155,14 +155,11 @@ test.each([
   expect(harness.outcome(ref)).toBe(outcome);
 });
 
-test.each([
-  ['within requestTimeoutMs', {}, 500],
-  ['however late in a bare core', { tolerateLastingFaults: undefined }, 3_000],
-])('a chosen change completes once a majority of the target has persisted it, %s', (_, options, silenceMs) => {
-  const harness = new Harness({ requestTimeoutMs: 1_000, ...options });
+test('a chosen change completes once a majority of the target has persisted it within requestTimeoutMs', () => {
+  const harness = new Harness({ requestTimeoutMs: 1_000 });
   const ref = harness.change('n1', TARGET);
   receive(harness, 'n2', configuration(3, TARGET, null));
-  runFor(harness, silenceMs, ['n1']);
+  runFor(harness, 500, ['n1']);
   expect([harness.outcome(ref), isProposing(harness)]).toEqual([null, false]);
   receive(harness, 'n4', adopted());
   expect(harness.outcome(ref)).toBe('changed');

@@ -107,7 +107,7 @@ test.each(['all voters', 'one remaining voter'])(
 
 test('a delayed vote for an earlier probe does not count', () => {
   const harness = new Harness();
-  const change = () => harness.request('n1', { type: 'changeMembers', target: votersOf('n1', 'n3'), strict: true });
+  const change = () => harness.request('n1', { type: 'changeMembers', target: votersOf('n1', 'n3') });
   const isVoteOfN3 = ({ from, message }: (typeof harness.mail)[number]) =>
     from === 'n3' && message.parts.some(({ type }) => type === 'accepted');
   const delayed: typeof harness.mail = [];
@@ -139,7 +139,7 @@ test.each([
   const harness = new Harness();
   harness.restart('n1');
   harness.settle();
-  const ref = harness.request('n1', { type: 'changeMembers', target: votersOf('n1', 'n3'), strict: true });
+  const ref = harness.request('n1', { type: 'changeMembers', target: votersOf('n1', 'n3') });
 
   const vote = harness.runUntil({ from: 'n3', type: 'accepted' });
   const parts = vote.message.parts.map((part) =>

@@ -264,12 +264,13 @@ describe('snapshots', () => {
 });
 
 describe('membership changes', () => {
-  /** Returns a copy of the leader with a change to these voters that began when slot 1 was chosen. */
+  /** Returns a copy of the leader with a change to these voters that began when slot 1, its probe, was chosen. */
   function changing(harness: Harness, voters: string[], fields: Partial<Change> = {}): LogState {
     const s = copyOf(harness, 'n1');
     const target = membersOf(...voters);
-    const change = { ref: 1, target, endIndex: 1, progress: 0, movedAt: harness.now, isProposed: false, ...fields };
-    Object.assign(s.leading!, { change, isSettling: true });
+    const probe = { index: 1, matched: 0 };
+    const change = { ref: 1, target, endIndex: 1, progress: 0, movedAt: harness.now, isProposed: false, probe };
+    Object.assign(s.leading!, { change: { ...change, ...fields }, isSettling: true });
     return s;
   }
 

@@ -20,7 +20,7 @@ describe('a candidate that is always defeated', () => {
   }
 
   const waitsOf = (harness: Harness, count: number) => Array.from({ length: count }, () => lose(harness));
-  const start = (seed = 0) => new Harness(undefined, { tolerateLastingFaults: true, seed });
+  const start = (seed = 0) => new Harness(undefined, { seed });
 
   test('starts two campaigns without a pause, and then doubles its pause up to 10 s, with as much jitter', () => {
     const runs = Array.from({ length: 20 }, (_, seed) => waitsOf(start(seed), 9));
@@ -30,11 +30,6 @@ describe('a candidate that is always defeated', () => {
       expect(Math.max(...waits)).toBeGreaterThan(1.5 * baseMs);
       expect(Math.max(...waits)).toBeLessThanOrEqual(2 * baseMs + TIMEOUT_MS);
     }
-  });
-
-  test('never pauses in a bare core by default, so that recordings replay', () => {
-    const harness = new Harness(undefined, { tolerateLastingFaults: undefined });
-    expect(waitsOf(harness, 5)).toEqual(Array(5).fill(TIMEOUT_MS));
   });
 
   test('stops pausing once a slot is chosen', () => {

@@ -282,13 +282,13 @@ test('a candidate that learns late that its promises suffice does not lead witho
   harness.join('n4');
   harness.changeMembers('n1', ['n1', 'n2', 'n4']);
   for (const _ of ['n4 reports its gap', 'n4 catches up']) commit(harness, []);
-  // n2 has voted in slot 3, the last one of the old members, but does not know that it is chosen.
-  expect(harness.state('n2')).toMatchObject({ chosenIndex: 2, acceptedIndex: 3 });
+  // n2 has voted in slot 4, the last one of the old members, but does not know that it is chosen.
+  expect(harness.state('n2')).toMatchObject({ chosenIndex: 3, acceptedIndex: 4 });
   harness.campaign('n2');
   const { ballot } = harness.state('n2').attempt!;
-  receive(harness, 'n4', 'n2', { ...promise(ballot), first: 3 });
+  receive(harness, 'n4', 'n2', { ...promise(ballot), first: 4 });
   const readable = { type: 'readable', ballot: ballotOf(1, 'n1'), incarnation: 1, boot: 1, number: 1 } as const;
-  receive(harness, 'n1', 'n2', { ...readable, index: 3 });
+  receive(harness, 'n1', 'n2', { ...readable, index: 4 });
   expect(flushed(harness, 'n2')).toEqual([]);
   expect(roleOf(harness, 'n2')).toMatch(/^candidate/);
 });

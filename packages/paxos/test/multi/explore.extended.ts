@@ -11,8 +11,8 @@ test('one leader, three nodes, one command: a slot has one value in every state'
   expect(sometimes['a command is chosen']).toBeGreaterThan(0);
 });
 
-test('with the options that MultiPaxosNode sets, a second leader keeps the chosen command in every state', () => {
-  const found = exploreSpace({ ballots: 2, commands: 1, isInProgress: true, hasNodeRules: true, maxStates: 20_000 });
+test('a second leader keeps the chosen command in every state', () => {
+  const found = exploreSpace({ ballots: 2, commands: 1, isInProgress: true, maxStates: 20_000 });
   expect(found).toMatchObject({ violation: null, isComplete: true });
   expect(found.sometimes['two nodes lead, in different ballots']).toBeGreaterThan(0);
 });

@@ -12,7 +12,6 @@ import { membersSystem } from '../../sim/multi-cluster.js';
 import { stateOf } from '../../sim/multi-disks.js';
 import { slotsAgree } from '../../sim/multi-logs.js';
 import { INITIAL_MEMBERS, type MembersOp, membersAgree } from '../../sim/multi-members.js';
-import { asMultiPaxosNodes } from '../../sim/node-rules.js';
 import {
   compareBallots,
   type LogMessage,
@@ -32,8 +31,6 @@ export interface Space {
   readonly voters?: readonly string[];
   /** Injects a bug into the core. */
   readonly spoil?: (core: MultiPaxosCore) => MultiPaxosCore;
-  /** Gives the cores the options that `MultiPaxosNode` would. */
-  readonly hasNodeRules?: boolean;
   readonly maxStates: number;
   /** Starts with n1 as leader and its first command chosen by n1 and n2. n3 has received nothing. */
   readonly isInProgress?: boolean;
@@ -59,17 +56,11 @@ export function exploreSpace({
   maxStates,
   isInProgress = false,
   voters,
-  hasNodeRules = false,
 }: Space): Exploration<LogWorld> {
   const { machine: _none, ...system } = membersSystem({ options: BOUNDED, nodes: INITIAL_MEMBERS });
   const protocol = timeless(system.protocol, spoil);
   const world: LogWorld = new World(
-    {
-      ...(hasNodeRules ? asMultiPaxosNodes(system) : system),
-      protocol,
-      enforcesPeers: false,
-      monitors: [slotsAgree, membersAgree, counted],
-    },
+    { ...system, protocol, monitors: [slotsAgree, membersAgree, counted], enforcesPeers: false },
     { network: 'set', recordHistory: false, fused: true, budget: {} },
   ).boot();
   for (const action of world.enabled()) if (action.type === 'flushed') world.perform(action);

@@ -1,5 +1,4 @@
 /** The scenario harness for Multi-Paxos. */
-import { MAX_GROWN_CHUNK_BYTES, READ_OVERLAP_MS } from '@dsys/core';
 import { Scenario } from '@dsys/scenario-kit';
 import {
   type MultiPaxosCore,
@@ -15,13 +14,6 @@ const OPTIONS: MultiPaxosCoreOptions = {
   snapshotAfterBytes: null,
 };
 
-/** Returns the rules that `MultiPaxosNode` adds to these options. A test of a bare core's default overrides the rule. */
-export const nodeRules = ({ chunkBytes }: MultiPaxosCoreOptions): MultiPaxosCoreOptions => ({
-  maxChunkBytes: chunkBytes === undefined ? MAX_GROWN_CHUNK_BYTES : 0,
-  readOverlapMs: READ_OVERLAP_MS,
-  tolerateLastingFaults: true,
-});
-
 export class Harness extends Scenario<MultiPaxosTypes, MultiPaxosCore> {
   /** The time at which `pass` delivers each message. */
   private readonly arrivals = new WeakMap<object, number>();
@@ -29,7 +21,7 @@ export class Harness extends Scenario<MultiPaxosTypes, MultiPaxosCore> {
   constructor(ids = ['n1', 'n2', 'n3'], options: MultiPaxosCoreOptions = {}, quorums?: MultiPaxosGroup['quorums']) {
     const members = ids.map((id) => ({ id, address: id }));
     const group = { cluster: 'test', members, ...(quorums !== undefined && { quorums }) };
-    super(multiPaxos(group), { ...nodeRules(options), ...OPTIONS, ...options });
+    super(multiPaxos(group), { ...OPTIONS, ...options });
     this.join(...ids);
   }
 

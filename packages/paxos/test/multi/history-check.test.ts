@@ -25,7 +25,7 @@ function compact(harness: Harness, id: string): void {
 
 /** Returns a cluster led by n1 that has chosen these commands. */
 function healthy(...commands: string[]): Harness {
-  const harness = new Harness(undefined, { tolerateLastingFaults: true, keepBytes: 0 });
+  const harness = new Harness(undefined, { keepBytes: 0 });
   harness.elect('n1', ['n2']);
   write(harness, commands);
   return harness;

@@ -1,6 +1,7 @@
 /** Lease reads and lease revocation. The election timeout is 300 ms, and a lease lasts 10% less. */
 import { expect, test } from 'vitest';
 import { Harness } from './harness.js';
+import { storeProbe } from './scripted.js';
 
 /** Elects n1 and grants it a fresh lease. */
 function leased(): Harness {
@@ -54,6 +55,7 @@ test('P13: a restarted acceptor makes no promise while a lease may depend on it'
 test('P13: a reconfiguration revokes the lease, which the new members did not grant', () => {
   const harness = leased();
   const ref = harness.changeMembers('n1', ['n1', 'n2']);
+  storeProbe(harness);
   harness.flush('n1');
   harness.deliver({ to: 'n2', type: 'accept' });
   harness.flush('n2');

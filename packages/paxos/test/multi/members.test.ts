@@ -6,7 +6,8 @@ const OLD = ['n1', 'n2', 'n3'];
 const NEW = ['n4', 'n5', 'n6'];
 
 /**
- * Leader n1 has replicated `a` in slot 1, and the new nodes have caught up. Slot 2 is about to change the membership.
+ * Leader n1 has replicated `a` in slot 1, and the new nodes have stored the probe in slot 2. Slot 3 is about to change the
+ * membership.
  */
 function changing(options: ConstructorParameters<typeof Harness>[1] = {}): {
   readonly harness: Harness;
@@ -40,8 +41,8 @@ test('P17: no slot of a new configuration is used before the reconfiguration is 
   const { harness } = changing();
   harness.drop();
   const refs = ['b', 'c', 'd'].map((word) => harness.propose('n1', word));
-  expect(refs.map((ref) => harness.outcome(ref))).toEqual([null, 'busy', 'busy']); // slot 3 has the old members, slot 4 the new ones
-  expect(harness.state('n1').log.lastIndex).toBe(3);
+  expect(refs.map((ref) => harness.outcome(ref))).toEqual([null, 'busy', 'busy']); // slot 4 has the old members, slot 5 the new ones
+  expect(harness.state('n1').log.lastIndex).toBe(4);
 });
 
 test('P17: a leader that recovers a reconfiguration does not continue with the old members', () => {
@@ -120,7 +121,7 @@ function cutOff(): Harness {
   const { harness } = changing({ electionTimeoutMs: { min: 20, max: 40 }, heartbeatMs: 5 });
   harness.settle(OLD);
   harness.pass(100, 1, OLD);
-  expect(harness.state('n2').chosenIndex).toBe(3);
+  expect(harness.state('n2').chosenIndex).toBe(4);
   expect(harness.state('n4').epochs).toHaveLength(1);
   return harness;
 }

@@ -426,8 +426,8 @@ export const logRows: readonly Row[] = [
     sentence:
       'A leader that has removed itself accepts the next change, and blames the new member that it cannot reach.',
     file: 'src/multi/membership/membership-change.ts',
-    find: 'tolerateLastingFaults && !possibleMembers(s).has(s.id)',
-    replace: 'tolerateLastingFaults && now < 0',
+    find: 'if (!possibleMembers(s).has(s.id))',
+    replace: 'if (now < 0)',
     killedBy: ['test/multi/removal.test.ts'],
     regression: 'P33: a leader that has just removed itself answers the next change with not-leader',
     systems: ['multi-paxos-lasting'],

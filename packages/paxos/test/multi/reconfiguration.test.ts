@@ -17,12 +17,13 @@ import {
   roleOf,
   runFor,
   sent,
+  storeProbe,
   THREE,
 } from './scripted.js';
 
 const FOUR = [...THREE, 'n4'];
 
-/** Returns a cluster that n4 can join. A change in slot 2 takes effect at slot 4. */
+/** Returns a cluster that n4 can join. After its probe in slot 2, a change in slot 3 takes effect at slot 5. */
 function joinable(options: MultiPaxosOptions = {}): Harness {
   const harness = led({ reconfigurationDelaySlots: 2, ...options });
   harness.join('n4');
@@ -91,18 +92,15 @@ test('a target that names a replaced disk is rejected once the leader has heard 
   expect(harness.answerTo(harness.changeMembers('n1', THREE))).toMatchObject({ reason: 'former-incarnation' });
 });
 
-test.each([
-  [true, 'not-caught-up'],
-  [false, 'changed'],
-])('with tolerateLastingFaults %s, the promotion of a stopped learner ends as %s', (tolerateLastingFaults, outcome) => {
-  const harness = joinable({ tolerateLastingFaults });
+test('the promotion of a stopped learner ends as not-caught-up', () => {
+  const harness = joinable();
   const members = FOUR.map((id) => member(id));
   change(harness, members.slice(0, 3), members.slice(3));
   runFor(harness, 200, FOUR, ['n1']);
 
-  const ref = harness.request('n1', { type: 'changeMembers', target: { voters: members, learners: [] }, strict: true });
+  const ref = harness.request('n1', { type: 'changeMembers', target: { voters: members, learners: [] } });
   runFor(harness, 7_000, THREE, ['n1']);
-  expect(harness.outcome(ref)).toBe(outcome);
+  expect(harness.outcome(ref)).toBe('not-caught-up');
 });
 
 test('only the leader changes members, one change at a time, and not during a transfer', () => {
@@ -124,16 +122,16 @@ test('every node reports a configuration once when it is chosen, and once when i
   const ref = harness.changeMembers('n1', FOUR);
   runFor(harness, 200, FOUR, ['n1']);
   commit(harness, ['b']);
-  expect(harness.answerTo(ref)).toMatchObject({ outcome: 'changed', index: 2 });
+  expect(harness.answerTo(ref)).toMatchObject({ outcome: 'changed', index: 3 });
   for (const id of FOUR) {
     expect(eventsOf(harness, id, 'configuration')).toMatchObject([
-      { what: 'chosen', index: 2, from: 4 },
-      { what: 'inForce', index: 2, from: 4 },
+      { what: 'chosen', index: 3, from: 5 },
+      { what: 'inForce', index: 3, from: 5 },
     ]);
     expect(peersOf(harness, id)).toEqual(FOUR.filter((other) => other !== id));
     expect(readLogDisk(harness.node(id).records).members!.voters).toHaveLength(4);
   }
-  expect(harness.state('n1').log.lastIndex).toBe(4);
+  expect(harness.state('n1').log.lastIndex).toBe(5);
 });
 
 test('an idle cluster does not update its transport peers', () => {
@@ -182,13 +180,13 @@ test.each([
   [1, 1_000, false],
   [2, 65, false],
   [2, 66, true],
-])('a new voter with %i of 4 slots and a window of %i bytes has caught up: %s', (index, windowBytes, isProposed) => {
+])('a new voter with %i of 4 slots and a window of %i bytes has caught up: %s', (index, windowBytes, isProbed) => {
   const harness = joinable({ windowBytes });
   commit(harness, ['b']);
   harness.changeMembers('n1', FOUR);
   harness.propose('n1', 'c', 'd');
   receive(harness, 'n4', 'n1', accepted(harness, index));
-  expect(harness.state('n1').log.at(5)?.kind === 'members').toBe(isProposed);
+  expect(harness.state('n1').log.at(5)?.kind === 'noop').toBe(isProbed);
 });
 
 test('a new voter has not caught up if another incarnation responds', () => {
@@ -201,7 +199,7 @@ test('a new voter has not caught up if another incarnation responds', () => {
 test.each([
   [['n1', 'n2'], 1],
   [['n2', 'n3'], 1],
-  [['n1', 'n3'], 3],
+  [['n1', 'n3'], 4],
 ])('while n2 is down, a change to %j ends the log at slot %i', (target, lastIndex) => {
   const harness = joinable();
   runFor(harness, 350, ['n1', 'n3']);
@@ -251,8 +249,8 @@ test('a snapshot has the configurations that were chosen up to its index', () =>
   runFor(harness, 200, ['n1', 'n2']);
   harness.takeSnapshot('n1');
   runFor(harness, 200, THREE, ['n1']);
-  expect(harness.state('n1').snapshot!.eras).toMatchObject([{ index: 2, from: 4 }]);
-  expect(eventsOf(harness, 'n3', 'configuration')).toMatchObject([{ what: 'inForce', index: 2 }]);
+  expect(harness.state('n1').snapshot!.eras).toMatchObject([{ index: 3, from: 5 }]);
+  expect(eventsOf(harness, 'n3', 'configuration')).toMatchObject([{ what: 'inForce', index: 3 }]);
 });
 
 test('a leader hands over only once every slot is chosen and durable on the target', () => {
@@ -301,10 +299,11 @@ test('after a handover, only the target campaigns', () => {
   ]);
 });
 
-/** Returns a cluster in which n1 has proposed, in slot 2, to remove n3. Its messages are still in flight. */
+/** Returns a cluster in which n1 has proposed, in slot 3, to remove n3. Its messages are still in flight. */
 function proposed(): Harness {
   const harness = joinable();
   harness.changeMembers('n1', ['n1', 'n2']);
+  storeProbe(harness);
   harness.flush('n1');
   return harness;
 }
@@ -335,11 +334,11 @@ test('a leader that recovers a change serves nothing, and campaigns again as soo
 test('a change completes only once every phase 1 quorum of the target has a node that has persisted it', () => {
   const harness = joinable();
   const ref = harness.changeMembers('n1', ['n2', 'n3']);
-  for (const index of [2, 3]) for (const id of ['n2', 'n3']) receive(harness, id, 'n1', accepted(harness, index));
+  for (const index of [2, 3, 4]) for (const id of ['n2', 'n3']) receive(harness, id, 'n1', accepted(harness, index));
   harness.flushEach('n1');
-  receive(harness, 'n3', 'n1', { ...accepted(harness, 3), inForce: 4 }, 2 ** 26 + 1);
-  expect([harness.state('n1').chosenIndex, harness.outcome(ref)]).toEqual([3, null]);
-  receive(harness, 'n2', 'n1', { ...accepted(harness, 3), inForce: 4 });
+  receive(harness, 'n3', 'n1', { ...accepted(harness, 4), inForce: 5 }, 2 ** 26 + 1);
+  expect([harness.state('n1').chosenIndex, harness.outcome(ref)]).toEqual([4, null]);
+  receive(harness, 'n2', 'n1', { ...accepted(harness, 4), inForce: 5 });
   expect(harness.outcome(ref)).toBe('changed');
 });
 
@@ -378,17 +377,18 @@ test('a removed node promises a non-member only if that candidate knows the late
   harness.changeMembers('n1', ['n1', 'n2']);
   runFor(harness, 200, THREE, ['n1']);
   harness.now += 300;
-  for (const newest of [0, 2]) {
-    receive(harness, 'n4', 'n3', prepare(ballotOf(2, 'n4'), 4, newest));
-    expect(flushed(harness, 'n3')).toHaveLength(newest === 2 ? 1 : 0);
+  for (const newest of [0, 3]) {
+    receive(harness, 'n4', 'n3', prepare(ballotOf(2, 'n4'), 5, newest));
+    expect(flushed(harness, 'n3')).toHaveLength(newest === 3 ? 1 : 0);
   }
 });
 
 test('a snapshot omits a configuration that is chosen but not yet applied, and includes it afterward', () => {
   const harness = joinable();
   harness.changeMembers('n1', ['n1', 'n2']);
-  for (const id of ['n2', 'n3']) receive(harness, id, 'n1', accepted(harness, 2));
-  for (const indexes of [[0], [0, 2]]) {
+  storeProbe(harness);
+  for (const id of ['n2', 'n3']) receive(harness, id, 'n1', accepted(harness, 3));
+  for (const indexes of [[0], [0, 3]]) {
     harness.takeSnapshot('n1');
     expect(harness.state('n1').snapshot!.eras.map(({ index }) => index)).toEqual(indexes);
     harness.flush('n1');

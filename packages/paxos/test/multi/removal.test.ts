@@ -95,7 +95,7 @@ function elected() {
   harness.settle();
   const change = (...ids: string[]) => {
     const voters = ids.map((id) => ({ id, incarnation: 1, address: id }));
-    return harness.request('n1', { type: 'changeMembers', target: { voters, learners: [] }, strict: true });
+    return harness.request('n1', { type: 'changeMembers', target: { voters, learners: [] } });
   };
   /** Delivers all messages, but completes only the writes of the nodes in `flushing`. */
   const runFor = (ms: number, flushing: readonly string[]) => {
@@ -136,8 +136,8 @@ test('the timeout of a removal starts only once its probe is chosen', () => {
 });
 
 /** Returns a harness whose leader, n1, has answered the change that leaves it out, and has not stepped down yet. */
-function leftOut(learners: readonly string[], options = {}): Harness {
-  const harness = new Harness(undefined, { reconfigurationDelaySlots: 1, ...options });
+function leftOut(learners: readonly string[]): Harness {
+  const harness = new Harness(undefined, { reconfigurationDelaySlots: 1 });
   harness.elect('n1', ['n2', 'n3']);
   harness.settle();
   const listed = (ids: readonly string[]) => ids.map((id) => ({ id, incarnation: 1, address: id }));
@@ -162,11 +162,8 @@ test('P33: a leader that has just removed itself answers the next change with no
   expect(harness.state('n1').role).not.toBe('leader');
 });
 
-test.each([
-  ['a leader that has just become a learner', ['n1'], {}],
-  ['a removed leader without tolerateLastingFaults', [], { tolerateLastingFaults: false }],
-])('%s accepts the next change', (_, learners, options) => {
-  const harness = leftOut(learners, options);
+test('a leader that has just become a learner accepts the next change', () => {
+  const harness = leftOut(['n1']);
   const ref = harness.changeMembers('n1', ['n1', 'n2', 'n3']);
   harness.pass(200, 1);
   expect(harness.outcome(ref)).toBe('changed');

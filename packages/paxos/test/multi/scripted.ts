@@ -38,6 +38,13 @@ export function commit(harness: Harness, commands: readonly string[], among?: re
   harness.settle(among);
 }
 
+/** Has all three nodes store the no-op that precedes a membership change, so that n1 proposes the change. */
+export function storeProbe(harness: Harness): void {
+  for (const to of ['n2', 'n3']) harness.deliver({ to, type: 'accept' });
+  for (const id of THREE) harness.flush(id);
+  harness.deliver({ to: 'n1', type: 'accepted' });
+}
+
 /** Fires the timers of `awake` for `ms`. Only `among` receive messages and complete writes. */
 export function runFor(harness: Harness, ms: number, among: readonly string[], awake = among): void {
   const end = harness.now + ms;

@@ -95,7 +95,7 @@ test('only a leader can transfer leadership, and only to another voter', () => {
 });
 
 /** n3 has every slot. Its responses to n1 arrive after n2 has acknowledged the next heartbeat. */
-function transferToDistant(allowDistant: boolean) {
+function transferToDistant() {
   const harness = begun();
   harness.settle();
   harness.wake('n1');
@@ -107,20 +107,20 @@ function transferToDistant(allowDistant: boolean) {
   };
 
   heartbeat();
-  const ref = harness.request('n1', { type: 'transfer', to: 'n3', allowDistant });
+  const ref = harness.transfer('n1', 'n3');
   expect(harness.waiting({ type: 'handOver' })).toEqual([]); // n3 may be down.
   heartbeat();
   harness.deliver(harness.waiting({ from: 'n3', type: 'accepted' })[0]!);
   return { harness, ref };
 }
 
-test.each([true, false])('a target that is a heartbeat late takes over only with allowDistant (%s)', (allowDistant) => {
-  const { harness } = transferToDistant(allowDistant);
-  expect(harness.waiting({ type: 'handOver', to: 'n3' })).toHaveLength(allowDistant ? 1 : 0);
+test('a target that is a heartbeat late takes over', () => {
+  const { harness } = transferToDistant();
+  expect(harness.waiting({ type: 'handOver', to: 'n3' })).toHaveLength(1);
 });
 
-test('with allowDistant, the target has a whole election timeout to win after the handover', () => {
-  const { harness, ref } = transferToDistant(true);
+test('a distant target has a whole election timeout to win after the handover', () => {
+  const { harness, ref } = transferToDistant();
   harness.pass(299, 1, ['n1']);
   expect(harness.outcome(ref)).toBeNull();
   harness.pass(2, 1, ['n1']);

@@ -42,9 +42,7 @@ export const isBackingOff = (s: LogState, now: number): boolean => now < (curren
 
 /** Starts or doubles the backoff, at the start of a campaign. The jitter adds up to as much again. */
 export function backOff(s: LogState, now: number): void {
-  const { tolerateLastingFaults, electionTimeoutMs } = s.settings;
-  if (!tolerateLastingFaults) return;
-
+  const { electionTimeoutMs } = s.settings;
   const last = currentBackoff(s, now);
   const baseMs = last === null ? 0 : Math.min(MAX_BACKOFF_MS, 2 * Math.max(last.baseMs, electionTimeoutMs.max));
   const jitterMs = baseMs === 0 ? 0 : below(s.random, baseMs + 1);

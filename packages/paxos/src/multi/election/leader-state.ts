@@ -11,8 +11,8 @@ import type { Question } from '../replication/reads.js';
 export interface LeaderFields {
   /** When a leader next sends heartbeats, or a candidate resends `prepare`. */
   heartbeatAt: number;
-  /** The pending leadership transfer and its deadline. With `allowDistant`, `round` is the one that the target must acknowledge. */
-  transfer: { readonly ref: Ref; readonly to: NodeId; readonly until: number; readonly round?: number } | null;
+  /** The pending leadership transfer and its deadline. `round` is the heartbeat round that the target must acknowledge. */
+  transfer: { readonly ref: Ref; readonly to: NodeId; readonly until: number; readonly round: number } | null;
   /** Pending commands, sorted by slot. After a step-down, they resolve with `unknown` at `proposalTimeoutAt`. */
   pendingProposals: Waiting[];
   proposalTimeoutAt: number | null;

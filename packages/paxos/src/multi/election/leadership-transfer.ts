@@ -23,7 +23,7 @@ import { campaign } from './phase1.js';
 type TransferRequest = Extract<MultiPaxosInput, { type: 'transfer' }>;
 
 /** Starts a transfer, or returns the reason for rejecting it. */
-export function transfer(s: LogState, { ref, to, allowDistant }: TransferRequest, now: number, out: Outputs): void {
+export function transfer(s: LogState, { ref, to }: TransferRequest, now: number, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const refuse = (reason: Refused['reason'], message: string): void => answer({ outcome: 'refused', reason, message });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
@@ -37,7 +37,8 @@ export function transfer(s: LogState, { ref, to, allowDistant }: TransferRequest
   }
 
   const until = now + electionTimeoutOf(s).max;
-  s.transfer = allowDistant ? { ref, to, until, round: s.leading!.quorumRound } : { ref, to, until };
+  // The round is fixed now, because a distant target never reaches one that faster voters keep advancing.
+  s.transfer = { ref, to, until, round: s.leading!.quorumRound };
   out.push({ type: 'event', event: { type: 'transfer', what: 'begun', to } });
 }
 
@@ -45,14 +46,14 @@ export function transfer(s: LogState, { ref, to, allowDistant }: TransferRequest
 export function followTransfer(s: LogState, now: number, out: Outputs): void {
   const { to, until, round } = s.transfer!;
   if (s.role === 'leader' && now < until) {
-    if (!isCaughtUp(s, to, round ?? s.leading!.quorumRound)) return;
+    if (!isCaughtUp(s, to, round)) return;
     const all = [...s.leading!.peers.keys()];
     send(s, all, { type: 'handOver', ballot: s.promised!, chosenIndex: s.chosenIndex, to }, out);
     out.push({ type: 'event', event: { type: 'transfer', what: 'asked', to } });
     becomeFollower(s, null, 'handed over', now, out);
 
     // A distant target needs two more round trips before this node hears that it leads.
-    if (round !== undefined) s.transfer = { ...s.transfer!, until: now + electionTimeoutOf(s).max };
+    s.transfer = { ...s.transfer!, until: now + electionTimeoutOf(s).max };
   } else if (s.leader === to) {
     end(s, { outcome: 'transferred', to }, out);
   } else if (s.leader !== null || now >= until) {

@@ -25,7 +25,7 @@ export interface StorageFields {
   persistedId: number;
   /** The estimated flush duration by which timeouts are extended, in ms. 0 while the disk is fast. */
   diskBackoffMs: number;
-  /** When the backoff expires. It is absent until there has been one, which keeps saved runs valid. */
+  /** When the backoff expires. It is absent until there has been one. */
   diskBackoffUntil?: number | null;
   compactionPoints: Mark[];
 
