@@ -20,7 +20,7 @@ import type {
   StoreUpdateOptions,
   StoreWriteOptions,
 } from '@dsys/quorum/service';
-import { ALIAS, CALLBACK, DRIVER_OPTIONS, type OptionTable, REAL_IO, SUPPLIED } from '@dsys/scenario-kit/option-table';
+import { CALLBACK, DRIVER_OPTIONS, type OptionTable, REAL_IO, SUPPLIED } from '@dsys/scenario-kit/option-table';
 
 const PERMANENT = { exempt: 'All members share it forever, so it is drawn once, from REPLICATION, PREFIX or MEMBER.' };
 const LOST = { exempt: 'It may lose acknowledged writes. The tests of membership faults draw it.' };
@@ -60,14 +60,6 @@ export const NODE: OptionTable<QuorumNodeOptions> = {
   seed: [1, 4_711],
   diskId: { exempt: 'Its default is not derived from the seed.' },
   incarnation: { exempt: 'It changes only with the disk, as in the scenarios that wipe disks.' },
-  ranges: ALIAS,
-  patienceMs: ALIAS,
-  compareMs: ALIAS,
-  handOffMs: ALIAS,
-  collectMs: ALIAS,
-  valueBytes: ALIAS,
-  siblings: ALIAS,
-  hints: ALIAS,
 };
 
 export const SERVICE: OptionTable<OpenQuorumOptions> = {
@@ -103,10 +95,9 @@ export const GET: OptionTable<GetOptions> = { r: [1, 2, 3], signal: SIGNAL };
 export const CHANGE: OptionTable<ChangeOptions> = {
   w: [1, 2, 3],
   sloppyQuorum: [true, true, false],
-  standIns: ALIAS,
   signal: SIGNAL,
 };
-export const PUT: OptionTable<PutOptions> = { ...CHANGE, context: SUPPLIED, timestampMs: [0, 4e12], timeMs: ALIAS };
+export const PUT: OptionTable<PutOptions> = { ...CHANGE, context: SUPPLIED, timestampMs: [0, 4e12] };
 export const LIST: OptionTable<ListOptions> = {
   prefix: ['', 'set/', 'unused/'],
   after: SUPPLIED,
@@ -116,7 +107,6 @@ export const LIST: OptionTable<ListOptions> = {
 export const CHANGE_MEMBERS: OptionTable<ChangeNodesOptions> = {
   lost: LOST,
   replacePending: [true, false],
-  instead: ALIAS,
   signal: SIGNAL,
 };
 

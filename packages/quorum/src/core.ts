@@ -32,7 +32,6 @@ import {
 } from './anti-entropy/anti-entropy.js';
 import { isBehindFence, maybeCollect, onCollect, onCollected } from './anti-entropy/tombstone-gc.js';
 import { VERSION } from './codec/limits.js';
-import { type StateInit, withAliases } from './deprecated-state.js';
 import { fingerprintState } from './fingerprint.js';
 import { readsVersion2, recordPeerVersion, withHeader } from './format-version.js';
 import type { MessageBody, MessageOf, QuorumMessage } from './message.js';
@@ -75,8 +74,8 @@ import type { QuorumTypes } from './types.js';
 export class QuorumCore implements CoreOf<QuorumTypes> {
   private readonly s: QuorumState;
 
-  constructor(state: StateInit) {
-    this.s = withAliases(state);
+  constructor(state: QuorumState) {
+    this.s = state;
   }
 
   step(input: Input<QuorumTypes>, now: number): Output<QuorumTypes>[] {

@@ -34,23 +34,3 @@ export type { FailureReason, LimitReason, QuorumAnswer, QuorumEvent, QuorumInput
 // Internal exports, which are not a stable API.
 
 export type { StoredTopology, TopologyMessage } from './topology/state.js';
-
-// Deprecated exports.
-
-export {
-  type Collected,
-  type CollectStep,
-  type KeyRange,
-  type Memory,
-  type MergingRule,
-  OtherRing,
-  type Place,
-  type PlacedRange,
-  type PlacedSum,
-  type QuorumWords,
-  type Rule,
-  type Said,
-  type Stamp,
-  type Ticket,
-  WrongStoreBackup,
-} from './deprecated.js';

@@ -47,8 +47,6 @@ export type RefusalReason = 'full' | 'quota' | 'siblings' | 'size' | 'entries' |
 /** A message between two nodes, with the sender's `RingPosition`. */
 export type QuorumMessage = MessageBody & {
   readonly at: RingPosition;
-  /** @deprecated A message is in format version 2 if `at` has a `diskId`. */
-  readonly version?: number;
   /** The highest format version that the sender reads. It defaults to the version of the message. */
   readonly reads?: number;
 };

@@ -9,9 +9,9 @@
  *     write ──W──► replica ──A──► enough responses: the write is acknowledged
  *                                 read, t later ──R──► replica ──S──► the R fastest responses count
  */
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, unit } from '@dsys/core';
-import { withOptions } from './configuration/option-names.js';
+import { checkOptions } from './configuration/option-names.js';
 
 /**
  * One component of a mixture distribution of latencies, in milliseconds. `share` is its weight relative to the other
@@ -104,22 +104,16 @@ export interface Staleness {
  * ```
  */
 export function pbs(options: PbsOptions): Staleness {
-  return withOptions('pbs', options, OPTION_NAMES, estimate);
-}
-
-const OPTION_NAMES: OptionNames<PbsOptions> = {
-  n: true,
-  r: true,
-  w: true,
-  latencies: true,
-  runs: true,
-  seed: true,
-  onProgress: true,
-  signal: true,
-};
-
-function estimate(options: PbsOptions): Staleness {
-  const { n, r, w, latencies, runs = 100_000, seed = 0, onProgress, signal } = options;
+  const {
+    n,
+    r,
+    w,
+    latencies,
+    runs = 100_000,
+    seed = 0,
+    onProgress,
+    signal,
+  } = checkOptions('pbs', options, OPTION_NAMES);
   checkInteger('n', n, 1, 32);
   checkInteger('r', r, 1, n);
   checkInteger('w', w, 1, n);
@@ -156,6 +150,17 @@ function estimate(options: PbsOptions): Staleness {
     writeMs: (share) => quantile(writes, share),
   };
 }
+
+const OPTION_NAMES: OptionNames<PbsOptions> = {
+  n: true,
+  r: true,
+  w: true,
+  latencies: true,
+  runs: true,
+  seed: true,
+  onProgress: true,
+  signal: true,
+};
 
 const RUNS_PER_REPORT = 10_000;
 
@@ -237,6 +242,7 @@ function countUpTo(sorted: Float64Array, limit: number): number {
 
 function checkLatencies(latencies: Latencies): Latencies {
   if (typeof latencies !== 'object' || latencies === null) throw wrongType('latencies', '{ w, a, r, s }', latencies);
+  resolveOptions('latencies', latencies, { w: true, a: true, r: true, s: true });
   for (const name of ['w', 'a', 'r', 's'] as const) {
     const option = `latencies.${name}`;
     const parts = latencies[name];
@@ -253,10 +259,13 @@ function checkPart(option: string, part: LatencyPart): void {
   checkPositive(`${option}.share`, part.share);
   switch (part.kind) {
     case 'constant':
+      resolveOptions(option, part, { share: true, kind: true, ms: true });
       return checkNumber(`${option}.ms`, part.ms, 0);
     case 'exponential':
+      resolveOptions(option, part, { share: true, kind: true, rate: true });
       return checkPositive(`${option}.rate`, part.rate);
     case 'pareto':
+      resolveOptions(option, part, { share: true, kind: true, min: true, shape: true });
       checkPositive(`${option}.min`, part.min);
       return checkPositive(`${option}.shape`, part.shape);
     default:

@@ -1,6 +1,7 @@
 import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
-import { checkCluster, type QuorumCluster, resolveCluster } from './configuration/cluster.js';
+import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from './configuration/cluster.js';
+import { checkOptions } from './configuration/option-names.js';
 import type { QuorumCore } from './core.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { recovering } from './storage/recover.js';
@@ -20,7 +21,7 @@ import type { QuorumTypes } from './types.js';
  * ```
  */
 export function quorum(of: QuorumCluster): Protocol<QuorumTypes> {
-  return resolveCluster('quorum', of, (cluster) => quorumOf(cluster, CODEC));
+  return quorumOf(checkOptions('quorum', of, CLUSTER_OPTION_NAMES), CODEC);
 }
 
 /**

@@ -9,7 +9,6 @@ import { cloneTree, type Tree } from './anti-entropy/merkle-tree.js';
 import type { AntiEntropyFields } from './anti-entropy/state.js';
 import type { Placement } from './configuration/cluster.js';
 import type { Settings } from './configuration/options.js';
-import type { DeprecatedFields } from './deprecated-state.js';
 import type { FormatVersionFields } from './format-version.js';
 import type { MessageBody } from './message.js';
 import type { RingPosition } from './rebalancing/ring-transition.js';
@@ -20,8 +19,8 @@ import type { StorageFields } from './storage/state.js';
 import { cloneControl, type TopologyFields } from './topology/state.js';
 import type { QuorumTypes } from './types.js';
 
-/** The fields of a node's state, in one flat object for speed. Records and requests are immutable. */
-export interface QuorumFields
+/** A node's state, in one flat object for speed. Records and requests are immutable. */
+export interface QuorumState
   extends ReplicationFields,
     AntiEntropyFields,
     StorageFields,
@@ -48,9 +47,6 @@ export interface QuorumFields
   readonly suspected: Set<NodeId>;
 }
 
-/** The state of a node, with the deprecated names of its fields. */
-export interface QuorumState extends QuorumFields, DeprecatedFields {}
-
 /**
  * The outputs of one step, before the `RingPosition` is added to their messages. Frequent messages are created with
  * that field (`at`) already set, because adding a property to an existing object is ten times slower.
@@ -60,7 +56,7 @@ export type Outputs = Output<
 >[];
 
 /** Returns a copy of the state that shares only immutable parts. */
-export const cloneState = (s: QuorumFields): QuorumFields => ({
+export const cloneState = (s: QuorumState): QuorumState => ({
   ...s,
   random: { ...s.random },
   control: cloneControl(s.control),

@@ -2,15 +2,7 @@
  * The remote client. It sends each request to the node that last responded, and fails over to the next node. A write
  * that may have reached a node is never retried, because it would become its own sibling, or count twice in a counter.
  */
-import {
-  BrandedError,
-  isDecodeError,
-  isUint8Array,
-  type OptionNames,
-  outOfRange,
-  resolveOptions,
-  wrongType,
-} from '@dsys/codec';
+import { BrandedError, isDecodeError, isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import {
   type AttemptResult,
@@ -31,7 +23,7 @@ import type { ClientTelemetryOptions, MonitoredClient } from '@dsys/core/service
 import * as shared from '@dsys/core/service/internal';
 import { MAX_COPIES, MAX_KEY_BYTES, MAX_PAGE_KEYS, VERSION } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
-import { withOptions } from '../configuration/option-names.js';
+import { checkOptions } from '../configuration/option-names.js';
 import type { CrdtType } from '../configuration/prefix-config.js';
 import {
   counterOf,
@@ -47,6 +39,7 @@ import {
   GET_OPTION_NAMES,
   type GetOptions,
   type GetResult,
+  LIST_OPTION_NAMES,
   type ListOptions,
   type ListResult,
   type PutOptions,
@@ -106,8 +99,6 @@ export interface StoreClientOptions extends ClientTelemetryOptions {
    * @defaultValue 10,000
    */
   readonly timeoutMs?: number;
-  /** @deprecated Use `timeoutMs`. */
-  readonly tryMs?: number;
   /**
    * Timeout of one attempt on one node, in milliseconds. It should exceed the nodes' `requestTimeoutMs`. An attempt
    * gets more time if its request is large, and while a large reply is arriving.
@@ -115,8 +106,6 @@ export interface StoreClientOptions extends ClientTelemetryOptions {
    * @defaultValue 4,000
    */
   readonly attemptTimeoutMs?: number;
-  /** @deprecated Use `attemptTimeoutMs`. */
-  readonly patienceMs?: number;
   /**
    * Source of time and timers.
    *
@@ -147,15 +136,11 @@ export interface QuorumClient extends MonitoredClient {
   /** Reads a key. Concurrent writes are returned as several values (siblings). */
   get(key: string, options?: GetOptions): Promise<ClientResult<GetResult>>;
   /** Writes a value. Under `last-write-wins`, the coordinating node assigns the timestamp. */
-  put(
-    key: string,
-    value: Uint8Array,
-    options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>,
-  ): Promise<ClientResult<PutResult>>;
+  put(key: string, value: Uint8Array, options?: Omit<PutOptions, 'timestampMs'>): Promise<ClientResult<PutResult>>;
   /**
    * Deletes a key. Under `siblings`, pass the `context` of a read: only the values that the read returned are deleted.
    */
-  delete(key: string, options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>): Promise<ClientResult<PutResult>>;
+  delete(key: string, options?: Omit<PutOptions, 'timestampMs'>): Promise<ClientResult<PutResult>>;
   /**
    * Lists one page of the keys of the whole store. While a member runs a release without key listings, the outcome is
    * `unavailable`, with the reason `upgrade-required`.
@@ -176,12 +161,6 @@ export interface QuorumClient extends MonitoredClient {
   getSet(key: string): ClientHandle<QuorumSet>;
   /** Returns a handle for the map at `key`. The key's prefix must have the rule `map`. */
   getMap(key: string): ClientHandle<QuorumMap>;
-  /** @deprecated Use {@link QuorumClient.getCounter}. */
-  counterAt(key: string): ClientHandle<QuorumCounter>;
-  /** @deprecated Use {@link QuorumClient.getSet}. */
-  setAt(key: string): ClientHandle<QuorumSet>;
-  /** @deprecated Use {@link QuorumClient.getMap}. */
-  mapAt(key: string): ClientHandle<QuorumMap>;
   /** Aborts all requests and closes the transport. Writes in flight may resolve to `unknown`. */
   close(): void;
   /** Calls `close()`, for `await using`. */
@@ -214,7 +193,7 @@ type Exchange = Exclude<Attempt, { type: 'answered' }> | { readonly type: 'answe
  * ```
  */
 export function openStore(options: StoreClientOptions): QuorumClient {
-  return withOptions('openStore', options, OPTION_NAMES, (resolved) => openStoreWith(CLIENT_CODEC, resolved));
+  return openStoreWith(CLIENT_CODEC, checkOptions('openStore', options, OPTION_NAMES));
 }
 
 const OPTION_NAMES: OptionNames<StoreClientOptions> = {
@@ -224,15 +203,13 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
   fetch: true,
   transport: true,
   timeoutMs: true,
-  tryMs: 'timeoutMs',
   attemptTimeoutMs: true,
-  patienceMs: 'attemptTimeoutMs',
   clock: true,
   log: true,
   metrics: true,
 };
 
-/** Like `openStore`, with the wire format of a given release. The option names must already be resolved. */
+/** Like `openStore`, with the wire format of a given release. The option names must already be checked. */
 export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): QuorumClient {
   const { nodes, tls, headers, fetch, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs })) {
@@ -410,39 +387,28 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
     return closing.signal.aborted ? 'the client is closed' : `the request timed out after ${timeoutMs} ms`;
   }
 
-  const read = (key: string, rule: CrdtType | null, given: GetOptions = {}) =>
-    withOptions('QuorumClient.get', given, GET_OPTION_NAMES, ({ r, signal }) =>
-      request({ type: 'read', key, rule, count: countOf('r', r) }, signal),
-    );
+  function read(key: string, rule: CrdtType | null, given: GetOptions = {}): Promise<StoreAnswer | Unanswered> {
+    const { r, signal } = checkOptions('QuorumClient.get', given, GET_OPTION_NAMES);
+    return request({ type: 'read', key, rule, count: countOf('r', r) }, signal);
+  }
 
-  const write = (
+  function write(
     key: string,
     rule: CrdtType | null,
     value: Uint8Array | null,
-    given: Omit<PutOptions, 'timestampMs' | 'timeMs'> = {},
-  ) =>
-    withOptions(
-      'QuorumClient.put',
-      given,
-      WRITE_OPTION_NAMES,
-      ({ w, sloppyQuorum = false, context = null, signal }) => {
-        if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
-        if (context !== null && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
+    given: Omit<PutOptions, 'timestampMs'> = {},
+  ): Promise<PutResult> {
+    checkOptions('QuorumClient.put', given, WRITE_OPTION_NAMES);
+    const { w, sloppyQuorum = false, context = null, signal } = given;
+    if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
+    if (context !== null && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
 
-        return request(
-          {
-            type: 'write',
-            key,
-            rule,
-            count: countOf('w', w),
-            standIns: sloppyQuorum,
-            value: value && deadlines.retain(value),
-            context,
-          },
-          signal,
-        ) as Promise<PutResult>;
-      },
-    );
+    const count = countOf('w', w);
+    return request(
+      { type: 'write', key, rule, count, standIns: sloppyQuorum, value: value && deadlines.retain(value), context },
+      signal,
+    ) as Promise<PutResult>;
+  }
 
   const partsOf = (key: string, rule: CrdtType): Parts => {
     checkText('key', key, MAX_KEY_BYTES);
@@ -452,10 +418,6 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
       wallNow: () => Math.floor(clock.wallNow?.() ?? Date.now()),
     };
   };
-
-  const getCounter = (key: string) => counterOf(partsOf(key, 'counter'));
-  const getSet = (key: string) => setOf(partsOf(key, 'set'));
-  const getMap = (key: string) => mapOf(partsOf(key, 'map'));
 
   const close = (): void => {
     monitor.close();
@@ -473,12 +435,9 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
     },
     delete: async (key, given) => write(key, null, null, given),
     list: async (given = {}) => (await request(listRequestOf(given), given.signal)) as ListResult,
-    getCounter,
-    getSet,
-    getMap,
-    counterAt: getCounter,
-    setAt: getSet,
-    mapAt: getMap,
+    getCounter: (key) => counterOf(partsOf(key, 'counter')),
+    getSet: (key) => setOf(partsOf(key, 'set')),
+    getMap: (key) => mapOf(partsOf(key, 'map')),
     close,
     [Symbol.asyncDispose]: async () => close(),
   };
@@ -533,11 +492,8 @@ function describeFailure(attempt: Exchange): string {
   }
 }
 
-const LIST_OPTION_NAMES: OptionNames<ListOptions> = { prefix: true, after: true, limit: true, signal: true };
-
 function listRequestOf(options: ListOptions): ListRequest {
-  const resolved = resolveOptions('QuorumClient.list', options, LIST_OPTION_NAMES);
-  const { prefix = '', after = null, limit = 100 } = resolved;
+  const { prefix = '', after = null, limit = 100 } = checkOptions('QuorumClient.list', options, LIST_OPTION_NAMES);
   if (prefix !== '') checkText('prefix', prefix, MAX_KEY_BYTES);
   if (after !== null) checkText('after', after, MAX_KEY_BYTES);
   return { type: 'list', prefix, after, limit: checkInteger('limit', limit, 1, MAX_PAGE_KEYS) };

@@ -7,7 +7,3 @@
 export { openStore, type QuorumClient, RequestRefused, type StoreClientOptions } from './client.js';
 export { clientAdapter } from './handler.js';
 export type { ClientHandle, ClientResult } from './results.js';
-
-// Deprecated exports.
-
-export { forClients, type StoreClient } from './deprecated.js';

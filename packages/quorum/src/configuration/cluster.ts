@@ -6,7 +6,7 @@
  *     key ──► ring ──► n2 n5 n1            │ n4 n3
  *                      preference list (N) │ fallback nodes, in order
  */
-import { type OptionNames, outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { xxh64 } from '@dsys/hash';
 import { Ring } from '@dsys/hashring/lean';
@@ -14,7 +14,7 @@ import { checkNodeId, type NodeId } from '@dsys/transport';
 import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from '../codec/limits.js';
 import { SHARDS, shardOf } from '../storage/shards.js';
 import { checkText } from './check-text.js';
-import { withOptions } from './option-names.js';
+import { checkOptions } from './option-names.js';
 import {
   type ConflictPolicy,
   checkCopies,
@@ -78,14 +78,6 @@ export interface QuorumCluster {
    * @defaultValue `siblings` for all keys
    */
   readonly prefixes?: Readonly<Record<string, ConflictPolicy | PrefixConfig>>;
-  /** @deprecated Use `prefixes`. */
-  readonly ranges?: Readonly<
-    Record<
-      string,
-      | Exclude<ConflictPolicy, 'last-write-wins'>
-      | { readonly rule?: Exclude<ConflictPolicy, 'last-write-wins'>; readonly n?: number }
-    >
-  >;
 }
 
 /** All options of `QuorumCluster`. */
@@ -94,15 +86,9 @@ export const CLUSTER_OPTION_NAMES: OptionNames<QuorumCluster> = {
   nodes: true,
   n: true,
   prefixes: true,
-  ranges: 'prefixes',
 };
 
-/** Checks the option names of a cluster configuration, and calls `use` with the current names. */
-export const resolveCluster = <Result>(
-  caller: string,
-  given: QuorumCluster,
-  use: (cluster: QuorumCluster) => Result,
-): Result => withOptions(caller, given, CLUSTER_OPTION_NAMES, use);
+const MEMBER_OPTION_NAMES: OptionNames<QuorumMember> = { id: true, zone: true, weight: true, address: true, url: true };
 
 /** One version of the ring. Each membership change creates the next version. */
 export interface RingPlan {
@@ -141,10 +127,9 @@ export const MAX_WEIGHT = 1_000_000;
  * option.
  */
 export function checkCluster(of: QuorumCluster): Placement {
-  const { cluster, nodes, prefixes = {} } = requireOptions(of);
+  const { cluster, nodes, n: copies = 3, prefixes = {} } = of;
   checkText('cluster', cluster, MAX_CLUSTER_BYTES);
   const members = checkMembers(nodes);
-  const { n: copies = 3 } = of;
   checkCopies('n', copies, MAX_COPIES);
   const sorted = rangesOf(prefixes, copies);
   const rules = rulesOf({ copies, ranges: sorted });
@@ -296,7 +281,7 @@ function checkMember(member: QuorumMember, i: number): QuorumMember {
   const option = `nodes[${i}]`;
   if (typeof member !== 'object' || member === null) throw wrongType(option, '{ id }', member);
 
-  const { id, zone, weight, address, url } = member;
+  const { id, zone, weight, address, url } = checkOptions(option, member, MEMBER_OPTION_NAMES);
   checkNodeId(`${option}.id`, id);
   if (zone !== undefined) checkText(`${option}.zone`, zone, MAX_KEY_BYTES);
   if (weight !== undefined && typeof weight !== 'number') throw wrongType(`${option}.weight`, 'a number', weight);

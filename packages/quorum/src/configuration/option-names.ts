@@ -1,5 +1,5 @@
-/** Resolves deprecated option names at the public entry points. */
-import { type OptionNames, resolveOptions } from '@dsys/codec';
+/** Rejects unknown options, with suggestions for the names that other Dynamo-style stores use. */
+import { type OptionNames, resolveOptions, type UnknownOptionPolicy } from '@dsys/codec';
 
 /** Likely mistakes that do not resemble the correct option name. */
 const SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -13,45 +13,24 @@ const SUGGESTIONS: Readonly<Record<string, string>> = {
   name: 'cluster',
   members: 'nodes',
   peers: 'nodes',
+  ranges: 'prefixes',
   hintedHandoff: 'sloppyQuorum',
   vectorClock: 'context',
 };
 
-/**
- * Maps deprecated option names to current ones, warns about unknown names, and calls `use` with the result.
- * If `use` rejects an option, the message has the current name, but `error.option` has the name that the caller wrote,
- * because programs compare it.
- */
-export function withOptions<T extends object, Result>(
-  caller: string,
-  given: T,
-  names: NoInfer<OptionNames<T>>,
-  use: (options: T) => Result,
-): Result {
-  const options = resolveOptions(caller, given, names, { suggestions: suggestionsFor(names) });
-  try {
-    return use(options);
-  } catch (error) {
-    const { option } = error as { option?: unknown };
-    for (const [old, current] of Object.entries(names)) {
-      if (typeof current !== 'string' || given[old as keyof T] === undefined || typeof option !== 'string') continue;
-      if (option === current || option.startsWith(`${current}[`)) {
-        Object.assign(error as Error, { option: old + option.slice(current.length) });
-      }
-    }
-    throw error;
-  }
-}
+/** Returns `given`. Throws a `RangeError` if it has an option that `names` lacks. */
+export const checkOptions = <T extends object>(caller: string, given: T, names: NoInfer<OptionNames<T>>): T =>
+  resolveOptions(caller, given, names, policyFor(names));
 
-/** Cached per table, because every request resolves its options. */
-const APPLICABLE: WeakMap<object, Record<string, string>> = /* @__PURE__ */ new WeakMap();
+/** Cached per table, because every request checks its options. */
+const POLICIES: WeakMap<object, UnknownOptionPolicy> = /* @__PURE__ */ new WeakMap();
 
-/** Returns the suggestions that name an option of this table. */
-function suggestionsFor(names: object): Record<string, string> {
-  let suggestions = APPLICABLE.get(names);
-  if (suggestions === undefined) {
-    suggestions = Object.fromEntries(Object.entries(SUGGESTIONS).filter(([, name]) => name in names));
-    APPLICABLE.set(names, suggestions);
+/** Returns a policy with the suggestions that name an option of this table. */
+function policyFor(names: object): UnknownOptionPolicy {
+  let policy = POLICIES.get(names);
+  if (policy === undefined) {
+    policy = { suggestions: Object.fromEntries(Object.entries(SUGGESTIONS).filter(([, name]) => name in names)) };
+    POLICIES.set(names, policy);
   }
-  return suggestions;
+  return policy;
 }

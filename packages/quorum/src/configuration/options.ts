@@ -1,7 +1,7 @@
 import type { OptionNames } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { MAX_COPIES, MAX_SIBLINGS, MAX_VALUE_BYTES } from '../codec/limits.js';
-import { withOptions } from './option-names.js';
+import { checkOptions } from './option-names.js';
 
 /** Settings of one node. */
 export interface QuorumOptions {
@@ -84,20 +84,6 @@ export interface QuorumOptions {
    * @defaultValue 4 MiB
    */
   readonly compactAfterBytes?: number;
-  /** @deprecated Use `requestTimeoutMs`. */
-  readonly patienceMs?: number;
-  /** @deprecated Use `antiEntropyIntervalMs`. */
-  readonly compareMs?: number;
-  /** @deprecated Use `handoffIntervalMs`. */
-  readonly handOffMs?: number;
-  /** @deprecated Use `tombstoneGcIntervalMs`. */
-  readonly collectMs?: number;
-  /** @deprecated Use `maxValueBytes`. */
-  readonly valueBytes?: number;
-  /** @deprecated Use `maxSiblings`. */
-  readonly siblings?: number;
-  /** @deprecated Use `maxHints`. */
-  readonly hints?: number;
 }
 
 /** All options of `QuorumOptions`. */
@@ -114,19 +100,10 @@ export const QUORUM_OPTION_NAMES: OptionNames<QuorumOptions> = {
   maxSiblings: true,
   maxHints: true,
   compactAfterBytes: true,
-  patienceMs: 'requestTimeoutMs',
-  compareMs: 'antiEntropyIntervalMs',
-  handOffMs: 'handoffIntervalMs',
-  collectMs: 'tombstoneGcIntervalMs',
-  valueBytes: 'maxValueBytes',
-  siblings: 'maxSiblings',
-  hints: 'maxHints',
 };
 
-/** A node's settings, with defaults applied and without deprecated names. */
-export type Settings = Required<
-  Omit<QuorumOptions, 'patienceMs' | 'compareMs' | 'handOffMs' | 'collectMs' | 'valueBytes' | 'siblings' | 'hints'>
->;
+/** A node's settings, with defaults applied. */
+export type Settings = Required<QuorumOptions>;
 
 /** One day, so that sums of times stay far below 2^53. */
 const MAX_MS = 86_400_000;
@@ -163,9 +140,9 @@ const RANGES: Readonly<Record<keyof Settings, readonly [least: number, most: num
 
 /** Validates the settings and applies the defaults. Throws a `RangeError` or `TypeError` that names the option. */
 export const withDefaults = (options: QuorumOptions): Settings =>
-  withOptions('quorum', options, QUORUM_OPTION_NAMES, settingsOf);
+  settingsOf(checkOptions('quorum', options, QUORUM_OPTION_NAMES));
 
-/** Like `withDefaults`, for options whose names are already resolved. Ignores other properties. */
+/** Like `withDefaults`, for options whose names are already checked. Ignores other properties. */
 export function settingsOf(given: QuorumOptions): Settings {
   const all = { ...DEFAULTS };
   for (const name of Object.keys(DEFAULTS) as (keyof Settings)[]) {

@@ -1,15 +1,16 @@
 /** Per-prefix configuration. The longest matching prefix determines a key's conflict policy and replication factor. */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { MAX_COPIES, MAX_KEY_BYTES } from '../codec/limits.js';
 import { checkText } from './check-text.js';
 import type { Placement, QuorumCluster } from './cluster.js';
+import { checkOptions } from './option-names.js';
 
 /**
  * How concurrent writes to a key are resolved.
  *
  * - `siblings`: all values are kept until a client that has read them replaces them.
- * - `last-write-wins`: the write with the highest timestamp is kept, and the others are discarded. `newest` is its
- *   deprecated name.
+ * - `last-write-wins`: the write with the highest timestamp is kept, and the others are discarded. `newest` is a
+ *   synonym, and the spelling in logs and backups.
  * - `linearizable`: the key behaves like a single copy. Every request needs a majority of its replicas.
  * - `counter`, `set`, `map`: the value is a CRDT, and concurrent updates are merged.
  */
@@ -47,6 +48,7 @@ export type ResolvedPrefixConfig = readonly [
   copies?: number,
 ];
 
+const PREFIX_OPTION_NAMES: OptionNames<PrefixConfig> = { rule: true, n: true };
 const MERGING: readonly Rule[] = ['counter', 'set', 'map'];
 const RULES: readonly ConflictPolicy[] = ['siblings', 'last-write-wins', 'newest', 'linearizable', ...MERGING];
 
@@ -107,9 +109,7 @@ function checkRange(prefix: string, range: ConflictPolicy | PrefixConfig, copies
   if (prefix !== '') checkText('prefixes', prefix, MAX_KEY_BYTES);
   const option = optionOf(prefix);
   if (typeof range !== 'object' || range === null) return [prefix, checkRule(option, range)];
-  const { rule: policy = 'siblings', n = copies, ...others } = range;
-  // Prefixes cannot change after bootstrap, so a misspelled field could never be corrected.
-  if (Object.keys(others).length > 0) throw outOfRange(option, '{ rule?, n? }', Object.keys(others).join());
+  const { rule: policy = 'siblings', n = copies } = checkOptions(option, range, PREFIX_OPTION_NAMES);
   const rule = checkRule(`${option}.rule`, policy);
   checkCopies(`${option}.n`, n, MAX_COPIES);
   return n === copies ? [prefix, rule] : [prefix, rule, n];

@@ -1,7 +1,8 @@
 /** Client handles for the CRDTs: counters, sets and maps. */
-import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
+import { checkOptions } from '../configuration/option-names.js';
 import {
   amountEntry,
   countIn,
@@ -16,7 +17,7 @@ import type { QuorumAnswer } from '../types.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
 
 /** Options of a CRDT update. See {@link PutOptions}. */
-export type ChangeOptions = Pick<PutOptions, 'w' | 'sloppyQuorum' | 'standIns' | 'signal'>;
+export type ChangeOptions = Pick<PutOptions, 'w' | 'sloppyQuorum' | 'signal'>;
 /** Options of a CRDT read. See {@link GetOptions}. */
 export type ReadOptions = GetOptions;
 /** Result of a CRDT read. On success it includes the fields of `What`. */
@@ -73,15 +74,16 @@ export const counterOf = (parts: Parts): QuorumCounter => ({
     if (!Number.isInteger(amount) || Math.abs(amount) > MAX_INCREMENT) {
       throw outOfRange('amount', 'an integer between -2^40 and 2^40', amount);
     }
-    return parts.change(encodePut(amountEntry(amount)), only(options));
+    return parts.change(encodePut(amountEntry(amount)), checkChangeOptions(options));
   },
   read: (options) => readAs(parts, options, (entries) => ({ count: countIn(entries) })),
 });
 
 /** Creates a set handle. */
 export const setOf = (parts: Parts): QuorumSet => ({
-  add: async (element, options) => parts.change(encodePut(checkBytes('element', element)), only(options)),
-  remove: async (element, options) => parts.change(encodeRemove(checkBytes('element', element)), only(options)),
+  add: async (element, options) => parts.change(encodePut(checkBytes('element', element)), checkChangeOptions(options)),
+  remove: async (element, options) =>
+    parts.change(encodeRemove(checkBytes('element', element)), checkChangeOptions(options)),
   read: (options) =>
     readAs(parts, options, (entries) => ({ elements: elementsIn(entries).map((each) => new Uint8Array(each)) })),
 });
@@ -91,11 +93,11 @@ export const mapOf = (parts: Parts): QuorumMap => ({
   async set(name, value, options) {
     checkText('name', name, MAX_KEY_BYTES);
     const entry = fieldEntry({ name, timeMs: Math.max(0, parts.wallNow()), value: checkBytes('value', value) });
-    return parts.change(encodePut(entry), only(options));
+    return parts.change(encodePut(entry), checkChangeOptions(options));
   },
   async remove(name, options) {
     checkText('name', name, MAX_KEY_BYTES);
-    return parts.change(encodeRemove(fieldName(name)), only(options));
+    return parts.change(encodeRemove(fieldName(name)), checkChangeOptions(options));
   },
   read: (options) =>
     readAs(parts, options, (entries) => ({
@@ -112,26 +114,11 @@ async function readAs<What>(
   return answer.outcome === 'found' ? { outcome: 'found', ...found(answer.values) } : answer;
 }
 
-/** Selects the options that apply to a CRDT update, which has no context or timestamp. */
-function only(options: ChangeOptions = {}): PutOptions {
-  resolveOptions('CRDT update', options, CHANGE_OPTION_NAMES);
-  // Both the current and the deprecated option name are passed on, so that a validation error reports the one that the
-  // caller wrote.
-  const { w, sloppyQuorum, standIns, signal } = options;
-  return {
-    ...(w !== undefined && { w }),
-    ...(sloppyQuorum !== undefined && { sloppyQuorum }),
-    ...(standIns !== undefined && { standIns }),
-    ...(signal && { signal }),
-  };
-}
+const CHANGE_OPTION_NAMES: OptionNames<ChangeOptions> = { w: true, sloppyQuorum: true, signal: true };
 
-const CHANGE_OPTION_NAMES: OptionNames<ChangeOptions> = {
-  w: true,
-  sloppyQuorum: true,
-  standIns: 'sloppyQuorum',
-  signal: true,
-};
+/** Rejects the other options of a write, because a CRDT update has no context or timestamp. */
+const checkChangeOptions = (options: ChangeOptions = {}): ChangeOptions =>
+  checkOptions('CRDT update', options, CHANGE_OPTION_NAMES);
 
 function checkBytes(option: string, bytes: Uint8Array): Uint8Array {
   if (!isUint8Array(bytes)) throw wrongType(option, 'a Uint8Array', bytes);

@@ -28,7 +28,3 @@ export type {
 export { type RestoreTarget, restoreStore } from './restore.js';
 export type { QuorumNodeOptions } from './startup.js';
 export type { QuorumStatus, RingStatus } from './status.js';
-
-// Deprecated exports.
-
-export { foundStore, type StoreFounder } from './deprecated.js';

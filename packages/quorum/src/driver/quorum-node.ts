@@ -1,5 +1,6 @@
 import { isUint8Array, wrongType } from '@dsys/codec';
 import {
+  CALL_OPTION_NAMES,
   type CallOptions,
   type Clock,
   type Driver,
@@ -11,6 +12,7 @@ import { encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
 import type { QuorumMember } from '../configuration/cluster.js';
+import { checkOptions } from '../configuration/option-names.js';
 import type { ConflictPolicy, CrdtType, PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
 import { isServing, REST } from '../rebalancing/ring-transition.js';
@@ -51,12 +53,8 @@ export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event
    * refilled.
    */
   readonly dataLoss: Omit<Extract<QuorumEvent, { type: 'forgot' }>, 'type'> & { readonly type: 'dataLoss' };
-  /** @deprecated Use `dataLoss`. */
-  readonly forgot: Extract<QuorumEvent, { type: 'forgot' }>;
   /** This node has reached the next step of a membership change. */
   readonly ringChange: Omit<Extract<QuorumEvent, { type: 'ring' }>, 'type'> & { readonly type: 'ringChange' };
-  /** @deprecated Use `ringChange`. */
-  readonly ring: Extract<QuorumEvent, { type: 'ring' }>;
   /**
    * Two clusters with the same name have met, and ignore each other. While a member runs an older release, it can also
    * mean that two changes conflict: then call {@link QuorumNode.changeMembers} with `replacePending`.
@@ -64,8 +62,6 @@ export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event
   readonly membershipConflict: Omit<Extract<QuorumEvent, { type: 'conflict' }>, 'type'> & {
     readonly type: 'membershipConflict';
   };
-  /** @deprecated Use `membershipConflict`. */
-  readonly conflict: Extract<QuorumEvent, { type: 'conflict' }>;
   /** The node has left the cluster. It no longer serves requests and can be closed. */
   readonly left: Extract<QuorumEvent, { type: 'left' }>;
 }
@@ -226,21 +222,6 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
     return mapOf(this.partsOf(key, 'map'));
   }
 
-  /** @deprecated Use {@link QuorumNode.getCounter}. */
-  counterAt(key: string): QuorumCounter {
-    return this.getCounter(key);
-  }
-
-  /** @deprecated Use {@link QuorumNode.getSet}. */
-  setAt(key: string): QuorumSet {
-    return this.getSet(key);
-  }
-
-  /** @deprecated Use {@link QuorumNode.getMap}. */
-  mapAt(key: string): QuorumMap {
-    return this.getMap(key);
-  }
-
   /**
    * Iterates over the keys on this node, in no particular order, skipping tombstones. To list the whole store, use
    * {@link QuorumNode.list}. A key that is added or deleted during the iteration may or may not appear.
@@ -286,6 +267,7 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
     config: ConflictPolicy | PrefixConfig,
     options: CallOptions = {},
   ): Promise<AddPrefixResult> {
+    checkOptions('QuorumNode.addPrefix', options, CALL_OPTION_NAMES);
     const range = checkPrefix(this.core.state, prefix, config);
     if (range === null) return { outcome: 'changed' };
     return (await this.driver.ask((ref) => ({ type: 'addPrefix', ref, range }), asked(options))) as AddPrefixResult;
@@ -305,11 +287,6 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
     const checked = checkChange(this.core.state, nodes, options);
     const answer = await this.driver.ask((ref) => ({ type: 'changeNodes', ref, ...checked }), asked(options));
     return answer as ChangeNodesResult;
-  }
-
-  /** @deprecated Use {@link QuorumNode.changeMembers}. */
-  changeNodes(nodes: readonly QuorumMember[], options: ChangeNodesOptions = {}): Promise<ChangeNodesResult> {
-    return this.changeMembers(nodes, options);
   }
 
   /**

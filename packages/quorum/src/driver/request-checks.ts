@@ -1,12 +1,12 @@
 /** Validates the arguments of a `QuorumNode`'s requests, and converts them to the fields of the core's inputs. */
-import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { checkNodeId } from '@dsys/transport';
 import { decodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
 import { type QuorumMember, ringAfter } from '../configuration/cluster.js';
-import { withOptions } from '../configuration/option-names.js';
+import { checkOptions } from '../configuration/option-names.js';
 import {
   type ConflictPolicy,
   type CrdtType,
@@ -25,18 +25,14 @@ import {
   type ChangeNodesOptions,
   GET_OPTION_NAMES,
   type GetOptions,
+  LIST_OPTION_NAMES,
   type ListOptions,
   type PutOptions,
   WRITE_OPTION_NAMES,
 } from './requests.js';
 
-const PUT_OPTION_NAMES: OptionNames<PutOptions> = { ...WRITE_OPTION_NAMES, timestampMs: true, timeMs: 'timestampMs' };
-const CHANGE_OPTION_NAMES: OptionNames<ChangeNodesOptions> = {
-  lost: true,
-  replacePending: true,
-  instead: 'replacePending',
-  signal: true,
-};
+const PUT_OPTION_NAMES: OptionNames<PutOptions> = { ...WRITE_OPTION_NAMES, timestampMs: true };
+const CHANGE_OPTION_NAMES: OptionNames<ChangeNodesOptions> = { lost: true, replacePending: true, signal: true };
 
 /** The maximum value of a `Date`. Retried writes can still increment a timestamp beyond it. */
 const LAST_DATE_MS = 8_640_000_000_000_000;
@@ -58,7 +54,7 @@ export function checkKey(state: QuorumState, key: string, expected: CrdtType | n
 
 /** Returns `r`. */
 export const checkGet = (state: QuorumState, key: string, options: GetOptions): number =>
-  withOptions('QuorumNode.get', options, GET_OPTION_NAMES, ({ r }) => countOf(state, 'r', key, r));
+  countOf(state, 'r', key, checkOptions('QuorumNode.get', options, GET_OPTION_NAMES).r);
 
 export function checkPut(
   state: QuorumState,
@@ -69,21 +65,19 @@ export function checkPut(
 ): Fields<'put', 'key' | 'value'> {
   if (value !== null) checkValueSize(state, key, value);
 
-  const { context, standIns, timeMs } = withOptions('QuorumNode.put', options, PUT_OPTION_NAMES, (resolved) => {
-    const { context, sloppyQuorum = false, timestampMs = wallNow() } = resolved;
-    if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
-    if (typeof timestampMs !== 'number') throw wrongType('timestampMs', 'a number', timestampMs);
-    if (!Number.isSafeInteger(timestampMs) || timestampMs < 0 || timestampMs > LAST_DATE_MS) {
-      throw outOfRange('timestampMs', `milliseconds since 1970, at most ${LAST_DATE_MS}`, timestampMs);
-    }
-    return { context, standIns: sloppyQuorum, timeMs: timestampMs };
-  });
+  checkOptions('QuorumNode.put', options, PUT_OPTION_NAMES);
+  const { context, sloppyQuorum = false, timestampMs = wallNow() } = options;
+  if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
+  if (typeof timestampMs !== 'number') throw wrongType('timestampMs', 'a number', timestampMs);
+  if (!Number.isSafeInteger(timestampMs) || timestampMs < 0 || timestampMs > LAST_DATE_MS) {
+    throw outOfRange('timestampMs', `milliseconds since 1970, at most ${LAST_DATE_MS}`, timestampMs);
+  }
 
   const w = countOf(state, 'w', key, options.w);
   if (context !== undefined && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
 
   const seen = context === undefined ? [] : decodeContext(key, context);
-  return { context: seen, timeMs, w, standIns };
+  return { context: seen, timeMs: timestampMs, w, standIns: sloppyQuorum };
 }
 
 function checkValueSize(
@@ -102,15 +96,8 @@ export function checkChange(
   nodes: readonly QuorumMember[],
   options: ChangeNodesOptions,
 ): Fields<'changeNodes', never> {
-  const { lost, instead } = withOptions(
-    'QuorumNode.changeMembers',
-    options,
-    CHANGE_OPTION_NAMES,
-    ({ lost = [], replacePending = false }) => {
-      if (typeof replacePending !== 'boolean') throw wrongType('replacePending', 'true or false', replacePending);
-      return { lost, instead: replacePending };
-    },
-  );
+  const { lost = [], replacePending = false } = checkOptions('QuorumNode.changeMembers', options, CHANGE_OPTION_NAMES);
+  if (typeof replacePending !== 'boolean') throw wrongType('replacePending', 'true or false', replacePending);
 
   const { members } = ringAfter(state.rings.now, nodes);
   if (!Array.isArray(lost)) throw wrongType('lost', 'an array of node IDs', lost);
@@ -122,12 +109,11 @@ export function checkChange(
     }
   }
 
-  return { nodes: members, lost, instead };
+  return { nodes: members, lost, instead: replacePending };
 }
 
 export function checkList(options: ListOptions): Fields<'list', never> {
-  const names: OptionNames<ListOptions> = { prefix: true, after: true, limit: true, signal: true };
-  const { prefix = '', after = null, limit = 100 } = resolveOptions('QuorumNode.list', options, names);
+  const { prefix = '', after = null, limit = 100 } = checkOptions('QuorumNode.list', options, LIST_OPTION_NAMES);
   if (prefix !== '') checkText('prefix', prefix, MAX_KEY_BYTES);
   if (after !== null) checkText('after', after, MAX_KEY_BYTES);
   return { prefix, after, limit: checkInteger('limit', limit, 1, MAX_PAGE_KEYS) };

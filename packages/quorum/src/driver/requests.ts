@@ -37,27 +37,25 @@ export interface PutOptions extends CallOptions {
    * @defaultValue `false`
    */
   readonly sloppyQuorum?: boolean;
-  /** @deprecated Use `sloppyQuorum`. */
-  readonly standIns?: boolean;
   /**
    * Timestamp of the write under `last-write-wins`, in milliseconds since 1970.
    *
    * @defaultValue the node's wall clock
    */
   readonly timestampMs?: number;
-  /** @deprecated Use `timestampMs`. */
-  readonly timeMs?: number;
 }
 
 /** All options of a read. */
 export const GET_OPTION_NAMES: OptionNames<GetOptions> = { r: true, signal: true };
 
+/** All options of a key listing. */
+export const LIST_OPTION_NAMES: OptionNames<ListOptions> = { prefix: true, after: true, limit: true, signal: true };
+
 /** The write options of a remote client, which cannot choose the timestamp. */
-export const WRITE_OPTION_NAMES: OptionNames<Omit<PutOptions, 'timestampMs' | 'timeMs'>> = {
+export const WRITE_OPTION_NAMES: OptionNames<Omit<PutOptions, 'timestampMs'>> = {
   w: true,
   context: true,
   sloppyQuorum: true,
-  standIns: 'sloppyQuorum',
   signal: true,
 };
 
@@ -153,8 +151,6 @@ export interface ChangeNodesOptions extends CallOptions {
    * @defaultValue `false`
    */
   readonly replacePending?: boolean;
-  /** @deprecated Use `replacePending`. */
-  readonly instead?: boolean;
 }
 
 /** Result of a membership change. */

@@ -4,7 +4,7 @@ import type { CoreOf } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
 import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from '../configuration/cluster.js';
-import { withOptions } from '../configuration/option-names.js';
+import { checkOptions } from '../configuration/option-names.js';
 import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.js';
 import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
@@ -29,7 +29,7 @@ export function startQuorumDriver(
   given: QuorumNodeOptions,
   how: 'bootstrap' | 'join' | 'restart',
 ): Promise<Driver<QuorumTypes>> {
-  const { protocol, options } = withOptions('QuorumNode', given, OPTION_NAMES, (resolved) => configure(resolved, how));
+  const { protocol, options } = configure(checkOptions('QuorumNode', given, OPTION_NAMES), how);
   return startDriver<QuorumTypes>(given, { how, protocol, options, isInitialized, className: 'QuorumNode' });
 }
 

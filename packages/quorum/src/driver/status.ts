@@ -42,14 +42,10 @@ export interface RingStatus {
   readonly step: RingStep;
   /** Number of transfer messages that this node must still deliver to the new replicas of its keys. */
   readonly pendingTransfers: number;
-  /** @deprecated Use `pendingTransfers`. */
-  readonly toMove: number;
   /** Member IDs of each ring that conflicts with this node's rings. See the `membershipConflict` event. */
   readonly conflicts: readonly (readonly NodeId[])[];
   /** Whether the node is waiting to join (`new`), is a `member`, or has `left`. */
   readonly membership: 'new' | 'member' | 'left';
-  /** @deprecated Use `membership`. */
-  readonly standing: 'new' | 'member' | 'left';
 }
 
 /** A snapshot of a node's state, including the driver's statistics. */
@@ -70,19 +66,13 @@ export interface QuorumStatus extends DriverStatus {
   readonly quotaBytes: number;
   /** The ID under which this node's writes appear in version vectors. */
   readonly actorId: string;
-  /** @deprecated Use `actorId`. */
-  readonly versionName: string;
   /** Whether the node counts toward quorums for `linearizable` keys. It is false during a refill. */
   readonly countsForLinearizable: boolean;
-  /** @deprecated Use `countsForLinearizable`. */
-  readonly isTrusted: boolean;
   /** This node's view of the membership. */
   readonly ring: RingStatus;
 }
 
 export function statusOf(driver: DriverStatus, state: QuorumState): QuorumStatus {
-  const actorId = actorIdOf(state);
-  const countsForLinearizable = isFilled(state);
   return {
     ...driver,
     cluster: state.placement.cluster,
@@ -92,10 +82,8 @@ export function statusOf(driver: DriverStatus, state: QuorumState): QuorumStatus
     down: downPeersOf(state),
     heapBytes: state.heapBytes,
     quotaBytes: state.settings.quotaBytes,
-    actorId,
-    versionName: actorId,
-    countsForLinearizable,
-    isTrusted: countsForLinearizable,
+    actorId: actorIdOf(state),
+    countsForLinearizable: isFilled(state),
     ring: ringStatusOf(state),
   };
 }
@@ -143,13 +131,8 @@ function ringStatusOf(state: QuorumState): RingStatus {
     refilling: idsOf(topology?.disks.filter((disk) => disk.state !== 'filled') ?? []),
     scannedPercent: rebalance?.phase === 'offer' ? Math.floor((100 * rebalance.shard) / SHARDS) : 100,
     step: STEPS[rings.step]!,
-    pendingTransfers: transfersOf(rebalance),
-    toMove: transfersOf(rebalance),
+    pendingTransfers: rebalance === null ? 0 : rebalance.tasks.length + rebalance.sent.size,
     conflicts: [...conflictingRings.values()].map((ids) => [...ids]),
     membership: rings.standing,
-    standing: rings.standing,
   };
 }
-
-const transfersOf = (rebalance: QuorumState['rebalance']): number =>
-  rebalance === null ? 0 : rebalance.tasks.length + rebalance.sent.size;

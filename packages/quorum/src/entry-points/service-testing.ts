@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
+import { outOfRange, resolveOptions } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
 import type { TestClusterOptions } from '@dsys/core/service';
@@ -74,12 +74,12 @@ export interface QuorumTestCluster<V = unknown> {
 export async function testCluster<V = unknown>(
   options: QuorumTestClusterOptions<V> = {},
 ): Promise<QuorumTestCluster<V>> {
-  resolveOptions('testCluster', requireOptions(options), { ...STORE_OPTION_NAMES, clock: true });
+  resolveOptions('testCluster', options, { ...STORE_OPTION_NAMES, clock: true });
   const { clock = systemClock(), members: listed = shared.DEFAULT_MEMBERS, ...common } = options;
   const { member, partition, heal, crash, wipe, restart, close } = await shared.startMemoryCluster(
     { listed, clock, ownsClock: options.clock === undefined },
     ({ id, transport, storage, random: source }, changes) => {
-      const given = resolveOptions('restart', { ...common, ...changes }, STORE_OPTION_NAMES);
+      const given = { ...common, ...changes };
       if (!Array.isArray(given.members)) throw outOfRange('members', 'an array of node IDs', given.members);
 
       const members = shared.addressesOf(given.members);
@@ -91,5 +91,14 @@ export async function testCluster<V = unknown>(
       return { started: node.start().then(() => storeOf(node, given.resolve)), abandon: () => node.abandon() };
     },
   );
-  return { member, partition, heal, crash, wipe, restart, close, [Symbol.asyncDispose]: close };
+  return {
+    member,
+    partition,
+    heal,
+    crash,
+    wipe,
+    restart: async (id, changes = {}) => restart(id, resolveOptions('restart', changes, STORE_OPTION_NAMES)),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 }

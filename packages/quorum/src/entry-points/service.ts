@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { requireOptions, resolveOptions } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
@@ -75,8 +75,8 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
     id: true,
   } as const;
 
-  const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n' };
-  resolveOptions('openQuorum', requireOptions(options), names, { suggestions });
+  const suggestions = { ...sharedTcp.SUGGESTIONS, replicationFactor: 'n', replicas: 'n', ranges: 'prefixes' };
+  resolveOptions('openQuorum', options, names, { suggestions });
   const settings = settingsOf(options);
   const healthOf = (node: QuorumNode) => (): Health =>
     (host.credentials?.addTo(node.health()) as Health | undefined) ?? node.health();

@@ -7,7 +7,8 @@
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import { ignoringNextVersion } from '@dsys/core/format';
 import { CODEC, FIRST_CODEC } from '../codec/versioned-codec.js';
-import { type QuorumCluster, resolveCluster } from '../configuration/cluster.js';
+import { CLUSTER_OPTION_NAMES, type QuorumCluster } from '../configuration/cluster.js';
+import { checkOptions } from '../configuration/option-names.js';
 import type { QuorumCore } from '../core.js';
 import type { QuorumMessage } from '../message.js';
 import { quorumOf } from '../protocol.js';
@@ -72,10 +73,7 @@ class Older implements CoreOf<QuorumTypes> {
  * ```
  */
 export function mockUpgrade(of: QuorumCluster): MockUpgrade {
-  return resolveCluster('mockUpgrade', of, releasesOf);
-}
-
-function releasesOf(of: QuorumCluster): MockUpgrade {
+  checkOptions('mockUpgrade', of, CLUSTER_OPTION_NAMES);
   const first = quorumOf(of, FIRST_CODEC);
   return {
     older: {

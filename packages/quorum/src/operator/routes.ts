@@ -29,9 +29,10 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { QuorumMember } from '../configuration/cluster.js';
+import { checkOptions } from '../configuration/option-names.js';
 import type { PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumNode } from '../driver/quorum-node.js';
-import type { ChangeNodesOptions } from '../driver/requests.js';
+import type { AddPrefixResult, ChangeNodesOptions, ChangeNodesResult } from '../driver/requests.js';
 import type { QuorumStatus } from '../driver/status.js';
 import { storeIdOf } from '../topology/store-id.js';
 
@@ -51,13 +52,10 @@ export interface OperatorStatus
     | 'quotaBytes'
     | 'actorId'
     | 'countsForLinearizable'
-    | 'versionName'
-    | 'isTrusted'
     | 'ring'
     | 'outstanding'
     | 'peers'
     | 'warnings'
-    | 'troubles'
   > {
   /** Identifies this document type. */
   readonly kind: 'dsys-quorum-status';
@@ -132,25 +130,26 @@ export function routesOf(node: QuorumNode, health: () => Health = () => node.hea
     status: { GET: () => jsonReply(200, statusOf(node, health())) },
     ...probes({ health }),
     backup: { GET: async () => backupReply(await node.backup()) },
-    nodes: { POST: (request) => changeNodes(node, request) },
-    prefixes: { POST: (request) => addPrefix(node, request) },
+    nodes: { POST: (request) => changeReply(changeMembers(node, request)) },
+    prefixes: { POST: (request) => changeReply(addPrefix(node, request)) },
   };
 }
 
-async function changeNodes(node: QuorumNode, request: AdminRequest): Promise<Reply> {
-  const { nodes, lost, replacePending, instead } = await jsonOf(request);
-  const options = { lost, replacePending, instead, signal: request.signal } as ChangeNodesOptions;
-  return changeReply(node.changeMembers(nodes as readonly QuorumMember[], options));
+const NODES_FIELDS = { nodes: true, lost: true, replacePending: true } as const;
+const PREFIXES_FIELDS = { prefix: true, rule: true, n: true } as const;
+
+async function changeMembers(node: QuorumNode, request: AdminRequest): Promise<ChangeNodesResult> {
+  const { nodes, lost, replacePending } = checkOptions('POST nodes', await jsonOf(request), NODES_FIELDS);
+  const options = { lost, replacePending, signal: request.signal } as ChangeNodesOptions;
+  return node.changeMembers(nodes as readonly QuorumMember[], options);
 }
 
-async function addPrefix(node: QuorumNode, request: AdminRequest): Promise<Reply> {
-  const { prefix, rule, n, ...others } = await jsonOf(request);
-  // A prefix cannot be changed later, so a misspelled field must not select a default.
-  if (rule === undefined || Object.keys(others).length > 0) {
-    throw new BadRequest(400, 'the body must be { prefix, rule, n? }');
-  }
-  if (typeof prefix !== 'string') throw new BadRequest(400, wrongType('prefix', 'a string', prefix).message);
-  return changeReply(node.addPrefix(prefix, { rule, n } as PrefixConfig, { signal: request.signal }));
+async function addPrefix(node: QuorumNode, request: AdminRequest): Promise<AddPrefixResult> {
+  const { prefix, rule, n } = checkOptions('POST prefixes', await jsonOf(request), PREFIXES_FIELDS);
+  if (typeof prefix !== 'string') throw wrongType('prefix', 'a string', prefix);
+  // A prefix cannot be changed later, so its rule has no default here.
+  if (rule === undefined) throw wrongType('rule', 'a conflict policy', rule);
+  return node.addPrefix(prefix, { rule, n } as PrefixConfig, { signal: request.signal });
 }
 
 /** Responds with the result of a change, or with the status 400 if an argument is invalid. */
@@ -183,14 +182,11 @@ function statusOf(node: QuorumNode, health: Health): OperatorStatus {
     heapBytes,
     quotaBytes,
     actorId,
-    versionName: actorId,
     countsForLinearizable,
-    isTrusted: countsForLinearizable,
     ring,
     outstanding,
     peers,
     warnings,
-    troubles: warnings,
     addedPrefixes: addedPrefixesOf(node),
     health,
   };

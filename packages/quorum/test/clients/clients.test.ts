@@ -281,7 +281,7 @@ test.each([
   [{ nodes: {} }, 'nodes must be a map with at least one node'],
   [{ nodes: { n1: 'shop.example' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: { n1: 'http://[' } }, 'nodes.n1 must be an http or https URL'],
-  [{ nodes: urls, transport: {} }, 'transport must be an object with a request method'],
+  [{ nodes: urls, transport: {} }, 'transport must be an object with request and isAuthenticated'],
   [{ nodes: urls, transport: { request: () => null }, timeoutMs: 0 }, 'timeoutMs must be more than 0 ms'],
 ])('openStore rejects %j', (options, message) => {
   expect(() => openStore(options)).toThrow(message);

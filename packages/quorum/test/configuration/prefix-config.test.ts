@@ -93,7 +93,7 @@ test.each([
   [{ n: '2' }, 'prefixes["a"].n must be a number'],
   [{ n: 6 }, 'prefixes["a"].n must be 1..5'],
   [{ rule: 'oldest' }, 'prefixes["a"].rule must be siblings'],
-  [{ copies: 2 }, 'prefixes["a"] must be { rule?, n? }'],
+  [{ copies: 2 }, 'prefixes["a"]: unknown option "copies"'],
   [null, 'prefixes["a"] must be siblings'],
 ])('the prefix configuration %j is rejected', async (range, message) => {
   await expect(bootstrap({ prefixes: { a: range } })).rejects.toThrow(message);

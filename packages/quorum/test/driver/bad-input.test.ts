@@ -190,11 +190,11 @@ describe('a running node', () => {
 
   test('keeps accepting writes after one with the maximum timestamp', async () => {
     const node = await alone({ prefixes: { '': 'newest' } });
-    await expect(node.put('x', value, { timeMs: Number.MAX_SAFE_INTEGER })).rejects.toMatchObject({
+    await expect(node.put('x', value, { timestampMs: Number.MAX_SAFE_INTEGER })).rejects.toMatchObject({
       code: 'bad-option',
     });
-    for (const timeMs of [8.64e15, 8.64e15, 1])
-      expect(await node.put('x', value, { timeMs })).toEqual({ outcome: 'stored' });
+    for (const timestampMs of [8.64e15, 8.64e15, 1])
+      expect(await node.put('x', value, { timestampMs })).toEqual({ outcome: 'stored' });
     await node.close();
   });
 

@@ -27,7 +27,7 @@ test('replacing a node under load loses no write', async () => {
   const disk = new MemoryDisk();
   const [a, b, c] = await Promise.all([start('n1', 'bootstrap', disk), start('n2'), start('n3')]);
   const d = await start('n4', 'join');
-  expect(d.status().ring).toMatchObject({ version: 1, standing: 'new' });
+  expect(d.status().ring).toMatchObject({ version: 1, membership: 'new' });
   expect(await d.put('x', text('early'))).toEqual({ outcome: 'unavailable' });
   const steps = [];
   b.on('ringChange', ({ version, step }) => steps.push(`${version} ${step}`));

@@ -37,7 +37,7 @@ describe('running nodes', () => {
     const start = starter();
     await Promise.all(['n1', 'n2', 'n3'].map((id) => start(id)));
     const standing = await start('n4', 'join', { nodes: membersOf(...FOUR) }).then(
-      (node) => node.status().ring.standing,
+      (node) => node.status().ring.membership,
       ({ code }) => code,
     );
     expect(['new', 'bad-option']).toContain(standing);
@@ -48,7 +48,7 @@ describe('running nodes', () => {
     const [a] = await Promise.all(['n1', 'n2', 'n3'].map((id) => start(id)));
     expect(await a.changeMembers(membersOf('n1', 'n2'))).toEqual({ outcome: 'changed' });
     const node = await start('n4', 'join', { nodes: membersOf('n1', 'n2') });
-    expect(node.status().ring.standing).toBe('new');
+    expect(node.status().ring.membership).toBe('new');
   });
 
   test.each([

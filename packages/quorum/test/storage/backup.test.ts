@@ -113,7 +113,7 @@ test('a write in a restored cluster never has the same timestamp as an old write
   const old = await Promise.all(
     nodes.map(({ id }) => start(network, id, 'bootstrap', { cluster: 'old', nodes, n: 1 })),
   );
-  for (const key of keys) await old[1].put(key, bytes('old'), { timeMs: 7 });
+  for (const key of keys) await old[1].put(key, bytes('old'), { timestampMs: 7 });
   const storage = openMemory();
   const backup = await openStoreBackup(inChunks(await backupOf(old), 1_000));
   await restoreStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
@@ -124,7 +124,7 @@ test('a write in a restored cluster never has the same timestamp as an old write
   const other = await start(others, 'n2', 'join', founder);
   expect(await node.changeMembers(nodes)).toEqual({ outcome: 'changed' });
   // n2 issues the same requests as in the old cluster, and is not a replica of most of these keys.
-  for (const key of keys) expect(await other.put(key, bytes('new'), { timeMs: 7 })).toEqual({ outcome: 'stored' });
+  for (const key of keys) expect(await other.put(key, bytes('new'), { timestampMs: 7 })).toEqual({ outcome: 'stored' });
   for (const key of keys) expect(texts((await other.get(key)).values), key).toEqual(['new']);
 });
 
