@@ -2,14 +2,7 @@
 import type { MultiPaxosOptions, PaxosInstance } from '@dsys/paxos';
 import type { CasRegisterOptions, MultiPaxosNodeOptions, PaxosNodeOptions } from '@dsys/paxos/driver';
 import { keepLeaseSettings, LOG_NODE, LOG_TUNING, RELATED_LOG_TUNING } from '@dsys/scenario-kit/log-tables';
-import {
-  ALIAS,
-  type ClusterShape,
-  DRIVER_OPTIONS,
-  keep,
-  type OptionSpace,
-  SUPPLIED,
-} from '@dsys/scenario-kit/option-table';
+import { type ClusterShape, DRIVER_OPTIONS, keep, type OptionSpace, SUPPLIED } from '@dsys/scenario-kit/option-table';
 
 type Quorums = NonNullable<PaxosInstance['quorums']>;
 
@@ -40,7 +33,6 @@ export const PAXOS_NODE: OptionSpace<PaxosNodeOptions> = {
     ],
     learnIntervalMs: [100, 4_000],
     valueBytes: [1_024, 16 << 20],
-    learnMs: ALIAS,
   }),
   together: () => [],
   afterRestart: (first, next) => keep(first, next, 'learners', 'quorums', 'fast'),
@@ -51,8 +43,6 @@ export const MULTI_PAXOS_TUNING: OptionSpace<MultiPaxosOptions> = {
     ...LOG_TUNING,
     maxUnchosenBytes: [4_096, 1 << 20],
     reconfigurationDelaySlots: [1, 10, 100],
-    unchosenBytes: ALIAS,
-    changeSlots: ALIAS,
   }),
   together: () => RELATED_LOG_TUNING,
   afterRestart: keepLeaseSettings,
@@ -86,12 +76,6 @@ export const CAS_REGISTER: OptionSpace<CasRegisterOptions> = {
     batchBytes: [512, 4_096, 1 << 20],
     maxObsoleteRecords: [16, 100_000],
     maxObsoleteBytes: [4_096, 1 << 20],
-    ballotMs: ALIAS,
-    patienceMs: ALIAS,
-    sweepMs: ALIAS,
-    keys: ALIAS,
-    waiting: ALIAS,
-    spareRecords: ALIAS,
   }),
   // Most flushes outlast several such ballots.
   together: () => [{ ballotTimeoutMs: 100 }, { maxObsoleteRecords: 16, batchBytes: 512 }],

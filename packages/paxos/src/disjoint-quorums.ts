@@ -25,7 +25,7 @@ export interface DisjointQuorums {
  */
 export class NonIntersectingQuorums extends BrandedRangeError implements DisjointQuorums {
   protected static override readonly errorBrand: string = '@dsys/paxos NonIntersectingQuorums';
-  override readonly name: string = 'QuorumsMissEachOther';
+  override readonly name: string = 'NonIntersectingQuorums';
   /**
    * A phase 1 quorum and a phase 2 quorum have no member in common. Enlarge the quorums. If they are sizes, their sum
    * must exceed the number of acceptors.

@@ -25,7 +25,7 @@ export class NewerDisk extends BrandedError {
 /** The storage was initialized with different acceptors or quorums. */
 export class QuorumConfigMismatch extends BrandedError {
   protected static override readonly errorBrand: string = '@dsys/paxos QuorumConfigMismatch';
-  override readonly name: string = 'OtherQuorums';
+  override readonly name: string = 'QuorumConfigMismatch';
   /**
    * The acceptors or quorums differ from the stored ones, and cannot change. Start the node with the original values.
    */

@@ -98,56 +98,6 @@ export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './single/t
 
 // Internal exports, which are not a stable API.
 
-export type {
-  CasAttempt,
-  CasMembersChange,
-  CasSettings,
-  CasState,
-  CasTry,
-  CasWrite,
-  CasWritten,
-  Cell,
-  CheckedGroup,
-  Clearing,
-  Pending,
-  Slot,
-  Work,
-} from './cas/index.js';
-export type { Instance } from './instance.js';
-export {
-  type Attempt as LogAttempt,
-  type Change,
-  type Group,
-  type InFlight,
-  type Leading,
-  type LogBase,
-  type LogSettings,
-  type LogState,
-  type Mark,
-  type Peer,
-  type PendingRead,
-  type Question,
-  SlotLog,
-  type Waiting as WaitingCommand,
-  type Written,
-} from './multi/index.js';
-export type { Settings } from './single/options.js';
-export type { Attempt, PaxosState, Saved, Waiting } from './single/state.js';
-
-// Deprecated exports.
-
-export {
-  type CasWords,
-  type Counted,
-  type Era,
-  type FirstMember,
-  type GivenMember,
-  type GivenMembers,
-  type Listed,
-  LostVotes,
-  type MultiPaxosWords,
-  OtherQuorums,
-  type PaxosWords,
-  QuorumsMissEachOther,
-  type Said,
-} from './deprecated.js';
+export type { CasAttempt, Cell, Work } from './cas/index.js';
+export type { LogState } from './multi/index.js';
+export type { PaxosState } from './single/state.js';

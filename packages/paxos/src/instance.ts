@@ -8,7 +8,7 @@ import { checkNodeId, type NodeId } from '@dsys/transport';
 import { MAX_NAME_BYTES, MAX_NODES } from './codec/limits.js';
 import { checkQuorums } from './disjoint-quorums.js';
 import { fastQuorumSizes } from './fast-quorums.js';
-import { checkQuorumSystem } from './quorum-checks.js';
+import { checkQuorumNames, checkQuorumSystem } from './quorum-checks.js';
 import { membersOf, type QuorumSystem } from './quorums.js';
 
 /** Configuration of one single-decree Paxos instance. Must be the same on all nodes. */
@@ -81,7 +81,7 @@ export function checkInstance(
   of: PaxosInstance,
   called: { readonly name: string; readonly acceptors: string } = { name: 'name', acceptors: 'acceptors' },
 ): Instance {
-  const { name, quorums, fast = false } = requireOptions(of);
+  const { name, quorums, fast = false } = of;
   checkName(called.name, name);
   const acceptors = nodesOf(called.acceptors, of.acceptors);
   if (acceptors.length === 0) throw outOfRange(called.acceptors, 'at least one node', 'none');
@@ -93,6 +93,7 @@ export function checkInstance(
   if (typeof fast !== 'boolean') throw wrongType('fast', 'true or false', fast);
   if (fast && quorums !== undefined) throw outOfRange('fast', 'false if quorums is set', fast);
 
+  checkQuorumNames(quorums);
   const majority: QuorumSystem = { kind: 'majority', members: acceptors };
   const { phase1, phase2 } = quorums === undefined ? { phase1: majority, phase2: majority } : requireOptions(quorums);
   for (const [phase, system] of Object.entries({ phase1, phase2 })) {

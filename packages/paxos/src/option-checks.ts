@@ -1,31 +1,23 @@
 /** Option validation shared by the three protocols. */
-import { checkInteger as integer } from '@dsys/codec/schema';
+import { resolveOptions } from '@dsys/codec';
 
-export { integer };
+export { checkInteger as integer } from '@dsys/codec/schema';
 
-/** A table of option names: `true` for a current option, or the current name for a deprecated one. */
-type NameTable = Readonly<Record<string, true | string>>;
+/** The names that a nested object of options may have. */
+export type Names = Readonly<Record<string, true>>;
 
-/**
- * Returns {@link integer} for options that have a deprecated name. An error's message uses the option's current name.
- * `error.option` keeps the name that the caller passed in `given`, even a deprecated one, because programs compare it.
- */
-export function renamedInteger(given: object, names: NameTable): typeof integer {
-  return (option, value, min, max) => {
-    try {
-      return integer(option, value, min, max);
-    } catch (error) {
-      const used = Object.keys(pickOptions(given, names)).find((name) => names[name] === option);
-      throw Object.assign(error as Error, { option: used ?? option });
-    }
-  };
+export const RANGE_NAMES: Names = { min: true, max: true };
+
+/** The fields of a member. `since` is accepted so that the members from `status()` can be passed on. */
+export const MEMBER_NAMES: Names = { id: true, incarnation: true, address: true, since: true };
+
+/** Throws `RangeError` for an unknown name in the nested object `option`. Checking its type is left to the caller. */
+export function checkNestedNames(option: string, value: unknown, names: Names): void {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) resolveOptions(option, value, names);
 }
 
-/**
- * Copies the options that are listed in `names` and are not `undefined`. A function that receives the copy then does
- * not warn about the caller's other options as unknown.
- */
-export function pickOptions<T extends object, N extends NameTable>(given: T, names: N): Pick<T, keyof N & keyof T> {
+/** Copies the options that are listed in `names` and are not `undefined`, for a function that accepts no others. */
+export function pickOptions<T extends object, N extends object>(given: T, names: N): Pick<T, keyof N & keyof T> {
   const entries = Object.keys(names).map((name) => [name, given[name as keyof T]]);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }

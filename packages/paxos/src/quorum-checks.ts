@@ -1,6 +1,7 @@
 /** Validates quorum systems from a caller or a file, including their size, before they are used. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
+import { checkNestedNames, type Names } from './option-checks.js';
 import type { ExplicitQuorums, Grid, QuorumSystem, Weighted } from './quorums.js';
 
 /** Maximum number of members in a quorum system. */
@@ -9,12 +10,34 @@ export const MAX_QUORUM_MEMBERS = 1_000;
 const MAX_WEIGHT = 10_000;
 const MAX_NAMES = 4_000;
 
+const PHASE_NAMES: Names = { phase1: true, phase2: true };
+
+const SYSTEM_NAMES: Readonly<Record<QuorumSystem['kind'], Names>> = {
+  majority: { kind: true, members: true },
+  counted: { kind: true, members: true, needed: true },
+  weighted: { kind: true, weights: true, needed: true },
+  grid: { kind: true, rows: true, quorum: true },
+  listed: { kind: true, quorums: true },
+};
+
+/** Throws `RangeError` for an unknown name in the option `quorums`, or in either of its systems. */
+export function checkQuorumNames(quorums: Readonly<Record<'phase1' | 'phase2', QuorumSystem>> | undefined): void {
+  checkNestedNames('quorums', quorums, PHASE_NAMES);
+  checkSystemNames(quorums?.phase1, 'quorums.phase1');
+  checkSystemNames(quorums?.phase2, 'quorums.phase2');
+}
+
+function checkSystemNames(system: QuorumSystem | undefined, option: string): void {
+  if (system && Object.hasOwn(SYSTEM_NAMES, system.kind)) checkNestedNames(option, system, SYSTEM_NAMES[system.kind]);
+}
+
 /**
  * Throws a `TypeError` or `RangeError` with code `bad-option` unless the system has at least one quorum, at most 1,000
  * members and no duplicates. `option` is the system's name in the error message.
  */
 export function checkQuorumSystem(system: QuorumSystem, option = 'system'): void {
   if (typeof system !== 'object' || system === null) throw wrongType(option, 'a quorum system', system);
+  checkSystemNames(system, option);
 
   switch (system.kind) {
     case 'majority':

@@ -20,7 +20,6 @@
 import { unreachable } from '@dsys/codec';
 import type { Command, CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { type CasStateInit, withCasAliases } from '../deprecated-state.js';
 import { onAccept, onPrepare } from './acceptor.js';
 import { newTurn, sendParts } from './batch.js';
 import { maybeCompact } from './compaction.js';
@@ -56,8 +55,8 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
   private readonly s: CasState;
 
   /** @internal */
-  constructor(state: CasStateInit) {
-    this.s = withCasAliases(state);
+  constructor(state: CasState) {
+    this.s = state;
   }
 
   step(input: Input<CasTypes>, now: number): Output<CasTypes>[] {

@@ -16,8 +16,6 @@ export interface RegisterDiskState {
   readonly emptyKeys: number;
   /** Whether records were ever lost. If so, the node never votes again. */
   readonly hasLostState: boolean;
-  /** @deprecated Use `hasLostState`. */
-  readonly hasForgotten: boolean;
 }
 
 /**
@@ -49,5 +47,5 @@ export function readRegisterDisk(records: readonly StoredRecord[]): RegisterDisk
       valueBytes += vote.value.length;
     }
   }
-  return { identity, keys, valueBytes, emptyKeys, hasLostState: hasForgotten, hasForgotten };
+  return { identity, keys, valueBytes, emptyKeys, hasLostState: hasForgotten };
 }

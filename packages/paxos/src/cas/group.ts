@@ -1,5 +1,5 @@
 /** Cluster configuration of CASPaxos. Every frame and every disk identifies its cluster. */
-import { type OptionNames, requireOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { checkInstance } from '../instance.js';
@@ -44,7 +44,7 @@ export interface CheckedGroup {
 
 /** Validates the cluster options. Throws `RangeError` or `TypeError`. */
 export function checkGroup(of: CasGroup): CheckedGroup {
-  const { cluster, members, changes = {} } = requireOptions(of);
+  const { cluster, members, changes = {} } = of;
   const all = withBuiltIn(changes);
   if (members === undefined) {
     checkInstance({ name: cluster, acceptors: ['joins'] }, NAMES);

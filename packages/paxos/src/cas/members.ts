@@ -10,9 +10,10 @@
  * Every message carries its sender's epoch, and a node processes only ballots from its own epoch. An acceptor that
  * knows a newer configuration therefore never votes in an older one.
  */
-import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
+import { checkNestedNames, MEMBER_NAMES } from '../option-checks.js';
 
 /** A CASPaxos voter. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface CasMember {
@@ -72,8 +73,9 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
   const checked = voters.map((voter: CasTarget['voters'][number], i) => {
     const at = `${option}[${i}]`;
     if (typeof voter !== 'object' || voter === null) throw wrongType(at, '{ id }', voter);
+    checkNestedNames(at, voter, MEMBER_NAMES);
 
-    const { id, incarnation = 1, address = '' } = requireOptions(voter);
+    const { id, incarnation = 1, address = '' } = voter;
     checkNodeId(`${at}.id`, id);
     if (typeof incarnation !== 'number') throw wrongType(`${at}.incarnation`, 'a number', incarnation);
     if (!Number.isSafeInteger(incarnation) || incarnation < 1) {

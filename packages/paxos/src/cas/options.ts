@@ -1,6 +1,6 @@
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
-import { integer, renamedInteger } from '../option-checks.js';
+import { checkNestedNames, integer, RANGE_NAMES } from '../option-checks.js';
 
 /** Per-node settings of CASPaxos. */
 export interface CasOptions {
@@ -87,18 +87,6 @@ export interface CasOptions {
    * @defaultValue 32 MiB
    */
   readonly maxObsoleteBytes?: number;
-  /** @deprecated Use `ballotTimeoutMs`. */
-  readonly ballotMs?: number;
-  /** @deprecated Use `requestTimeoutMs`. */
-  readonly patienceMs?: number;
-  /** @deprecated Use `tombstoneGcIntervalMs`. */
-  readonly sweepMs?: number;
-  /** @deprecated Use `maxKeys`. */
-  readonly keys?: number;
-  /** @deprecated Use `maxPendingRequests`. */
-  readonly waiting?: number;
-  /** @deprecated Use `maxObsoleteRecords`. */
-  readonly spareRecords?: number;
 }
 
 /** Settings of a bare CASPaxos core, which are the same as a node's. */
@@ -118,12 +106,6 @@ export const CAS_OPTION_NAMES: OptionNames<CasOptions> = {
   batchBytes: true,
   maxObsoleteRecords: true,
   maxObsoleteBytes: true,
-  ballotMs: 'ballotTimeoutMs',
-  patienceMs: 'requestTimeoutMs',
-  sweepMs: 'tombstoneGcIntervalMs',
-  keys: 'maxKeys',
-  waiting: 'maxPendingRequests',
-  spareRecords: 'maxObsoleteRecords',
 };
 
 /** Corrections for likely mistakes that do not resemble the right name. */
@@ -145,34 +127,24 @@ const MAX_MS = 86_400_000;
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function withDefaults(given: CasCoreOptions): CasSettings {
   const options = resolveOptions('casPaxos', given, CAS_OPTION_NAMES, { suggestions: CAS_SUGGESTIONS });
-  const renamed = renamedInteger(given, CAS_OPTION_NAMES);
   const { retryMs = { min: 10, max: 1_000 } } = options;
   if (typeof retryMs !== 'object' || retryMs === null) throw wrongType('retryMs', '{ min, max }', retryMs);
+  checkNestedNames('retryMs', retryMs, RANGE_NAMES);
 
   const min = integer('retryMs.min', retryMs.min, 1, MAX_MS);
-  const settings = {
+  return {
     incarnation: integer('incarnation', options.incarnation ?? 1, 1),
     seed: integer('seed', options.seed ?? 0, 0),
-    ballotTimeoutMs: renamed('ballotTimeoutMs', options.ballotTimeoutMs ?? 500, 1, MAX_MS),
+    ballotTimeoutMs: integer('ballotTimeoutMs', options.ballotTimeoutMs ?? 500, 1, MAX_MS),
     retryMs: { min, max: integer('retryMs.max', retryMs.max, min, MAX_MS) },
-    requestTimeoutMs: renamed('requestTimeoutMs', options.requestTimeoutMs ?? 10_000, 1, MAX_MS),
-    tombstoneGcIntervalMs: renamed('tombstoneGcIntervalMs', options.tombstoneGcIntervalMs ?? 5_000, 1, MAX_MS),
+    requestTimeoutMs: integer('requestTimeoutMs', options.requestTimeoutMs ?? 10_000, 1, MAX_MS),
+    tombstoneGcIntervalMs: integer('tombstoneGcIntervalMs', options.tombstoneGcIntervalMs ?? 5_000, 1, MAX_MS),
     valueBytes: integer('valueBytes', options.valueBytes ?? 1 << 20, 0, MAX_VALUE_BYTES),
-    maxKeys: renamed('maxKeys', options.maxKeys ?? 1_000_000, 1),
+    maxKeys: integer('maxKeys', options.maxKeys ?? 1_000_000, 1),
     maxTombstones: integer('maxTombstones', options.maxTombstones ?? 1_000_000, 1),
-    maxPendingRequests: renamed('maxPendingRequests', options.maxPendingRequests ?? 65_536, 1),
+    maxPendingRequests: integer('maxPendingRequests', options.maxPendingRequests ?? 65_536, 1),
     batchBytes: integer('batchBytes', options.batchBytes ?? 128 << 10, 1, MAX_VALUE_BYTES),
-    maxObsoleteRecords: renamed('maxObsoleteRecords', options.maxObsoleteRecords ?? 4_096, 1),
+    maxObsoleteRecords: integer('maxObsoleteRecords', options.maxObsoleteRecords ?? 4_096, 1),
     maxObsoleteBytes: integer('maxObsoleteBytes', options.maxObsoleteBytes ?? 32 << 20, 1),
-  };
-
-  return {
-    ...settings,
-    ballotMs: settings.ballotTimeoutMs,
-    patienceMs: settings.requestTimeoutMs,
-    sweepMs: settings.tombstoneGcIntervalMs,
-    keys: settings.maxKeys,
-    waiting: settings.maxPendingRequests,
-    spareRecords: settings.maxObsoleteRecords,
   };
 }

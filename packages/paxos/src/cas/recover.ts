@@ -2,7 +2,6 @@
 
 import { isSameIdentity, type Recovering, type Recovery, seededRandom, split, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { withCasAliases } from '../deprecated-state.js';
 import { QuorumConfigMismatch } from '../errors.js';
 import { noteDeleted } from './acceptor.js';
 import { newTurn } from './batch.js';
@@ -55,7 +54,7 @@ export function* recovering(
   }
 
   return (now) => {
-    const s: CasState = withCasAliases({
+    const s: CasState = {
       id,
       boot,
       group,
@@ -101,7 +100,7 @@ export function* recovering(
       resumePosition: damage?.resumeAt ?? null,
       written: replayed.written,
       writeRetryAtMs: null,
-    });
+    };
 
     for (const { key, asked } of slots.values()) noteDeleted(s, now, key, asked);
     s.keysToMigrate = keysToMigrate(s);

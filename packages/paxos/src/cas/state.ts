@@ -1,7 +1,6 @@
 import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
-import type { DeprecatedCasFields } from '../deprecated-state.js';
 import type { CasWritten, CompactionFields } from './compaction.js';
 import type { DeletionFields } from './delete.js';
 import type { StorageFields } from './durability.js';
@@ -19,10 +18,12 @@ import type { VersionFields } from './versions.js';
 import { type CasVote, isSameValue } from './vote.js';
 
 /**
- * The state of the acceptor and the proposer (CASPaxos §2.2), with one register per key (§3).
+ * The state of the acceptor and the proposer (CASPaxos §2.2) as plain data, with one register per key (§3).
  * Each base interface adds the fields of one concern, and is declared in that concern's file.
+ *
+ * @internal
  */
-export interface CasFields
+export interface CasState
   extends RequestFields,
     TimeoutFields,
     MembershipFields,
@@ -49,13 +50,6 @@ export interface CasFields
   readonly settings: CasSettings;
   readonly random: Random;
 }
-
-/**
- * The state of a CASPaxos node as plain data.
- *
- * @internal
- */
-export interface CasState extends CasFields, DeprecatedCasFields {}
 
 export type Outputs = Output<CasTypes>[];
 

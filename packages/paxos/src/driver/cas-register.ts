@@ -120,6 +120,18 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
   }
 
   /**
+   * Subscribes to an event, and returns a function that unsubscribes.
+   *
+   * @throws TypeError if the event name is unknown.
+   */
+  override on<K extends keyof CasRegisterEvents>(name: K, listener: (event: CasRegisterEvents[K]) => void): () => void {
+    if (name !== 'abstains') return super.on(name, listener);
+
+    if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
+    return super.on('votingDisabled', ({ reason }) => listener({ type: 'abstains', reason } as CasRegisterEvents[K]));
+  }
+
+  /**
    * Reads the value of a key's register. Like every request, it rejects with `RangeError` or `TypeError` for invalid
    * arguments, and with `NodeClosed` or `NodeFailed` if the node has already stopped.
    *

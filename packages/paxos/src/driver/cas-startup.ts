@@ -29,7 +29,7 @@ const OPTION_NAMES: OptionNames<CasRegisterRestartOptions> = {
   ...CAS_OPTION_NAMES,
 };
 
-/** Reports unknown options and conflicting names. Returns the options as given, so that errors can name them. */
+/** Throws for an unknown option. Returns the options. */
 export function checkNames<T extends CasRegisterRestartOptions>(options: T): T {
   resolveOptions<CasRegisterRestartOptions>('CasRegister', options, OPTION_NAMES, {
     suggestions: { ...CAS_SUGGESTIONS, name: 'cluster', nodes: 'members' },

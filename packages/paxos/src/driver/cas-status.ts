@@ -33,12 +33,9 @@ export interface CasRegisterStatus extends DriverStatus {
   readonly busyKeys: number;
   /** Whether this node is running and may vote. */
   readonly isVoter: boolean;
-  /** @deprecated Use `isVoter`. */
-  readonly votes: boolean;
 }
 
 export function statusOf(driver: DriverStatus, state: Readonly<CasState>): CasRegisterStatus {
-  const isVoter = driver.state === 'running' && mayVote(state);
   const { era, voters, next } = state.members;
   const self = [...voters, ...(next ?? [])].find(
     ({ id, incarnation }) => id === state.id && incarnation === state.settings.incarnation,
@@ -54,8 +51,7 @@ export function statusOf(driver: DriverStatus, state: Readonly<CasState>): CasRe
     keys: state.slots.size - (state.slots.has(MEMBERS_KEY) ? 1 : 0),
     deletedKeys: state.tombstones.size,
     busyKeys: state.proposals.size,
-    isVoter,
-    votes: isVoter,
+    isVoter: driver.state === 'running' && mayVote(state),
   };
 }
 

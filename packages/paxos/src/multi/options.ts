@@ -1,7 +1,7 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { electionRangeOf, MAX_GROWN_CHUNK_BYTES, READ_OVERLAP_MS } from '@dsys/core';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
-import { integer, renamedInteger } from '../option-checks.js';
+import { checkNestedNames, integer, RANGE_NAMES } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
 import { MAX_INCARNATION } from './membership/disk-generation.js';
 
@@ -126,10 +126,6 @@ export interface MultiPaxosOptions {
    * @defaultValue 10,000
    */
   readonly maxDiskBackoffMs?: number;
-  /** @deprecated Use `maxUnchosenBytes`. */
-  readonly unchosenBytes?: number;
-  /** @deprecated Use `reconfigurationDelaySlots`. */
-  readonly changeSlots?: number;
 }
 
 /** Settings of a bare Multi-Paxos core. `MultiPaxosNode` does not accept the additional ones. */
@@ -169,8 +165,6 @@ export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
   reconfigurationDelaySlots: true,
   hungDiskMs: true,
   maxDiskBackoffMs: true,
-  unchosenBytes: 'maxUnchosenBytes',
-  changeSlots: 'reconfigurationDelaySlots',
 };
 
 const CORE_OPTION_NAMES: OptionNames<MultiPaxosCoreOptions> = {
@@ -200,12 +194,12 @@ const MAX_MS = 86_400_000;
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
   const options = resolveOptions('multiPaxos', given, CORE_OPTION_NAMES, { suggestions: LOG_SUGGESTIONS });
-  const renamed = renamedInteger(given, LOG_OPTION_NAMES);
   const { electionTimeoutMs: timeout = 300, snapshotAfterBytes = 64 << 20 } = options;
   const electionTimeoutMs = electionRangeOf(timeout);
   if (typeof electionTimeoutMs !== 'object' || electionTimeoutMs === null) {
     throw wrongType('electionTimeoutMs', 'a number or { min, max }', electionTimeoutMs);
   }
+  checkNestedNames('electionTimeoutMs', electionTimeoutMs, RANGE_NAMES);
 
   const min = integer('electionTimeoutMs.min', electionTimeoutMs.min, 3, MAX_MS);
   const max = integer('electionTimeoutMs.max', electionTimeoutMs.max, min, MAX_MS);
@@ -220,7 +214,7 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     commitAnnounceMs: integer('commitAnnounceMs', options.commitAnnounceMs ?? 2, 1),
     appendBytes: integer('appendBytes', options.appendBytes ?? 128 << 10, 1, MAX_ENTRY_BYTES),
     windowBytes: integer('windowBytes', options.windowBytes ?? 4 << 20, 1),
-    maxUnchosenBytes: renamed('maxUnchosenBytes', options.maxUnchosenBytes ?? 32 << 20, 1, 1 << 30),
+    maxUnchosenBytes: integer('maxUnchosenBytes', options.maxUnchosenBytes ?? 32 << 20, 1, 1 << 30),
     commandBytes,
     snapshotAfterBytes: snapshotAfterBytes === null ? null : integer('snapshotAfterBytes', snapshotAfterBytes, 1),
     snapshotAfterEntries: integer(
@@ -234,7 +228,7 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     maxChunkBytes: integer('maxChunkBytes', maxChunkBytes, 0, MAX_ENTRY_BYTES),
     leaseReads: leaseOf(options.leaseReads ?? null),
     readOverlapMs: readOverlapMs === null ? null : integer('readOverlapMs', readOverlapMs, 1),
-    reconfigurationDelaySlots: renamed(
+    reconfigurationDelaySlots: integer(
       'reconfigurationDelaySlots',
       options.reconfigurationDelaySlots ?? 1_000,
       1,
@@ -247,11 +241,7 @@ export function withDefaults(given: MultiPaxosCoreOptions): LogSettings {
     throw outOfRange('heartbeatMs', `less than half of electionTimeoutMs.min, which is ${min}`, heartbeatMs);
   }
 
-  return {
-    ...settings,
-    unchosenBytes: settings.maxUnchosenBytes,
-    changeSlots: settings.reconfigurationDelaySlots,
-  };
+  return settings;
 }
 
 /** Returns the size up to which chunks grow in frames of `frameBytes`. Half of a frame is left for the snapshot's metadata. */
@@ -262,5 +252,6 @@ export function defaultMaxChunkBytes({ chunkBytes }: MultiPaxosOptions, frameByt
 function leaseOf(lease: MultiPaxosOptions['leaseReads']): LogSettings['leaseReads'] {
   if (lease == null) return null;
   if (typeof lease !== 'object') throw wrongType('leaseReads', '{ maxDriftPpm } or null', lease);
+  checkNestedNames('leaseReads', lease, { maxDriftPpm: true });
   return { maxDriftPpm: integer('leaseReads.maxDriftPpm', lease.maxDriftPpm, 0, 999_999) };
 }

@@ -1,7 +1,6 @@
 import type { Identity, Output, Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
-import type { DeprecatedLogFields } from '../deprecated-state.js';
 import type { AcceptorFields } from './acceptor.js';
 import type { FollowerFields } from './election/follower.js';
 import type { LeaderFields, Leading } from './election/leader-state.js';
@@ -20,8 +19,12 @@ import type { VersionFields } from './upgrades/versions.js';
 /**
  * The state of the three roles, which every node has for all slots (Paxos Made Simple §3).
  * Each base interface adds the fields of one concern, and is declared in that concern's file.
+ *
+ * It is plain data. The values that `cloneState` copies are mutated in place, and all others are replaced.
+ *
+ * @internal
  */
-export interface LogFields
+export interface LogState
   extends AcceptorFields,
     FollowerFields,
     LeaderFields,
@@ -59,14 +62,6 @@ export interface LogFields
   readonly settings: LogSettings;
   readonly random: Random;
 }
-
-/**
- * The state of a Multi-Paxos node as plain data. The values that `cloneState` copies are mutated in place, and all
- * others are replaced.
- *
- * @internal
- */
-export interface LogState extends LogFields, DeprecatedLogFields {}
 
 export type Outputs = Output<MultiPaxosTypes>[];
 

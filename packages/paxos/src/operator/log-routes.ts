@@ -1,7 +1,8 @@
-import { logRoutes, type Routes, statusEnvelope } from '@dsys/core/operator';
+import { BadRequest, logRoutes, type Routes, statusEnvelope } from '@dsys/core/operator';
 import type { ServiceStatus } from '@dsys/core/service';
 import type { StorageStatus } from '@dsys/wal';
 import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.js';
+import { copyTarget } from '../driver/targets.js';
 import type { LogTarget } from '../multi/types.js';
 import { isSameMembers } from './same-members.js';
 
@@ -26,7 +27,15 @@ export const multiPaxosRoutes = (node: MultiPaxosNode): Routes =>
       const status = node.status();
       return { ...statusEnvelope('dsys-multi-paxos-status', status, node.health()), lagEntries: status.lag.entries };
     },
-    targetOf: ({ voters, learners, quorums }) =>
-      ({ voters, learners, ...(quorums !== undefined && { quorums }) }) as LogTarget,
+    targetOf,
     isSameMembers,
   });
+
+/** Returns the target in a request's body. An unknown name in it is the caller's mistake, not a failure of the node. */
+function targetOf({ voters, learners, quorums }: Readonly<Record<string, unknown>>): LogTarget {
+  try {
+    return copyTarget({ voters, learners, ...(quorums !== undefined && { quorums }) } as LogTarget);
+  } catch (error) {
+    throw new BadRequest(400, (error as Error).message);
+  }
+}

@@ -21,7 +21,7 @@ import { multiPaxosRoutes } from './log-routes.js';
 export interface OperatorStatus
   extends Pick<
     PaxosStatus,
-    'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'votes' | 'peers' | 'warnings' | 'troubles'
+    'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'peers' | 'warnings'
   > {
   readonly kind: 'dsys-paxos-status';
   readonly version: 1;
@@ -126,10 +126,8 @@ function statusOf(node: PaxosNode): OperatorStatus {
     ballot,
     promised,
     isVoter,
-    votes: isVoter,
     peers,
     warnings,
-    troubles: warnings,
     health: node.health(),
   };
 }

@@ -19,8 +19,6 @@ export interface DiskState {
   readonly vote: Vote | null;
   /** Whether records were ever lost. If so, the acceptor never votes again. */
   readonly hasLostState: boolean;
-  /** @deprecated Use `hasLostState`. */
-  readonly hasForgotten: boolean;
 }
 
 /**
@@ -43,5 +41,5 @@ export function readDisk(records: readonly StoredRecord[]): DiskState {
   checkRecords('records', records);
   const { identity, saved } = replay(records, CODEC);
   const { chosen: decision, promised, vote, hasForgotten } = saved;
-  return { identity, decision, promised, vote, hasLostState: hasForgotten, hasForgotten };
+  return { identity, decision, promised, vote, hasLostState: hasForgotten };
 }

@@ -368,3 +368,8 @@ describe('membership changes', () => {
     expect(await ask({ voters: 'n1' })).toEqual([409, 'refused']);
   });
 });
+
+test('the members from status() are a valid target', async () => {
+  const [n1] = await three();
+  expect(await n1.changeMembers(n1.status().members!)).toMatchObject({ outcome: 'changed' });
+});

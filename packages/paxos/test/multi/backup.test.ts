@@ -97,9 +97,17 @@ test('the admin API takes backups and changes the membership', async () => {
   const voters = cluster.ids.filter((id) => id !== leader.id).map((id) => ({ id, incarnation: 1, address: id }));
   const stale = await ask('members', { voters, learners: [], from: { voters: [] } });
   expect([stale.status, await stale.json()]).toEqual([409, expect.objectContaining({ outcome: 'members-changed' })]);
+  const misspelt = await ask('members', { voters: [{ id: leader.id, incarnaton: 2 }], learners: [] });
+  expect([misspelt.status, await misspelt.text()]).toEqual([400, expect.stringContaining('incarnaton')]);
   const done = await ask('members', { voters, learners: [], from: leader.status().members! });
   expect([done.status, await done.json()]).toEqual([200, expect.objectContaining({ outcome: 'changed' })]);
   expect((await ask('cancel', {})).status).toBe(409);
+});
+
+test('the members from status() are a valid target', async () => {
+  await cluster.all();
+  const leader = await cluster.leader();
+  expect(await cluster.during(leader.changeMembers(leader.status().members!))).toMatchObject({ outcome: 'changed' });
 });
 
 test('a restore rejects an invalid backup, the old cluster name and non-empty storage', async () => {

@@ -12,6 +12,7 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkInstance } from '../../instance.js';
+import { checkNestedNames, MEMBER_NAMES } from '../../option-checks.js';
 import { hasQuorum, type QuorumSystem } from '../../quorums.js';
 import { diskOf, FIRST_LARGE_INCARNATION, MAX_INCARNATION, maxSinceOf } from './disk-generation.js';
 
@@ -100,6 +101,7 @@ function listed(option: string, members: readonly MemberInput[]): LogMember[] {
   const checked = members.map((member: Partial<LogMember> | null, i) => {
     const at = `${option}[${i}]`;
     if (typeof member !== 'object' || member === null) throw wrongType(at, '{ id }', member);
+    checkNestedNames(at, member, MEMBER_NAMES);
 
     const { id, incarnation = 1, since = 0, address = '' } = member;
     checkNodeId(`${at}.id`, id as NodeId);

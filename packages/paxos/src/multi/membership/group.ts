@@ -1,5 +1,5 @@
 /** Cluster configuration of Multi-Paxos. */
-import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
+import { ByteWriter, type OptionNames, outOfRange, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumSystem } from '../../quorums.js';
@@ -64,7 +64,7 @@ export interface Group {
 
 /** Validates the cluster options. Throws `RangeError`, `TypeError` or `NonIntersectingQuorums`. */
 export function checkGroup(of: MultiPaxosGroup): Group {
-  const { cluster, members = [], quorums } = requireOptions(of);
+  const { cluster, members = [], quorums } = of;
   checkName(cluster);
   if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
   if (members.length > MAX_MEMBERS) throw outOfRange('members', `1..${MAX_MEMBERS} members`, members.length);

@@ -12,7 +12,6 @@ import {
 } from '@dsys/core';
 import { FIRST_VERSION } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { withLogAliases } from '../../deprecated-state.js';
 import { advanceAccepted } from '../acceptor.js';
 import type { LogCodec } from '../codec/versioned-codec.js';
 import { MultiPaxosCore, settle } from '../core.js';
@@ -50,7 +49,7 @@ import { type ReplayedState, replaying } from './replay.js';
  */
 export class AcceptorStateLost extends BrandedError {
   protected static override readonly errorBrand: string = '@dsys/paxos AcceptorStateLost';
-  override readonly name: string = 'LostVotes';
+  override readonly name: string = 'AcceptorStateLost';
   /**
    * The node has lost durable state, so it must not vote. Start it with empty storage, an empty state machine and a
    * higher incarnation. Then list that incarnation in `changeMembers`.
@@ -116,7 +115,7 @@ export function* recovering(
   }
 
   return (now) => {
-    const s: LogState = withLogAliases({
+    const s: LogState = {
       id,
       boot: recovery.boot,
       identity,
@@ -185,7 +184,7 @@ export function* recovering(
       chunkReads: [],
       snapshotNumber: 0,
       joinedCount: 0,
-    });
+    };
 
     advanceAccepted(s);
     s.durableIndex = s.acceptedIndex;
