@@ -73,7 +73,7 @@ describe('single-decree Paxos', () => {
 
   test('a node restarts with the decision', async () => {
     const [n2] = await restart('paxos', ['n2'], start);
-    expect(n2!.status()).toMatchObject({ votes: true, decision: bytes('first') });
+    expect(n2!.status()).toMatchObject({ isVoter: true, decision: bytes('first') });
     expect(text(await n2!.decided())).toBe('first');
   });
 
@@ -149,7 +149,7 @@ describe('CASPaxos', () => {
     const nodes = await restart('caspaxos', THREE, (resources) =>
       CasRegister.restart({ cluster: 'released', ...OPTIONS, ...resources }),
     );
-    expect(nodes.map((node) => node.status().votes)).toEqual([true, true, true]);
+    expect(nodes.map((node) => node.status().isVoter)).toEqual([true, true, true]);
     await expectRegisters(nodes[2]!);
     expect(await read(nodes[2]!, 'last')).toBe('7');
   });

@@ -36,7 +36,7 @@ export interface RegisterDiskState {
  */
 export function readRegisterDisk(records: readonly StoredRecord[]): RegisterDiskState {
   checkRecords('records', records);
-  const { identity, cells, hasForgotten } = replay(records);
+  const { identity, cells, hasLostState } = replay(records);
   let [keys, valueBytes, emptyKeys] = [0, 0, 0];
   for (const { vote } of cells.values()) {
     if (vote === null) continue;
@@ -47,5 +47,5 @@ export function readRegisterDisk(records: readonly StoredRecord[]): RegisterDisk
       valueBytes += vote.value.length;
     }
   }
-  return { identity, keys, valueBytes, emptyKeys, hasLostState: hasForgotten };
+  return { identity, keys, valueBytes, emptyKeys, hasLostState };
 }

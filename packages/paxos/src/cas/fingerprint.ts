@@ -99,7 +99,7 @@ const state = structural<CasState>(
   value,
 );
 
-const isIntact = ({ hasForgotten }: CasReplayedState): boolean => !hasForgotten;
+const isIntact = ({ hasLostState }: CasReplayedState): boolean => !hasLostState;
 
 const stored = structural<CasReplayedState>(
   {

@@ -36,7 +36,7 @@ export function* recovering(
     }
   }
 
-  const hasForgotten = replayed.hasForgotten || damage !== null;
+  const hasLostState = replayed.hasLostState || damage !== null;
   // A node that is not an initial member waits to be added.
   const isInitialMember = group.founders.voters.some((each) => each.id === id);
   const members = replayed.identity === null ? (isInitialMember ? group.founders : NO_MEMBERS) : replayed.members;
@@ -44,7 +44,7 @@ export function* recovering(
   let liveBytes = 0;
 
   // An acceptor that never votes again does not need its promises.
-  if (!hasForgotten) {
+  if (!hasLostState) {
     for (const key of [...replayed.cells.keys()].sort()) {
       const cell = replayed.cells.get(key)!;
       slots.set(key, { key, saved: cell, asked: cell, durable: cell, written: replayed.places.get(key)! });
@@ -76,7 +76,7 @@ export function* recovering(
       slots,
       floor: replayed.floor,
       tombstones: new Map(),
-      hasLostState: hasForgotten,
+      hasLostState,
       proposals: new Map(),
       cachedVotes: new Map(),
       pendingDeletes: new Map(),
@@ -108,8 +108,8 @@ export function* recovering(
 
     // If `members` was passed, the transport already knows them and may have newer addresses than the disk.
     if (members.era > 1 || group.founders.voters.length === 0) updateTransportPeers(s, t);
-    if (hasForgotten || (settings.incarnation > 1 && !s.isVoter && members.era > 0)) {
-      t.out.push({ type: 'event', event: { type: 'abstains', reason: hasForgotten ? 'damaged' : 'replaced' } });
+    if (hasLostState || (settings.incarnation > 1 && !s.isVoter && members.era > 0)) {
+      t.out.push({ type: 'event', event: { type: 'abstains', reason: hasLostState ? 'damaged' : 'replaced' } });
     }
 
     settle(s, t);

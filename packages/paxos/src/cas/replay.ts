@@ -18,7 +18,7 @@ export interface CasReplayedState {
   identity: Identity | null;
   mark: number;
   members: CasMembers;
-  hasForgotten: boolean;
+  hasLostState: boolean;
   floor: Ballot | null;
   readonly cells: Map<string, Cell>;
   /** Number of records replayed. */
@@ -46,7 +46,7 @@ export function* replaying(
     identity: null,
     mark: 0,
     members: NO_MEMBERS,
-    hasForgotten: false,
+    hasLostState: false,
     floor: null,
     cells: new Map(),
     wordCount: 0,
@@ -112,7 +112,7 @@ function replayRecord(replayed: CasReplayedState, record: CasRecord, written: Ca
       replayed.floor = higher(replayed.floor, record.ballot);
       return null;
     case 'forgot':
-      replayed.hasForgotten = true;
+      replayed.hasLostState = true;
       return null;
     default:
       return unreachable(record);

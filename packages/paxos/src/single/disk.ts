@@ -40,6 +40,6 @@ export interface DiskState {
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   checkRecords('records', records);
   const { identity, saved } = replay(records, CODEC);
-  const { chosen: decision, promised, vote, hasForgotten } = saved;
-  return { identity, decision, promised, vote, hasLostState: hasForgotten };
+  const { chosen: decision, promised, vote, hasLostState } = saved;
+  return { identity, decision, promised, vote, hasLostState };
 }

@@ -20,7 +20,7 @@ export interface StorageFields {
 }
 
 /** The state of empty storage. */
-export const NOTHING: Saved = { hasIdentity: false, hasForgotten: false, promised: null, vote: null, chosen: null };
+export const NOTHING: Saved = { hasIdentity: false, hasLostState: false, promised: null, vote: null, chosen: null };
 
 /** The log is compacted once per this many rounds. */
 const ROUNDS_KEPT = 64;
@@ -56,7 +56,7 @@ function recordsBetween({ instance, id, settings, saved }: PaxosState, last: Sav
     records.push({ type: 'identity', identity, mark: instance.mark });
   }
 
-  if (saved.hasForgotten && !last.hasForgotten) records.push({ type: 'forgot' });
+  if (saved.hasLostState && !last.hasLostState) records.push({ type: 'forgot' });
   if (chosen !== null && last.chosen === null) records.push({ type: 'chosen', value: chosen });
   if (vote !== null && vote !== last.vote) records.push({ type: 'vote', ...vote });
 

@@ -33,12 +33,12 @@ export function recover(
     if (replayed.mark !== instance.mark) throw new QuorumConfigMismatch(identity);
   }
 
-  const hasForgotten = replayed.saved.hasForgotten || damage !== null;
+  const hasLostState = replayed.saved.hasLostState || damage !== null;
   const saved: Saved = {
     ...replayed.saved,
     hasIdentity: true,
-    hasForgotten,
-    ...(hasForgotten && { promised: null, vote: null }),
+    hasLostState,
+    ...(hasLostState && { promised: null, vote: null }),
   };
 
   const isOnDisk = replayed.saved.hasIdentity && damage === null;
@@ -68,8 +68,8 @@ export function recover(
   };
 
   const out: Outputs = [];
-  if (acceptors.includes(id) && (hasForgotten || settings.incarnation > 1)) {
-    out.push({ type: 'event', event: { type: 'abstains', reason: hasForgotten ? 'damaged' : 'replaced' } });
+  if (acceptors.includes(id) && (hasLostState || settings.incarnation > 1)) {
+    out.push({ type: 'event', event: { type: 'abstains', reason: hasLostState ? 'damaged' : 'replaced' } });
   }
 
   persistChanges(s, out);

@@ -40,13 +40,13 @@ export function replay(records: readonly StoredRecord[], codec: VersionedCodec):
         saved = { ...saved, chosen: record.value };
         break;
       case 'forgot':
-        saved = { ...saved, hasForgotten: true };
+        saved = { ...saved, hasLostState: true };
         break;
     }
   }
 
   // Promises and votes are irrelevant once the decision is known or the node can no longer vote.
-  if (saved.chosen !== null || saved.hasForgotten) saved = { ...saved, promised: null, vote: null };
+  if (saved.chosen !== null || saved.hasLostState) saved = { ...saved, promised: null, vote: null };
   return { identity, mark, saved };
 }
 

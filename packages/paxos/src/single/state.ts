@@ -56,7 +56,7 @@ export type Outputs = Output<PaxosTypes>[];
 export interface Saved {
   readonly hasIdentity: boolean;
   /** Records were lost, so the acceptor may have lost a promise. */
-  readonly hasForgotten: boolean;
+  readonly hasLostState: boolean;
   /** The highest promised ballot. Never lower than the ballot of `vote`. */
   readonly promised: Ballot | null;
   /** The acceptor's latest vote. */
@@ -102,7 +102,7 @@ export const isListener = ({ instance, id }: PaxosState): boolean => instance.au
 
 /** An acceptor that has lost some or all of its storage may have lost a promise, so it never votes again. */
 export const mayVote = ({ instance, id, settings, saved }: PaxosState): boolean =>
-  instance.acceptors.includes(id) && settings.incarnation === 1 && !saved.hasForgotten;
+  instance.acceptors.includes(id) && settings.incarnation === 1 && !saved.hasLostState;
 
 /** Returns a copy of the map with the entry set, sorted by ID so that behavior does not depend on message order. */
 export function withEntry<T>(map: ReadonlyMap<NodeId, T>, id: NodeId, value: T): ReadonlyMap<NodeId, T> {

@@ -214,8 +214,8 @@ describe('recovery', () => {
 
 describe('key migration', () => {
   /** Returns a copy of n1 during a membership change, with keys that n2 proposed. */
-  function migrating(keys: readonly string[], hasForgotten = false): CasState {
-    const s = copyOf(new Harness(), { hasLostState: hasForgotten });
+  function migrating(keys: readonly string[], hasLostState = false): CasState {
+    const s = copyOf(new Harness(), { hasLostState });
     s.members = { ...s.members, next: s.members.voters };
     const cell = { promised: B3, vote: null };
     for (const key of keys) s.slots.set(key, { key, saved: cell, asked: cell, durable: cell, written: null });
