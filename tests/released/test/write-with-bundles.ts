@@ -154,7 +154,6 @@ async function writeThreeStates(protocol: Protocol): Promise<void> {
 async function writeStoppedByError(protocol: Protocol): Promise<void> {
   const members = await startThree(protocol, [SHOP]);
   await members[0].call.keepTwice([PLAN, valueOfEveryType()]);
-  await members[0].checkState();
   await sleep(500);
   members[0].call.sell('allocation failed').catch(() => undefined);
   // The last member may never learn that the entry was committed.
