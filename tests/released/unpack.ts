@@ -1,10 +1,8 @@
 /**
- * Unpacks the frozen programs of all releases, for reading and for the type check.
+ * Unpacks the frozen programs, for reading.
  *
  *     npx tsx tests/released/unpack.ts
  */
-import { UNPACKED, unpackPrograms } from './test/archive.js';
-import { RELEASES } from './test/releases.js';
+import { unpackPrograms } from './test/archive.js';
 
-for (const release of RELEASES) unpackPrograms(release);
-console.log(`The frozen programs are in ${UNPACKED}`);
+console.log(`The frozen programs are in ${unpackPrograms()}`);

@@ -5,11 +5,8 @@ import { Processes } from '@dsys/chaos/driver';
 import { newScratch } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 
-/** Returns a program's arguments. `built` is a JavaScript file to run instead. */
-export type Given = (
-  id: string,
-  folder: string,
-) => { readonly args?: string[]; readonly env?: Record<string, string>; readonly built?: string };
+/** Returns a program's arguments. */
+export type Given = (id: string, folder: string) => { readonly args?: string[]; readonly env?: Record<string, string> };
 
 /** Bundles a program once from the package sources, so that it starts quickly. The caller reads its stdout. */
 export async function processesOf(file: string, given: Given): Promise<Processes> {
@@ -17,8 +14,8 @@ export async function processesOf(file: string, given: Given): Promise<Processes
   const program = join(root, 'program.mjs');
   await writeFile(program, await bundle(file));
   return new Processes(root, (id, folder) => {
-    const { args = [], env = {}, built = program } = given(id, folder);
-    return { program: process.execPath, args: ['--enable-source-maps', built, ...args], env, logged: ['stderr'] };
+    const { args = [], env = {} } = given(id, folder);
+    return { program: process.execPath, args: ['--enable-source-maps', program, ...args], env, logged: ['stderr'] };
   });
 }
 

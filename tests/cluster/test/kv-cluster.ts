@@ -28,20 +28,18 @@ export class KvCluster {
   private turn = 0;
 
   /**
-   * Starts `voters` nodes, named n1 and up, and reserves addresses for `spare` more. `builtFor` selects another build
-   * for a start. `prepare` is called before the first start.
+   * Starts `voters` nodes, named n1 and up, and reserves addresses for `spare` more.
+   * `prepare` is called before the first start.
    */
   static async begin({
     protocol = 'raft',
     voters,
     spare = 0,
-    builtFor = () => null,
     prepare = () => undefined,
   }: {
     readonly protocol?: Protocol;
     readonly voters: number;
     readonly spare?: number;
-    readonly builtFor?: (id: string) => string | null;
     readonly prepare?: (cluster: Cluster) => void;
   }): Promise<KvCluster> {
     const ids = Array.from({ length: voters + spare }, (_, i) => `n${i + 1}`);
@@ -52,16 +50,14 @@ export class KvCluster {
       const incarnation = incarnations.get(id)!;
       const args = ['--id', id, '--data', folder, '--listen', listen, '--clients', clients];
       args.push('--cert', cert, '--key', key, '--ca', ca, '--incarnation', `${incarnation}`);
-      // An older release has no such option.
-      if (protocol !== 'raft') args.push('--protocol', protocol);
+      args.push('--protocol', protocol);
       // Only once per disk, so that a node that loses its disk does not reinitialize itself.
       if (!begun.has(`${id} ${incarnation}`)) {
         args.push('--members', members.map((member) => `${member}=${addresses[member]!}`).join());
         if (incarnation > 1 || !members.includes(id)) args.push('--join');
       }
       begun.add(`${id} ${incarnation}`);
-      const built = builtFor(id);
-      return built === null ? { args } : { args, built };
+      return { args };
     });
     const kv = new KvCluster({ cluster, protocol }, incarnations, members);
     try {

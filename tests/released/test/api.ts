@@ -1,9 +1,9 @@
 /** The names that mixed-version tests use. `make.ts` bundles this file with the packages of the latest release. */
 export { listenForClients, openClient } from '@dsys/core/clients';
 export { withSessions } from '@dsys/core/sessions';
-export { openKv, restoreKv } from '@dsys/kv';
-export { DistributeError, distribute } from '@dsys/kv/distribute';
-export { connectKv, EtcdClient } from '@dsys/kv/etcd-client';
+export { openKv } from '@dsys/kv';
+export { distribute } from '@dsys/kv/distribute';
+export { connectKv } from '@dsys/kv/etcd-client';
 export { serveEtcd } from '@dsys/kv/etcd-server';
 export { CasRegister, MultiPaxosNode, PaxosNode } from '@dsys/paxos/driver';
 export { connect as connectToPaxos, replicate as replicateOnPaxos } from '@dsys/paxos/service';
@@ -15,9 +15,9 @@ export { clientAdapter, openStore } from '@dsys/quorum/clients';
 export { QuorumNode } from '@dsys/quorum/driver';
 export { openQuorum } from '@dsys/quorum/service';
 export { RaftNode } from '@dsys/raft/driver';
-export { connect, defineService, replicate as replicateOnRaft } from '@dsys/raft/service';
+export { connect, replicate as replicateOnRaft } from '@dsys/raft/service';
 export { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
-export { memoryNetwork, multiplex } from '@dsys/transport';
+export { multiplex } from '@dsys/transport';
 export { openTcp } from '@dsys/transport/tcp';
-export { MemoryDisk, openMemory } from '@dsys/wal';
+export { openWebSocket } from '@dsys/transport/websocket';
 export { openLog } from '@dsys/wal/file';

@@ -8,7 +8,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import { type Release, VECTORS } from './releases.js';
+import { dataFolderOf, PROGRAMS_FILE, type Release, UNPACKED } from './releases.js';
 
 /** The contents of files, by their relative path with forward slashes. */
 type Files = ReadonlyMap<string, Buffer>;
@@ -16,18 +16,10 @@ type Files = ReadonlyMap<string, Buffer>;
 /** The archive of the files that belong to no cluster's directory: backups, and the contents that the release read. */
 const LOOSE_FILES = 'files';
 
-/** The bundles of all releases share one archive, so that a release adds little more than the code that it changed. */
-const BUNDLES = join(import.meta.dirname, 'vectors', 'bundles.tar.br');
+/** Data is mostly zeros, which a higher quality compresses slowly and hardly better. */
+const DATA_QUALITY = 5;
 
-/** The programs of all releases share one archive too, which also keeps their outdated code out of searches. */
-const PROGRAM_ARCHIVE = join(import.meta.dirname, 'vectors', 'programs.tar.br');
-
-/** The directory into which the programs are unpacked. Git ignores it. */
-export const UNPACKED: string = join(import.meta.dirname, 'vectors', '.programs');
-
-export type BundleName = 'node' | 'clients' | 'pbft';
-
-const archiveOf = (release: Release, name: string): string => join(VECTORS[release], 'data', `${name}.tar.br`);
+const archiveOf = (release: Release, name: string): string => join(dataFolderOf(release), `${name}.tar.br`);
 
 /** Writes a frozen cluster's directories into `to`. With `members`, it writes only theirs. */
 export async function extractCluster(release: Release, name: string, to: string, members?: readonly string[]) {
@@ -64,54 +56,43 @@ export async function archiveData(release: Release, folder: string): Promise<voi
     if (!archives.has(name!)) archives.set(name!, new Map());
     archives.get(name!)!.set(inside.join('/'), await readFile(join(folder, path)));
   }
-  for (const [name, contents] of archives) await writeArchive(archiveOf(release, name), contents, 5);
-}
-
-/** Returns the source of one of a release's bundles. */
-export function frozenBundle(release: Release, name: BundleName): Buffer {
-  const source = readArchive(BUNDLES).get(`${release}/${name}.mjs`);
-  if (source === undefined) throw new Error(`${BUNDLES} has no file ${release}/${name}.mjs.`);
-  return source;
-}
-
-/** Adds or replaces one of a release's bundles. */
-export async function archiveBundle(release: Release, name: BundleName, source: Uint8Array): Promise<void> {
-  const bundles = new Map(readArchive(BUNDLES)).set(`${release}/${name}.mjs`, Buffer.from(source));
-  await writeArchive(BUNDLES, bundles, constants.BROTLI_MAX_QUALITY);
-}
-
-/** Returns the programs of all releases, by paths such as `0.9.0/examples/sketches/heavy-hitters.ts`. */
-export const frozenPrograms = (): Files => readArchive(PROGRAM_ARCHIVE);
-
-/** Replaces the programs of all releases. */
-export function archivePrograms(programs: Files): Promise<void> {
-  const sorted = [...programs].sort(([a], [b]) => (a < b ? -1 : 1));
-  return writeArchive(PROGRAM_ARCHIVE, new Map(sorted), constants.BROTLI_MAX_QUALITY);
+  for (const [name, contents] of archives) await writeArchive(archiveOf(release, name), contents, DATA_QUALITY);
 }
 
 /**
- * Returns the directory of a release's programs, after writing those that are missing or differ there. The type check and
- * several test files may do so at the same time, so each file appears at once, by a rename.
+ * Returns the directory of the latest release's programs, after writing those that are missing or differ there. Several test
+ * files may do so at the same time, so each file appears at once, by a rename.
  */
-export function unpackPrograms(release: Release): string {
+export function unpackPrograms(): string {
   const partial = join(UNPACKED, `${randomUUID()}.partial`);
-  for (const [path, contents] of frozenPrograms()) {
+  for (const [path, contents] of readArchive(PROGRAMS_FILE)) {
     const file = join(UNPACKED, path);
-    if (!path.startsWith(`${release}/`) || (existsSync(file) && readFileSync(file).equals(contents))) continue;
+    if (existsSync(file) && readFileSync(file).equals(contents)) continue;
 
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(partial, contents);
     renameSync(partial, file);
   }
-  return join(UNPACKED, release);
+  return UNPACKED;
 }
 
-async function writeArchive(file: string, contents: Files, quality: number): Promise<void> {
-  // The window of 16 MiB spans several members' segments, or several releases' bundles, which are almost the same.
+export function writeArchive(file: string, contents: Files, quality?: number): Promise<void> {
+  return writeCompressed(file, toTar(contents), quality);
+}
+
+export async function writeCompressed(
+  file: string,
+  bytes: Uint8Array,
+  quality = constants.BROTLI_MAX_QUALITY,
+): Promise<void> {
+  // The window of 16 MiB spans several members' segments, which are almost the same.
   const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 24 };
   await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, brotliCompressSync(toTar(contents), { params }));
+  await writeFile(file, brotliCompressSync(bytes, { params }));
 }
+
+export const readCompressed = (file: string): Buffer =>
+  brotliDecompressSync(readFileSync(file), { chunkSize: 1 << 20 });
 
 /** A tar archive is a sequence of blocks: for each file a header, and then its padded contents. */
 const BLOCK_BYTES = 512;
@@ -142,7 +123,7 @@ function toTar(files: Files): Buffer {
 }
 
 function readArchive(file: string): Files {
-  const tar = brotliDecompressSync(readFileSync(file), { chunkSize: 1 << 20 });
+  const tar = readCompressed(file);
   const files = new Map<string, Buffer>();
   // An empty block ends the archive.
   for (let offset = 0; tar[offset]! > 0; ) {

@@ -2,17 +2,17 @@
  * Tests of the samples that `standard-clusters.ts` describes. Each starts while n1 is down, so the quorum needs the member
  * that has missed the last writes.
  */
+
 import { openKv } from '@dsys/kv';
 import { openQuorum } from '@dsys/quorum/service';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { expect, test } from 'vitest';
 import { connectToPbft, replicateOnPbft } from './api.js';
-import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
+import { FORMAT_LEVEL, FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { contentsOf, ledgerWith, type Protocol, QUORUM_STORE, REPLICATE, toJson } from './clusters-0.1.0.js';
 import { LISTS } from './clusters-0.4.0.js';
 import { keysAndLeases } from './clusters-0.5.0.js';
-import { FORMAT_LEVEL, type ReleasedData } from './released-data.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
+import type { ReleasedData } from './released-data.js';
 import { type Kind, NAMES, PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
 
 const CHECKS: Readonly<Record<Kind, (data: ReleasedData, contents: never) => Promise<void>>> = {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KvMember } from '@dsys/kv';
-import type * as current from './api.js';
+import * as api from './api.js';
 import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
 import {
   addressesOf,
@@ -11,46 +11,32 @@ import {
   ledgerWith,
   type Protocol,
   QUORUM_STORE,
-  SEGMENT_BYTES,
+  REPLICATE,
   toJson,
   valueOfEveryType,
 } from './clusters-0.1.0.js';
 import { LISTS, TTL_SECONDS } from './clusters-0.4.0.js';
 import { keysAndLeases } from './clusters-0.5.0.js';
-import { copySample, folder, record, removeSample } from './data-writer.js';
+import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
 import { type Kind, NAMES, type PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
 import { closeAll, initPbft } from './writer-steps.js';
 
-interface Job {
-  readonly api: typeof current;
-  readonly sample: string;
-  /** The format level that the members must reach before the first write. */
-  readonly level: number;
-  /** Further options of the members. */
-  readonly options?: object;
-}
+type LogMember = Pick<KvMember, 'id' | 'node' | 'close'>;
 
-type LogMember = Pick<KvMember, 'id' | 'leader' | 'node' | 'close'> & {
-  status(): Pick<ReturnType<KvMember['status']>, 'formatLevel'>;
-};
-
-export const WRITERS: Readonly<Record<Kind, (job: Job) => Promise<void>>> = {
-  raft: (job) => writeService(job, 'raft'),
-  paxos: (job) => writeService(job, 'paxos'),
+export const WRITERS: Readonly<Record<Kind, () => Promise<void>>> = {
+  raft: () => writeService('raft'),
+  paxos: () => writeService('paxos'),
   kv: writeKv,
   shards: writeShards,
   quorum: writeQuorum,
   pbft: writePbft,
 };
 
-async function writeService(job: Job, protocol: Protocol): Promise<void> {
-  const { api } = job;
-  const replicate = (protocol === 'raft' ? api.replicateOnRaft : api.replicateOnPaxos) as typeof api.replicateOnRaft;
+async function writeService(protocol: Protocol): Promise<void> {
   const start = async (id: string) =>
-    replicate({ ...ledgerWith(1), ...(await memberOptions(job, protocol, id)), checkIntervalMs: 200 });
+    REPLICATE[protocol]({ ...ledgerWith(1), ...(await memberOptions(protocol, id)), checkIntervalMs: 200 });
   const members = await Promise.all(THREE.map(start));
   const n1 = members[0]!;
-  await reachLevel(job, members);
 
   const name = NAMES[protocol];
   const client = await api.connect<ReturnType<typeof ledgerWith>>({ name, members: addressesOf(name, THREE) });
@@ -60,14 +46,13 @@ async function writeService(job: Job, protocol: Protocol): Promise<void> {
     await client.call.note(stage, valueOfEveryType());
     await sleep(600); // The members log their checksums.
   });
-  await finish(job, protocol, await n1.read(toJson), [client, ...members]);
+  await finish(protocol, await n1.read(toJson), [client, ...members]);
 }
 
-async function writeKv(job: Job): Promise<void> {
-  const start = async (id: string) => job.api.openKv({ ...(await memberOptions(job, 'kv', id)), history: 'manual' });
+async function writeKv(): Promise<void> {
+  const start = async (id: string) => api.openKv({ ...(await memberOptions('kv', id)), history: 'manual' });
   const members = await Promise.all(THREE.map(start));
   const kv = members[0]!;
-  await reachLevel(job, members);
 
   const ttl = { ttlSeconds: TTL_SECONDS };
   await writeInStages(members, async (stage) => {
@@ -78,30 +63,27 @@ async function writeKv(job: Job): Promise<void> {
     await kv.put(`${stage}/with-ttl`, '', ttl);
     await kv.lock(`${stage}/lock`, ttl);
   });
-  await finish(job, 'kv', await keysAndLeases(kv), members);
+  await finish('kv', await keysAndLeases(kv), members);
 }
 
-async function writeShards(job: Job): Promise<void> {
-  const { api } = job;
+async function writeShards(): Promise<void> {
   const lists = api.defineSharded(LISTS);
   async function start(id: string, shard: number) {
-    const { members: _, ...options } = await memberOptions(job, 'shards', id, `${id}-shard-${shard}`);
+    const { members: _, ...options } = await memberOptions('shards', id, `${id}-shard-${shard}`);
     return api.replicateShard(lists, { ...options, shards: SHARDS_OF_THREE, shard });
   }
   const members = await Promise.all([0, 1].flatMap((shard) => THREE.map((id) => start(id, shard))));
-  await reachLevel(job, members);
 
   const db = await api.connectSharded(lists, { name: NAMES.shards, shards: SHARDS_OF_THREE });
   await writeInStages(members, async (stage) => {
     await db.at('ada').append(`${stage}, on one shard`);
     await db.at('ada', 'bob').append(`${stage}, on both shards`);
   });
-  await finish(job, 'shards', await db.at('ada', 'bob').read(), [db, ...members]);
+  await finish('shards', await db.at('ada', 'bob').read(), [db, ...members]);
 }
 
-async function writeQuorum(job: Job): Promise<void> {
-  const start = async (id: string) =>
-    job.api.openQuorum({ ...QUORUM_STORE, ...(await memberOptions(job, 'quorum', id)) });
+async function writeQuorum(): Promise<void> {
+  const start = async (id: string) => api.openQuorum({ ...QUORUM_STORE, ...(await memberOptions('quorum', id)) });
   const stores = await Promise.all(THREE.map(start));
   const n1 = stores[0]!;
   async function write(stage: string): Promise<void> {
@@ -117,17 +99,16 @@ async function writeQuorum(job: Job): Promise<void> {
   await stores[2]!.close();
   await write('missed');
   await n1.delete('deleted');
-  await finish(job, 'quorum', await contentsOf(n1), stores);
+  await finish('quorum', await contentsOf(n1), stores);
 }
 
-async function writePbft(job: Job): Promise<void> {
-  const { api } = job;
+async function writePbft(): Promise<void> {
   const dirOf = (name: string) => join(folder, NAMES.pbft, name);
   // Few slots between checkpoints give each member a checkpoint, and keep the logs small.
   const cluster = { ...initPbft(NAMES.pbft), checkpointSlots: 8 };
   writeFileSync(dirOf('cluster.json'), JSON.stringify(cluster));
   async function start(id: string) {
-    await createLog(job, dirOf(`${id}/log`));
+    await optionsOf(NAMES.pbft, `${id}/log`); // It creates a log with small segments.
     return api.replicateOnPbft({ ...pbftMemberOf(cluster), dir: dirOf(id) });
   }
   const members = await Promise.all(FOUR.map(start));
@@ -136,7 +117,7 @@ async function writePbft(job: Job): Promise<void> {
   for (let i = 0; i < 12; i++) await client.call.add(`first ${i}`);
   await members[3]!.close();
   for (let i = 0; i < 2; i++) await client.call.add(`missed ${i}`);
-  await finish(job, 'pbft', await client.query.list(), [client, ...members]);
+  await finish('pbft', await client.query.list(), [client, ...members]);
 }
 
 /** Writes before n1's snapshot, after it, and after n3 has stopped. */
@@ -154,24 +135,14 @@ async function writeInStages(members: readonly LogMember[], write: (stage: strin
   await write('missed');
 }
 
-function reachLevel({ level }: Job, members: readonly LogMember[]): Promise<unknown> {
-  return until(() => members.every((member) => (member.status?.().formatLevel?.active ?? 1) === level));
-}
-
-async function memberOptions(job: Job, kind: Kind, id: string, directory = id) {
+async function memberOptions(kind: Kind, id: string, directory = id) {
   const name = NAMES[kind];
-  const dir = join(folder, name, directory);
-  await createLog(job, dir);
-  return { name, id, dir, members: addressesOf(name, THREE), timeoutMs: 60_000, ...job.options };
-}
-
-/** Only `openLog` takes a segment size. */
-async function createLog({ api }: Job, dir: string): Promise<void> {
-  await (await api.openLog(dir, { segmentBytes: SEGMENT_BYTES })).close();
+  return { ...(await optionsOf(name, directory)), id, members: addressesOf(name, THREE), timeoutMs: 60_000 };
 }
 
 /** Copies the running cluster, as a crash would leave it, and stops it. */
-async function finish({ sample }: Job, kind: Kind, contents: unknown, running: readonly Pick<LogMember, 'close'>[]) {
+async function finish(kind: Kind, contents: unknown, running: readonly Pick<LogMember, 'close'>[]) {
+  const sample = `cluster-${kind}`;
   await sleep(500); // The followers store the last entries.
   copySample(NAMES[kind], sample);
   await record(`${sample}/contents`, contents);

@@ -1,16 +1,19 @@
-/**
- * The configuration of the clusters in `vectors/0.0.0-beta/data`, shared by the program that wrote them and the tests
- * that open them. This file must only use the names of release 0.0.0-beta.
- */
+/** The configuration of the clusters in `vectors/0.0.0-beta/data`, and helpers that all tests share. */
 import type { PbftCluster } from '@dsys/pbft';
 import { SigningKey } from '@dsys/pbft/keys';
 
 export const bytes = (value: string): Uint8Array => new TextEncoder().encode(value);
 export const text = (value: Uint8Array): string => new TextDecoder().decode(value);
 
+/** Long enough that no call times out on a slow machine. */
+export const NO_TIMEOUT_MS = 600_000;
+
+/** The format level that a service must have reached when it accepts a call. */
+export const FORMAT_LEVEL = 6;
+
 export const THREE: readonly string[] = ['n1', 'n2', 'n3'];
 export const FOUR: readonly string[] = [...THREE, 'n4'];
-export const membersOf = (ids: readonly string[]): { id: string }[] => ids.map((id) => ({ id }));
+const membersOf = (ids: readonly string[]): { id: string }[] => ids.map((id) => ({ id }));
 
 const testKey = (fill: number): SigningKey => SigningKey.from(new Uint8Array(32).fill(fill));
 export const replicaKey = (id: string): SigningKey => testKey(FOUR.indexOf(id) + 1);
@@ -29,26 +32,25 @@ export const QUORUM_OPTIONS = {
   cluster: 'released',
   nodes: membersOf(FOUR),
   n: 3,
-  ranges: {
-    'newest/': 'newest',
+  prefixes: {
+    'newest/': 'last-write-wins',
     'lock/': { rule: 'linearizable', n: 3 },
     'counter/': 'counter',
     'set/': 'set',
     'map/': 'map',
   },
-  valueBytes: 1000,
-  siblings: 8,
-  hints: 100,
-  compareMs: HOUR_MS,
-  collectMs: HOUR_MS,
+  maxValueBytes: 1000,
+  maxSiblings: 8,
+  maxHints: 100,
+  antiEntropyIntervalMs: HOUR_MS,
+  tombstoneGcIntervalMs: HOUR_MS,
 } as const;
 
 /** The target of the pending membership change: n5 replaces n1. */
 export const NEXT_NODES: readonly string[] = ['n2', 'n3', 'n4', 'n5'];
 
-/** Returns `count` keys that start with `prefix`. Each key is written with its own name as the value. */
-export const keysOf = (prefix: string, count: number): string[] =>
-  Array.from({ length: count }, (_, i) => `${prefix}/${i}`);
+/** Returns `count` keys that start with `prefix`. Each key was written with its own name as the value. */
+const keysOf = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, i) => `${prefix}/${i}`);
 export const PLAIN_KEYS: readonly string[] = keysOf('plain', 20);
 export const DELETED_KEYS: readonly string[] = keysOf('deleted', 6);
 export const HINTED_KEYS: readonly string[] = keysOf('hinted', 6);

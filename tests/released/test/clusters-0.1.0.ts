@@ -1,7 +1,4 @@
-/**
- * The applications and configurations of the clusters in `vectors/0.1.0/data`, shared by the program that wrote them
- * and the tests that open them. This file must only use the names of release 0.1.0.
- */
+/** The applications and configurations of the clusters in `vectors/0.1.0/data`. */
 import type { KvMember } from '@dsys/kv';
 import { openLogBackup } from '@dsys/paxos';
 import { restoreLog } from '@dsys/paxos/driver';
@@ -11,8 +8,8 @@ import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import type { CommandContext } from '@dsys/raft/service';
 import { openLog } from '@dsys/wal/file';
+import { replicateOnPaxos, replicateOnRaft } from './api.js';
 import { text } from './clusters-0.0.0-beta.js';
-import { replicateOnPaxos, replicateOnRaft } from './service-api-0.1.0.js';
 
 /** Segments are preallocated. This size is small but fits the largest command with the default limits. */
 export const SEGMENT_BYTES = 2 << 20;
@@ -31,14 +28,11 @@ const FIRST_PORTS = {
   'kv-restored': 7690,
   quorum: 7700,
   'quorum-restored': 7710,
-  // Since release 0.4.0:
   'raft-migrations': 7720,
   'paxos-migrations': 7730,
   shards: 7740,
-  // Since release 0.5.0:
   pbft: 7750,
   'pbft-unused': 7760,
-  // Since release 0.7.0:
   sqlite: 7770,
 };
 export type ClusterName = keyof typeof FIRST_PORTS;

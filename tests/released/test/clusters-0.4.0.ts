@@ -1,19 +1,16 @@
-/**
- * The applications of the clusters in `vectors/0.4.0/data`, shared by the program that wrote them and the tests that
- * open them. This file must only use the names of release 0.4.0.
- */
+/** The applications and configurations of the clusters in `vectors/0.4.0/data`. */
 import type { KvMember } from '@dsys/kv';
 import { defineService } from '@dsys/raft/service';
 import { addressesOf, keysAt, type Ledger, ledgerWith } from './clusters-0.1.0.js';
 
 /** A migration that is skipped, repeated or replayed at another index gives a different state. */
-export function migrate(old: Ledger): Ledger {
+function migrate(old: Ledger): Ledger {
   const notes = new Map(old.notes).set(`migration ${old.notes.size}`, old.deposits.length);
   return { ...old, balance: 10 * old.balance, notes };
 }
 
 /** In state version n, a deposit of one cent adds n to the balance. */
-export const LEDGER_1 = defineService(ledgerWith(1));
+const LEDGER_1 = defineService(ledgerWith(1));
 export const LEDGER_2 = defineService({ ...ledgerWith(2), stateVersion: 2, previous: LEDGER_1, migrate });
 export const LEDGER_3 = defineService({ ...ledgerWith(3), stateVersion: 3, previous: LEDGER_2, migrate });
 

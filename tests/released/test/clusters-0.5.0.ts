@@ -1,7 +1,4 @@
-/**
- * The applications of the clusters in `vectors/0.5.0/data`, shared by the program that wrote them and the tests that open
- * them. This file must only use the names of release 0.5.0.
- */
+/** The applications and configurations of the clusters in `vectors/0.5.0/data`. */
 import { BloomFilter } from '@dsys/bloom';
 import { CountMinSketch } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
@@ -70,10 +67,6 @@ export const VISITS_2 = defineService({
 /** A command that was edited without a new version. */
 export const editedVisit: typeof visit = (visits, ...names) => visit(visits, ...names, 'edited');
 
-/** More levels than a state may have below format level 5. */
-export const MANY_NAMES = Array.from({ length: 510 }, (_, i) => `${i}`);
-export const newFilter = (): BloomFilter => BloomFilter.forItems({ expected: 600, falsePositiveRate: 0.2 });
-
 /** Nine idle sessions may each cache a result of this size, but not ten. */
 export const RESULT_BYTES = 900_000;
 
@@ -94,17 +87,15 @@ export const PBFT_MEMBER = {
 
 export const LISTS_1 = defineSharded(LISTS);
 
-/** Returns state version 2 of the lists. `onMigrate` runs before each key is migrated. */
-export const migratedLists = (onMigrate?: () => void) =>
-  defineSharded({
-    ...LISTS,
-    stateVersion: 2,
-    previous: LISTS_1,
-    migrate(list) {
-      onMigrate?.();
-      return [...list, stampOf(this)];
-    },
-  });
+/** State version 2 of the lists. */
+export const LISTS_2 = defineSharded({
+  ...LISTS,
+  stateVersion: 2,
+  previous: LISTS_1,
+  migrate(list) {
+    return [...list, stampOf(this)];
+  },
+});
 
 /** The pages of an import. The first fills a batch of shard 0, so it is stored before the second is needed. */
 export const PAGES: [string, string[]][][] = [

@@ -1,7 +1,4 @@
-/**
- * The applications of the clusters in `vectors/0.6.0/data`, shared by the program that wrote them and the tests that open
- * them. This file must only use the names of release 0.6.0.
- */
+/** The applications and configurations of the clusters in `vectors/0.6.0/data`. */
 import { defineService } from '@dsys/raft/service';
 import { valueOfEveryType } from './clusters-0.1.0.js';
 

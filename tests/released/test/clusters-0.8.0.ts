@@ -1,7 +1,4 @@
-/**
- * A Multi-Paxos service with an old log, shared by the program that wrote `vectors/0.8.0/data` and the tests. This file
- * must only use the names of release 0.7.0.
- */
+/** A Multi-Paxos service whose log is old enough for large incarnations. */
 import { openLogBackup } from '@dsys/paxos';
 import { restoreLog } from '@dsys/paxos/driver';
 

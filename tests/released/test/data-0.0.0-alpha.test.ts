@@ -1,4 +1,5 @@
 /** The current code recovers all data from directories that a killed process of release 0.0.0-alpha left behind. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,9 +8,8 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { extractCluster, unpackPrograms } from './archive.js';
-
-const { decode, encode, Store } = await import(join(unpackPrograms('0.0.0-alpha'), 'examples/http-kv/store.ts'));
+import { extractCluster } from './archive.js';
+import { decode, encode, Store } from './json-store.js';
 
 let folder: string;
 beforeEach(async () => {
@@ -33,39 +33,42 @@ test('a compacted log recovers its snapshot and every record since the compactio
   await log.close();
 });
 
-test('a Raft cluster restarts with its state, members and sessions', async () => {
-  const network = memoryNetwork();
-  const stores = ['n1', 'n2', 'n3'].map((id) => ({ id, store: new Store() }));
-  const nodes = await Promise.all(
-    stores.map(async ({ id, store }) => {
-      await extractCluster('0.0.0-alpha', id, join(folder, id));
-      const storage = await openLog(join(folder, id), { create: 'never' });
-      const parts = { cluster: 'released', id, transport: network.join(id), storage, commandBytes: 1000 };
-      return RaftNode.restart({ ...parts, stateMachine: withSessions(store) });
-    }),
-  );
-  const leader = await new Promise<RaftNode>((resolve) => {
-    for (const node of nodes) {
-      // Two nodes can elect a leader while the third still starts.
-      if (node.status().role === 'leader') resolve(node);
-      node.on('role', ({ role }) => role === 'leader' && resolve(node));
+test.each(['n1,n2,n3', 'n2,n3'])(
+  'a Raft cluster restarts on %s with its state, members and sessions',
+  async (running) => {
+    const network = memoryNetwork();
+    const stores = running.split(',').map((id) => ({ id, store: new Store() }));
+    const nodes = await Promise.all(
+      stores.map(async ({ id, store }) => {
+        await extractCluster('0.0.0-alpha', id, join(folder, id));
+        const storage = await openLog(join(folder, id), { create: 'never' });
+        const parts = { cluster: 'released', id, transport: network.join(id), storage, commandBytes: 1000 };
+        return RaftNode.restart({ ...parts, stateMachine: withSessions(store) });
+      }),
+    );
+    const leader = await new Promise<RaftNode>((resolve) => {
+      for (const node of nodes) {
+        // Two nodes can elect a leader while the third still starts.
+        if (node.status().role === 'leader') resolve(node);
+        node.on('role', ({ role }) => role === 'leader' && resolve(node));
+      }
+    });
+    for (const [i, node] of nodes.entries()) {
+      while ((await node.read()).outcome !== 'readable');
+      expect(stores[i]!.store.get('total')).toBe(5050);
+      expect(stores[i]!.store.get('last')).toBe(7);
     }
-  });
-  for (const [i, node] of nodes.entries()) {
-    while ((await node.read()).outcome !== 'readable');
-    expect(stores[i]!.store.get('total')).toBe(5050);
-    expect(stores[i]!.store.get('last')).toBe(7);
-  }
-  expect(leader.status().members.voters).toMatchObject([
-    { id: 'n1', address: '127.0.0.1:7001' },
-    { id: 'n2', address: '127.0.0.1:7002' },
-    { id: 'n3', address: '127.0.0.1:7003' },
-  ]);
-  const payload = encode({ op: 'add', key: 'total', value: 1 });
-  const again = { type: 'command', session: 2, sequence: 100, firstUnanswered: 100, payload } as const;
-  await leader.propose(encodeCommand(again));
-  expect(stores.find(({ id }) => id === leader.id)!.store.get('total')).toBe(5050);
-  const fresh = await leader.propose(payload);
-  expect(fresh.outcome === 'applied' && decode<number>(fresh.answer)).toBe(5051);
-  await Promise.all(nodes.map((node) => node.close()));
-});
+    expect(leader.status().members.voters).toMatchObject([
+      { id: 'n1', address: '127.0.0.1:7001' },
+      { id: 'n2', address: '127.0.0.1:7002' },
+      { id: 'n3', address: '127.0.0.1:7003' },
+    ]);
+    const payload = encode({ op: 'add', key: 'total', value: 1 });
+    const again = { type: 'command', session: 2, sequence: 100, firstUnanswered: 100, payload } as const;
+    await leader.propose(encodeCommand(again));
+    expect(stores.find(({ id }) => id === leader.id)!.store.get('total')).toBe(5050);
+    const fresh = await leader.propose(payload);
+    expect(fresh.outcome === 'applied' && decode<number>(fresh.answer)).toBe(5051);
+    await Promise.all(nodes.map((node) => node.close()));
+  },
+);

@@ -2,8 +2,8 @@
  * The current code reads exactly what release 0.1.0 read from the directories and backups that it wrote. The members
  * restart at their recorded addresses.
  */
-import { join } from 'node:path';
-import { type KvMember, restoreKv } from '@dsys/kv';
+
+import { type KvMember, type Run, restoreKv } from '@dsys/kv';
 import { PbftClient } from '@dsys/pbft/clients';
 import { openBackup, PbftNode, type PbftNodeOptions, restoreReplica, serveClients } from '@dsys/pbft/driver';
 import { openStoreBackup } from '@dsys/quorum';
@@ -11,8 +11,17 @@ import { restoreStore } from '@dsys/quorum/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
-import { unpackPrograms } from './archive.js';
-import { CLIENT_KEYS, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, replicaKey, THREE, until } from './clusters-0.0.0-beta.js';
+import { openKv, openQuorum } from './api.js';
+import {
+  CLIENT_KEYS,
+  FOUR,
+  NO_TIMEOUT_MS,
+  PBFT_CLIENTS,
+  PBFT_CLUSTER,
+  replicaKey,
+  THREE,
+  until,
+} from './clusters-0.0.0-beta.js';
 import {
   ADDED_CLIENT_KEY,
   addressOf,
@@ -29,11 +38,9 @@ import {
   SEGMENT_BYTES,
   toJson,
 } from './clusters-0.1.0.js';
+import { JOB_PERIOD_MS } from './clusters-0.4.0.js';
+import { decode, encode, Store } from './json-store.js';
 import { useReleasedData } from './released-data.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
-import { openKv, openQuorum } from './service-api-0.1.0.js';
-
-const { decode, encode, Store } = await import(join(unpackPrograms('0.1.0'), 'examples/http-kv/store.ts'));
 
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.1.0');
 
@@ -158,6 +165,21 @@ describe('@dsys/kv', () => {
     const kv = await start('kv-restored', 'n1', ['n1']);
     expect(await keysAt(kv)).toEqual(keys);
     expect((await kv.put('next', '')).revision).toBe(revision + 1);
+  });
+
+  test('jobs continue after their last run, with higher tokens', async () => {
+    const runs = await recorded<Record<string, Pick<Run, 'tick' | 'token'>>>('kv-jobs/contents');
+    await unpackCluster('kv-jobs');
+    const kv = await start('kv', 'n1', ['n1']);
+
+    const repeated: Run[] = [];
+    kv.every('rare', JOB_PERIOD_MS, (run) => void repeated.push(run));
+    const next = await new Promise<Run>((resolve) => kv.every('frequent', 100, resolve));
+    await new Promise((resolve) => kv.every('new', 100, resolve));
+
+    expect(next.tick).toBeGreaterThan(runs.frequent!.tick);
+    expect(next.token).toBeGreaterThan(runs.frequent!.token);
+    expect(repeated).toEqual([]);
   });
 
   test('a backup restores to a cluster that has the keys, leases and locks', async () => {

@@ -1,8 +1,9 @@
 /** The current code reads exactly what release 0.4.0 read from the directories, backups and JSON that it wrote. */
+
 import { type KvMember, openKv, type Run, restoreKv } from '@dsys/kv';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { describe, expect, test } from 'vitest';
-import { THREE, until } from './clusters-0.0.0-beta.js';
+import { FORMAT_LEVEL, NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.js';
 import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService, toJson } from './clusters-0.1.0.js';
 import {
   IDLE_SECONDS,
@@ -17,7 +18,6 @@ import {
   TTL_SECONDS,
 } from './clusters-0.4.0.js';
 import { useReleasedData } from './released-data.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 import { answersOf, SKETCHES } from './sketches-0.4.0.js';
 
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.4.0');
@@ -25,21 +25,16 @@ const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackClust
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
   const name = `${protocol}-migrations` as const;
 
-  test.each([
-    [name, 4],
-    [name, 5],
-    [`${name}-interrupted`, 4],
-    [`${name}-interrupted`, 5],
-  ])('%s replays to the same state with maxFormatLevel %i', async (sample, maxFormatLevel) => {
+  test.each([name, `${name}-interrupted`])('%s replays to the same state', async (sample) => {
     const expected = await recorded<{ balance: number }>(sample);
     await unpackCluster(sample);
     // With manual activation, only the stored log can start a migration.
-    const options = { ...optionsOf(name, 'n1', ['n1']), maxFormatLevel, activation: 'manual' } as const;
+    const options = { ...optionsOf(name, 'n1', ['n1']), activation: 'manual' } as const;
     const n1 = closedLater(await REPLICATE[protocol]({ ...LEDGER_3, ...options }));
-    await until(() => n1.status().formatLevel.active === maxFormatLevel);
     expect(await n1.read(toJson)).toEqual(expected);
     await n1.call.deposit(1);
     expect(await n1.query.balance()).toBe(expected.balance + 3);
+    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
   });
 
   test('a member whose command was edited does not match the recorded checksum, and refuses to start', async () => {
@@ -59,7 +54,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     expect(await n1.read(toJson)).toEqual(expected);
     await n1.call.deposit(1);
     expect(await n1.query.balance()).toBe(expected.balance + 2);
-    await until(() => n1.status().formatLevel.active >= 5);
+    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
   });
 });
 
@@ -130,7 +125,7 @@ test('shards complete the open transactions that had committed, and abort the ot
   ]);
 });
 
-test.each(Object.entries(SKETCHES))('the JSON of the sketch %s restores to the same answers', async (name, [type]) => {
+test.each(Object.entries(SKETCHES))('the JSON of the sketch %s restores to the same answers', async (name, type) => {
   const { json, answers } = (await recorded<Record<string, { json: never; answers: string }>>('sketches'))[name]!;
   expect(answersOf(type.fromJSON(json))).toBe(answers);
 });

@@ -1,4 +1,5 @@
 /** The current code reads exactly what release 0.5.0 read from its directories and backups, and continues to write. */
+
 import { rm } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { openKv, restoreKv } from '@dsys/kv';
@@ -6,7 +7,7 @@ import * as pbft from '@dsys/pbft/service';
 import { replayData } from '@dsys/raft/service';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
 import { describe, expect, test } from 'vitest';
-import { must, THREE, until } from './clusters-0.0.0-beta.js';
+import { must, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
 import { SHARD_IDS, SHARDS, TTL_SECONDS } from './clusters-0.4.0.js';
 import {
@@ -14,7 +15,7 @@ import {
   editedVisit,
   keysAndLeases,
   LISTS_1,
-  migratedLists,
+  LISTS_2,
   PAGES,
   PBFT_MEMBER,
   RESULT_BYTES,
@@ -23,7 +24,6 @@ import {
 } from './clusters-0.5.0.js';
 import { useReleasedData } from './released-data.js';
 import { pbftClusterIn } from './released-pbft.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 
 const data = useReleasedData('0.5.0');
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = data;
@@ -167,7 +167,7 @@ describe.each(FORMS)('shards, from a %s', (form) => {
   });
 
   test('a shard that has voted completes the migration with the stored time and seed', async () => {
-    const db = await open('shards-voted', migratedLists());
+    const db = await open('shards-voted', LISTS_2);
     await until(async () => (await db.status()).every(({ stateVersion }) => stateVersion === 2));
     await expectLists(db, await recorded('shards-voted'));
   });

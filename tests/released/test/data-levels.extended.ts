@@ -1,10 +1,11 @@
 /** Clusters that `maxFormatLevel` held at an old format level in release 0.11.10 rise once a majority runs. */
+
 import { describe, expect, test } from 'vitest';
 import { testClusters } from './cluster-tests.js';
-import { THREE, until } from './clusters-0.0.0-beta.js';
+import { FORMAT_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.js';
 import { LEDGER_2 } from './clusters-0.4.0.js';
-import { FORMAT_LEVEL, useReleasedData } from './released-data.js';
+import { useReleasedData } from './released-data.js';
 import { NAMES } from './standard-clusters.js';
 
 const data = useReleasedData('0.11.10');

@@ -1,4 +1,4 @@
-/** Tests of the samples that `write-data-0.6.0.ts` writes. Releases 0.6.0 and 0.7.0 have each written them. */
+/** Tests of the samples that releases 0.6.0 and 0.7.0 have each written. */
 import { openKv } from '@dsys/kv';
 import { distribute } from '@dsys/kv/distribute';
 import type { ClusterFile } from '@dsys/pbft/service';
@@ -6,14 +6,14 @@ import { describe, expect, test } from 'vitest';
 import { THREE, until } from './clusters-0.0.0-beta.js';
 import { type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
 import { GROUP_NAME, INVOICING_SHOP, instance, newOrder, ROOMS, shopWith } from './clusters-0.6.0.js';
-import type { useReleasedData } from './released-data.js';
+import type { ReleasedData } from './released-data.js';
 import { pbftClusterIn } from './released-pbft.js';
 
 const FORMS = ['log', 'snapshot'];
 /** The key under which the admin API finds a member's `compare`. */
 const REPAIR_REQUESTS = Symbol.for('@dsys/core repair requests');
 
-export function testSamples(data: ReturnType<typeof useReleasedData>): void {
+export function testSamples(data: ReleasedData): void {
   const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = data;
 
   describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {

@@ -1,12 +1,12 @@
-/** Tests of the samples that `write-data-0.8.0.ts` writes. */
+/** Tests of the samples that every release since 0.8.0 has written. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { replicateOnPaxos } from './api.js';
 import { unpackPrograms } from './archive.js';
 import { THREE } from './clusters-0.0.0-beta.js';
 import { LIST, upTo } from './clusters-0.8.0.js';
 import { useReleasedData } from './released-data.js';
 import type { Release } from './releases.js';
-import { replicateOnPaxos } from './service-api-0.7.0.js';
 import { TAGGED_VALUES } from './sqlite-example.js';
 import { testSqlite } from './sqlite-tests.js';
 
@@ -37,8 +37,8 @@ export function testData(release: Release): void {
     },
     {
       name: 'sqlite-snapshot',
-      description: 'a snapshot, and one member that keeps the example of 0.8.0',
-      exampleOfN1: join(unpackPrograms('0.8.0'), 'examples/advanced/sqlite'),
+      description: "a snapshot, and one member that keeps the latest release's example",
+      exampleOfN1: join(unpackPrograms(), 'examples/advanced/sqlite'),
     },
   ]);
 }

@@ -1,9 +1,9 @@
-/** The output folder of a program that writes data. This file must only use the names of release 0.4.0. */
+/** The output folder of the program that writes data. */
 import { cpSync, rmSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { openLog } from './api.js';
 import { type ClusterName, SEGMENT_BYTES } from './clusters-0.1.0.js';
-import { openLog } from './service-api-0.1.0.js';
 
 export const folder = process.argv[2]!;
 

@@ -1,20 +1,17 @@
 /** The fixture of tests that restart a release's clusters at their recorded addresses. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { extractCluster, frozenBackup, frozenFile } from './archive.js';
-import { until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
 import { addressesOf, type ClusterName } from './clusters-0.1.0.js';
 import type { Release } from './releases.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
 
 /** The ports are fixed, so test files take turns: each holds this port while it runs. */
 const LOCK_PORT = 7600;
-
-/** The format level that a service must have reached when it accepts a call. */
-export const FORMAT_LEVEL = 6;
 
 export type ReleasedData = ReturnType<typeof useReleasedData>;
 

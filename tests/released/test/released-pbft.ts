@@ -1,15 +1,15 @@
 /** Starts and restores the frozen clusters of `@dsys/pbft/service`. */
+
 import { buffer } from 'node:stream/consumers';
 import { openBackup, restoreReplica } from '@dsys/pbft/driver';
 import * as pbft from '@dsys/pbft/service';
 import { openLog } from '@dsys/wal/file';
 import { extractCluster, frozenFile } from './archive.js';
-import { FOUR } from './clusters-0.0.0-beta.js';
+import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 import { PBFT_MEMBER, PBFT_VISITS } from './clusters-0.5.0.js';
-import type { useReleasedData } from './released-data.js';
-import { NO_TIMEOUT_MS } from './rolling-upgrade.js';
+import type { ReleasedData } from './released-data.js';
 
-export function pbftClusterIn({ backup, closedLater, dirOf, optionsOf, recorded }: ReturnType<typeof useReleasedData>) {
+export function pbftClusterIn({ backup, closedLater, dirOf, optionsOf, recorded }: ReleasedData) {
   type Cluster = string | pbft.ClusterFile;
   const own = (name: string, cluster: Cluster = dirOf('cluster.json')) => {
     const { dir, log } = optionsOf('pbft', name, []);

@@ -1,45 +1,35 @@
 /** The frozen releases and the locations of their vectors. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 
-export interface Commits {
-  readonly commit: string;
-  /** The commit that wrote the stored data, if that was frozen shortly before the release. */
-  readonly dataCommit?: string;
-}
+/** The releases whose data is frozen, oldest first. The first two had no version of their own. */
+export type Release =
+  | '0.0.0-alpha'
+  | '0.0.0-beta'
+  | '0.1.0'
+  | '0.4.0'
+  | '0.5.0'
+  | '0.6.0'
+  | '0.7.0'
+  | '0.8.0'
+  | '0.9.0'
+  | '0.10.0'
+  | '0.11.0'
+  | '0.11.10';
 
-/**
- * The commits of each release, oldest first. The first two releases had no version of their own, and the upgrade guide
- * calls both 0.0.0. The packages of 0.1.0 also still reported 0.0.0 at its commit.
- */
-export const COMMITS = {
-  '0.0.0-alpha': { commit: '35d365c8' },
-  '0.0.0-beta': { commit: '89dfd511' },
-  '0.1.0': { commit: '0ece5630' },
-  '0.4.0': { commit: '64404c1f' },
-  '0.5.0': { commit: '94422cc9', dataCommit: '2719a84a' },
-  '0.6.0': { commit: '251002ed', dataCommit: '2a92511d' },
-  '0.7.0': { commit: '943de70d' },
-  '0.8.0': { commit: 'e72558ae' },
-  '0.9.0': { commit: 'b903048a' },
-  '0.10.0': { commit: 'a33e5788' },
-  '0.11.0': { commit: '5ef8ec5e' },
-  '0.11.10': { commit: '771bd299' },
-} as const satisfies Record<string, Commits>;
+/** The only release whose code is frozen too. */
+export const LATEST: Release = '0.11.10';
+export const LATEST_COMMIT = '771bd2991';
 
-export type Release = keyof typeof COMMITS;
+const VECTORS = join(import.meta.dirname, 'vectors');
 
-export const RELEASES = Object.keys(COMMITS) as readonly Release[];
+export const dataFolderOf = (release: Release): string => join(VECTORS, release, 'data');
 
-/** The directory that contains each release's vectors. */
-export const VECTORS = Object.fromEntries(
-  RELEASES.map((release) => [release, join(import.meta.dirname, 'vectors', release)]),
-) as Readonly<Record<Release, string>>;
+/** `api.ts`, bundled with the latest release's packages. */
+export const BUNDLE_FILE: string = join(VECTORS, LATEST, 'node.mjs.br');
+/** The latest release's examples, and the programs in its docs. */
+export const PROGRAMS_FILE: string = join(VECTORS, LATEST, 'programs.tar.br');
+/** The names that the latest release's reference shows. */
+export const NAMES_FILE: string = join(VECTORS, LATEST, 'names.txt.br');
 
-/** The file in a release's directory that contains the output of `listExports`. */
-export const EXPORTS_FILE = 'exports.txt.gz';
-
-/** Returns the lines of that file. It may omit the names that an earlier release's file has. */
-export const frozenExports = (release: Release): string[] =>
-  `${gunzipSync(readFileSync(join(VECTORS[release], EXPORTS_FILE)))}`.trimEnd().split('\n');
+/** The directory into which the programs are unpacked. Git ignores it. */
+export const UNPACKED: string = join(VECTORS, '.programs', LATEST);

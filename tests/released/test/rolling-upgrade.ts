@@ -1,44 +1,30 @@
-/** Moves a cluster's members between a release and the current code, under load, over TLS and on files. */
+/** Moves a cluster's members between the latest release and the current code, under load, over TLS and on files. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { newScratch } from '@dsys/machine-kit';
-import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished } from 'vitest';
-import { THREE, until } from './clusters-0.0.0-beta.js';
+import { freeAddresses } from './addresses.js';
+import { apis, type Version } from './apis.js';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
-import type * as api from './service-api-0.1.0.js';
-
-export type Version = 'released' | 'current';
-export const VERSIONS: readonly Version[] = ['released', 'current'];
-export type Apis<Api = typeof api> = Readonly<Record<Version, Api>>;
 
 /** What a member runs. */
 export interface Deployment {
   readonly version: Version;
-  readonly maxFormatLevel?: number | undefined;
-  /** Whether the application has a second version of its command, which prevents a rollback once it is active. */
+  /** Whether the application has a second version of its command. */
   readonly hasNewCommand?: boolean;
 }
 
-export interface Plan<Api = typeof api> {
-  readonly apis: Apis<Api>;
-  /** The version that creates the cluster. */
-  readonly createdBy: Version;
-  /** The `maxFormatLevel` of the members that create it. */
-  readonly createdAtLevel?: number;
-  /** Each step restarts one member. If it has a format level, all members must then reach that level. */
-  readonly steps: readonly (readonly [id: string, deployment: Deployment, formatLevel?: number])[];
-}
+/** The restarts of a cluster that the release has created, in order. */
+export type Plan = readonly (readonly [id: string, deployment: Deployment])[];
 
-/** Returns the steps that restart these members in turn, while the cluster stays at one format level. */
-export const restartEach = (ids: readonly string[], deployment: Deployment, formatLevel: number): Plan['steps'] =>
-  ids.map((id) => [id, deployment, formatLevel]);
+/** Returns the steps that restart these members in turn. */
+export const restartEach = (ids: readonly string[], deployment: Deployment): Plan => ids.map((id) => [id, deployment]);
 
 /** Pause between the operations of a worker. It bounds the amount of data that each step verifies. */
 const THINK_MS = 200;
-/** Long enough that no call times out on a slow machine. */
-export const NO_TIMEOUT_MS = 600_000;
 
 /** The options that all kinds of members take. */
 interface CommonOptions {
@@ -48,7 +34,6 @@ interface CommonOptions {
   readonly members: Readonly<Record<string, string>>;
   readonly secret: string;
   readonly timeoutMs: number;
-  readonly maxFormatLevel?: number;
   readonly log: (level: string, message: string) => void;
 }
 
@@ -63,8 +48,8 @@ interface Scenario<M> {
   /** Creates the members' directories in `folder`. By default, each gets an empty log. */
   prepare?(folder: string): Promise<void>;
   start(deployment: Deployment, options: CommonOptions): Promise<M>;
-  /** Returns a member's active format level. The quorum store has none. */
-  formatLevel?(member: M): number;
+  /** The format level that both versions support, and a member's active one. The quorum store has none. */
+  readonly formatLevel?: { readonly expected: number; of(member: M): number };
   /** The operations that run in a loop on each member while it is up. */
   workers(member: M): readonly Operation[];
 }
@@ -79,12 +64,8 @@ interface Worker {
   ended: Promise<void>;
 }
 
-/** Returns a free loopback address for each member. */
-export const freeAddresses = async (ids: readonly string[] = THREE): Promise<Record<string, string>> =>
-  Object.fromEntries(await Promise.all(ids.map(async (id) => [id, `127.0.0.1:${await freePort()}`])));
-
 /** Only `openLog` takes a segment size, and preallocating the default one would take most of the time. */
-export async function createLog({ apis, createdBy }: Pick<Plan, 'apis' | 'createdBy'>, dir: string): Promise<void> {
+export async function createLog(createdBy: Version, dir: string): Promise<void> {
   await (await apis[createdBy].openLog(dir, { segmentBytes: SEGMENT_BYTES })).close();
 }
 
@@ -99,7 +80,7 @@ export class RollingUpgrade<M extends Member> {
   /** Logged errors, members that stopped by themselves, and failed operations. */
   private readonly problems: unknown[] = [];
 
-  /** Starts the plan's cluster. It is stopped when the test ends. */
+  /** Starts a cluster of the release. It is stopped when the test ends. */
   static async start<M extends Member>(plan: Plan, scenario: Scenario<M>): Promise<RollingUpgrade<M>> {
     const { ids = THREE } = scenario;
     const cluster = new RollingUpgrade(plan, scenario, await freeAddresses(ids));
@@ -109,9 +90,8 @@ export class RollingUpgrade<M extends Member> {
       await rm(cluster.folder, { recursive: true, force: true });
     });
     if (scenario.prepare) await scenario.prepare(cluster.folder);
-    else await Promise.all(ids.map((id) => createLog(plan, join(cluster.folder, id))));
-    const first = { version: plan.createdBy, maxFormatLevel: plan.createdAtLevel };
-    await Promise.all(ids.map((id) => cluster.startMember(id, first)));
+    else await Promise.all(ids.map((id) => createLog('released', join(cluster.folder, id))));
+    await Promise.all(ids.map((id) => cluster.startMember(id, { version: 'released' })));
     return cluster;
   }
 
@@ -129,13 +109,14 @@ export class RollingUpgrade<M extends Member> {
    * @param whileDown - Called before it restarts.
    */
   async run(afterStep: (restarted: M) => Promise<void>, whileDown?: () => Promise<void>): Promise<void> {
+    await this.expectFormatLevel();
     await this.awaitProgress();
-    for (const [id, deployment, formatLevel] of this.plan.steps) {
+    for (const [id, deployment] of this.plan) {
       await this.stopMember(id);
       await this.awaitProgress();
       await whileDown?.();
       await this.startMember(id, deployment);
-      if (formatLevel !== undefined) await this.expectFormatLevel(formatLevel);
+      await this.expectFormatLevel();
       await afterStep(this.members.get(id)!);
       await this.awaitProgress();
     }
@@ -167,13 +148,13 @@ export class RollingUpgrade<M extends Member> {
     this.expectNoProblems();
   }
 
-  /** Waits until all running members have reached a format level, and fails if one has a higher level. */
-  async expectFormatLevel(expected: number): Promise<void> {
+  /** Waits until all running members have reached the expected format level, and fails if one has a higher level. */
+  async expectFormatLevel(): Promise<void> {
     const { formatLevel } = this.scenario;
     if (formatLevel === undefined) return;
     for (const [id, member] of this.members) {
-      await this.until(() => formatLevel(member) >= expected);
-      expect(formatLevel(member), id).toBe(expected);
+      await this.until(() => formatLevel.of(member) >= formatLevel.expected);
+      expect(formatLevel.of(member), id).toBe(formatLevel.expected);
     }
   }
 
@@ -188,7 +169,7 @@ export class RollingUpgrade<M extends Member> {
   }
 
   private async startMember(id: string, deployment: Deployment): Promise<void> {
-    const { version, maxFormatLevel } = deployment;
+    const { version } = deployment;
     const member = await this.scenario.start(deployment, {
       name: 'upgrade',
       id,
@@ -196,7 +177,6 @@ export class RollingUpgrade<M extends Member> {
       members: this.addresses,
       secret: 'a secret that only the members of this test know',
       timeoutMs: NO_TIMEOUT_MS,
-      ...(maxFormatLevel !== undefined && { maxFormatLevel }),
       log: (level, message) => void (level === 'error' && this.problems.push(`${version} ${id}: ${message}`)),
     });
     member.on('closed', ({ error }) => error !== null && this.problems.push(error));

@@ -1,4 +1,4 @@
-/** Makes a member stop with `SafetyViolation`. This file must only use the names of release 0.10.0. */
+/** Makes a member stop with `SafetyViolation`. */
 import { THREE, until } from './clusters-0.0.0-beta.js';
 import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.js';
 import { LIST, upTo } from './clusters-0.8.0.js';

@@ -1,6 +1,6 @@
 /**
  * Runs the SQLite example of the checkout that contains this file: the release's for the program that writes the data,
- * and the current one for the tests. This file must only use the names of release 0.7.0.
+ * and the current one for the tests.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

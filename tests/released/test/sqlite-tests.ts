@@ -2,7 +2,7 @@
 import { HERE, NEWER, newFolder } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
 import { THREE } from './clusters-0.0.0-beta.js';
-import type { useReleasedData } from './released-data.js';
+import type { ReleasedData } from './released-data.js';
 import { copyExample, spawnMember } from './sqlite-example.js';
 
 const NODE = process.getBuiltinModule('node:sqlite') === undefined ? NEWER[0] : HERE;
@@ -16,7 +16,7 @@ interface Sample {
   readonly exampleOfN1?: string;
 }
 
-export function testSqlite(data: ReturnType<typeof useReleasedData>, samples: readonly Sample[]): void {
+export function testSqlite(data: ReleasedData, samples: readonly Sample[]): void {
   const { closedLater, dirOf, recorded, unpackCluster } = data;
 
   describe.skipIf(NODE === undefined)(

@@ -1,10 +1,10 @@
-/** Writes killed clusters of the SQLite example. This file must only use the names of release 0.7.0. */
+/** Writes killed clusters of the SQLite example. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { THREE } from './clusters-0.0.0-beta.js';
 import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
-import { copyExample, type Member, spawnMember } from './sqlite-example.js';
+import { copyExample, type Member, spawnMember, TAGGED_VALUES } from './sqlite-example.js';
 
 interface Code {
   readonly addition?: string;
@@ -14,7 +14,27 @@ interface Code {
 /** The example has no route for a snapshot. Added routes change nothing in what it stores. */
 const SNAPSHOT_ROUTE = `api.put('/snapshot', () => member.read(() => {}).then(() => member.snapshot()));`;
 
-export async function snapshotAll(members: Member[]): Promise<void> {
+/** The second route skips the dry run, so its entry violates a constraint in the log, as after a race of two orders. */
+const ROUTES = `
+  api.put('/quote', () => store.write('quote', [Uint8Array.of(0, 255), 2n ** 60n, '$i5']));
+  api.put('/oversell', async () => {
+    const order = { id: 'oversold', product: 'tea', quantity: 99, note: '', placedAt: '' };
+    return JSON.parse(Buffer.from(await member.propose(stateMachine.commandFor('placeOrder', order))).toString());
+  });`;
+
+export async function writeSqliteSamples(): Promise<void> {
+  await writeSqlite('sqlite-snapshot', snapshotAll);
+  await writeSqlite(
+    'sqlite-log',
+    async ([n1, n2]) => {
+      await n1!.send('/quote', {});
+      assert.ok('violation' in (await n2!.send<object>('/oversell', {})));
+    },
+    { addition: TAGGED_VALUES, routes: ROUTES },
+  );
+}
+
+async function snapshotAll(members: Member[]): Promise<void> {
   for (const member of members) await member.send('/snapshot', {});
 }
 
@@ -23,7 +43,7 @@ export async function snapshotAll(members: Member[]): Promise<void> {
  *
  * @param code - `addition` is appended to the application, and `routes` to the HTTP API.
  */
-export async function writeSqlite(sample: string, step: (members: Member[]) => Promise<void>, code: Code = {}) {
+async function writeSqlite(sample: string, step: (members: Member[]) => Promise<void>, code: Code = {}) {
   const { addition = '', routes = '' } = code;
   const example = join(folder, 'example');
   copyExample(example, addition);

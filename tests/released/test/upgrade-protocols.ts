@@ -1,12 +1,10 @@
 /** How the rolling upgrade test runs each protocol. Every node stores a set of items, and a write adds one. */
+
 import type { StateMachine } from '@dsys/core';
 import { memoryNetwork, type Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
+import type { Api } from './apis.js';
 import { bytes, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, THREE, text } from './clusters-0.0.0-beta.js';
-import type * as current from './node-api.js';
-
-/** The code of one release. */
-export type Api = typeof current;
 
 export interface Start {
   readonly api: Api;
@@ -109,7 +107,7 @@ async function pbft({ api, how, id, transport, openStorage }: Start): Promise<No
   const own = { id, key: keyOf(index + 1), transport, storage: await openStorage(), stateMachine: listMachine(items) };
   const node = await api.PbftNode[how]({ cluster: PBFT_CLUSTER, clients: PBFT_CLIENTS, threads: 0, ...own });
   const toClients = pbftClients.join(id);
-  api.answerClients(node, toClients);
+  api.serveClients(node, toClients);
   const key = index < PBFT_CLIENTS.length ? keyOf(index + 5) : null;
   const client =
     key && api.PbftClient.open({ cluster: PBFT_CLUSTER, key, transport: pbftClients.join(`${key.publicKey}`) });

@@ -1,21 +1,15 @@
 /** The workloads and checks of rolling upgrades and rollbacks, with clients of both versions. */
+
 import type { Kv, KvMember } from '@dsys/kv';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { THREE, until } from './clusters-0.0.0-beta.js';
+import { freeAddresses } from './addresses.js';
+import { type Api, apis, VERSIONS, type Version } from './apis.js';
+import { FORMAT_LEVEL, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.js';
-import {
-  type Apis,
-  freeAddresses,
-  NO_TIMEOUT_MS,
-  type Plan,
-  RollingUpgrade,
-  VERSIONS,
-  type Version,
-  Writes,
-} from './rolling-upgrade.js';
+import { type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
 
-type Replicate = Apis['current']['replicateOnRaft'];
+type Replicate = Api['replicateOnRaft'];
 
 type LogMember = Pick<KvMember, 'id' | 'leader' | 'node' | 'on' | 'close'>;
 
@@ -56,7 +50,7 @@ async function upgradeLog<M extends LogMember>(cluster: RollingUpgrade<M>, after
   }, compactLog);
 }
 
-export const replicateOf = (api: Apis[Version], protocol: Protocol) =>
+export const replicateOf = (api: Api, protocol: Protocol) =>
   (protocol === 'raft' ? api.replicateOnRaft : api.replicateOnPaxos) as Replicate;
 
 interface List {
@@ -79,10 +73,9 @@ const applicationWith = (first: number, ...later: number[]) => ({
 
 /** Checks that `replicate()` loses and repeats no call, and reports no divergence. */
 export async function checkService(plan: Plan, protocol: Protocol): Promise<void> {
-  const { apis } = plan;
   const clientSecret = 'a secret that the clients of this test know too';
   const writes = new Writes();
-  /** Concurrent calls, which the current release must not batch while a member cannot read that. */
+  /** Concurrent calls share a log entry. */
   const inPairs = (add: (item: string) => Promise<number>) => {
     const write = writes.operation(add);
     return () => Promise.all([write(), write()]);
@@ -98,7 +91,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
         clientSecret,
         nodeOptions: NO_RETAINED_LOG,
       }),
-    formatLevel: (member) => member.status().formatLevel.active,
+    formatLevel: { expected: FORMAT_LEVEL, of: (member) => member.status().formatLevel.active },
     workers: (member) => [inPairs(member.call.add)],
   });
   const options = { name: 'upgrade', members: cluster.addresses, secret: clientSecret, timeoutMs: NO_TIMEOUT_MS };
@@ -120,12 +113,11 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
 
   await upgradeLog(cluster, expectLists);
   const n1 = cluster.members.get('n1')!;
-  const deploysCommand = plan.steps.some(([, { hasNewCommand }]) => hasNewCommand);
-  if (deploysCommand) await cluster.until(() => n1.read(({ versions }) => versions.endsWith('2')));
+  await cluster.until(() => n1.read(({ versions }) => versions.endsWith('2')));
   await cluster.stopLoad();
   await expectLists();
   const list = await n1.query.list();
-  expect(list.versions).toMatch(deploysCommand ? /^1+2+$/ : /^1+$/);
+  expect(list.versions).toMatch(/^1+2+$/);
   for (const member of cluster.members.values()) {
     expect(await member.query.list()).toEqual(list);
     expect(member.health().warnings.map(({ code }) => code)).not.toContain('diverged');
@@ -133,7 +125,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
 }
 
 /** Checks that members of both versions detect a real divergence between them. */
-export async function checkDivergence(apis: Apis, protocol: Protocol): Promise<void> {
+export async function checkDivergence(protocol: Protocol): Promise<void> {
   const [addresses, folder] = [await freeAddresses(), newFolder('released-divergence-')];
   const diverged = new Set<string>();
   const start = async (id: string, version: Version, application = applicationWith(1)) => {
@@ -155,7 +147,6 @@ export async function checkDivergence(apis: Apis, protocol: Protocol): Promise<v
 
 /** Checks that `@dsys/kv` keeps locks exclusive, leases alive, and writes and watches complete. */
 export async function checkKv(plan: Plan): Promise<void> {
-  const { apis } = plan;
   const endpoints = await freeAddresses();
   const writes = new Writes();
   const holders: { readonly token: number; readonly signal: AbortSignal }[] = [];
@@ -186,7 +177,7 @@ export async function checkKv(plan: Plan): Promise<void> {
       await apis[version].serveEtcd(member, { listen: endpoints[options.id]! });
       return member;
     },
-    formatLevel: (member) => member.status().formatLevel.active,
+    formatLevel: { expected: FORMAT_LEVEL, of: (member) => member.status().formatLevel.active },
     workers: workersOf,
   });
 
@@ -232,7 +223,7 @@ export async function checkKv(plan: Plan): Promise<void> {
   }
 
   await upgradeLog(cluster, async (leader) => {
-    // A mixed cluster would start its first hash check only after ten minutes.
+    // The periodic hash check is too rare for this test.
     await Reflect.get(leader.backend, 'parts').replica.trySystem({ type: 'check' });
     // This lease is not renewed. Whatever the leader logs about it must be readable by the other version.
     await leader.put('abandoned', '', { lease: await leader.lease({ ttlSeconds: 2, keepAlive: false }) });
@@ -257,7 +248,7 @@ export async function checkQuorum(plan: Plan): Promise<void> {
   const writes = new Writes();
   const cluster = await RollingUpgrade.start(plan, {
     start: ({ version }, options) =>
-      plan.apis[version].openQuorum<string>({ ...options, nodeOptions: { requestTimeoutMs: 60_000 } }),
+      apis[version].openQuorum<string>({ ...options, nodeOptions: { requestTimeoutMs: 60_000 } }),
     workers: (store) => [writes.operation((item) => store.put(item, item))],
   });
   await cluster.run((store) =>

@@ -1,4 +1,4 @@
-/** Steps that the programs which write data share. This file must only use the names of release 0.5.0. */
+/** Steps that the writers of samples share. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import type { replicateShard } from '@dsys/raft/shards';
 import { addressOf, type ClusterName } from './clusters-0.1.0.js';
 import { copySample, folder } from './data-writer.js';
 
-type Member = Pick<Awaited<ReturnType<typeof replicateShard>>, 'node' | 'snapshot' | 'close' | 'health'>;
+type Member = Pick<Awaited<ReturnType<typeof replicateShard>>, 'snapshot' | 'close'>;
 
 /** Runs `dsys pbft init`, whose certificates never expire, and returns the cluster file. */
 export function initPbft(name: ClusterName): ClusterFile {
@@ -23,16 +23,6 @@ export async function copyLogAndSnapshot(members: readonly Member[], from: strin
   copySample(from, `${to}-log`);
   for (const member of members) await member.snapshot();
   copySample(from, `${to}-snapshot`);
-}
-
-export function reports(member: Member, text: string): boolean {
-  return JSON.stringify(member.health()).includes(text);
-}
-
-/** Stops a member without the snapshot that `close()` takes. */
-export async function crash(member: Member): Promise<void> {
-  await member.node.close();
-  await member.close();
 }
 
 export async function closeAll(all: readonly Pick<Member, 'close'>[]): Promise<void> {

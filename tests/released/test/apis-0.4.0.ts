@@ -1,5 +1,0 @@
-/** The members and clients of release 0.4.0, next to the current ones. */
-import { loadBundle } from './released-bundle.js';
-import * as current from './service-api-0.4.0.js';
-
-export const apis = { released: await loadBundle<typeof current>('0.4.0'), current };

@@ -1,0 +1,153 @@
+/** Upgrades `@dsys/pbft/service` from the latest release and rolls it back, over TLS and with clients of both versions. */
+
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { restoreReplica } from '@dsys/pbft/driver';
+import { type ClusterFile, checkClusterFile, type PbftMember } from '@dsys/pbft/service';
+import { expect, onTestFinished, test } from 'vitest';
+import { freeAddresses } from './addresses.js';
+import { apis } from './apis.js';
+import { extractCluster, frozenFile } from './archive.js';
+import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
+import { SEGMENT_BYTES } from './clusters-0.1.0.js';
+import { createLog, RollingUpgrade, restartEach, Writes } from './rolling-upgrade.js';
+
+/** Few slots, so that members of both versions must agree on many checkpoints. */
+const CHECKPOINT_SLOTS = 8;
+
+const FORMAT_VERSION = 4;
+
+const PLAN = [
+  // When the primary stops, the next member takes over. n1 restarts after n2, so each version leads the other.
+  ...restartEach(['n2', 'n1', 'n3', 'n4'], { version: 'current' }),
+  ...restartEach(FOUR, { version: 'released' }),
+];
+
+const LIST = {
+  state: { items: [] as string[] },
+  commands: {
+    add: ({ items }: { items: string[] }, item: string) => items.push(item),
+    parse: (_: unknown, text: string) => JSON.parse(text),
+    fail(_: unknown, reason: string): never {
+      throw new Error(reason);
+    },
+  },
+  queries: { list: ({ items }: { items: string[] }) => items },
+};
+
+/** The frozen output of `dsys pbft init`, with other addresses. */
+function clusterFile(addresses: Readonly<Record<string, string>>): ClusterFile {
+  const file = JSON.parse(`${frozenFile('0.5.0', 'pbft-unused/cluster.json')}`) as ClusterFile;
+  const replicas = file.replicas.map((replica) => ({ ...replica, address: addresses[replica.id]! }));
+  return { ...file, replicas, checkpointSlots: CHECKPOINT_SLOTS };
+}
+
+async function backupOf({ node }: PbftMember) {
+  const backup = await node.backup();
+  if (backup.outcome !== 'backed-up') throw new Error(backup.outcome);
+  return { restoredFrom: backup.checkpoint, bytes: await buffer(backup.bytes) };
+}
+
+/** Restores a backup into current members, and reads it with a client of the release. */
+async function restore({ restoredFrom, bytes }: Awaited<ReturnType<typeof backupOf>>, folder: string) {
+  await extractCluster('0.5.0', 'pbft-unused', folder);
+  const file = { ...clusterFile(await freeAddresses(FOUR)), name: 'restored', restoredFrom };
+  const common = (name: string) => ({ cluster: file, dir: join(folder, name), log() {} });
+  const start = async (id: string) => {
+    const storage = await apis.current.openLog(join(folder, id, 'log'), { segmentBytes: SEGMENT_BYTES });
+    await restoreReplica(storage, Readable.from([bytes]), { cluster: checkClusterFile(file).cluster, id });
+    await storage.close();
+    return apis.current.replicateOnPbft({
+      ...LIST,
+      ...common(id),
+      accept: () => true,
+      maxFormatVersion: 3,
+      nodeOptions: { threads: 0 },
+    });
+  };
+  const members = await Promise.all(FOUR.map(start));
+  const client = await apis.released.connectToPbft<typeof LIST>({ ...common('alice'), timeoutMs: NO_TIMEOUT_MS });
+  const items = await client.query.list().finally(() => Promise.all([client, ...members].map((each) => each.close())));
+  return { items, formatVersion: members[0]!.formatVersion };
+}
+
+test('an upgrade and a rollback of all members lose and repeat no call, and their backups restore', async () => {
+  const writes = new Writes();
+  const cluster = await RollingUpgrade.start(PLAN, {
+    ids: FOUR,
+    async prepare(folder) {
+      await extractCluster('0.5.0', 'pbft-unused', folder);
+      for (const id of FOUR) await createLog('released', join(folder, id, 'log'));
+    },
+    start: ({ version }, { members, dir, log }) =>
+      apis[version].replicateOnPbft({
+        ...LIST,
+        accept: () => true,
+        cluster: clusterFile(members),
+        dir,
+        log,
+        nodeOptions: { threads: 0 },
+      }),
+    formatLevel: { expected: FORMAT_VERSION, of: (member) => member.formatVersion },
+    workers: () => [],
+  });
+
+  const readers = new Map<string, () => Promise<string[]>>();
+  for (const [version, name] of [
+    ['released', 'alice'],
+    ['current', 'bob'],
+  ] as const) {
+    const client = await apis[version].connectToPbft<typeof LIST>({
+      cluster: clusterFile(cluster.addresses),
+      dir: join(cluster.folder, name),
+      timeoutMs: NO_TIMEOUT_MS,
+      log() {},
+    });
+    onTestFinished(() => client.close());
+    // Checkpoints sign the cached replies, so the load has every kind: results, failures and the results of queries.
+    const failure = { name: 'CommandFailed', message: expect.stringContaining('on purpose') };
+    cluster.addWorker(`${version} client`, writes.operation(client.call.add));
+    cluster.addWorker(`${version} client`, () => expect(client.call.fail('on purpose')).rejects.toMatchObject(failure));
+    cluster.addWorker(`${version} client`, client.query.list);
+    const builtIn = { name: 'CommandFailed', cause: { name: 'SyntaxError' } };
+    cluster.addWorker(`${version} client`, () => expect(client.call.parse('{')).rejects.toMatchObject(builtIn));
+    readers.set(`${version} client`, client.query.list);
+  }
+
+  const statuses = () => Array.from(cluster.members.values(), ({ node }) => node.status());
+  /** Waits until all running members have a stable checkpoint after every slot that has been executed so far. */
+  async function awaitCheckpoint(): Promise<void> {
+    const slot = Math.max(...statuses().map(({ executed }) => executed));
+    await cluster.until(() => statuses().every(({ stable, executed }) => stable > slot && executed >= stable));
+  }
+  async function expectLists(): Promise<void> {
+    for (const [name, read] of readers) await writes.expectStored(name, read);
+    for (const { id, isVoter } of statuses()) expect(isVoter, id).toBe(true);
+  }
+
+  await cluster.expectFormatLevel();
+  await awaitCheckpoint();
+  const earlyItems = await readers.get('released client')!();
+  const earlyBackup = await backupOf(cluster.members.get('n1')!);
+
+  // The others discard their log at the checkpoint, so the member that was down needs a state transfer.
+  await cluster.run(async () => {
+    await awaitCheckpoint();
+    await expectLists();
+    await cluster.until(() => [...cluster.members.values()].every((member) => member.health().ready));
+  }, awaitCheckpoint);
+  await cluster.stopLoad();
+  await expectLists();
+  for (const { id, node } of cluster.members.values())
+    expect(
+      node.health().reasons.map(({ code }) => code),
+      id,
+    ).not.toContain('state-diverged');
+
+  const early = await restore(earlyBackup, join(cluster.folder, 'early'));
+  expect(early.items.slice(0, earlyItems.length)).toEqual(earlyItems);
+  const late = await restore(await backupOf(cluster.members.get('n1')!), join(cluster.folder, 'late'));
+  await writes.expectStored('the restored cluster', async () => late.items);
+  expect([early.formatVersion, late.formatVersion]).toEqual([FORMAT_VERSION, FORMAT_VERSION]);
+});

@@ -1,5 +1,0 @@
-/** Reads stay linearizable while nodes of release 0.10.0 and current ones depose each other. */
-import { apis } from './apis-0.10.0.js';
-import { testReads } from './read-tests.js';
-
-testReads(apis);

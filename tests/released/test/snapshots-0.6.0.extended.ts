@@ -1,5 +1,0 @@
-/** Release 0.6.0 starts from the snapshots that the current code writes. */
-import { apis } from './apis-0.6.0.js';
-import { testSnapshots } from './snapshot-tests.js';
-
-testSnapshots(apis);

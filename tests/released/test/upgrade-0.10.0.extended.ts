@@ -1,5 +1,0 @@
-/** Rolling upgrades from release 0.10.0, and rollbacks to it. */
-import { apis } from './apis-0.10.0.js';
-import { testUpgradeAndRollback } from './upgrade-tests-0.6.0.js';
-
-testUpgradeAndRollback(apis);

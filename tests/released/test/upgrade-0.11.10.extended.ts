@@ -1,0 +1,29 @@
+/** Rolling upgrades from the latest release, and rollbacks to it. Neither needs an option. */
+import { describe, test } from 'vitest';
+import { THREE } from './clusters-0.0.0-beta.js';
+import { PROTOCOLS } from './clusters-0.1.0.js';
+import { restartEach } from './rolling-upgrade.js';
+import { checkShards } from './upgrade-shards.js';
+import { checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
+
+const PLAN = [
+  ...restartEach(THREE, { version: 'current', hasNewCommand: true }),
+  // Only the packages are rolled back. The application keeps the command that the upgrade has activated.
+  ...restartEach(THREE, { version: 'released', hasNewCommand: true }),
+];
+
+describe('an upgrade and a rollback of all members', () => {
+  test.each(PROTOCOLS)('replicate() on %s loses and repeats no call, and reports no divergence', (protocol) =>
+    checkService(PLAN, protocol),
+  );
+
+  test('@dsys/kv keeps locks exclusive, leases alive, and writes and watches complete', () => checkKv(PLAN));
+
+  test('shards apply each transaction once, on both shards', () => checkShards(PLAN));
+
+  test('openQuorum() loses no write', () => checkQuorum(PLAN));
+});
+
+test.each(PROTOCOLS)('members of both versions on %s detect a real divergence between them', (protocol) =>
+  checkDivergence(protocol),
+);
