@@ -56,7 +56,7 @@ const SURVIVOR = { records: [], snapshots: { read: () => undefined } };
 const NEW_CLUSTER = { cluster: 'c', member: MEMBER };
 
 const COUNTER = { name: 'counter', state: { count: 0 }, commands: { add: (state) => ++state.count } };
-const SHARDED = defineSharded({ initial: () => 0, commands: { get: (count) => count } });
+const SHARDED = defineSharded({ initial: () => ({ count: 0 }), commands: COUNTER.commands });
 const PLACE = { id: 'n1', members: { n1: '127.0.0.1:1' }, storage: openMemory() };
 
 export const rows: Rows = {
