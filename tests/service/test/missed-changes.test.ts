@@ -6,7 +6,6 @@ describe.each(PROTOCOLS)('a member that missed a membership change, on %s', (_, 
   async function replaceWithoutN3(absence: 'crash' | 'partition', nodeOptions = {}) {
     const virtual = await virtualCluster(testCluster, { nodeOptions });
     const { cluster, run, advance, member } = virtual;
-    await advance(400); // Members of an old cluster first exchange their support for large incarnations.
     await run(Promise.resolve(cluster[absence]('n3')));
     await run(member('n2').members.add('n4', 'n4'));
     await run(cluster.restart('n4'));

@@ -7,7 +7,6 @@ import { shardedBank } from './sharded-cluster.js';
 /** Requests the removal of a healthy follower through itself, and lets the call time out. */
 async function blockedRemoval(name: (typeof PROTOCOL_NAMES)[number], fault: 'crash' | 'full disk' = 'crash') {
   const s = await scenario(name);
-  await s.advance(400); // Members of an old cluster first exchange their support for large incarnations.
   const [faulty, healthy] = s.followers() as [string, string];
   const db = s.member(s.leader());
   if (fault === 'crash') await s.run(s.crash(faulty));

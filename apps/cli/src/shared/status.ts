@@ -16,8 +16,7 @@ export interface Health {
   readonly live: boolean;
   readonly ready: boolean;
   readonly reasons: readonly Issue[];
-  /** Nodes of the first release have no warnings. */
-  readonly warnings?: readonly (Issue & { readonly code: string })[];
+  readonly warnings: readonly (Issue & { readonly code: string })[];
 }
 
 type Status = StatusAtLeast & { readonly health: Health };
@@ -58,7 +57,7 @@ export async function reportStatus<S extends Status>(
     );
     const nodes = table(context, [...view.columns, { title: 'health' }], rows);
     const reasons = listIssues(found, 'reported', ({ reasons }) => (fitsInCell(reasons) ? [] : reasons));
-    const warnings = listIssues(found, 'warning', ({ warnings = [] }) => warnings);
+    const warnings = listIssues(found, 'warning', ({ warnings }) => warnings);
     await context.write(`${view.head}\n\n${nodes}${view.foot ?? ''}${reasons}${warnings}`);
   }
 
@@ -96,4 +95,4 @@ function listIssues(
 
 /** Whether two processes claim to be the same node. An operator must stop one of them. */
 const hasDuplicateId = (found: readonly Found<Status>[]): boolean =>
-  found.some(({ status }) => status?.health.warnings?.some(({ code }) => code === 'claimed-twice'));
+  found.some(({ status }) => status?.health.warnings.some(({ code }) => code === 'claimed-twice'));

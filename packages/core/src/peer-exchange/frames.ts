@@ -1,6 +1,5 @@
 /**
  * The frames of the peer exchange. They share a transport with the protocol's messages, none of which starts with 0xff.
- * Releases before 0.8.0 therefore count them as malformed, and keep running.
  *
  *     request    0xff │ version 1 │ 0 │ index │ term
  *     response   0xff │ version 1 │ 1 │ count │ id │ address │ index │ id │ address │ index …

@@ -82,13 +82,16 @@ export type RequestBody =
   | { readonly type: 'prefixes' }
   /** Asks whether a repair waits for the sender. */
   | { readonly type: 'repair'; readonly id: NodeId }
-  /** Asks whether the node reads large incarnations. See `large-incarnations.ts`. */
+  /**
+   * Asks whether the node reads large incarnations, as every supported release does; see `release-check.ts`. A Multi-Paxos
+   * leader of 0.11.10 also waits for the reply's `hasStarted` before it admits such a disk.
+   */
   | { readonly type: 'largeIncarnations' }
   | Introduction
   | { readonly type: 'ping' }
   | { readonly type: 'describe' }
   | { readonly type: 'limits' }
-  /** Unless `clusterId` is empty, a member of another cluster replies with its view instead. */
+  /** A member of another cluster replies with its view instead. `clusterId` is empty in version 1, which members refuse. */
   | (CallBody & { readonly clusterId: string });
 
 const REFUSALS = [

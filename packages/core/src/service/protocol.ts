@@ -59,8 +59,6 @@ export interface ServiceNode {
   changeMembers(target: Configuration, options: CallOptions): Promise<{ readonly outcome: string }>;
   /** @internal Replaces `changeMembers` for the changes in the registry. It omits the checks for other callers. */
   changeRegisteredMembers?: ServiceNode['changeMembers'];
-  /** @internal The lowest incarnation that releases up to 0.7 cannot read, if there is one. */
-  readonly firstLargeIncarnation?: number;
   /** Cancels the membership change in progress, unless it can no longer be undone. */
   cancelChange?(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Makes another voter the leader. */

@@ -14,7 +14,7 @@ import type { ServiceReply } from '../../src/replicated/wire-format.js';
 import { BatchLimit } from '../../src/service/client/batch-limit.js';
 import { Batcher } from '../../src/service/client/batcher.js';
 import type { Deadline } from '../../src/service/deadline.js';
-import { manualTime, observed, peers, scriptedNetwork, UNKNOWN_VERSION } from '../service/fakes.js';
+import { manualTime, observed, peers, scriptedNetwork } from '../service/fakes.js';
 
 describe('frozen samples of format level 4', () => {
   test('a batch and its results keep their bytes', () => {
@@ -145,8 +145,12 @@ test('close() sends the queued calls, and later calls do not wait for a turn', (
   expect([sent, clock.pending.turns]).toEqual([[[0, 1], 2], 0]);
 });
 
-test("a client's limit is refreshed every 10 s, survives an outage, and is 0 for an older member", async () => {
-  const replies: (ServiceReply | 'lost')[] = [{ type: 'limits', maxBatchBytes: 500 }, 'lost', UNKNOWN_VERSION];
+test("a client's limit is refreshed every 10 s, and survives an outage", async () => {
+  const replies: (ServiceReply | 'lost')[] = [
+    { type: 'limits', maxBatchBytes: 500 },
+    'lost',
+    { type: 'limits', maxBatchBytes: 0 },
+  ];
   const { sender, advance } = scriptedNetwork(() => replies.shift());
   const limit = new BatchLimit(sender, { current: peers('n1')[0]! });
   const seen: number[] = [];

@@ -105,7 +105,7 @@ export type MultiPaxosInput =
       readonly type: 'changeMembers';
       readonly ref: Ref;
       readonly target: LogTarget;
-      /** @internal Whether the change is from a service's registry, whose leader has checked that all members can read it. */
+      /** @internal Whether the change is from a service's registry, which replaces one disk at a time. */
       readonly isRegistered?: boolean;
     }
   /** Cancels a change that has not been proposed yet. */

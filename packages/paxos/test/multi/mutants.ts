@@ -332,16 +332,6 @@ export const logRows: readonly Row[] = [
     unshowable: 'These systems count incarnations from 1.',
   },
   {
-    id: 'P31',
-    sentence: 'The leader of a service proposes a large incarnation although a member cannot read it.',
-    file: 'src/driver/multi-paxos-node.ts',
-    find: 'firstLargeIncarnation: number = FIRST_LARGE_INCARNATION',
-    replace: 'firstLargeIncarnation: number = 2 ** 53',
-    killedBy: ['../../tests/service/test/large-incarnations.test.ts'],
-    regression: 'P31: a node joins only once all are upgraded',
-    unshowable: 'These systems run the core without a service.',
-  },
-  {
     id: 'G5',
     sentence: 'A node reports that it is ready while it is missing chosen slots.',
     file: 'src/multi/election/follower.ts',

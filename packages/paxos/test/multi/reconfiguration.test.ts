@@ -46,8 +46,6 @@ test.each([
   ['101 learners', [member('n1')], Array.from({ length: 101 }, (_, i) => member(`x${i}`)), /at most 100/],
   ['incarnation 0', [member('n2', { incarnation: 0 })], [], /incarnation.*from 1/],
   ['incarnation 1.5', [member('n2', { incarnation: 1.5 })], [], /incarnation.*from 1/],
-  ['incarnation 2^26', [member('n2', { incarnation: 2 ** 26 })], [], /incarnation.*from 1/],
-  ['a learner of incarnation 2^26', [member('n1')], [member('n2', { incarnation: 2 ** 26 })], /would stop/],
   ['incarnation 2^41', [member('n2', { incarnation: 2 ** 41 })], [], /incarnation.*from 1 to/],
   ['a large incarnation repaired at boot 4,096', [member('n2', { incarnation: 2 ** 26, since: 4_096 })], [], /to 4095/],
   ['an incarnation that is a string', [{ id: 'n2', incarnation: '1' }], [], /incarnation.*a number/],

@@ -2,7 +2,7 @@
  * Collects the status of all members from one or more endpoints. Each other member is queried in two ways at once:
  *
  * - Through an endpoint, which works even if this machine cannot reach the member, or it serves no etcd endpoint.
- * - At its advertised client URL, which also works with etcd, with releases before 0.5, and if the endpoints are cut off.
+ * - At its advertised client URL, which also works with etcd, and if the endpoints are cut off.
  */
 import { connectKv, type EtcdClient, type EtcdMember, type MemberStatus } from '@dsys/kv/etcd-client';
 import type { ClientSettings } from './connection.js';

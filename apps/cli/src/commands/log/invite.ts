@@ -33,7 +33,6 @@ export async function inviteNewMembers(
   for (const { id, address } of added) {
     const learner = target.learners.some((each) => each.id === id);
     const answer = await askOrThrow(context, requestContext, leader, 'roster', { id, address, learner });
-    if (answer.httpStatus === 404) return []; // An older release.
     if (answer.outcome !== 'invited') return answer;
   }
 

@@ -28,10 +28,7 @@ export const resetClockCommandOf = (family: LogFamily): CommandSpec<OperatorOpti
     const { url, status } = await operators.leader();
     const leader = showText(status.id);
     if (status.service === undefined) {
-      throw inputError(
-        `the leader, ${leader}, has no clock to reset`,
-        'Only a replicate() service of release 0.2 or later has one.',
-      );
+      throw inputError(`the leader, ${leader}, has no clock to reset`, 'Only a replicate() service has one.');
     }
 
     const from = status.service.now;

@@ -1,7 +1,7 @@
 /**
  * Distinguishes a slow upload from a failed member. While a large call waits, the client pings its member on a second
- * connection, where the ping does not queue behind the call. A member without a leader refuses a ping, except in
- * releases up to 0.6. Overload does not affect the reply.
+ * connection, where the ping does not queue behind the call. A member without a leader refuses a ping. Overload does
+ * not affect the reply.
  *
  * The calls to a member share one probe. It ends with the last of them, and closes its connection.
  */

@@ -13,7 +13,7 @@ export interface Polled {
   readonly digest?: string;
 }
 
-/** Sends a poll to one member after another. If `waitMs` is 0, or the member is too old, it sends a plain query. */
+/** Sends a poll to one member after another. If `waitMs` is 0, it sends a plain query. */
 export type Poll = (seenDigest: string, waitMs: number, deadline: Deadline) => Promise<Polled>;
 
 const WAIT_MS = 2_000;

@@ -33,7 +33,7 @@ function untilNoMajority({ id, node }: Replica, sender: Sender): Promise<void> {
   });
 }
 
-/** A member of any release refuses a ping once it has begun to close. */
+/** A member refuses a ping once it has begun to close. */
 async function untilNotServing(peer: Peer, sender: Sender): Promise<void> {
   while (!sender.signal.aborted) {
     const answer = await ask(sender, peer, { type: 'ping' }, QUERY_TIMEOUT_MS);

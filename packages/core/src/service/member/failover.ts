@@ -7,7 +7,7 @@
  *     follower ── query {maxVersion} ──► leader ── leaseFree {epoch} ──► follower
  *
  * The *epoch* is a Raft term or a Paxos ballot, and the core ignores a hint for any but its current one. A leader with
- * lease reads does not respond. Neither does a release before 0.5, which drops the frames of this channel.
+ * lease reads does not respond.
  */
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';

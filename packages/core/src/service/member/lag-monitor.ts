@@ -15,7 +15,7 @@ import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
 import { STALL_TICK_MS } from './stall-detector.js';
 
-/** `lagMs` is 0 when the follower has caught up. An older release drops the frames of this channel. */
+/** `lagMs` is 0 when the follower has caught up. */
 type Report = { readonly type: 'lag'; readonly lagMs: number };
 
 const VERSION = 1;

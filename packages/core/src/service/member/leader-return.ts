@@ -11,8 +11,6 @@
  * - **No cost without the option.** Every other frame is a response to an offer, and only the offers need a timer.
  * - **Bounded disruption.** Each attempt doubles the number of acceptances, so a voter that keeps failing soon cannot
  *   stay healthy for long enough.
- *
- * A release before 0.8 drops the frames of this channel, so leadership stays where it is while one runs.
  */
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';

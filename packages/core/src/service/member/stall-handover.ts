@@ -6,7 +6,6 @@
  *
  * If all members are slow, for example because they share a database, transfers would only interrupt the service. So a
  * follower responds only if it has not been slow itself for `HEALTHY_MS`. That also keeps leadership from returning at once.
- * A release before 0.7 drops the frames of this channel, and so is never chosen.
  */
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';

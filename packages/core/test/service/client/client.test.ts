@@ -19,18 +19,15 @@ const result = (bytes: Uint8Array, isOnlyAttempt = true): ServiceReply => ({
   isOnlyAttempt,
   ticket: new Uint8Array(0),
 });
-const PONG = result(new Uint8Array(0));
 const TWO = ['n1', 'n2'];
 
 describe('routes', () => {
   type Replies = Record<string, ReturnType<Script>>;
 
-  /** Connects to n1 and n2. A member whose reply is `PONG` runs release 0.1. */
+  /** Connects to n1 and n2. */
   async function routesTo(first: Replies) {
     let replies = first;
-    const network = scriptedNetwork(({ type }, address) =>
-      replies[address] === PONG && type !== 'ping' ? UNKNOWN_VERSION : replies[address],
-    );
+    const network = scriptedNetwork((_, address) => replies[address]);
     const routes = new ClientRoutes(network.sender, peers(...TWO), 0, (address) => address !== 'forbidden');
     const connected = observed(routes.connect({ atMs: 200, signal: undefined }));
     await network.advance();
@@ -47,7 +44,8 @@ describe('routes', () => {
 
   test.each<[string, Replies, unknown]>([
     ['one is ready', { n1: starting, n2: own }, undefined],
-    ['one runs release 0.1', { n2: PONG }, undefined],
+    ['one is too old, and none is ready', { n1: starting, n2: UNKNOWN_VERSION }, 'StartupFailed peer-too-old'],
+    ['one is too old, and one is ready', { n1: UNKNOWN_VERSION, n2: own }, undefined],
     ['none is ready', { n1: starting, n2: refusal('unavailable') }, 'NotApplied timeout'],
     ['none is reachable', {}, 'NotApplied timeout'],
     ['all reject the secret', { n1: 'unauthorized', n2: refusal('unauthorized') }, 'StartupFailed wrong-secret'],
@@ -85,7 +83,6 @@ describe('routes', () => {
   test.each<[string, Replies, string]>([
     ['leaves a member that is not ready', { n1: starting, n2: own }, 'c n2 of 2'],
     ['leaves an address of another cluster', { n1: other, n2: own }, 'c n2 of 2'],
-    ['keeps its cluster while a member of release 0.1 answers', { n1: other, n2: PONG }, 'c n2 of 2'],
     ['adopts a cluster that has all addresses', { n1: other, n2: other }, 'other n1 of 2'],
     ['follows the latest view', { n1: own, n2: viewReply(['n2'], { lastIndex: 2 }) }, 'c n2 of 1'],
     ['uses a new member once it answers', { n1: viewReply(['n3', 'n4']), n3: viewReply(['n3', 'n4']) }, 'c n3 of 1'],
@@ -109,7 +106,6 @@ describe('routes', () => {
   test.each([
     ['silent', undefined, 'other'],
     ['answering', own, 'c'],
-    ['answering in release 0.1', PONG, 'c'],
   ])('if the own cluster has been %s for 5 seconds, the cluster ID is right', async (_, n2, expected) => {
     const { refresh, routes, clock } = await routesTo({ n1: own });
     const ids: string[] = [];
@@ -165,13 +161,7 @@ describe('a command', () => {
   }
 
   test.each<[string, ReturnType<Script>[], unknown, string]>([
-    ['is repeated without the cluster ID for release 0.1', [UNKNOWN_VERSION, applied], 7, 'n1/c n1/'],
-    [
-      'is rejected if release 0.1 refuses that too',
-      [UNKNOWN_VERSION, UNKNOWN_VERSION],
-      'NotApplied rejected',
-      'n1/c n1/',
-    ],
+    ['is rejected by a member that is too old', [UNKNOWN_VERSION], 'NotApplied rejected', 'n1/c'],
     ['is not repeated if it is malformed', [refusal('bad-request')], 'NotApplied rejected', 'n1/c'],
     ['is not applied by another cluster', [viewReply([])], 'NotApplied timeout', 'n1/c n2/c'],
     ["is unknown after a member's timeout", [{ type: 'unknown' }], 'OutcomeUnknown timeout', 'n1/c n2/c'],

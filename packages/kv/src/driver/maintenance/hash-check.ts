@@ -3,8 +3,7 @@
  *
  * The checksum covers the bytes of a snapshot: the keys, their history, the leases and the metadata. Those bytes depend
  * only on the log, so compaction, freeing memory and snapshot installs cause no difference. A snapshot pins its
- * revisions, so it is hashed one frame per turn of the event loop while writes continue. Members before release 0.3 know
- * the check's log entries, and report no checksum.
+ * revisions, so it is hashed one frame per turn of the event loop while writes continue.
  */
 import { xxh32 } from '@dsys/hash';
 import type { Sliced } from '../../store/slices.js';

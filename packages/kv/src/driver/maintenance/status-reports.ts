@@ -1,6 +1,6 @@
 /**
  * Fetches the status of other members over a channel of the peer transport, so that an operator needs only one address.
- * It needs no leader. A member before 0.5 lacks the channel, and does not respond.
+ * It needs no leader.
  */
 import * as f from '@dsys/codec/schema';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';

@@ -14,7 +14,7 @@ import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkInstance } from '../../instance.js';
 import { checkNestedNames, MEMBER_NAMES } from '../../option-checks.js';
 import { hasQuorum, type QuorumSystem } from '../../quorums.js';
-import { diskOf, FIRST_LARGE_INCARNATION, MAX_INCARNATION, maxSinceOf } from './disk-generation.js';
+import { diskOf, MAX_INCARNATION, maxSinceOf } from './disk-generation.js';
 
 /** A Multi-Paxos member. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface LogMember {
@@ -132,10 +132,6 @@ export function memberIn(members: readonly LogMember[], id: NodeId): LogMember |
   for (let i = 0; i < members.length; i++) if (members[i]!.id === id) return members[i]!;
   return null;
 }
-
-/** Whether releases up to 0.7 cannot decode the configuration. */
-export const hasLargeIncarnation = ({ voters, learners }: LogMembers): boolean =>
-  [...voters, ...learners].some(({ incarnation }) => incarnation >= FIRST_LARGE_INCARNATION);
 
 /** Whether this node is a voter with this disk generation. */
 export function isVoterIn({ voters }: LogMembers, id: NodeId, disk: number): boolean {

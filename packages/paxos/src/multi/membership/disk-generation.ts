@@ -7,8 +7,7 @@
  *     small, below 2^26       below 2^26    from 1 to about 2^52
  *     large, to about 2^40    below 2^12    the rest, up to 2^53
  *
- * A service uses a log index as the incarnation of a new disk, so an old service has large ones. Releases up to 0.7 know
- * only the first row.
+ * A service uses a log index as the incarnation of a new disk, so an old service has large ones.
  */
 
 interface Parts {
@@ -16,7 +15,7 @@ interface Parts {
   readonly since: number;
 }
 
-export const FIRST_LARGE_INCARNATION: number = 2 ** 26;
+const FIRST_LARGE_INCARNATION = 2 ** 26;
 export const MAX_INCARNATION: number = FIRST_LARGE_INCARNATION + 2 ** 40 - 1;
 
 /** The numbers of generations per small and per large incarnation. */
