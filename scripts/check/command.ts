@@ -45,7 +45,7 @@ export interface CheckIo {
 
 /** Runs the command with the given arguments and returns its exit code. */
 export async function check(argv: readonly string[], io: CheckIo): Promise<number> {
-  const { values, positionals } = parseArgs({
+  const { values, positionals: names } = parseArgs({
     args: [...argv],
     allowPositionals: true,
     options: { list: { type: 'boolean' }, json: { type: 'boolean' }, help: { type: 'boolean', short: 'h' } },
@@ -57,7 +57,6 @@ export async function check(argv: readonly string[], io: CheckIo): Promise<numbe
     return 0;
   }
 
-  const names = positionals.map((name) => (name === 'tidy' ? 'conventions' : name)); // `tidy` is a deprecated name.
   const unknown = names.filter((name) => !CHECKS.some((check) => check.name === name));
   if (unknown.length > 0) {
     io.error(`There is no check ${unknown.join(', ')}; there are ${CHECKS.map((check) => check.name).join(', ')}.`);

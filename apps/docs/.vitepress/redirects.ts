@@ -1,4 +1,4 @@
-/** Writes pages that redirect, mainly from the address that TypeDoc would give a symbol to the page that shows it. */
+/** Writes pages that redirect from the address that TypeDoc would give a symbol to the page that shows it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { SiteConfig } from 'vitepress';
@@ -12,16 +12,8 @@ const redirectTo = (url: string): string => `<!doctype html>
 `;
 
 export function writeRedirects({ pages, srcDir, outDir }: SiteConfig): void {
-  mkdirSync(join(outDir, 'demos/page-views'), { recursive: true });
-  writeFileSync(join(outDir, 'demos/page-views/index.html'), redirectTo('../playground/'));
-  // A package's README used to be `manual.html`, and is now its front page.
-  for (const page of pages.filter((path) => /^reference\/[^/]+\/index\.md$/.test(path)))
-    writeFileSync(join(outDir, dirname(page), 'manual.html'), redirectTo('./'));
-  if (pages.includes('reference/index.md')) redirectSymbols(srcDir, outDir);
-}
+  if (!pages.includes('reference/index.md')) return;
 
-/** Data types and re-exports used to have their own pages. */
-function redirectSymbols(srcDir: string, outDir: string): void {
   const json = readFileSync(join(srcDir, 'reference/redirects.json'), 'utf8');
   const redirects: [from: string, to: string][] = JSON.parse(json.replaceAll('.md', '.html'));
   for (const [from, to] of redirects) {

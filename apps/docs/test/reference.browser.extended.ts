@@ -33,7 +33,6 @@ test("a package's front page is its README, with the main class before its other
   const page = 'reference/hashring/index.html';
   expect(headingsOf(page).join(' ')).toMatch(/quick-start .*limits .*all-exports all-main-api all-entry-points/);
   expect(textOf(page)).toContain('API: Ring · ');
-  expect(htmlOf('reference/hashring/manual.html')).toContain('location.replace');
 });
 
 test('the front page of the transports leads with their interface, and a link to an implementation', () => {

@@ -2,7 +2,6 @@
 import type { Check, Finding } from '../check.js';
 import { type Repository, readRepository } from '../workspace.js';
 import { bodiesHaveBraces } from './braces.js';
-import { noDeprecatedNamesShown } from './deprecated-names.js';
 import { noClockTimerOrRandom } from './determinism.js';
 import { docCommentsAreWhole } from './doc-comments.js';
 import { dependenciesInImports } from './imports.js';
@@ -42,13 +41,12 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
   noMachinePaths,
   linksResolve,
   standardTerminology,
-  noDeprecatedNamesShown,
 ];
 
 export const conventions: Check = {
   name: 'conventions',
   holds:
-    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, IDs in test titles are defined, manifests are complete, links resolve, text uses standard terms, and examples use no deprecated names.',
+    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, IDs in test titles are defined, manifests are complete, links resolve, and text uses standard terms.',
   needsBuild: false,
   async run(root, note) {
     const repository = readRepository(root);

@@ -20,14 +20,13 @@ const DENIED: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 /** Files that are not checked: generated files, released programs and data, and this rule and its test. */
 const EXEMPT = /\/(?:vectors|fixtures|golden)\/|\/api\.md$|terminology(?:\.test)?\.ts$/;
 
-/** Returns one finding per nonstandard term. Code spans and lines that mention a deprecation may contain old names. */
+/** Returns one finding per nonstandard term. Code spans are exempt. */
 export function standardTerminology(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const file of repository.files) {
     if (!/\.(?:md|ts|mjs|vue)$/.test(file) || EXEMPT.test(file)) continue;
 
     for (const [index, line] of repository.text(file).split('\n').entries()) {
-      if (/deprecated/i.test(line)) continue;
       const prose = line.replace(/`[^`\s]*`/g, '');
       for (const [pattern, replacement] of DENIED) {
         const term = pattern.exec(prose)?.[0];

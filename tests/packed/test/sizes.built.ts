@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { describe, expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
+import { ROOT } from '../../../scripts/check/program.js';
 import type { Manifest } from '../../../scripts/check/workspace.js';
 
 /** Classes that only a member needs. */
@@ -68,16 +68,6 @@ test.each(['hashring', 'bloom', 'cms', 'hll'])('importing @dsys/%s loads at most
     logLevel: 'silent',
   });
   expect(Object.keys(metafile.inputs).length).toBeLessThanOrEqual(8);
-});
-
-test.each([
-  ['shared', '@dsys/core/service'],
-  ['sharedTcp', '@dsys/core/service-tcp'],
-])('the deprecated namespace %s of %s is the internal entry point', async (name, specifier) => {
-  const code = `import { ${name} } from '${specifier}'; import * as internal from '${specifier}/internal';
-    console.log(${name} === internal);`;
-  const { output } = await program(process.execPath, ['--input-type=module', '-e', code], { cwd: import.meta.dirname });
-  expect(output).toBe('true\n');
 });
 
 /** Returns the folders of a package and of its direct and transitive dependencies. */

@@ -13,10 +13,9 @@ test('a nonstandard term is reported with its line and its replacement', () => {
   );
 });
 
-test('code spans, deprecated aliases and released programs are accepted', () => {
+test('code spans and released programs are accepted', () => {
   const files = {
     'README.md': 'The `museum` script, and patienceMs.',
-    'src/a.ts': '/** @deprecated The door of a node. */',
     'test/vectors/a.ts': '// A stand-in.',
   };
   expect(findings(files)).toEqual([]);

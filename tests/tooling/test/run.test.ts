@@ -280,7 +280,7 @@ describe('package.json', () => {
       scripts: Record<string, string>;
     };
     // `prepare` is npm's own name for what it runs when it installs the repository from its URL.
-    const scripts = Object.keys(manifest.scripts).filter((name) => name !== 'prepare' && name !== 'museum'); // The latter is a deprecated alias.
+    const scripts = Object.keys(manifest.scripts).filter((name) => name !== 'prepare');
     const help = (await program('node', [join(ROOT, 'scripts/run.mjs'), 'help'], { cwd: ROOT })).stdout;
     const commands = [...help.matchAll(/^ {2}npm (?:run )?(\S+)/gm)].map((match) => match[1]!);
     expect(scripts.sort()).toEqual(commands.sort());
