@@ -5,7 +5,7 @@
  */
 import { randomFillSync } from 'node:crypto';
 import { realRate } from '../src/filter/rate-check.js';
-import { type BloomLayout, computePlan } from '../src/filter/sizing.js';
+import { type BloomLayout, planBloomFilter } from '../src/filter/sizing.js';
 import { insert, isIn } from '../src/layouts/dispatch.js';
 
 const random = new Int32Array(2 ** 14);
@@ -18,7 +18,7 @@ function forRandomHashes(count: number, use: (low: number, high: number) => void
 }
 
 function measure(layout: BloomLayout, expected: number, falsePositiveRate: number, filters = 200): void {
-  const plan = computePlan({ layout, expected, falsePositiveRate });
+  const plan = planBloomFilter({ layout, expected, falsePositiveRate });
   const estimate = realRate(plan, expected);
   const lookups = Math.ceil(Math.min(5_000 / estimate, 1e8) / filters);
   let positives = 0;

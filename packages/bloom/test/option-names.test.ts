@@ -1,10 +1,13 @@
-import { afterEach, expect, test, vi } from 'vitest';
-import { BloomFilter } from '../src/index.js';
+import { expect, test } from 'vitest';
+import { BloomFilter, planBloomFilter } from '../src/index.js';
 
-afterEach(() => vi.restoreAllMocks());
+test("another library's name for an option throws with our name", () => {
+  expect(() => BloomFilter.forItems({ expected: 10, fpp: 0.1 })).toThrow('Did you mean "falsePositiveRate"?');
+});
 
-test('an unknown option prints a warning that suggests the correct name', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-  BloomFilter.forItems({ expected: 10, falsePositiveRate: 0.1, layuot: 'classic' } as never);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('Did you mean "layout"?')]]);
+test('create takes its parameters from a plan or from another filter', () => {
+  const items = { expected: 1000, falsePositiveRate: 0.01 };
+  const filter = BloomFilter.forItems(items);
+  expect(BloomFilter.create(planBloomFilter(items)).toBytes()).toEqual(filter.toBytes());
+  expect(BloomFilter.create(filter).toBytes()).toEqual(filter.toBytes());
 });

@@ -1,6 +1,6 @@
 import { BrandedError } from '@dsys/codec';
 
-export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+export { type BadOption, outOfRange, resolveStructureOptions, wrongType } from '@dsys/codec';
 
 /** The stable code of a {@link CountMinError}. */
 export type CountMinErrorCode =

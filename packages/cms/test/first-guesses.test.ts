@@ -101,12 +101,9 @@ test.each([
   ['ConservativeCountMin', {}],
   ['WindowedCountMin', { panes: 2 }],
   ['CountMinTopK', { k: 2 }],
-])('%s warns only about the sizing options that it ignores', (name, more) => {
+])('%s takes either kind of sizing options, but not both', (name, more) => {
   const expected = cms[name].create({ ...SHAPE, ...more }).toBytes();
   expect(cms[name].create({ ...ERROR, ...more }).toBytes()).toEqual(expected);
   expect(cms[name].forError({ ...SHAPE, ...more }).toBytes()).toEqual(expected);
-  expect(warnings).toEqual([]);
-
-  expect(cms[name].create({ ...ERROR, width: 9, ...more }).toBytes()).toEqual(expected);
-  expect(warnings).toEqual([expect.stringContaining('"width" is ignored')]);
+  expect(() => cms[name].create({ ...ERROR, width: 9, ...more })).toThrow('unknown option "width"');
 });

@@ -9,11 +9,12 @@
  * The payload is 8-byte aligned, so typed arrays can view it in place. The first byte is "d" with its high bit set, which excludes text and detects 7-bit transfers. The checksum (XXH64 of all preceding bytes, seed 0) detects accidental corruption, not tampering.
  */
 import { xxh64Bytes } from '@dsys/hash';
-import { requireOptions, wrongType } from './bad-option.js';
+import { wrongType } from './bad-option.js';
 import { checkBytes } from './byte-like.js';
 import { readFixedBytes, writeFixedBytes } from './bytes.js';
 import { EncodeError } from './errors.js';
 import { readU8, readU32, writeU8, writeU32, writeU64Lanes } from './fixed.js';
+import { type OptionNames, resolveOptions } from './option-names.js';
 import { atMost, ByteReader } from './reader.js';
 import { ByteWriter } from './writer.js';
 
@@ -60,6 +61,15 @@ export interface Envelope {
   readonly payload: Uint8Array;
 }
 
+/** The result of `peekEnvelope` is a valid argument of `sealEnvelope`. */
+const HEAD_NAMES: Record<keyof EnvelopeHead, true> = {
+  kind: true,
+  version: true,
+  payloadBytes: true,
+  totalBytes: true,
+};
+const OPEN_NAMES: OptionNames<OpenEnvelopeOptions> = { kind: true, versions: true, maxBytes: true };
+
 /**
  * Copies a payload of less than 4 GiB into a checksummed envelope. The result is 24 bytes longer and has a separate
  * `ArrayBuffer`.
@@ -73,7 +83,7 @@ export interface Envelope {
  * ```
  */
 export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8Array<ArrayBuffer> {
-  const { kind, version } = requireOptions(options);
+  const { kind, version } = resolveOptions('sealEnvelope', options, HEAD_NAMES);
   checkBytes('payload', payload);
   if (!/^[a-z0-9-]{1,7}$/.test(kind) || !(version > 0)) {
     throw new EncodeError(
@@ -109,7 +119,7 @@ export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8A
  * ```
  */
 export function openEnvelope(bytes: Uint8Array, options: OpenEnvelopeOptions): Envelope {
-  const { kind, versions, maxBytes } = requireOptions(options);
+  const { kind, versions, maxBytes } = resolveOptions('openEnvelope', options, OPEN_NAMES);
   if (typeof versions?.join !== 'function') throw wrongType('versions', 'an array of numbers', versions);
 
   const reader = new ByteReader(bytes);

@@ -1,5 +1,5 @@
 /** Checks the names in an options object: maps deprecated names to current ones and reports unknown names. */
-import { outOfRange, wrongType } from './bad-option.js';
+import { outOfRange, requireOptions, wrongType } from './bad-option.js';
 
 /**
  * Every option of `T`. The value is `true` for a current option, and the current name for a deprecated option.
@@ -15,12 +15,6 @@ export type OptionNames<T> = { readonly [K in keyof T]-?: true | Extract<keyof T
  * @category Options
  */
 export interface UnknownOptionPolicy {
-  /**
-   * A sentence for the end of the error message, such as a consequence of correcting the name.
-   *
-   * @defaultValue none
-   */
-  readonly advice?: string;
   /**
    * Suggestions for likely mistakes that do not resemble the correct name, such as `{ replicationFactor: 'n' }`.
    *
@@ -64,6 +58,8 @@ export function resolveOptions<T extends object>(
     throw wrongType('options', 'an object', options);
   }
 
+  if (policy !== undefined) resolveOptions('resolveOptions', policy, { suggestions: true });
+
   const table = names as Readonly<Record<string, true | string>>;
   const given = options as Record<string, unknown>;
   for (const name of Object.keys(given)) {
@@ -85,19 +81,47 @@ export function resolveOptions<T extends object>(
   return resolved as T;
 }
 
+/**
+ * {@link resolveOptions} for rings and sketches. Their options decide how stored data is laid out, so correcting a name
+ * is not harmless.
+ *
+ * @internal
+ */
+export function resolveStructureOptions<T extends object>(
+  caller: string,
+  options: T,
+  names: NoInfer<OptionNames<T>>,
+  policy?: UnknownOptionPolicy,
+): T {
+  const unknown = firstUnknown(options, names);
+  if (unknown === undefined) return options;
+
+  const advice =
+    ' Correcting the name can move keys or change sizes. If data depends on them, delete the option instead.';
+  throw unknownOption(caller, unknown, names, policy, advice);
+}
+
+function firstUnknown(options: object, names: object): string | undefined {
+  for (const name of Object.keys(requireOptions(options))) {
+    if (!Object.hasOwn(names, name) && (options as Record<string, unknown>)[name] !== undefined) return name;
+  }
+  return undefined;
+}
+
 const ownValues = (object: object): PropertyDescriptorMap => Object.getOwnPropertyDescriptors({ ...object });
 
 function unknownOption(
   caller: string,
   option: string,
   table: Readonly<Record<string, true | string>>,
-  { advice, suggestions = {} }: UnknownOptionPolicy = {},
+  { suggestions = {} }: UnknownOptionPolicy = {},
+  advice = '',
 ): RangeError {
   const name = option.slice(0, MAX_NAME_LENGTH);
   const nearest = Object.hasOwn(suggestions, name) ? suggestions[name] : nearestName(name, table);
   const remedy =
     nearest === undefined ? `The options are: ${Object.keys(table).join(', ')}.` : `Did you mean "${nearest}"?`;
-  const message = `${caller}: unknown option ${JSON.stringify(name)}. ${remedy}${advice ? ` ${advice}` : ''}`;
+  const message = `${caller}: unknown option ${JSON.stringify(name)}. ${remedy}${advice}`;
   return Object.assign(new RangeError(message), { code: 'bad-option', option });
 }
 

@@ -1,6 +1,6 @@
 import { BrandedError, mustBe } from '@dsys/codec';
 
-export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+export { type BadOption, outOfRange, resolveStructureOptions, wrongType } from '@dsys/codec';
 
 /** The stable code of a {@link RingError}. */
 export type RingErrorCode =

@@ -1,5 +1,5 @@
 import { copyString } from '@dsys/hash';
-import { RingError, requireOptions, wrongType } from './errors.js';
+import { RingError, resolveStructureOptions, wrongType } from './errors.js';
 import { checkedWeight, compareUtf8, type Member, memberOf, type RingNode } from './node.js';
 import type { RingChange } from './ring/change.js';
 
@@ -78,7 +78,11 @@ export class Roster<N extends RingNode> {
   }
 
   changed<M extends RingNode>(change: RingChange<M>, admit?: Admit): RosterChange<N | M> {
-    const { remove = [], reweight = {}, add = [] } = requireOptions(change);
+    const names = { add: true, remove: true, reweight: true } as const;
+    const { remove = [], reweight = {}, add = [] } = resolveStructureOptions('change', change, names);
+    // The entries of a `Map` are no properties, so it would change no weight.
+    if (Symbol.iterator in Object(reweight)) throw wrongType('reweight', 'a plain object of weights by ID', reweight);
+
     const removed = new Set(listed('remove', remove, (id) => this.at(id)));
     const weights = new Map(
       (Reflect.ownKeys(reweight) as string[]).map((id) => [this.at(id), checkedWeight(reweight[id]!)]),

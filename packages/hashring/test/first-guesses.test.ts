@@ -19,14 +19,6 @@ beforeEach(async () => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-test.each(['Ring', 'Lean'])('%s.get warns once if its argument is no node ID, and keeps its result', (name) => {
-  const ring = hashring[name].of(NODES);
-  expect([ring.get('a'), ring.nodeById('user:1'), warnings]).toEqual(['a', undefined, []]);
-
-  expect([ring.get('user:1'), ring.get('user:2')]).toEqual([undefined, undefined]);
-  expect(warnings).toEqual([expect.stringContaining('owner(key)')]);
-});
-
 test.each(['Ring', 'Lean', 'Rendezvous', 'Maglev', 'EnvoyMaglev'])(
   '%s.with warns once about a weight in its second argument, and ignores it',
   (name) => {

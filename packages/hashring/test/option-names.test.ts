@@ -1,10 +1,16 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Ring } from '../src/index.js';
 
-afterEach(() => vi.restoreAllMocks());
+test("another library's name for an option throws with our name, and a node may have any field", () => {
+  expect(() => Ring.of(['a'], { vnodes: 10 })).toThrow('Did you mean "pointsPerNode"?');
+  expect(Ring.of([{ id: 'a', port: 80 }]).size).toBe(1);
+});
 
-test('an unknown option prints a warning that suggests the correct name', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-  Ring.of([{ id: 'a', port: 80 }], { vnodes: 10 } as never);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('Did you mean "pointsPerNode"?')]]);
+test('owners accepts an unknown option that is undefined', () => {
+  const ring = Ring.of(['a', 'b', 'c']);
+  expect(ring.owners('k', { n: 2, exclude: undefined })).toEqual(ring.owners('k', { n: 2 }));
+});
+
+test.each([new Map([['a', 3]]), [['a', 3]]])('reweight refuses the iterable %o', (reweight) => {
+  expect(() => Ring.of(['a', 'b']).apply({ reweight })).toThrow('reweight must be a plain object');
 });

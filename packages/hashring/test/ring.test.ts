@@ -208,11 +208,6 @@ describe('returned nodes', () => {
     expect([ring.has('b'), ring.has('c'), ring.nodeById('c')]).toEqual([true, false, undefined]);
   });
 
-  test('are still found by ID with the deprecated get()', () => {
-    const ring = Ring.of(['a', 'b']);
-    expect([ring.get('a'), ring.get('user:42')]).toEqual(['a', undefined]);
-  });
-
   test('from ownerMany match owner, and fill the given array', () => {
     const ring = Ring.of(['a', 'b', 'c']);
     const keys = keysOf(50);

@@ -1,6 +1,6 @@
 import { BrandedError } from '@dsys/codec';
 
-export { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+export { outOfRange, resolveStructureOptions, wrongType } from '@dsys/codec';
 
 /** The stable code of an {@link HllError}. */
 export type HllErrorCode =

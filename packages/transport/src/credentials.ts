@@ -5,7 +5,7 @@
  * An error never shows the offending text, which may be a key. This file needs no Node.js module, because clients that
  * also run in browsers import it. `driver/certificates/` checks the contents.
  */
-import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { redacted } from './secrets.js';
 
 /**
@@ -22,13 +22,19 @@ export interface PemCredentials {
 }
 
 /**
- * Validates the credentials in a `tls` option, and returns a copy as text. It ignores other fields.
+ * Validates the credentials in a `tls` option, and returns a copy as text.
  *
  * @param required - The fields that must be set. `cert` and `key` always require each other.
+ * @param otherNames - Further fields, which the caller reads. Any other field throws.
  * @internal
  */
-export function checkCredentials(tls: unknown, required: readonly ('cert' | 'ca')[]): PemCredentials {
+export function checkCredentials(
+  tls: unknown,
+  required: readonly ('cert' | 'ca')[],
+  otherNames: Readonly<Record<string, true>> = {},
+): PemCredentials {
   if (typeof tls !== 'object' || tls === null) throw wrongType('tls', 'an object with cert, key and ca', redacted(tls));
+  resolveOptions('tls', tls, { cert: true, key: true, ca: true, crl: true, passphrase: true, ...otherNames });
 
   const { cert, key, ca, crl, passphrase } = tls as Record<keyof PemCredentials, unknown>;
   const checked: PemCredentials = {};

@@ -1,4 +1,5 @@
 import { wrongType } from '@dsys/codec';
+import { checkOptionNames } from './options.js';
 import type { Transport } from './transport.js';
 
 /** Options of `flushAndClose`. */
@@ -25,6 +26,7 @@ export async function closeAfterFlush(
   options: FlushOptions,
   flush: () => readonly (boolean | Promise<boolean>)[],
 ): Promise<boolean> {
+  checkOptionNames('flushAndClose', options, { signal: true }, { timeoutMs: 'signal' });
   const signal = options?.signal;
   if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
 

@@ -16,7 +16,12 @@ test('credentials as text, or as bytes with a byte order mark, are returned as t
     passphrase: '',
     mutual: true,
   };
-  expect(checkCredentials(given, ['cert', 'ca'])).toEqual({ ...ALL, ca: [PEM], crl: [PEM], passphrase: '' });
+  expect(checkCredentials(given, ['cert', 'ca'], { mutual: true })).toEqual({
+    ...ALL,
+    ca: [PEM],
+    crl: [PEM],
+    passphrase: '',
+  });
   expect(checkCredentials({}, [])).toEqual({});
 });
 

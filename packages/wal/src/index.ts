@@ -54,7 +54,3 @@ export type {
   StoredRecord,
   TornTail,
 } from './storage.js';
-
-// Deprecated exports.
-
-export type { Claims } from './deprecated.js';

@@ -81,7 +81,8 @@ function takersOf(library: string, program: ts.Program, seen: Set<ts.Node>): str
 function isOptions(checker: ts.TypeChecker, parameter: ts.Symbol): boolean {
   const declared = checker.getTypeOfSymbol(parameter).getNonNullableType();
   const type = checker.getBaseConstraintOfType(declared) ?? declared;
-  if (/^options$|Options$/.test(parameter.name) || /^\w*Options\b/.test(checker.typeToString(declared))) return true;
+  if (/^(?:options|parameters)$|Options$/.test(parameter.name) || /^\w*Options\b/.test(checker.typeToString(declared)))
+    return true;
 
   if (!(type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection))) return false;
   const fields = type.getProperties();

@@ -27,8 +27,7 @@ describe.each(PACKAGES)('@dsys/%s', async (library) => {
       );
 
     expect(error).toMatchObject({ code: 'bad-option', message: expect.stringContaining('"noSuchOption"') });
-    if (STRUCTURES.includes(library) && !/Pool\.|chunks/.test(name))
-      expect(error.message).toMatch(/Correcting the name/);
+    if (STRUCTURES.includes(library) && !/Pool\./.test(name)) expect(error.message).toMatch(/Correcting the name/);
   });
 
   test('every call that takes options has a row', { tags: 'extended' }, () => {

@@ -23,14 +23,14 @@ const DOORS: Readonly<Record<string, readonly [open: (options: never) => unknown
     openTcp,
     () => ({
       ...{ self: 'n1', clusterId: 'c', listen: '127.0.0.1:0', peers: new Map(), tls: undefined },
-      ...{ incarnation: 0, boot: 1, protocol: { min: 1, max: 1 }, maxFrameBytes: 100, silentMs: 1000 },
+      ...{ incarnation: 0, boot: 1, protocol: { min: 1, max: 1 }, maxFrameBytes: 100, idleTimeoutMs: 1000 },
     }),
   ],
   openWebSocket: [
     openWebSocket,
-    () => ({ self: 'n1', peers: new Map(), token: 'x', authorize: nothing, WebSocket: class {}, silentMs: 60 }),
+    () => ({ self: 'n1', peers: new Map(), token: 'x', authorize: nothing, WebSocket: class {}, idleTimeoutMs: 60 }),
   ],
-  openMessagePorts: [openMessagePorts, () => ({ self: 'n1', clusterId: 'c', silentMs: 0 })],
+  openMessagePorts: [openMessagePorts, () => ({ self: 'n1', clusterId: 'c', idleTimeoutMs: 0 })],
   requestReply: [
     (options: never) => requestReply(transport(), options),
     () => ({ boot: 1, onRequest: nothing, maxServing: 3, watch: transport() }),

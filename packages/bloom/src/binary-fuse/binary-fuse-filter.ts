@@ -14,7 +14,7 @@ import {
   readU8,
   readU32,
   readU64Lanes,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   writeFixedBytes,
   writeU8,
@@ -89,7 +89,9 @@ export class BinaryFuseFilter extends Printable {
    * @throws RangeError if there are more than 2^28 keys.
    */
   static build(keys: KeyBatch, options: FuseOptions = {}): BinaryFuseFilter {
-    const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.build', options, { fingerprintBits: true });
+    const { fingerprintBits = 8 } = resolveStructureOptions('BinaryFuseFilter.build', options, {
+      fingerprintBits: true,
+    });
     if (fingerprintBits !== 8 && fingerprintBits !== 16) {
       throw outOfRange('fingerprintBits', '8 or 16', fingerprintBits);
     }
@@ -105,7 +107,9 @@ export class BinaryFuseFilter extends Printable {
    * @throws RangeError if the hashes are not sorted and distinct.
    */
   static ofHashes(hashes: BigUint64Array, options: FuseOptions = {}): BinaryFuseFilter {
-    const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.ofHashes', options, { fingerprintBits: true });
+    const { fingerprintBits = 8 } = resolveStructureOptions('BinaryFuseFilter.ofHashes', options, {
+      fingerprintBits: true,
+    });
     if (fingerprintBits !== 8 && fingerprintBits !== 16) {
       throw outOfRange('fingerprintBits', '8 or 16', fingerprintBits);
     }

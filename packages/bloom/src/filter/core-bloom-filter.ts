@@ -1,4 +1,4 @@
-import { outOfRange, Printable, type PrintedForm, wrongType } from '@dsys/codec';
+import { outOfRange, Printable, type PrintedForm, resolveStructureOptions, wrongType } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { countBits } from '../arithmetic/popcount.js';
 import { checkCompatible, moved } from '../errors.js';
@@ -11,6 +11,7 @@ import {
   computePlan,
   type ItemOptions,
   type LooseParameters,
+  PLAN_NAMES,
 } from './sizing.js';
 
 /**
@@ -65,7 +66,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * or a size above 2^32 bits.
    */
   static forItems<F extends CoreBloomFilter>(this: FilterConstructor<F>, options: ItemOptions): F {
-    return CoreBloomFilter.#alone(new this(emptyParts(computePlan(options))));
+    return CoreBloomFilter.#alone(new this(emptyParts(computePlan(options, 'BloomFilter.forItems'))));
   }
 
   /** Creates an empty filter with explicit parameters. Throws `RangeError` if one is invalid. */
@@ -76,6 +77,8 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
     if (typeof parameters === 'number') {
       throw wrongType('options', 'an object (or use BloomFilter.forItems())', parameters);
     }
+    // Another filter is a valid source of parameters.
+    if (!(parameters instanceof CoreBloomFilter)) resolveStructureOptions('BloomFilter.create', parameters, PLAN_NAMES);
     return CoreBloomFilter.#alone(new this(emptyParts(checkParameters(parameters))));
   }
 

@@ -17,7 +17,7 @@ import {
   type OptionNames,
   outOfRange,
   requireOptions,
-  resolveOptions,
+  resolveStructureOptions,
   type UnknownOptionPolicy,
 } from '@dsys/codec';
 import { BLOCK_WORDS } from '../layouts/split-block.js';
@@ -77,7 +77,7 @@ const CLASSIC_BELOW = 0.001;
  * ```
  */
 export function planBloomFilter(options: ItemOptions): BloomPlan {
-  return computePlan(resolveOptions('planBloomFilter', options, ITEM_OPTIONS, SIZING_POLICY));
+  return computePlan(options, 'planBloomFilter');
 }
 
 /**
@@ -90,9 +90,13 @@ function invalidExpected(expected: unknown): RangeError {
   return Object.assign(new RangeError(message), { code: 'bad-option', option: 'expected' });
 }
 
-/** {@link planBloomFilter} without the check of option names, which `/lean` omits. */
-export function computePlan(options: ItemOptions): BloomPlan {
-  const { expected, falsePositiveRate, layout = 'auto' } = requireOptions(options);
+/** {@link planBloomFilter} for the factories. `caller` names the factory in errors. */
+export function computePlan(options: ItemOptions, caller: string): BloomPlan {
+  const {
+    expected,
+    falsePositiveRate,
+    layout = 'auto',
+  } = resolveStructureOptions(caller, options, ITEM_OPTIONS, SIZING_POLICY);
   if (!(Number.isSafeInteger(expected) && expected >= 1)) throw invalidExpected(expected);
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1)) {
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
@@ -218,7 +222,16 @@ export type LooseParameters =
   | { readonly layout: 'split-block'; readonly bitCount: number; readonly hashCount?: 8 }
   | { readonly layout: 'classic'; readonly bitCount: number; readonly hashCount: number };
 
-export const ITEM_OPTIONS: OptionNames<ItemOptions> = { expected: true, falsePositiveRate: true, layout: true };
+/** The result of `planBloomFilter` is a valid argument of `BloomFilter.create`. */
+export const PLAN_NAMES: Record<keyof BloomPlan, true> = {
+  layout: true,
+  bitCount: true,
+  hashCount: true,
+  bitsPerItem: true,
+  falsePositiveRate: true,
+};
+
+const ITEM_OPTIONS: OptionNames<ItemOptions> = { expected: true, falsePositiveRate: true, layout: true };
 
 /** Suggestions for the option names that other Bloom filter libraries use. */
 export const SIZING_POLICY: UnknownOptionPolicy = {

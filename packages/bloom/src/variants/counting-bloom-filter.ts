@@ -16,7 +16,7 @@ import {
   readFixedBytes,
   readU8,
   readU32,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   writeFixedBytes,
   writeU8,
@@ -116,7 +116,7 @@ export class CountingBloomFilter extends Printable {
       expected,
       falsePositiveRate,
       counterBits = 4,
-    } = resolveOptions(
+    } = resolveStructureOptions(
       'CountingBloomFilter.forItems',
       options,
       { expected: true, falsePositiveRate: true, counterBits: true },
@@ -142,7 +142,7 @@ export class CountingBloomFilter extends Printable {
       counterCount,
       hashCount,
       counterBits = 4,
-    } = resolveOptions('CountingBloomFilter.create', options, {
+    } = resolveStructureOptions('CountingBloomFilter.create', options, {
       counterCount: true,
       hashCount: true,
       counterBits: true,

@@ -23,7 +23,7 @@ import {
   peekEnvelope,
   readU8,
   readU64Number,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   writeU8,
   writeU64Number,
@@ -38,7 +38,7 @@ import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, PARAMETER_BYTES, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
-import { computePlan, type ItemOptions, SIZING_POLICY } from '../filter/sizing.js';
+import { type ItemOptions, planBloomFilter, SIZING_POLICY } from '../filter/sizing.js';
 import { insert, insertAll, isIn } from '../layouts/dispatch.js';
 
 const KIND = 'bloom-r';
@@ -107,7 +107,7 @@ export class RotatingBloomFilter extends Printable {
       generations = 2,
       falsePositiveRate: wanted,
       ...items
-    } = resolveOptions(
+    } = resolveStructureOptions(
       'RotatingBloomFilter.forItems',
       options,
       { expected: true, falsePositiveRate: true, layout: true, generations: true },
@@ -118,7 +118,7 @@ export class RotatingBloomFilter extends Printable {
 
     // With a false positive rate of p in each of g generations, the overall rate is 1 − (1 − p)^g. Solve for p.
     const falsePositiveRate = wanted > 0 && wanted < 1 ? -Math.expm1(Math.log1p(-wanted) / generations) : wanted;
-    const plan = computePlan({ ...items, falsePositiveRate });
+    const plan = planBloomFilter({ ...items, falsePositiveRate });
     checkStorable(plan.bitCount, generations);
     checkRate(plan, { ...items, falsePositiveRate }, () => resizeRemedy(plan, 'expected'));
     const empty = (): BloomFilterParts => ({ ...plan, words: new Uint32Array(plan.bitCount / 32) });

@@ -18,8 +18,7 @@ import {
   readF64,
   readU8,
   readU64Number,
-  requireOptions,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   writeF64,
   writeU8,
@@ -33,7 +32,7 @@ import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
-import { computePlan } from '../filter/sizing.js';
+import { planBloomFilter } from '../filter/sizing.js';
 import { insert, isIn } from '../layouts/dispatch.js';
 
 const KIND = 'bloom-s';
@@ -111,7 +110,7 @@ export class ScalableBloomFilter extends Printable {
     if (typeof options === 'number') {
       throw wrongType('options', 'an object, as in ScalableBloomFilter.create({ falsePositiveRate })', options);
     }
-    resolveOptions(
+    resolveStructureOptions(
       'ScalableBloomFilter.create',
       options,
       { falsePositiveRate: true, initialCapacity: true, growth: true, tightening: true },
@@ -279,7 +278,7 @@ export class ScalableBloomFilter extends Printable {
     const i = this.#layers.length;
     const capacity = this.initialCapacity * this.growth ** i;
     const rate = this.falsePositiveRate * (1 - this.tightening) * this.tightening ** i;
-    const plan = computePlan({ expected: capacity, falsePositiveRate: rate });
+    const plan = planBloomFilter({ expected: capacity, falsePositiveRate: rate });
 
     // The layers' rates leave slack, so a layer is compared with the rate of the whole filter.
     checkRate(plan, { expected: capacity, falsePositiveRate: this.falsePositiveRate }, () =>
@@ -309,7 +308,7 @@ export class ScalableBloomFilter extends Printable {
 }
 
 function withDefaults(options: ScalableOptions): Required<ScalableOptions> {
-  const { falsePositiveRate, initialCapacity = 1024, growth = 2, tightening = 0.5 } = requireOptions(options);
+  const { falsePositiveRate, initialCapacity = 1024, growth = 2, tightening = 0.5 } = options;
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1)) {
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
   }

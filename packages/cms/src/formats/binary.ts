@@ -21,7 +21,7 @@ import {
 } from '@dsys/codec';
 import { type CounterBits, MAX_CELLS, MAX_DEPTH } from '../counters/dimensions.js';
 import type { Cells, Table } from '../counters/table.js';
-import { outOfRange, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import type { ReadOptions, UpdateRule } from '../sketch/base-count-min.js';
 
 const KIND = 'cms';
@@ -178,7 +178,7 @@ export function encodeSketch(update: UpdateRule, table: Table): Uint8Array<Array
 
 /** Decodes a sketch. Throws `DecodeError` if the bytes are invalid or the sketch uses a different update rule. */
 export function decodeSketch(bytes: Uint8Array, update: UpdateRule, options: ReadOptions = {}): Table {
-  const { view = false } = resolveOptions('fromBytes', options, { view: true });
+  const { view = false } = resolveStructureOptions('fromBytes', options, { view: true });
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });
   const reader = new ByteReader(payload);
   const { own, counterBits } = readParameters(reader, 'update', 1);

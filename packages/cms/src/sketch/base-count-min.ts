@@ -10,7 +10,7 @@ import {
   shapeFor,
 } from '../counters/dimensions.js';
 import { type addPlain, clearTable, decayTable, emptyTable, leastOf, type Table } from '../counters/table.js';
-import { requireOptions, wrongType } from '../errors.js';
+import { wrongType } from '../errors.js';
 
 /** Options for sizing a sketch from an error bound. */
 export interface ErrorOptions {
@@ -65,7 +65,6 @@ export type UpdateRule = 'plain' | 'conservative';
 
 /** Creates an empty counter table from sizing options. */
 export function tableFor(options: ErrorOptions | ShapeOptions): Table {
-  requireOptions(options);
   const shape = 'epsilon' in options ? shapeFor(options.epsilon, options.delta, options.rule) : options;
   return emptyTable(shape, options.counterBits ?? 32);
 }

@@ -1,4 +1,4 @@
-/** The option names that the sketch factories share. `/lean` does not check option names. */
+/** The option names that the sketch factories share. */
 import type { OptionNames } from '@dsys/codec';
 import type { ErrorOptions, ShapeOptions } from './base-count-min.js';
 
@@ -8,7 +8,7 @@ export const SHAPE_OPTIONS: OptionNames<ShapeOptions> = { width: true, depth: tr
 
 /**
  * Returns the names of the sizing options that `tableFor` will read. It accepts either kind from every factory, so
- * `create({ epsilon, delta })` must not be told that its options are ignored. `expected` applies if neither is given.
+ * `create({ epsilon, delta })` must not be refused. `expected` applies if neither is given.
  */
 export function sizingOptions<Names extends object>(options: unknown, expected: Names): Names;
 export function sizingOptions(options: unknown, expected: object): object {

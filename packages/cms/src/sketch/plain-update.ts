@@ -2,7 +2,7 @@ import type { PrintedForm } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { checkCount } from '../counters/dimensions.js';
 import { addPlain, mergeTable, removePlain, type Table } from '../counters/table.js';
-import { checkSame, requireOptions } from '../errors.js';
+import { checkSame, resolveStructureOptions } from '../errors.js';
 import { BaseCountMin } from './base-count-min.js';
 
 /** A sketch that uses the plain update rule, and therefore supports `remove` and `merge`. */
@@ -67,7 +67,7 @@ export class PlainCountMin extends BaseCountMin {
       readonly weight?: number;
     } = {},
   ): this {
-    const { weight = 1 } = requireOptions(options);
+    const { weight = 1 } = resolveStructureOptions('merge', options, { weight: true });
     mergeTable(this.table, plainTable(other), weight);
     return this;
   }

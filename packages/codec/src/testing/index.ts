@@ -15,7 +15,3 @@ export { type BrokenDetails, CodecLawBroken } from './conformance-error.js';
 export { insideEnvelope } from './inside-envelope.js';
 export { Random } from './random.js';
 export type { Tally } from './trial.js';
-
-// Deprecated exports.
-
-export type { Inside } from './deprecated.js';

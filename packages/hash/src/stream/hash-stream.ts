@@ -48,7 +48,7 @@ export interface StreamOptions<Seed> {
  * ```
  */
 export async function xxh32Stream(chunks: ByteChunks, options: StreamOptions<number> = {}): Promise<number> {
-  return consume(await createXxh32(optionsOf(options).seed), chunks, options);
+  return consume(await createXxh32(checked(options).seed), chunks, options);
 }
 
 /**
@@ -64,12 +64,23 @@ export async function xxh32Stream(chunks: ByteChunks, options: StreamOptions<num
  * ```
  */
 export async function xxh64Stream(chunks: ByteChunks, options: StreamOptions<bigint> = {}): Promise<bigint> {
-  return consume(await createXxh64(optionsOf(options).seed), chunks, options);
+  return consume(await createXxh64(checked(options).seed), chunks, options);
 }
 
-function optionsOf<T extends object>(options: T): T {
-  if (typeof options === 'object' && options !== null) return options;
-  throw withCode(new TypeError(`options must be an object, got ${String(options)}`), 'options-type');
+const OPTION_NAMES = ['seed', 'signal', 'onProgress'];
+
+/** Checks the options without `resolveOptions`, because `@dsys/codec` depends on this package. */
+function checked<T extends object>(options: T): T {
+  if (typeof options !== 'object' || options === null) {
+    throw withCode(new TypeError(`options must be an object, got ${String(options)}`), 'options-type');
+  }
+
+  for (const [option, value] of Object.entries(options)) {
+    if (OPTION_NAMES.includes(option) || value === undefined) continue;
+    const message = `unknown option ${JSON.stringify(option.slice(0, 64))}. The options are: ${OPTION_NAMES.join(', ')}.`;
+    throw withCode(Object.assign(new RangeError(message), { option }), 'bad-option');
+  }
+  return options;
 }
 
 const ITERABLE = ['getReader', Symbol.asyncIterator, Symbol.iterator] as const;

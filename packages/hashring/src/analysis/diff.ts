@@ -1,4 +1,4 @@
-import { outOfRange, RingError, resolveOptions, wrongType } from '../errors.js';
+import { outOfRange, RingError, resolveStructureOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import { type NodeOrder, preferenceList } from '../preference.js';
 import type { RingDialect } from '../ring/dialect.js';
@@ -54,7 +54,7 @@ export interface PlanSide {
  * ```
  */
 export function diff(before: PlanSide, after: PlanSide, options: DiffOptions = {}): MigrationPlan {
-  const { replicas = 1, spread } = resolveOptions(
+  const { replicas = 1, spread } = resolveStructureOptions(
     'diff',
     options,
     { replicas: true, spread: true },

@@ -1,5 +1,5 @@
 import { Printable, type PrintedForm } from '@dsys/codec';
-import { expectJson, resolveOptions } from '../errors.js';
+import { expectJson, resolveStructureOptions } from '../errors.js';
 import { compareUtf8 } from '../node.js';
 import { defaultDialect } from '../ring/default-dialect.js';
 import type { Key, RingDialect } from '../ring/dialect.js';
@@ -99,7 +99,7 @@ export class MigrationPlan extends Printable {
       readonly dialect?: RingDialect | undefined;
     } = {},
   ): MigrationPlan {
-    const { dialect = defaultDialect } = resolveOptions('MigrationPlan.from', options, { dialect: true });
+    const { dialect = defaultDialect } = resolveStructureOptions('MigrationPlan.from', options, { dialect: true });
     return new MigrationPlan(readPlan(json, dialect));
   }
 

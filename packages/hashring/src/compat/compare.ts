@@ -1,6 +1,6 @@
 import { xxh64Lanes } from '@dsys/hash';
 import type { Flow } from '../analysis/plan.js';
-import { outOfRange, resolveOptions, wrongType } from '../errors.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
 import { idOf, type RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import type { Key, RingDialect } from '../ring/dialect.js';
@@ -75,7 +75,7 @@ export function compare<N extends RingNode>(
   nodes: Iterable<N>,
   options: CompareOptions = {},
 ): Comparison {
-  const { keys, sampleSize = 100_000 } = resolveOptions('compare', options, { keys: true, sampleSize: true });
+  const { keys, sampleSize = 100_000 } = resolveStructureOptions('compare', options, { keys: true, sampleSize: true });
   if (!(Number.isInteger(sampleSize) && sampleSize >= 1)) {
     throw outOfRange('sampleSize', 'an integer of 1 or more', sampleSize);
   }

@@ -1,6 +1,6 @@
 import { Printable, type PrintedForm } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
-import { outOfRange, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import { checkOneNode } from '../misuse.js';
 import type { Member, RingNode } from '../node.js';
 import type { Removable, Weighted } from '../placement.js';
@@ -80,7 +80,7 @@ export class EnvoyMaglev<N extends RingNode = RingNode> extends Printable implem
    * @throws RangeError if `tableSize` is not a prime up to 5,000,011, or a weight is not an integer.
    */
   static of<N extends RingNode>(nodes: Iterable<N>, options: EnvoyMaglevOptions = {}): EnvoyMaglev<N> {
-    const { tableSize = 65_537 } = resolveOptions('EnvoyMaglev.of', options, { tableSize: true });
+    const { tableSize = 65_537 } = resolveStructureOptions('EnvoyMaglev.of', options, { tableSize: true });
     if (!isPrime(tableSize) || tableSize > 5_000_011) throw outOfRange('tableSize', 'a prime, 2..5000011', tableSize);
     return new EnvoyMaglev(Roster.of(nodes), tableSize);
   }

@@ -1,5 +1,5 @@
 import { murmur64aLanes, xxh64Lanes } from '@dsys/hash';
-import { outOfRange, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import type { Member } from '../node.js';
 import type { Key } from '../ring/dialect.js';
 import { checkPointCount } from '../ring/points.js';
@@ -66,7 +66,11 @@ export function envoyRing(options: EnvoyRingOptions = {}): CompatDialect {
     minimumRingSize = 1024,
     maximumRingSize = 8_388_608,
     hashFunction = 'XX_HASH',
-  } = resolveOptions('envoyRing', options, { minimumRingSize: true, maximumRingSize: true, hashFunction: true });
+  } = resolveStructureOptions('envoyRing', options, {
+    minimumRingSize: true,
+    maximumRingSize: true,
+    hashFunction: true,
+  });
   checkSize('minimumRingSize', minimumRingSize);
   checkSize('maximumRingSize', maximumRingSize);
 

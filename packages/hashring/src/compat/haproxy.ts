@@ -1,5 +1,5 @@
 import { crc32, djb2, haproxyAvalanche, sdbm, wt6, xxh64 } from '@dsys/hash';
-import { outOfRange, resolveOptions, wrongType } from '../errors.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
 import type { Key } from '../ring/dialect.js';
 import { withMinPoints } from '../ring/point-limit.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
@@ -65,7 +65,7 @@ export function haproxy(options: HaproxyOptions = {}): CompatDialect {
     hash = 'sdbm',
     avalanche = options.hash === undefined,
     ids = 'numeric',
-  } = resolveOptions('haproxy', options, { hash: true, avalanche: true, ids: true });
+  } = resolveStructureOptions('haproxy', options, { hash: true, avalanche: true, ids: true });
   if (!Object.hasOwn(KEY_HASHES, hash)) throw outOfRange('hash', 'one of sdbm, djb2, wt6, crc32', hash);
 
   const keyHash = KEY_HASHES[hash];

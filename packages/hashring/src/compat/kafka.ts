@@ -1,6 +1,6 @@
 import { isUint8Array, Printable, type PrintedForm } from '@dsys/codec';
 import { crc32, murmur2 } from '@dsys/hash';
-import { outOfRange, resolveOptions, wrongType } from '../errors.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import { checkLists } from '../placement.js';
@@ -108,7 +108,7 @@ export class KafkaPartitions<N extends RingNode = RingNode> extends Printable im
       readonly client?: KafkaClient;
     } = {},
   ): KafkaPartitions<N> {
-    const { client = 'java' } = resolveOptions('KafkaPartitions.of', options, { client: true });
+    const { client = 'java' } = resolveStructureOptions('KafkaPartitions.of', options, { client: true });
     checkClient(client);
     return new KafkaPartitions(Roster.of(nodes, false), client);
   }

@@ -1,5 +1,5 @@
 import type { ByteSign } from '@dsys/hash';
-import { resolveOptions } from '../errors.js';
+import { resolveStructureOptions } from '../errors.js';
 import type { Member } from '../node.js';
 import { withMinPoints } from '../ring/point-limit.js';
 import { shortAddress } from './address.js';
@@ -54,7 +54,10 @@ export interface LibmemcachedOptions {
  * ```
  */
 export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
-  const { hash = 'default', char = 'signed' } = resolveOptions('libmemcached', options, { hash: true, char: true });
+  const { hash = 'default', char = 'signed' } = resolveStructureOptions('libmemcached', options, {
+    hash: true,
+    char: true,
+  });
   const { name: keyHashName, hash: keyHash } = hashNamed(LIBMEMCACHED_HASHES, hash, char);
   const weighted = (members: readonly Member[]): boolean => members.some(({ weight }) => weight > 1);
   return {
@@ -107,7 +110,10 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
  * ```
  */
 export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatDialect {
-  const { hash = 'md5', char = 'signed' } = resolveOptions('libmemcachedWeighted', options, { hash: true, char: true });
+  const { hash = 'md5', char = 'signed' } = resolveStructureOptions('libmemcachedWeighted', options, {
+    hash: true,
+    char: true,
+  });
   const keyHash = hashNamed(LIBMEMCACHED_HASHES, hash, char);
   return {
     name: dialectName('libmemcached-ketama-weighted', 'md5', hash, char),

@@ -1,4 +1,4 @@
-import { outOfRange, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import { withMinPoints } from '../ring/point-limit.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
 import { minMeanDigests, npmHashringDigests, sharesOf } from './point-count.js';
@@ -42,7 +42,7 @@ export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDiale
     vnodeCount = 40,
     replicas = 4,
     defaultPort,
-  } = resolveOptions('npmHashringDialect', options, { vnodeCount: true, replicas: true, defaultPort: true });
+  } = resolveStructureOptions('npmHashringDialect', options, { vnodeCount: true, replicas: true, defaultPort: true });
   if (!(Number.isInteger(vnodeCount) && vnodeCount >= 1 && vnodeCount <= 65_536)) {
     throw outOfRange('vnodeCount', 'an integer, 1..65536', vnodeCount);
   }

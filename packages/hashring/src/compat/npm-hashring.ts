@@ -1,9 +1,9 @@
 import { Printable, type PrintedForm } from '@dsys/codec';
-import { wrongType } from '../errors.js';
+import { resolveStructureOptions, wrongType } from '../errors.js';
 import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.js';
 import { LookupCache } from './npm-cache.js';
 import { type Digester, digesterOf, type NpmAlgorithm } from './npm-digest.js';
-import { countOption, type NpmHashringOptions, replicasOf } from './npm-options.js';
+import { countOption, type NpmHashringOptions, OPTION_NAMES, replicasOf } from './npm-options.js';
 import { mergeServers, type NpmServer, type NpmServers, parseServers, vnodesOf } from './npm-servers.js';
 import { npmHashringDigests } from './point-count.js';
 
@@ -63,7 +63,7 @@ export class NpmHashring extends Printable {
   /** Creates a ring. Throws `TypeError` or `RangeError` for invalid servers or options, or too many points. */
   constructor(servers?: NpmServers, algorithm?: NpmAlgorithm | null, options?: NpmHashringOptions | null) {
     super();
-    options ||= {};
+    options = resolveStructureOptions('NpmHashring', options || {}, OPTION_NAMES);
     this.vnode = countOption('vnode count', options['vnode count'] ?? 40, 2 ** 24);
     this.algorithm = algorithm || 'md5';
     this.defaultport = options['default port'] || null;

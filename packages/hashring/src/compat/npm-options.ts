@@ -1,3 +1,4 @@
+import type { OptionNames } from '@dsys/codec';
 import { outOfRange } from '../errors.js';
 
 /** The third argument of npm `hashring`. */
@@ -26,6 +27,14 @@ export interface NpmHashringOptions {
    */
   readonly 'max cache size'?: number;
 }
+
+export const OPTION_NAMES: OptionNames<NpmHashringOptions> = {
+  'vnode count': true,
+  replicas: true,
+  compatibility: true,
+  'default port': true,
+  'max cache size': true,
+};
 
 /** Reads the points per digest as the original does: at least 1, and a fraction is rounded up. */
 export function replicasOf({ compatibility, replicas = 4 }: NpmHashringOptions): number {

@@ -1,4 +1,4 @@
-import { resolveOptions } from '../errors.js';
+import { resolveStructureOptions } from '../errors.js';
 import { withMinPoints } from '../ring/point-limit.js';
 import { fullAddress } from './address.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
@@ -51,7 +51,7 @@ export interface SpymemcachedOptions {
  * ```
  */
 export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {
-  const { client = 'libmemcached' } = resolveOptions('spymemcached', options, { client: true });
+  const { client = 'libmemcached' } = resolveStructureOptions('spymemcached', options, { client: true });
   const common = {
     bits: 32,
     search: 'at-or-above',

@@ -1,6 +1,6 @@
 import { isUint8Array } from '@dsys/codec';
 import { type ByteSign, keyBytes } from '@dsys/hash';
-import { outOfRange, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import { compareUtf8, type Member } from '../node.js';
 import type { Key } from '../ring/dialect.js';
 import { withMinPoints } from '../ring/point-limit.js';
@@ -68,7 +68,7 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
     hash = 'fnv1a_64',
     hashTag,
     char = 'signed',
-  } = resolveOptions('twemproxy', options, { hash: true, hashTag: true, char: true });
+  } = resolveStructureOptions('twemproxy', options, { hash: true, hashTag: true, char: true });
   const keyHash = hashNamed(TWEMPROXY_HASHES, hash, char);
   if (hashTag !== undefined && !/^[\x01-\x7f]{2}$/.test(hashTag)) {
     throw outOfRange('hashTag', 'two ASCII characters', hashTag);

@@ -1,5 +1,6 @@
+import { resolveOptions } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { outOfRange, resolveOptions, wrongType } from '../errors.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import { type BoundedOptions, epsilonOf } from '../strategies/bounded.js';
@@ -242,7 +243,7 @@ const systemClock: PoolClock = {
 export function settingsOf<N extends RingNode, C>(options: PoolOptions<N, C>): Settings<N, C> {
   // The error must not quote a URL, which may contain a password.
   if (typeof options === 'string') throw wrongType('options', 'an object', 'a string');
-  resolveOptions('openPool', options, { ...HOOKS, ...OTHER_NAMES }, POLICY);
+  resolveStructureOptions('openPool', options, { ...HOOKS, ...OTHER_NAMES }, POLICY);
   for (const name of Object.keys(HOOKS) as (keyof typeof HOOKS)[]) {
     if (name === 'open' || options[name] !== undefined) checkFunction(name, options[name]);
   }

@@ -1,8 +1,8 @@
 /** The fast path of `Ring.owners`: a short preference list in the default dialect, which allocates only its result. */
 import { xxh32 } from '@dsys/hash';
-import { requireOptions } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { OwnersOptions } from '../placement.js';
+import { checkOwnersOptions } from '../preference.js';
 import type { CoreRing } from './core-ring.js';
 import { defaultDialect } from './default-dialect.js';
 import { type Key, RING_SEED } from './dialect.js';
@@ -15,7 +15,7 @@ const chosen = /* @__PURE__ */ new Uint32Array(MAX_OWNERS);
 export function fewOwners<N extends RingNode>(ring: CoreRing<N>, key: Key, options: OwnersOptions<N>): N[] | undefined {
   const { table, dialect } = ring;
   const { nodes } = ring.roster;
-  const { n, spread, skip } = requireOptions(options);
+  const { n, spread, skip } = checkOwnersOptions(options);
   if (dialect !== defaultDialect || spread !== undefined || skip) return undefined;
   if (!(Number.isInteger(n) && n >= 1 && n <= MAX_OWNERS && n <= nodes.length)) return undefined;
 

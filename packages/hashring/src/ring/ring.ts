@@ -1,6 +1,6 @@
 import { type Explanation, explanationOf, pointsInOrder, type RingPoint } from '../analysis/explain.js';
 import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from '../analysis/ownership.js';
-import { expectJson, RingError, resolveOptions } from '../errors.js';
+import { expectJson, RingError, resolveStructureOptions } from '../errors.js';
 import { checkOneNode } from '../misuse.js';
 import { type Member, memberOf, type RingNode, type RingNodeObject } from '../node.js';
 import type { OwnersOptions } from '../placement.js';
@@ -79,13 +79,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   static override of(nodes: Iterable<string>, options?: RingOptions): Ring<string>;
   static override of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
   static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
-  static override of<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): Ring<N> {
-    resolveOptions(
-      'Ring.of',
-      options,
-      { pointsPerNode: true, weightUnit: true, dialect: true },
-      { suggestions: { vnodes: 'pointsPerNode', virtualNodes: 'pointsPerNode', replicas: 'pointsPerNode' } },
-    );
+  static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N> {
     return checkWeightScale(new Ring(partsOf(nodes, options)));
   }
 
@@ -113,7 +107,10 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   ): Ring<Member>;
   static from<N extends RingNode>(source: Uint8Array | RingJson, options: RestoreOptions<N>): Ring<N>;
   static from(source: Uint8Array | RingJson, options: Partial<RestoreOptions<RingNode>> = {}): Ring<RingNode> {
-    const { dialect = defaultDialect, revive } = resolveOptions('Ring.from', options, { dialect: true, revive: true });
+    const { dialect = defaultDialect, revive } = resolveStructureOptions('Ring.from', options, {
+      dialect: true,
+      revive: true,
+    });
     // Unlike `instanceof`, `isView` also recognizes arrays from another realm (`node:vm` or an iframe).
     const ring = ArrayBuffer.isView(source)
       ? readRingBytes(source, dialect, ({ members, ...stored }) => Ring.of(members, stored))
@@ -197,7 +194,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
       readonly next?: number | undefined;
     } = {},
   ): Explanation<N> {
-    const { next = 2 } = resolveOptions('Ring.explain', options, { next: true });
+    const { next = 2 } = resolveStructureOptions('Ring.explain', options, { next: true });
     return explanationOf(this, key, this.walk(key), next);
   }
 

@@ -1,5 +1,5 @@
 import { InvariantViolation, Printable, type PrintedForm } from '@dsys/codec';
-import { outOfRange, RingError, resolveOptions } from '../errors.js';
+import { outOfRange, RingError, resolveStructureOptions } from '../errors.js';
 import { idOf, type RingNode } from '../node.js';
 import type { Skip } from '../placement.js';
 import type { Key } from '../ring/dialect.js';
@@ -129,7 +129,7 @@ export const boundedCapacity = (epsilon: number, inFlight: number, weight: numbe
 
 /** Validates the options, and returns ε. */
 export function epsilonOf(options: BoundedOptions): number {
-  const { epsilon } = resolveOptions('bounded', options, { epsilon: true });
+  const { epsilon } = resolveStructureOptions('bounded', options, { epsilon: true });
   if (!(epsilon > 0 && epsilon <= 1000)) throw outOfRange('epsilon', 'above 0 and at most 1000', epsilon);
   // Text from an environment variable passes the check, and `1 + epsilon` would concatenate it.
   return Number(epsilon);
@@ -160,6 +160,10 @@ class Loads<N extends RingNode> extends Printable implements BoundedLoads<N> {
   }
 
   acquire(key: Key, options?: AcquireOptions<N>): Lease<N> {
+    // `keys.map(loads.acquire, loads)` passes an index.
+    if (typeof options === 'object') {
+      resolveStructureOptions('acquire', options ?? {}, { skip: true }, { suggestions: { exclude: 'skip' } });
+    }
     if (this.#weight === 0) {
       throw new RingError('no-node-up', 'every node is down; call setUp for a node, or call follow with another ring');
     }

@@ -1,7 +1,7 @@
 import { Printable, type PrintedForm } from '@dsys/codec';
 import { xxh32 } from '@dsys/hash';
 import { type Ownership, ownershipOf } from '../analysis/ownership.js';
-import { outOfRange, requireOptions, resolveOptions } from '../errors.js';
+import { outOfRange, resolveStructureOptions } from '../errors.js';
 import { checkOneNode } from '../misuse.js';
 import type { Member, RingNode, RingNodeObject } from '../node.js';
 import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js';
@@ -61,7 +61,7 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
   static of<N extends RingNodeObject>(nodes: Iterable<N>, options?: MaglevOptions): Maglev<N>;
   static of<N extends RingNode>(nodes: Iterable<N>, options?: MaglevOptions): Maglev<N>;
   static of<N extends RingNode>(nodes: Iterable<N>, options: MaglevOptions = {}): Maglev<N> {
-    const { tableSize = 65_537 } = resolveOptions('Maglev.of', options, { tableSize: true });
+    const { tableSize = 65_537 } = resolveStructureOptions('Maglev.of', options, { tableSize: true });
     if (!(Number.isInteger(tableSize) && tableSize >= 3 && tableSize <= MAX_TABLE_SIZE && isPrime(tableSize))) {
       throw outOfRange('tableSize', `a prime 3..${MAX_TABLE_SIZE}`, tableSize);
     }
@@ -123,7 +123,6 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
    * also move others.
    */
   owners(key: Key, options: OwnersOptions<N>): N[] {
-    requireOptions(options);
     let entry = xxh32(key, RING_SEED) % this.tableSize;
     const nextNode = (): number => {
       const node = this.#table[entry]!;

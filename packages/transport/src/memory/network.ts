@@ -3,7 +3,7 @@ import type { DropReason, WatchedTransport } from '../events.js';
 import type { Flushable } from '../flush.js';
 import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
-import { LIMIT_NAMES, warnIfUnknown } from '../options.js';
+import { checkOptionNames, LIMIT_NAMES } from '../options.js';
 import type { Lane, NodeId } from '../transport.js';
 import { Fifo } from './queue.js';
 import { type Host, type Link, MemoryTransport } from './transport.js';
@@ -128,7 +128,7 @@ export class MemoryNetwork {
   join(id: NodeId, limits: TransportLimits = {}): WatchedTransport & Flushable {
     checkNodeId('id', id);
     if (this.nodes.has(id)) throw outOfRange('id', 'an ID that is not already in use in this network', id);
-    warnIfUnknown('MemoryNetwork.join', limits, LIMIT_NAMES);
+    checkOptionNames('MemoryNetwork.join', limits, LIMIT_NAMES);
     const node = new MemoryTransport(this.host, id, checkedLimits(optionsOrIndex(limits), this.limits));
     this.nodes.set(id, node);
     for (const other of this.nodes.values()) this.refresh(node, other.self, 'removed');
@@ -357,7 +357,7 @@ const FILTER_NAMES = { from: true, to: true, lane: true, limit: true, frame: tru
 
 /** Rejects a bare node ID, which would otherwise select every frame. */
 function checkWhich(which: FrameFilter): void {
-  warnIfUnknown('MemoryNetwork', which, FILTER_NAMES);
+  checkOptionNames('MemoryNetwork', which, FILTER_NAMES);
   if (typeof which !== 'object' || which === null || Array.isArray(which)) {
     throw wrongType('which', 'an object such as { from, to }', which);
   }

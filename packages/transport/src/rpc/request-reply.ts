@@ -9,7 +9,7 @@ import {
   wrongType,
 } from '@dsys/codec';
 import type { WatchedTransport } from '../events.js';
-import { warnIfUnknown } from '../options.js';
+import { checkOptionNames } from '../options.js';
 import { checkCallback, checkTransport, checkWatch } from '../receiver.js';
 import type { Lane, NodeId, Transport } from '../transport.js';
 import { CallError, reasonOf } from './failure.js';
@@ -159,7 +159,7 @@ export class RequestReply {
    * rejection, it may have been.
    */
   async request(to: NodeId, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
-    warnIfUnknown('RequestReply.request', options, { signal: true }, { timeoutMs: 'signal', timeout: 'signal' });
+    checkOptionNames('RequestReply.request', options, { signal: true }, { timeoutMs: 'signal', timeout: 'signal' });
     const signal = options?.signal;
     if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
 

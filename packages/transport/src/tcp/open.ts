@@ -1,12 +1,11 @@
 import { wrongType } from '@dsys/codec';
 import { thisMachine } from '../driver/this-machine.js';
-import { warnIfUnknown } from '../options.js';
 import type { Machine } from '../piped/machine.js';
 import { parseAddress } from './address.js';
 import { TcpTransportImpl } from './context.js';
 import { settingsOf, type TcpOptions } from './settings.js';
 import type { TcpTransport } from './tcp-transport.js';
-import { TLS_OPTION_NAMES, TlsSide } from './tls.js';
+import { TlsSide } from './tls.js';
 
 /**
  * Opens a TCP transport. It listens, dials its peers, and reconnects with exponential backoff. The promise resolves
@@ -44,7 +43,6 @@ export async function openTcpOn(machine: Machine, options: TcpOptions): Promise<
   const { listen, tls, peers } = options;
   if (tls === null) throw wrongType('tls', 'an object with cert, key, ca', tls);
 
-  if (tls !== undefined) warnIfUnknown('openTcp (tls)', tls, TLS_OPTION_NAMES, { requestCert: 'mutual' });
   const address = listen === null ? null : parseAddress('listen', listen, { lowestPort: 0 });
   const policy = tls === undefined ? null : new TlsSide(settings.self, tls);
   const transport = new TcpTransportImpl(settings, machine, { tls: policy, listens: address !== null });

@@ -11,7 +11,7 @@
  */
 import { constants, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions as NodeTls, SecureContext, TLSSocket } from 'node:tls';
-import { type OptionNames, outOfRange } from '@dsys/codec';
+import { outOfRange } from '@dsys/codec';
 import { checkCredentials, type PemCredentials } from '../credentials.js';
 import { OpenConnections } from '../driver/certificates/open-connections.js';
 import { CredentialReport } from '../driver/certificates/report.js';
@@ -53,15 +53,6 @@ export interface TlsOptions extends Credentials {
    */
   readonly mutual?: boolean;
 }
-
-export const TLS_OPTION_NAMES: OptionNames<TlsOptions> = {
-  cert: true,
-  key: true,
-  ca: true,
-  crl: true,
-  passphrase: true,
-  mutual: true,
-};
 
 /** The TLS configuration of one side: certificates or a shared secret. */
 export interface TlsPolicy {
@@ -107,6 +98,11 @@ export class TlsSide implements TlsPolicy {
    * changes nothing.
    */
   replace(credentials: Credentials): void {
+    // The `tls` of `openTcp` is a valid argument, but it cannot change the policy.
+    const { mutual = this.isMutual } = (credentials ?? {}) as TlsOptions;
+    if (mutual !== this.isMutual)
+      throw outOfRange('tls.mutual', `${this.isMutual}, as when the transport was opened`, mutual);
+
     const loaded = load(this.self, credentials);
     this.report = this.report.checkRenewal(loaded.credentials, Date.now());
     this.#loaded = loaded;
@@ -152,7 +148,7 @@ interface Loaded {
 }
 
 function load(self: NodeId | null, given: Credentials): Loaded {
-  const credentials = checkCredentials(given, ['cert', 'ca']);
+  const credentials = checkCredentials(given, ['cert', 'ca'], { mutual: true });
   const context = secureContextOf({ ...credentials, minVersion: 'TLSv1.3' });
   const { subjectAltName, subject, validTo } = new X509Certificate(credentials.cert!);
 

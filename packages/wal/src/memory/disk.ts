@@ -44,6 +44,9 @@ export interface CrashOptions {
   readonly snapshotsSurvive?: boolean;
 }
 
+export const checkCrashOptions = (options: CrashOptions): CrashOptions =>
+  resolveOptions('crash', options, { survivors: true, snapshotsSurvive: true });
+
 interface PendingCompaction {
   readonly upTo: Position;
   readonly carriedTo: Position;
@@ -248,10 +251,7 @@ export class MemoryDisk {
 
   /** Simulates a power failure or a killed process. */
   crash(options: CrashOptions = {}): void {
-    const { survivors = 0, snapshotsSurvive = false } = resolveOptions('crash', options, {
-      survivors: true,
-      snapshotsSurvive: true,
-    });
+    const { survivors = 0, snapshotsSurvive = false } = checkCrashOptions(options);
     const inFlight = this.issued - this.durable;
     integerWithin('survivors', survivors, 0, inFlight);
     if (survivors > 0) this.recorded = this.durable;

@@ -1,4 +1,4 @@
-import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import { SNAPSHOT_BLOCK_BYTES } from '../format/snapshot-blocks.js';
 import type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from '../snapshot.js';
@@ -11,7 +11,7 @@ import type {
   StorageStatus,
   StoredRecord,
 } from '../storage.js';
-import { type CrashOptions, MemoryDisk } from './disk.js';
+import { type CrashOptions, checkCrashOptions, MemoryDisk } from './disk.js';
 
 /** Options of `openMemory`. */
 export interface MemoryStorageOptions {
@@ -132,7 +132,7 @@ export class MemoryStorage implements Storage {
 
   /** Simulates a killed process. Pending calls reject with `log-closed`. */
   crash(options: CrashOptions = {}): void {
-    requireOptions(options);
+    checkCrashOptions(options);
     if (!this.isClosed) this.end(() => this.disk.crash(options));
   }
 

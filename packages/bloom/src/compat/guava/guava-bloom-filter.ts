@@ -18,7 +18,7 @@ import {
   type PrintedForm,
   readFixedBytes,
   readU8,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   writeU8,
   wrongType,
@@ -99,7 +99,7 @@ export class GuavaBloomFilter extends Printable {
       fpp = 0.03,
       strategy = 'MURMUR128_MITZ_64',
       hashesFrom = 'bits',
-    } = resolveOptions(
+    } = resolveStructureOptions(
       'GuavaBloomFilter.create',
       options,
       { expectedInsertions: true, fpp: true, strategy: true, hashesFrom: true },

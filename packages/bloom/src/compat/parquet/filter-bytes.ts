@@ -13,7 +13,7 @@ import {
   ByteWriter,
   outOfRange,
   readZigzag,
-  resolveOptions,
+  resolveStructureOptions,
   writeFixedBytes,
   writeU8,
   writeZigzag,
@@ -128,7 +128,7 @@ export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<Arr
  * ```
  */
 export function parquetBitCount(options: Pick<ItemOptions, 'expected' | 'falsePositiveRate'>): number {
-  const { expected, falsePositiveRate } = resolveOptions('parquetBitCount', options, {
+  const { expected, falsePositiveRate } = resolveStructureOptions('parquetBitCount', options, {
     expected: true,
     falsePositiveRate: true,
   });

@@ -17,7 +17,7 @@ import {
   outOfRange,
   Printable,
   type PrintedForm,
-  resolveOptions,
+  resolveStructureOptions,
   toBytesJson,
   wrongType,
 } from '@dsys/codec';
@@ -105,7 +105,7 @@ export class RedisBloomFilter extends Printable {
       expansion = 2,
       nonScaling = false,
       capErrorRate = false,
-    } = resolveOptions(
+    } = resolveStructureOptions(
       'RedisBloomFilter.reserve',
       options,
       { errorRate: true, capacity: true, expansion: true, nonScaling: true, capErrorRate: true },
@@ -203,7 +203,9 @@ export class RedisBloomFilter extends Printable {
       readonly chunkBytes?: number;
     } = {},
   ): Generator<RedisBloomChunk> {
-    const { chunkBytes = CHUNK_BYTES } = resolveOptions('RedisBloomFilter.chunks', options, { chunkBytes: true });
+    const { chunkBytes = CHUNK_BYTES } = resolveStructureOptions('RedisBloomFilter.chunks', options, {
+      chunkBytes: true,
+    });
     if (!(Number.isInteger(chunkBytes) && chunkBytes >= 1)) {
       throw outOfRange('chunkBytes', 'a positive integer', chunkBytes);
     }

@@ -2,7 +2,7 @@ import { type BytesJson, fromBytesJson, Printable, type PrintedForm, toBytesJson
 import { murmur2 } from '@dsys/hash';
 import { type Count, comparable, countOf } from '../../counters/count.js';
 import { checkCount, MAX_CELLS, shapeFor } from '../../counters/dimensions.js';
-import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../../errors.js';
+import { CountMinError, checkSame, outOfRange, resolveStructureOptions, wrongType } from '../../errors.js';
 import {
   beginDump,
   closeDump,
@@ -74,7 +74,7 @@ export class RedisBloomCountMin extends Printable {
 
   /** Creates an empty sketch of an explicit size, like CMS.INITBYDIM. Throws `RangeError` for an invalid option. */
   static byDim(options: RedisBloomShape): RedisBloomCountMin {
-    const { width, depth } = resolveOptions('RedisBloomCountMin.byDim', options, { width: true, depth: true });
+    const { width, depth } = resolveStructureOptions('RedisBloomCountMin.byDim', options, { width: true, depth: true });
     if (!(Number.isInteger(depth) && depth >= 1 && depth <= MAX_DEPTH)) {
       throw outOfRange('depth', `an integer 1..${MAX_DEPTH}`, depth);
     }
@@ -94,7 +94,7 @@ export class RedisBloomCountMin extends Printable {
     /** Probability that an estimate exceeds the bound. */
     readonly probability: number;
   }): RedisBloomCountMin {
-    const { error, probability } = resolveOptions(
+    const { error, probability } = resolveStructureOptions(
       'RedisBloomCountMin.byProb',
       options,
       { error: true, probability: true },
@@ -199,7 +199,7 @@ export class RedisBloomCountMin extends Printable {
       readonly weight?: number;
     } = {},
   ): this {
-    const { weight = 1 } = resolveOptions('RedisBloomCountMin.merge', options, { weight: true });
+    const { weight = 1 } = resolveStructureOptions('RedisBloomCountMin.merge', options, { weight: true });
     if (!Number.isSafeInteger(weight) || weight === 0) throw outOfRange('weight', 'an integer other than 0', weight);
     checkSame<RedisBloomShape>(this, other, ['width', 'depth']);
     const cells = new Uint32Array(this.#cells.length);
@@ -211,7 +211,7 @@ export class RedisBloomCountMin extends Printable {
 
   /** Serializes the sketch as a payload for RESTORE. */
   toDump(options: DumpOptions = {}): Uint8Array<ArrayBuffer> {
-    const { rdbVersion = 10 } = resolveOptions('RedisBloomCountMin.toDump', options, { rdbVersion: true });
+    const { rdbVersion = 10 } = resolveStructureOptions('RedisBloomCountMin.toDump', options, { rdbVersion: true });
     if (!(Number.isInteger(rdbVersion) && rdbVersion >= MIN_RDB_VERSION && rdbVersion <= 65_535)) {
       throw outOfRange('rdbVersion', `an integer ${MIN_RDB_VERSION}..65535`, rdbVersion);
     }

@@ -1,5 +1,5 @@
 /** A hash4j state consists only of registers, in the same memory layout as this package's. */
-import { ByteReader, readFixedBytes, resolveOptions, wrongType } from '@dsys/codec';
+import { ByteReader, readFixedBytes, resolveStructureOptions, wrongType } from '@dsys/codec';
 import { checkRanks } from '../../formats/binary.js';
 import { HyperLogLog } from '../../hyperloglog/hyperloglog.js';
 import { Registers, registerBytes } from '../../hyperloglog/registers.js';
@@ -55,7 +55,7 @@ export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<Array
  * ```
  */
 export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): UltraLogLog {
-  const { hash = 'xxh64' } = resolveOptions('ultraLogLogOfHash4j', options, { hash: true });
+  const { hash = 'xxh64' } = resolveStructureOptions('ultraLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);
   const precision = Math.log2(state.length);
   if (!Number.isInteger(precision) || precision < 3 || precision > 26) {
@@ -87,7 +87,7 @@ export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = 
  * ```
  */
 export function hyperLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): HyperLogLog {
-  const { hash = 'xxh64' } = resolveOptions('hyperLogLogOfHash4j', options, { hash: true });
+  const { hash = 'xxh64' } = resolveStructureOptions('hyperLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);
   const precision = Math.log2(state.length / 3) + 2;
   if (!Number.isInteger(precision) || precision < 4 || precision > 18) {

@@ -236,7 +236,6 @@ function clientUrlOf(text: string): string {
 
 export function tlsOf(given: EtcdServerTls): PemCredentials {
   const credentials = checkCredentials(given, ['cert']);
-  resolveOptions('tls', given, { cert: true, key: true, ca: true, crl: true, passphrase: true });
   if (credentials.crl !== undefined && credentials.ca === undefined) {
     throw wrongType('tls.ca', 'set, because a revocation list applies to client certificates', undefined);
   }
