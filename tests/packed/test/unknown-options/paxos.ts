@@ -57,7 +57,7 @@ const NEW_CLUSTER = { cluster: 'c', member: MEMBER };
 
 const COUNTER = { name: 'counter', state: { count: 0 }, commands: { add: (state) => ++state.count } };
 const SHARDED = defineSharded({ initial: () => ({ count: 0 }), commands: COUNTER.commands });
-const PLACE = { id: 'n1', members: { n1: '127.0.0.1:1' }, storage: openMemory() };
+const MEMBERS = { n1: '127.0.0.1:1' };
 
 export const rows: Rows = {
   paxos: (unknown) => paxos({ ...INSTANCE, ...unknown }),
@@ -137,13 +137,15 @@ export const rows: Rows = {
   '/upgrade-testing mockLogUpgrade': (unknown) => mockLogUpgrade({ ...GROUP, ...unknown }),
   '/upgrade-testing mockCasUpgrade': (unknown) => mockCasUpgrade({ ...GROUP, ...unknown }),
 
-  '/service replicate': (unknown) => replicate({ ...COUNTER, ...PLACE, ...unknown }),
-  '/service replayData': (unknown) => replayData({ definition: defineService(COUNTER), dir: 'unused', ...unknown }),
+  '/service replicate': (unknown) => replicate({ ...COUNTER, id: 'n1', members: MEMBERS, dir: 'unused', ...unknown }),
+  '/service replayData': (unknown) => replayData({ definition: defineService(COUNTER), path: 'unused', ...unknown }),
   '/service-testing testCluster': (unknown) => testCluster({ ...COUNTER, ...unknown }),
   '/service-testing testCluster: nodeOptions': (unknown) => testCluster({ ...COUNTER, nodeOptions: unknown }),
-  '/service-testing replicateIn': (unknown) => replicateIn({}, { ...COUNTER, ...unknown }),
+  '/service-testing replicateIn': (unknown) =>
+    replicateIn({ transport: memoryNetwork().join('n1') }, { ...COUNTER, ...unknown }),
   '/service-testing rehearseUpgrade': (unknown) =>
     rehearseUpgrade({ from: defineService(COUNTER), to: defineService(COUNTER), ...unknown }),
-  '/shards replicateShard': (unknown) => replicateShard(SHARDED, unknown),
+  '/shards replicateShard': (unknown) =>
+    replicateShard(SHARDED, { name: 'c', id: 'n1', shard: 0, shards: [MEMBERS], dir: 'unused', ...unknown }),
   '/shards-testing testShardedCluster': (unknown) => testShardedCluster(SHARDED, unknown),
 };
