@@ -182,9 +182,15 @@ const isOurs = (node: ts.Node): boolean => /\/packages\/[^/]+\/src\//.test(node.
 const isPrivate = (node: ts.Declaration): boolean =>
   (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
 
-/** A name with several declarations, such as overloads, is hidden only if all of them are. */
-const isHidden = ({ declarations = [] }: ts.Symbol): boolean =>
-  declarations.length > 0 && declarations.every(hasHidingTag);
+/** A name with several declarations is hidden only if all of them are. The implementation of overloads does not count. */
+function isHidden({ declarations = [] }: ts.Symbol): boolean {
+  const isOverloaded = declarations.filter(ts.isFunctionLike).length > 1;
+  const visible = declarations.filter((node) => !(isOverloaded && isImplementation(node)));
+  return visible.length > 0 && visible.every(hasHidingTag);
+}
+
+const isImplementation = (node: ts.Node): boolean =>
+  (ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node)) && node.body !== undefined;
 
 function hasHidingTag(node: ts.Node): boolean {
   if (ts.isSourceFile(node)) return false;
