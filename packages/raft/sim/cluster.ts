@@ -56,7 +56,7 @@ const withoutAssertions = <M extends Pick<Monitor<RaftTypes, unknown>, 'sometime
 ): M[] =>
   monitors.map((each) => ({ ...each, sometimes: (each.sometimes ?? []).filter((name) => !names.includes(name)) }));
 
-/** Small limits, so that runs exercise compaction, chunked snapshots and full windows. */
+/** Small limits, so that runs exercise compaction, chunked snapshots, full windows and throttled followers. */
 const SMALL: Partial<RaftOptions> = {
   electionTimeoutMs: { min: 150, max: 300 },
   heartbeatMs: 40,
@@ -66,6 +66,7 @@ const SMALL: Partial<RaftOptions> = {
   appendBytes: 300,
   windowBytes: 1_000,
   uncommittedBytes: 2_000,
+  idleBytesPerSecond: 2_000,
 };
 
 /** Returns a simulated cluster with fixed membership. */
@@ -127,11 +128,12 @@ export function membersSystem({
   bootstrap = { voters: INITIAL_MEMBERS.map(memberOf), outgoing: null, learners: [] },
   workload = membersWorkload(),
   options = {},
+  optionsOf = () => ({}),
   protocol = RAFT,
   monitors,
   more = [],
   unreachable = [],
-}: Omit<ClusterOptions, 'nodes' | 'learners' | 'optionsOf' | 'workload'> & {
+}: Omit<ClusterOptions, 'nodes' | 'learners' | 'workload'> & {
   readonly nodes?: readonly string[];
   readonly workload?: Workload<RaftTypes, MembersOp>;
   readonly bootstrap?: Configuration;
@@ -147,6 +149,7 @@ export function membersSystem({
       bootstrap: initialMembers.includes(id) && disk === 1 ? bootstrap : null,
       seed: nodes.indexOf(id),
       ...options,
+      ...optionsOf(id),
     }),
     machine: store,
     workload,
@@ -188,13 +191,6 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   maxUs: 100_000_000,
   recoveryUs: 4_000_000,
 };
-
-/**
- * Without pre-vote and `strictElectionTimer`, an outdated candidate keeps restarting the timers of voters whose disks were
- * slow, until their backoff has decayed. `RaftNode` sets that option. A scenario without pre-vote needs either the option
- * or this bound.
- */
-export const SLOW_RECOVERY_US = 20_000_000;
 
 /** Like `RUN`, but each seed uses one of these fault profiles and randomizes the rest. */
 export const runOf = (

@@ -31,8 +31,6 @@ interface Unrest {
   readonly pool?: readonly string[];
   /** The minimum number of voters in a target. The maximum is four. */
   readonly minVoters?: number;
-  /** Whether about half of the changes are `strict`, as a node's are. */
-  readonly mixesStrict?: boolean;
   readonly of?: Workload<RaftTypes, Op>;
 }
 
@@ -42,7 +40,6 @@ export const membersWorkload = ({
   transfers = 2,
   pool = POOL,
   minVoters = 2,
-  mixesStrict = false,
   of = workload,
 }: Unrest = {}): Workload<RaftTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
@@ -61,7 +58,7 @@ export const membersWorkload = ({
     if (op.f !== 'change') return workload.input(op, ref, diskOf);
     const named = (ids: readonly string[]) => ids.map((id) => ({ ...memberOf(id), incarnation: diskOf(id) }));
     const target = { voters: named(op.voters), learners: named(op.learners) };
-    return { type: 'changeMembers', ref, target, ...(mixesStrict && { strict: ref % 2 === 0 }) };
+    return { type: 'changeMembers', ref, target };
   },
   outcome(op, answer, machine) {
     if (op.f !== 'change' && op.f !== 'transfer') return workload.outcome(op, answer, machine);

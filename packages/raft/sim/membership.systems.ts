@@ -31,7 +31,7 @@ const FOUR = POOL.slice(0, 4);
 
 const churn = membersSystem({
   nodes: FOUR,
-  workload: membersWorkload({ changes: 40, transfers: 3, pool: FOUR, mixesStrict: true }),
+  workload: membersWorkload({ changes: 40, transfers: 3, pool: FOUR }),
   options: {
     electionTimeoutMs: { min: 50, max: 150 },
     heartbeatMs: 20,
@@ -45,6 +45,17 @@ const DEFAULTS = { options: RUN, judge: judgeMembers, show: SHOW };
 export const systems = systemTable(DEFAULTS, {
   /** A pool of five nodes with three initial members. Clients change the membership and transfer leadership. */
   'raft-members': { system: membersSystem() },
+
+  /**
+   * The same, with the cluster UID and the entry size limit that `RaftNode` derives from its host, and a `hungDiskMs`
+   * below the election timeout.
+   */
+  'raft-node-members': {
+    system: membersSystem({
+      options: { entryBytes: 1 << 20, hungDiskMs: 100 },
+      optionsOf: (id) => ({ initialClusterUid: 1_000 + POOL.indexOf(id) }),
+    }),
+  },
 
   /** Membership changes and leadership transfers with lease reads. */
   'raft-members-leases': {
@@ -115,7 +126,7 @@ export const systems = systemTable(DEFAULTS, {
     // Two voters cannot tolerate a lost disk. Snapshots are frequent and fast, and can reach a node that already has
     // its next disk.
     system: membersSystem({
-      workload: membersWorkload({ changes: 12, minVoters: 3, mixesStrict: true }),
+      workload: membersWorkload({ changes: 12, minVoters: 3 }),
       options: { snapshotAfterBytes: 300, chunkBytes: 4_000 },
       more: [newDisksAreNamed],
     }),

@@ -2,7 +2,7 @@
 
 import { ms, systemTable } from '@dsys/scenario-kit/systems';
 import { mismatchedBootstrap } from './bootstrap-mismatch.js';
-import { RUN, raftSystem, runOf, SHOW, SLOW_RECOVERY_US } from './cluster.js';
+import { RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { judge } from './workload.js';
 
 const MISMATCHED = runOf([
@@ -17,8 +17,6 @@ const MISMATCHED = runOf([
     partition: { everyUs: ms(100, 900), forUs: ms(50, 400) },
   },
 ]);
-
-const SLOW_RECOVERY = { ...RUN, recoveryUs: SLOW_RECOVERY_US };
 
 const DEFAULTS = { options: RUN, judge, show: SHOW };
 
@@ -66,7 +64,7 @@ export const systems = systemTable(DEFAULTS, {
   'raft-learners': { system: raftSystem({ nodes: 5, learners: 2 }) },
 
   /** Raft as in the paper, without pre-vote. Terms rise quickly, and leaders change often. */
-  'raft-plain': { system: raftSystem({ options: { preVote: false, checkQuorum: false } }), options: SLOW_RECOVERY },
+  'raft-plain': { system: raftSystem({ options: { preVote: false, checkQuorum: false } }) },
 
   /** Halfway through enabling pre-vote: only one of two nodes uses it. */
   'raft-mixed': {
@@ -74,7 +72,6 @@ export const systems = systemTable(DEFAULTS, {
       nodes: 2,
       optionsOf: (id) => ({ preVote: id === 'n1' }),
     }),
-    options: SLOW_RECOVERY,
   },
 
   /**
@@ -110,7 +107,7 @@ export const systems = systemTable(DEFAULTS, {
           crashAfterFlush: { everyUs: ms(40, 300), forUs: ms(1, 20) },
         },
       ],
-      { clients: 3, scaleUs: 50_000, recoveryUs: SLOW_RECOVERY_US },
+      { clients: 3, scaleUs: 50_000 },
     ),
   },
 
@@ -148,7 +145,7 @@ export const systems = systemTable(DEFAULTS, {
    */
   'raft-numbered': {
     system: raftSystem({
-      options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20, preVote: false, strictElectionTimer: true },
+      options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20, preVote: false },
       optionsOf: (id) => ({ initialClusterUid: 1_000 + id.charCodeAt(1) }),
     }),
     // Some seeds crash before anything is committed.

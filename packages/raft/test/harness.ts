@@ -1,5 +1,5 @@
 /** The scenario harness for Raft. */
-import { MAX_GROWN_CHUNK_BYTES, type Output, type Protocol, READ_OVERLAP_MS } from '@dsys/core';
+import type { Output, Protocol } from '@dsys/core';
 import { type Envelope as AnyEnvelope, type Filter, Scenario } from '@dsys/scenario-kit';
 import { mockUpgrade } from '../src/entry-points/upgrade-testing.js';
 import {
@@ -12,7 +12,6 @@ import {
   type RaftTypes,
   raft,
 } from '../src/index.js';
-import { IDLE_BYTES_PER_SECOND } from '../src/replication/catch-up-throttle.js';
 
 const GROUP = { cluster: 'test' };
 /** This release. */
@@ -22,15 +21,6 @@ export const NEXT: Protocol<RaftTypes> = mockUpgrade(GROUP).newer;
 
 export type Envelope = AnyEnvelope<RaftMessage>;
 
-/** Returns the rules that `RaftNode` adds to these options. A test of a bare core's default overrides the rule. */
-export const nodeRules = ({ chunkBytes, preVote }: Partial<RaftOptions>): Partial<RaftOptions> => ({
-  readOverlapMs: READ_OVERLAP_MS,
-  maxChunkBytes: chunkBytes === undefined ? MAX_GROWN_CHUNK_BYTES : 0,
-  idleBytesPerSecond: IDLE_BYTES_PER_SECOND,
-  strictElectionTimer: preVote === false,
-  tolerateLastingFaults: true,
-});
-
 export class Harness extends Scenario<RaftTypes, RaftCore> {
   override now = 1000;
   readonly ids: readonly string[];
@@ -39,7 +29,7 @@ export class Harness extends Scenario<RaftTypes, RaftCore> {
   private readonly ownOptions = new Map<string, Partial<RaftOptions>>();
 
   constructor(count = 3, options: Partial<RaftOptions> = {}, initialMembers?: readonly string[], release = THIS) {
-    super(release, { ...nodeRules(options), electionTimeoutMs: { min: 100, max: 100 }, heartbeatMs: 20, ...options });
+    super(release, { electionTimeoutMs: { min: 100, max: 100 }, heartbeatMs: 20, ...options });
     this.ids = Array.from({ length: count }, (_, i) => `n${i + 1}`);
     this.initialMembers = initialMembers ?? this.ids;
     this.join(...this.ids);
@@ -135,6 +125,21 @@ export class Harness extends Scenario<RaftTypes, RaftCore> {
   /** Requests a membership change. `n4/2` means incarnation 2 of n4. */
   change = (id: string, voters: string, learners = ''): number =>
     this.request(id, { type: 'changeMembers', target: { voters: members(voters), learners: members(learners) } });
+
+  /**
+   * Requests a change of the voters, and lets every node store its write probe. The leader has then appended the next
+   * configuration, which is neither delivered nor on its disk.
+   */
+  appendChange(id: string, voters: string): number {
+    const before = this.state(id).configuration;
+    const ref = this.change(id, voters);
+    for (const envelope of this.take({ from: id })) this.deliver(envelope);
+    for (const each of this.ids) this.flush(each);
+    for (const envelope of this.take({ to: id })) this.deliver(envelope);
+
+    if (this.state(id).configuration === before) throw new Error(`${id} has not appended a configuration`);
+    return ref;
+  }
 
   /** Returns the `answer` output for a request. */
   answer = (id: string, ref: number): Output<RaftTypes> | undefined =>

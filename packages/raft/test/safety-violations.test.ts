@@ -91,8 +91,8 @@ test('a leader that is acknowledged beyond its log names its last entry in the n
 
 describe('a leader whose probe had only its first entry, and that has two more,', () => {
   /** Returns the entries of each message that the acknowledgement causes, by their distance from the first entry. */
-  function sentAfter(distance: number, tolerateLastingFaults = true): number[][] {
-    const harness = new Harness(3, { tolerateLastingFaults });
+  function sentAfter(distance: number): number[][] {
+    const harness = new Harness();
     harness.elect('n1', ['n1', 'n2']);
     harness.propose('n1', 'a', 'b');
     const { term, termStartIndex } = harness.state('n1');
@@ -109,17 +109,13 @@ describe('a leader whose probe had only its first entry, and that has two more,'
   ])('sends each of them once if the follower acknowledges %i more', (distance, messages) => {
     expect(sentAfter(distance)).toEqual(messages);
   });
-
-  test('skips the acknowledged ones without tolerateLastingFaults', () => {
-    expect(sentAfter(1, false)).toEqual([[2]]);
-  });
 });
 
 test.each([
   ['at once if no leader can lie between the terms', 3, ['2.2']],
   ['only once the term is durable if a deposed leader may lack it', 4, []],
 ])('a follower applies an entry that a later leader commits %s', (_, term, appliedAtOnce) => {
-  const harness = new Harness(3, { tolerateLastingFaults: true });
+  const harness = new Harness();
   inject(harness, 'n2', 'n1', append(2, 1, 1, [2]));
   harness.flush('n1');
 

@@ -98,8 +98,9 @@ function lead(world: MembersWorld, from: MembersSpace['from']): void {
     world.perform(action);
     return true;
   };
+  const isJoint = (): boolean => stateOf(world.nodes.get('n1')!.executor!.core).configuration.outgoing !== null;
   const settle = (): void => {
-    for (let left = 500; left > 0; left--)
+    for (let left = 500; left > 0 && !isJoint(); left--)
       if (!perform(({ type }) => type === 'flushed' || type === 'applied' || type === 'deliver')) return;
   };
   settle();
@@ -108,6 +109,8 @@ function lead(world: MembersWorld, from: MembersSpace['from']): void {
   perform(({ id }) => id === 'timeout n1'); // A heartbeat propagates the commit index.
   settle();
   perform(({ type }) => type === 'ask');
+  settle(); // All nodes store the write probe, and n1 appends the joint configuration.
+  if (!isJoint()) throw new Error('n1 has not appended the joint configuration');
   if (from === 'asked') return;
   for (const id of ['n3', 'n4']) {
     perform((action) => action.type === 'deliver' && leadsTo(world, action, id));

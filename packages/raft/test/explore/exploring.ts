@@ -20,7 +20,6 @@ import { raftSystem } from '../../sim/cluster.js';
 import { dropDeadLetters } from '../../sim/dead-letters.js';
 import { oneLeaderATerm } from '../../sim/elections.js';
 import { logsAgree } from '../../sim/logs.js';
-import { asRaftNodes } from '../../sim/node-rules.systems.js';
 import { symmetricFingerprint } from '../../sim/symmetry.js';
 import { stateOf } from '../../sim/variants.js';
 import type { Op } from '../../sim/workload.js';
@@ -49,8 +48,8 @@ export interface Space {
   readonly keepsNames?: boolean;
   /** Keeps all states for inspection. */
   readonly keepGraph?: boolean;
-  /** Gives the cores the options that `RaftNode` would. */
-  readonly hasNodeRules?: boolean;
+  /** Lets the first leader assign a cluster UID, as `RaftNode` does. */
+  readonly hasUid?: boolean;
   readonly maxStates: number;
 }
 
@@ -79,10 +78,11 @@ export function exploreSpace(space: Space): Exploration<RaftWorld> {
     nodes,
     ...(protocol !== undefined && { protocol }),
     options: { ...BOUNDED, ...(oneByOne && { appendBytes: 1 }) },
+    optionsOf: (id) => ({ initialClusterUid: space.hasUid ? 1_000 + id.charCodeAt(1) : null }),
     monitors: [oneLeaderATerm, logsAgree, asked, happens],
   });
   const world: RaftWorld = new World(
-    { ...(space.hasNodeRules ? asRaftNodes(system) : system), enforcesPeers: false },
+    { ...system, enforcesPeers: false },
     {
       network: 'set',
       recordHistory: false,

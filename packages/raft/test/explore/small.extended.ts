@@ -9,9 +9,9 @@ describe('exploration of the real core', () => {
   test('finds no violation with two nodes, one term, one command and one crash, under symmetry reduction', () =>
     expectNothingIn({ ...TWO, fused: true }, 100));
 
-  test('finds no violation in the same space with the options that RaftNode sets', () => {
-    // Each node draws its own cluster UID, so the nodes are not symmetric.
-    const found = exploreSpace({ ...TWO, fused: true, hasNodeRules: true, keepsNames: true });
+  test('finds no violation in the same space if the first leader assigns a cluster UID', () => {
+    // Each node has its own cluster UID, so the nodes are not symmetric.
+    const found = exploreSpace({ ...TWO, fused: true, hasUid: true, keepsNames: true });
     expect(found).toMatchObject({ violation: null, isComplete: true });
     expect(found.sometimes['a command is committed']).toBeGreaterThan(0);
   });

@@ -209,19 +209,6 @@ describe('an initial member that has acknowledged only entry 1', () => {
     restartAndWrite(harness);
     expect(harness.applied('n3')).toEqual(['x']);
   });
-
-  test('a bare core compacts entry 1 alone, so that saved simulations replay', () => {
-    const harness = withHungDisk({ keepBytes: 0, tolerateLastingFaults: false });
-    harness.step('n1', { type: 'takeSnapshot' });
-    harness.settle(['n1']);
-    expect(harness.state('n1').log.baseIndex).toBe(1);
-  });
-
-  test('a bare core does not resend the entry, so that saved simulations replay', () => {
-    const harness = withHungDisk({ tolerateLastingFaults: false });
-    restartAndWrite(harness);
-    expect(harness.state('n3').log.lastIndex).toBe(1);
-  });
 });
 
 describe('within one cluster', () => {

@@ -106,7 +106,7 @@ describe('a configuration', () => {
   test('takes effect when it is appended, on the leader and on followers (Raft §6, R32)', () => {
     const harness = new Harness();
     harness.elect('n1');
-    harness.change('n1', 'n1 n2');
+    harness.appendChange('n1', 'n1 n2');
     expect(inForce(harness, 'n1')).toBe('n1 n2 /  / ');
     harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
     expect(inForce(harness, 'n2')).toBe('n1 n2 /  / ');
@@ -116,7 +116,7 @@ describe('a configuration', () => {
   test('is rolled back when its entry is truncated (Raft §6, R32)', () => {
     const harness = new Harness();
     harness.elect('n1');
-    harness.change('n1', 'n1 n2');
+    harness.appendChange('n1', 'n1 n2');
     harness.flush('n1');
     harness.drop();
     harness.elect('n3', ['n2', 'n3']);
@@ -135,7 +135,7 @@ describe('a configuration', () => {
   test('is appended only when the one before is committed (thesis §4.1)', () => {
     const harness = new Harness(5);
     harness.elect('n1');
-    harness.change('n1', 'n1 n2 n3');
+    harness.appendChange('n1', 'n1 n2 n3');
     harness.flush('n1');
     const steps = stepsIn(harness, 'n1').length;
     // The old half has five voters, so three must acknowledge. Only one has.
@@ -151,7 +151,7 @@ describe('a configuration', () => {
     const harness = new Harness(4);
     harness.elect('n1');
     // In term 2, n1 removes n4, but no other node receives the entry.
-    harness.change('n1', 'n1 n2 n3');
+    harness.appendChange('n1', 'n1 n2 n3');
     harness.flush('n1');
     harness.drop();
     // n2 leads term 3 with the old configuration, and gets a request to remove n1 before its first entry is committed.
@@ -167,7 +167,8 @@ describe('a configuration', () => {
     }
     expect(harness.state('n2')).toMatchObject({ role: 'leader', term: 3 });
     const ref = harness.change('n2', 'n2 n3 n4');
-    harness.flush('n2');
+    harness.wake('n2');
+    among(harness, ['n2', 'n4']);
     // Otherwise {n1 n3} could elect n1 while {n2 n4} commits: these are disjoint quorums of {n1 n2 n3} and {n2 n3 n4}.
     expect(inForce(harness, 'n2')).toBe('n1 n2 n3 n4 /  / ');
     for (let i = 0; i < 3; i++) harness.heartbeat('n2', ['n2', 'n3', 'n4']);
@@ -200,7 +201,7 @@ describe('a configuration', () => {
     harness.elect('n1');
     harness.heartbeat('n1');
     // No other node learns that n1 has removed n4.
-    harness.change('n1', 'n1 n2 n3');
+    harness.appendChange('n1', 'n1 n2 n3');
     harness.flush('n1');
     harness.drop();
     // n2 leads term 3 with the old configuration, and removes n1. Only n4 receives its entries.
@@ -348,7 +349,7 @@ describe('a snapshot', () => {
     harness.propose('n1', 'x');
     harness.settle();
     harness.heartbeat('n1');
-    harness.change('n1', 'n1 n2');
+    harness.appendChange('n1', 'n1 n2');
     for (const id of ['n1', 'n2']) {
       if (id === 'n2') harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
       expect(inForce(harness, id)).toBe('n1 n2 /  / ');
@@ -367,13 +368,13 @@ describe('a snapshot', () => {
   });
 
   test.each([
-    ['discards an uncommitted change in the replaced log', 3, 'n1 n2 n3'],
-    ['keeps a change that follows it', 2, 'n1 n2'],
-  ] as const)('R35: that is installed %s', (_what, term, voters) => {
+    ['discards an uncommitted change in the replaced log', 3, ''],
+    ['keeps a change that follows it', 2, 'n4'],
+  ] as const)('R35: that is installed %s', (_what, term, learners) => {
     const harness = new Harness();
     harness.elect('n1');
     harness.propose('n1', 'x');
-    harness.change('n1', 'n1 n2'); // at 4
+    harness.change('n1', 'n1 n2 n3', 'n4'); // At index 4, because a new learner needs no write probe.
     harness.flush('n1');
     harness.drop();
     inject(harness, 'n2', 'n1', vote(5, false));
@@ -392,10 +393,10 @@ describe('a snapshot', () => {
     const { checksum } = snapshotInfo('', bytes);
     inject(harness, 'n2', 'n1', wholeSnapshot(5, { ...point, checksum }, bytes));
     expect(harness.state('n1').snapshot).toMatchObject({ index: 3, term });
-    expect(inForce(harness, 'n1')).toBe(`${voters} /  / `);
+    expect(inForce(harness, 'n1')).toBe(`n1 n2 n3 /  / ${learners}`);
     harness.flush('n1');
     harness.restart('n1');
-    expect(inForce(harness, 'n1')).toBe(`${voters} /  / `);
+    expect(inForce(harness, 'n1')).toBe(`n1 n2 n3 /  / ${learners}`);
   });
 });
 
@@ -515,7 +516,7 @@ describe('a leader that is removed', () => {
   test('R31: leads without counting itself until the change commits, then transfers leadership (thesis §4.2.2)', () => {
     const harness = new Harness();
     harness.elect('n1');
-    const ref = harness.change('n1', 'n2 n3');
+    const ref = harness.appendChange('n1', 'n2 n3');
     harness.flush('n1');
     harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
     harness.flush('n2');
@@ -565,7 +566,7 @@ describe('a leader that is removed', () => {
   test('R31: commits earlier proposals and redirects later ones to its successor', () => {
     const harness = new Harness();
     harness.elect('n1');
-    harness.change('n1', 'n2 n3');
+    harness.appendChange('n1', 'n2 n3');
     const before = harness.propose('n1', 'before');
     harness.settle();
     expect(harness.outcome('n1', before)).toBe('applied');
@@ -642,7 +643,7 @@ describe('a removed member', () => {
   test('remains a peer until the change is committed and it has been notified', () => {
     const harness = new Harness();
     harness.elect('n1');
-    harness.change('n1', 'n1 n2');
+    harness.appendChange('n1', 'n1 n2');
     const peersOf = (id: string): string => {
       const [last] = harness
         .node(id)
@@ -839,7 +840,7 @@ describe('an invalid request is rejected with a remedy', () => {
     expect(inForce(harness, 'n1')).toBe('n1 n2 n3 /  / n4');
     harness.step('n1', { type: 'cancelChange', ref: 51 });
     expect(harness.answer('n1', 51)).toMatchObject({ answer: { outcome: 'refused', reason: 'no-change' } });
-    harness.change('n1', 'n1 n2');
+    harness.appendChange('n1', 'n1 n2');
     harness.step('n1', { type: 'cancelChange', ref: 52 });
     expect(harness.answer('n1', 52)).toMatchObject({ answer: { outcome: 'refused', reason: 'change-under-way' } });
   });

@@ -2,7 +2,7 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { Harness, members } from '../harness.js';
+import { Harness } from '../harness.js';
 import { Cluster } from '../running.js';
 
 /** More than the 20 election timeouts after which a change on the harness fails. */
@@ -105,8 +105,7 @@ test.each(['all voters', 'one remaining voter'])(
 function elected(count: number) {
   const harness = new Harness(count);
   harness.elect('n1');
-  const change = (voters: string, strict = true) =>
-    harness.request('n1', { type: 'changeMembers', target: { voters: members(voters), learners: [] }, strict });
+  const change = (voters: string) => harness.change('n1', voters);
   const voters = () => harness.state('n1').configuration.voters.map(({ id }) => id);
   const runFor = (ms: number, ids = harness.ids) => {
     for (const end = harness.now + ms; harness.now < end; ) {
@@ -169,8 +168,7 @@ test('a removal fails exactly 20 election timeouts after the last progress of it
 test('a change that removes voters in two steps fails if a remaining disk fills up between them', () => {
   const { harness, voters, runFor } = elected(4);
   // The first step removes the old incarnation of n4, and the second would remove n3.
-  const target = { voters: members('n1 n2'), learners: members('n4/2') };
-  const ref = harness.request('n1', { type: 'changeMembers', target, strict: true });
+  const ref = harness.change('n1', 'n1 n2', 'n4/2');
   harness.flush('n1');
   harness.deliver({ to: 'n2' });
   harness.flush('n2');
@@ -202,12 +200,6 @@ test('a joint configuration is not entered if its new voters could not commit', 
   expect(harness.state('n1').configuration.outgoing).toBeNull();
 });
 
-test('without strict, a removal takes effect at once, as in saved simulations', () => {
-  const { change, voters } = elected(3);
-  change('n1 n3', false);
-  expect(voters()).toEqual(['n1', 'n3']);
-});
-
 test.each(['has stopped', 'has a full disk'])('an idle cluster does not promote a learner that %s', async (fault) => {
   const { cluster, run, leader, write, change } = await start();
   const disk = new MemoryDisk();
@@ -223,19 +215,15 @@ test.each(['has stopped', 'has a full disk'])('an idle cluster does not promote 
   expect(await write()).toBe('applied');
 });
 
-test.each([
-  [true, 'not-caught-up'],
-  [false, 'changed'],
-])('with tolerateLastingFaults %s, promoting a stopped learner ends as %s', (tolerateLastingFaults, outcome) => {
-  const harness = new Harness(4, { tolerateLastingFaults }, ['n1', 'n2', 'n3']);
+test('promoting a learner that has every entry but has stopped ends as not-caught-up', () => {
+  const harness = new Harness(4, {}, ['n1', 'n2', 'n3']);
   harness.elect('n1');
   const change = (voters: string, learners: string, running: readonly string[]) => {
-    const target = { voters: members(voters), learners: learners === '' ? [] : members(learners) };
-    const ref = harness.request('n1', { type: 'changeMembers', target, strict: true });
+    const ref = harness.change('n1', voters, learners);
     for (const end = harness.now + STALLED_MS; harness.now < end; ) harness.heartbeat('n1', running);
     return harness.outcome('n1', ref);
   };
 
   expect(change('n1 n2 n3', 'n4', harness.ids)).toBe('changed');
-  expect(change('n1 n2 n3 n4', '', ['n1', 'n2', 'n3'])).toBe(outcome);
+  expect(change('n1 n2 n3 n4', '', ['n1', 'n2', 'n3'])).toBe('not-caught-up');
 });

@@ -70,7 +70,7 @@ test('an unreplicated change is rolled back when its leader is deposed', async (
   harness.elect('n1');
   const transcript = new Transcript(harness);
   transcript.scene('n1 leaves out n3, and is cut off');
-  const ref = harness.change('n1', 'n1 n2');
+  const ref = harness.appendChange('n1', 'n1 n2');
   harness.flush('n1');
   harness.drop();
   transcript.scene('n2 leads, in the configuration of before');

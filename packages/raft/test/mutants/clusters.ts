@@ -73,7 +73,7 @@ export const clusters: readonly Row[] = [
     id: 'R52a',
     sentence: 'The leader compacts entry 1 alone, so that such a member gets neither that entry nor a snapshot.',
     file: 'src/snapshots/compaction.ts',
-    find: '  if (index === 1 && s.settings.tolerateLastingFaults) return;\n',
+    find: '  if (index === 1) return;\n',
     replace: '',
     killedBy: CLUSTERS,
     regression: 'R52: it catches up after a restart, although the leader has taken a snapshot',

@@ -41,7 +41,7 @@ export const reads: readonly Row[] = [
     replace: 'leading.quorumRound = round;',
     killedBy: ['test/replication/overlapping-reads.test.ts'],
     regression: 'R8c: each round confirms only the reads that arrived before it started',
-    systems: ['raft-overlap'],
+    systems: ['raft-reads'],
   },
   {
     id: 'R9',

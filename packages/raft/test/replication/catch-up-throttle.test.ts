@@ -8,7 +8,7 @@ const WINDOW = 100 * EACH;
 
 /** Returns a cluster in which only `n3` is missing this many commands. */
 function away(lacks: number, options = {}): Harness {
-  // The rates here are so low that a node's `idleBytesPerSecond` would count most of them as idle.
+  // The rates here are so low that the default `idleBytesPerSecond` would count most of them as idle.
   const harness = new Harness(3, { windowBytes: WINDOW, appendBytes: 5 * EACH, idleBytesPerSecond: 0, ...options });
   harness.elect('n1');
   for (let left = lacks; left > 0; left -= 40) {

@@ -43,7 +43,7 @@ test('R11: a node with a live leader does not vote in a later term that it learn
 test('R11: a removed leader has no lease based on the only remaining voter, which can lead immediately after a restart', () => {
   const harness = new Harness(2, LEASE);
   harness.elect('n1');
-  harness.change('n1', 'n2');
+  harness.appendChange('n1', 'n2');
   harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
   harness.flush('n2');
   harness.drop(); // n1 does not receive that.
@@ -79,7 +79,7 @@ test('R11: a node that responded to a leader before its first write was durable 
 test('R11: a removed leader that cannot transfer leadership because its disk is full has no lease', () => {
   const harness = new Harness(2, LEASE);
   harness.elect('n1');
-  harness.change('n1', 'n2');
+  harness.appendChange('n1', 'n2');
   harness.flush('n1');
   harness.propose('n1', 'x');
   harness.refuse('n1');

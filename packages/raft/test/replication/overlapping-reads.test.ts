@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Harness } from '../harness.js';
 
 function led(options = {}): Harness {
-  const harness = new Harness(3, { readOverlapMs: 4, ...options });
+  const harness = new Harness(3, options);
   harness.elect('n1');
   return harness;
 }

@@ -410,8 +410,8 @@ describe('membership changes', () => {
 
   test('a change keeps the progress of the remaining members', () => {
     const harness = leading();
-    harness.change('n1', 'n1 n2');
-    expect(['n2', 'n3'].map((id) => progressOf(harness, id).matchIndex)).toEqual([2, 2]);
+    harness.appendChange('n1', 'n1 n2');
+    expect(['n2', 'n3'].map((id) => progressOf(harness, id).matchIndex)).toEqual([3, 3]);
     expect(harness.node('n1').peers.map(({ id }) => id)).toEqual(['n2', 'n3']);
   });
 
@@ -432,11 +432,11 @@ describe('membership changes', () => {
     const keepsAt = (ms: number) => !timeoutAt(harness, 'n1', harness.now + ms).some(({ type }) => type === 'peers');
     expect([keepsAt(999), keepsAt(1000)]).toEqual([true, false]);
     const known = harness.core('n1').clone();
-    known.step({ type: 'receive', from: 'n3', message: matched(2, 3, known.state.round) }, harness.now);
+    known.step({ type: 'receive', from: 'n3', message: matched(2, 4, known.state.round) }, harness.now);
     harness.wake('n1');
-    acknowledge(harness, 'n3', 2);
-    expect([known.state.progress.has('n3'), harness.state('n1').progress.has('n3')]).toEqual([true, true]);
     acknowledge(harness, 'n3', 3);
+    expect([known.state.progress.has('n3'), harness.state('n1').progress.has('n3')]).toEqual([true, true]);
+    acknowledge(harness, 'n3', 4);
     expect(harness.node('n1').peers.map(({ id }) => id)).toEqual(['n2']);
   });
 

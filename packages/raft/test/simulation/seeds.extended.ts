@@ -28,20 +28,3 @@ describe('the recovery bound of raft-growing-chunks', () => {
     expect(simulate(broken, run).violation?.detail).toMatch(/is behind/);
   });
 });
-
-test.each([
-  ['raft-few', 65168207],
-  ['raft-reads', 65168192],
-])('%s waits for an election that an outdated candidate delays, with seed %i', (name, seed) => {
-  const { system, options } = SYSTEMS[name];
-  expect(simulate(system, { ...options, seed, recoveryUs: 2_000_000 }).violation?.detail).toMatch(/^0 nodes lead/);
-  expect(simulate(system, { ...options, seed }).violation).toBeNull();
-});
-
-test('raft-leases-wide needs strictElectionTimer, or an outdated candidate delays the election', () => {
-  const { system, options } = SYSTEMS['raft-leases-wide'];
-  const run = { ...options, seed: 70193576 };
-  const bare = { ...system, options: (...args) => ({ ...system.options(...args), strictElectionTimer: false }) };
-  expect(simulate(bare, run).violation?.detail).toMatch(/^0 nodes lead/);
-  expect(simulate(system, run).violation).toBeNull();
-});

@@ -4,7 +4,6 @@ import type { System, SystemModule } from '@dsys/sim';
 import { systems as late } from '../../sim/late.systems.js';
 import type { MembersOp } from '../../sim/members.js';
 import { systems as changing } from '../../sim/membership.systems.js';
-import { systems as nodeRules } from '../../sim/node-rules.systems.js';
 import { systems as initialMembers } from '../../sim/static.systems.js';
 import * as three from '../../sim/system.js';
 import { judge } from '../../sim/workload.js';
@@ -20,7 +19,6 @@ export const SYSTEMS: Readonly<Record<string, SystemModule>> = {
   ...initialMembers,
   ...late,
   ...changing,
-  ...nodeRules,
 };
 
 /** Maps each cluster's test title to its name in `npm run sim`. */
@@ -39,8 +37,6 @@ const NAMES = [
   ['three nodes with slow snapshot transfers', 'raft-feeding'],
   ['three nodes whose partitioned leaders do not step down', 'raft-tails'],
   ['three nodes with reads on every node and long message delays', 'raft-reads'],
-  ['three nodes with overlapping reads', 'raft-overlap'],
-  ['three nodes with overlapping reads and leases', 'raft-overlap-leases'],
   ['three nodes whose leases outlast leaders', 'raft-leases-wide'],
   ['three nodes with leases whose machines are suspended', 'raft-suspended'],
   ['three nodes with constant leadership transfers', 'raft-handover'],
@@ -52,8 +48,6 @@ const NAMES = [
   ['three nodes with different initial cluster UIDs', 'raft-numbered'],
   ['a single-node cluster and two nodes that bootstrap it again', 'raft-begun-twice'],
   ['five initial members with different member lists', 'raft-told-otherwise'],
-  ['three nodes with the options of RaftNode', 'raft-node-rules'],
-  ['three nodes with the options of RaftNode and leases', 'raft-node-leases'],
   ['five nodes with the options of RaftNode, whose members change', 'raft-node-members'],
 ] as const;
 

@@ -104,48 +104,38 @@ test.each([
 );
 
 test.each([
-  [true, 99, true],
-  [true, 100, false],
-  [false, 100, true],
-])(
-  'with tolerateLastingFaults %s and a flush that has taken %i of 100 ms, a pre-vote is granted: %s',
-  (tolerateLastingFaults, ms, granted) => {
-    const harness = new Harness(3, { tolerateLastingFaults });
-    const request = { incarnation: 1, lastIndex: 9, lastTerm: 1 };
-    harness.inject({ from: 'n3', to: 'n1', message: { type: 'requestVote', term: 1, transfer: false, ...request } });
-    harness.now += ms;
-    harness.inject({ from: 'n2', to: 'n1', message: { type: 'preVote', term: 2, ...request } });
-    expect(harness.take({ to: 'n2', type: 'preVoteResult' })).toMatchObject([{ message: { granted } }]);
-  },
-);
+  [99, true],
+  [100, false],
+])('during a flush that has taken %i of 100 ms, a pre-vote is granted: %s', (ms, granted) => {
+  const harness = new Harness();
+  const request = { incarnation: 1, lastIndex: 9, lastTerm: 1 };
+  harness.inject({ from: 'n3', to: 'n1', message: { type: 'requestVote', term: 1, transfer: false, ...request } });
+  harness.now += ms;
+  harness.inject({ from: 'n2', to: 'n1', message: { type: 'preVote', term: 2, ...request } });
+  expect(harness.take({ to: 'n2', type: 'preVoteResult' })).toMatchObject([{ message: { granted } }]);
+});
 
-test.each([
-  [true, 'leader'],
-  [false, 'follower'],
-])(
-  'with tolerateLastingFaults %s, a new leader that has had a late vote is a %s after a silent timeout',
-  (tolerateLastingFaults, role) => {
-    const harness = new Harness(3, { tolerateLastingFaults });
-    const silentFor = (ms: number) => {
-      for (const end = harness.now + ms; harness.now < end; ) harness.wake('n1', harness.now + 10);
-      return harness.state('n1').role;
-    };
-    const electByN2 = () => {
-      while (harness.state('n1').role !== 'preCandidate') harness.wake('n1');
-      const term = harness.state('n1').term + 1;
-      for (const type of ['preVoteResult', 'vote']) {
-        harness.inject({ from: 'n2', to: 'n1', message: { type, term, incarnation: 1, granted: true } });
-        harness.flush('n1');
-      }
-      return term;
-    };
+test('a new leader that has had a late vote still leads after a silent timeout', () => {
+  const harness = new Harness();
+  const silentFor = (ms: number) => {
+    for (const end = harness.now + ms; harness.now < end; ) harness.wake('n1', harness.now + 10);
+    return harness.state('n1').role;
+  };
+  const electByN2 = () => {
+    while (harness.state('n1').role !== 'preCandidate') harness.wake('n1');
+    const term = harness.state('n1').term + 1;
+    for (const type of ['preVoteResult', 'vote']) {
+      harness.inject({ from: 'n2', to: 'n1', message: { type, term, incarnation: 1, granted: true } });
+      harness.flush('n1');
+    }
+    return term;
+  };
 
-    const term = electByN2();
-    expect(silentFor(150)).toBe('follower');
-    harness.inject({ from: 'n3', to: 'n1', message: { type: 'vote', term, incarnation: 1, granted: true } });
+  const term = electByN2();
+  expect(silentFor(150)).toBe('follower');
+  harness.inject({ from: 'n3', to: 'n1', message: { type: 'vote', term, incarnation: 1, granted: true } });
 
-    electByN2();
-    expect(silentFor(150)).toBe(role);
-    expect(silentFor(400)).not.toBe('leader');
-  },
-);
+  electByN2();
+  expect(silentFor(150)).toBe('leader');
+  expect(silentFor(400)).not.toBe('leader');
+});
