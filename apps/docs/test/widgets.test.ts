@@ -57,7 +57,7 @@ describe('the nodes do what the captions claim', () => {
     ['partition', 'partition', 4, 'follower b, leader b, follower b'],
     ['snapshot', 'snapshot', 3, 'leader ####c, follower abc, follower ####c'],
     ['members', 'members', 1, 'leader, follower, follower, learner'],
-    ['members', 'members', 3, 'leader, follower, not a member, follower'],
+    ['members', 'members', 4, 'leader, follower, not a member, follower'],
   ])('Raft %s, case %s, step %i: %s', (topic, name, step, expected) => {
     const { stage } = runScript(raftScene, TOPICS[topic].cases[name])[step];
     const nodes = logTable(stage).rows.map(({ id, cells }) =>

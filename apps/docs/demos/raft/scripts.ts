@@ -107,8 +107,9 @@ const members: Script = [
     'round',
     'round',
   ],
+  ['n4 has caught up. The leader appends a no-op, to check that the new voters can write.', 'round', 'round'],
   [
-    'n4 has caught up. In the joint configuration, a commit needs a majority of the old and of the new voters.',
+    'In the joint configuration, a commit needs a majority of the old and of the new voters.',
     'round',
     'round',
   ],
