@@ -1,4 +1,3 @@
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
@@ -48,7 +47,6 @@ test('dsys raft activate names a missing field before it asks for confirmation',
   const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/field` };
   const options = { ...where, create: 'if-all-empty', log() {} } as const;
   const first = await raft.replicate({ ...options, state: {}, commands: { v1 } });
-  await expect.poll(() => first.status().formatLevel.active, { timeout: 60_000 }).toBe(FORMAT_LEVEL);
   await first.call.v1();
   await first.close();
 
@@ -82,7 +80,6 @@ test.each([
   const options = { ...where, create: 'if-all-empty', activation: 'manual', log() {} } as const;
   const previous = { state: { users: ['ada'], price: 5 }, commands: { v1 } };
   const first = await raft.replicate({ ...options, ...previous });
-  await expect.poll(() => first.status().formatLevel.active, { timeout: 60_000 }).toBe(FORMAT_LEVEL);
   await first.close();
 
   const db = await raft.replicate({ ...options, ...previous, stateVersion: 2, previous, migrate });

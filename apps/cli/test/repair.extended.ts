@@ -1,4 +1,3 @@
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
@@ -45,7 +44,6 @@ test.each([
     return (await fetch(`http://${admins['n3']}/${route}`, { method: 'POST', headers, body: JSON.stringify(body) }))
       .status;
   };
-  await expect.poll(() => dbs[2]!.status().formatLevel.active, POLL).toBe(FORMAT_LEVEL);
   await dbs[0]!.call.pay();
 
   expect(await run('')).toMatchObject({ code: 1, out: expect.stringMatching(/n3 +\w{8} +none/) });

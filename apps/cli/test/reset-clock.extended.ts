@@ -13,22 +13,20 @@ describe.each([
   ['paxos', paxos.replicate as unknown as typeof raft.replicate],
 ])('dsys %s reset-clock', (family, replicate) => {
   /** Starts a service whose `this.now` is a year ahead. */
-  async function ahead(maxFormatLevel: number) {
+  async function ahead() {
     const admin = `127.0.0.1:${await freePort()}`;
     const db = await replicate({
       name: 'shop',
       id: 'n1',
-      dir: `${folder}/${family}-${maxFormatLevel}`,
+      dir: `${folder}/${family}`,
       members: { n1: `127.0.0.1:${await freePort()}` },
       create: 'if-all-empty',
       admin,
-      maxFormatLevel,
       log() {},
       state: {},
       commands: { touch() {} },
     });
     onTestFinished(() => db.close());
-    await expect.poll(() => db.status().formatLevel.active, { timeout: 60_000 }).toBe(maxFormatLevel);
     const wrongMs = Date.now() + YEAR_MS;
     const clock = vi.spyOn(Date, 'now').mockReturnValue(wrongMs);
     await db.call.touch().finally(() => clock.mockRestore());
@@ -36,7 +34,7 @@ describe.each([
   }
 
   test('sets this.now back once confirmed, which ends the warning', async () => {
-    const { db, wrongMs, run } = await ahead(2);
+    const { db, wrongMs, run } = await ahead();
     expect((await run('status')).out).toContain('365 days ahead');
     expect((await run('reset-clock')).code).not.toBe(0);
     expect(db.status()).toMatchObject({ now: wrongMs, clockEpoch: 0 });
@@ -46,14 +44,5 @@ describe.each([
     expect(db.status().now).toBeLessThanOrEqual(Date.now());
     expect((await run('status')).out).not.toContain('ahead');
     expect((await run('reset-clock --yes')).out).toMatch(/^this\.now is \S+, in clock epoch 2\n$/);
-  });
-
-  test('names the remedy at format level 1, and changes nothing', async () => {
-    const { db, wrongMs, run } = await ahead(1);
-    expect(await run('reset-clock --yes')).toMatchObject({
-      code: 1,
-      err: expect.stringContaining('Upgrade all members'),
-    });
-    expect(db.status()).toMatchObject({ now: wrongMs, clockEpoch: 0 });
   });
 });

@@ -5,7 +5,6 @@
 import { pick } from '@dsys/core';
 import type { Episode, Workload } from '@dsys/scenario-kit/life-cycle';
 import type { KvMember } from '../src/driver/kv-member.js';
-import { CHECKPOINT_FORMAT_LEVEL } from '../src/driver/leases/lease-checkpoints.js';
 
 const TTL_MS = 2_000;
 /** The documented values for this TTL. */
@@ -13,7 +12,6 @@ const GRACE_MS = TTL_MS;
 const CHECKPOINT_INTERVAL_MS = TTL_MS / 2;
 
 const grant = async (kv: KvMember): Promise<bigint> => (await kv.backend.grantLease(TTL_MS / 1_000, 0n)).id;
-const hasCheckpoints = (kv: KvMember): boolean => kv.status().formatLevel.active >= CHECKPOINT_FORMAT_LEVEL;
 
 const ONE_LEADER = 'an abandoned lease expires under one leader';
 const SEVERAL_LEADERS = 'an abandoned lease expires under a later leader';
@@ -44,7 +42,7 @@ export const abandonedLeases: Workload<KvMember> = {
       onMember(kv, process) {
         let wroteMs = Number.NEGATIVE_INFINITY;
         process.repeat(async () => {
-          if (kv.leader !== kv.id || !hasCheckpoints(kv)) return;
+          if (kv.leader !== kv.id) return;
           const { term } = kv.status();
           const { restores } = cluster;
           // A restore starts all leases afresh.
@@ -80,7 +78,6 @@ export const shortLeaderships: Episode<KvMember, never> = {
   async run(operator) {
     const { cluster, random } = operator;
     await operator.expectAvailable('before the changes of leader');
-    await operator.until('checkpoints', () => cluster.members.every((id) => hasCheckpoints(cluster.member(id)!)));
     const lease = await operator.call('a lease', grant);
     const isAlive = async () => (await operator.call('the leases', (kv) => kv.backend.listLeases())).includes(lease);
     const term = (): number => Math.max(...cluster.members.map((id) => cluster.member(id)!.status().term));

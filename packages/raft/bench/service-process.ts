@@ -1,6 +1,5 @@
 /** One process of `service.ts`. It runs a member of each cluster, and the callers that the parent asks for. */
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { noOpMachine } from '@dsys/bench-kit';
 import { RaftNode } from '@dsys/raft/driver';
 import { connect, defineService, type ReplicateOptions, replicate } from '@dsys/raft/service';
@@ -80,9 +79,6 @@ const [node, service, metered] = await Promise.all([
   startService('metered', { metrics }),
 ]);
 
-// A cluster accepts batches once it has reached the latest format level.
-for (const db of [service, metered])
-  while (db.status().formatLevel.active < db.status().formatLevel.max) await setTimeout(50);
 const client = await connect<typeof definition>({ name: 'bench', members: { n1: addresses['replicate()'].n1! } });
 
 const callOn =

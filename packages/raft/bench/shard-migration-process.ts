@@ -1,6 +1,5 @@
 /** One process of `shard-migration.ts`. It runs a member of each shard, and deploys or activates the next release on request. */
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import type { DefinedSharded } from '@dsys/core/shards';
 import { replicateShard } from '@dsys/raft/shards';
 import { shardedBank, shardedBankWithCurrency } from './shards-services.js';
@@ -14,8 +13,6 @@ const start = (definition: DefinedSharded) =>
   );
 
 let members = await start(shardedBank);
-for (const member of members)
-  while (member.status().formatLevel.active < member.status().formatLevel.max) await setTimeout(50);
 
 process.on('message', async (request) => {
   if (request === 'deploy') {

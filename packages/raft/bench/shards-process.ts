@@ -1,6 +1,5 @@
 /** One process of `shards.ts`. It runs a member of each cluster, and replies to a message with their total log length. */
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { replicate } from '@dsys/raft/service';
 import { replicateShard } from '@dsys/raft/shards';
 import { plainBank, shardedBank } from './shards-services.js';
@@ -17,8 +16,6 @@ const services = await Promise.all([
     replicateShard(shardedBank, { ...options, shards, shard, dir: join(folder, `${shard}`) }),
   ),
 ]);
-// A cluster accepts batches once it has reached the latest format level.
-for (const db of services) while (db.status().formatLevel.active < db.status().formatLevel.max) await setTimeout(50);
 
 process.on('message', () => process.send!(services.reduce((sum, { node }) => sum + node.status().lastIndex, 0)));
 process.on('disconnect', () => process.exit(0));

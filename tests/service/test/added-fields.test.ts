@@ -19,7 +19,7 @@ const migrating = (migrate: (shop: object) => object) => ({ ...after, stateVersi
 const ONE = ['n1'];
 
 async function shop(options: object = { ids: ONE }, protocol: (typeof PROTOCOL_NAMES)[number] = 'Raft') {
-  const s = await deployment(protocol, { ...before, maxFormatLevel: 6, ...options });
+  const s = await deployment(protocol, { ...before, ...options });
   const call = () => s.member('n1').as(after).call;
   const warnings = () => s.health('n1').warnings.filter(({ code }) => code === 'field-missing');
   return {
@@ -98,18 +98,6 @@ test('a cluster that starts at a higher format level has its record as soon as i
   await s.expectHeld();
 });
 
-test('below format level 6, and for the code with which a cluster reaches it, there is only a warning', async () => {
-  const s = await shop({ ids: ONE, maxFormatLevel: 5 });
-  await s.deploy(after, ONE);
-  expect(s.warning()).toMatch(/lacks state.next, because the state option.*cluster. Add.*do not add it/);
-  expect((await s.release()).active.commands.invoice).toBe(1);
-  await s.deploy({ ...after, maxFormatLevel: 6 }, ONE);
-  await s.advance(500);
-  expect([s.warning(), (await s.release()).activation]).toEqual([expect.stringContaining('next'), 'automatic']);
-  await s.deploy({ ...after, state: { ...after.state, limit: 9 }, maxFormatLevel: 6 }, ONE);
-  expect(s.warning()).toMatch(/lacks state.limit, because.*held back/);
-});
-
 test('a migration that forgets a new field is held until activate()', async () => {
   const s = await shop({});
   await s.run(s.call().redeem());
@@ -172,27 +160,8 @@ test('a field that replaces another is reported on a canary with new commands', 
   expect(s.warning()).toContain('held back');
 });
 
-test('without a record, activate() on another member ends the warning, but an earlier call does not', async () => {
-  const s = await shop({ maxFormatLevel: 5 });
-  await s.run(s.call().redeem());
-  await s.run(s.member('n2').activate());
-  await s.deploy(before, ONE);
-  await s.advance(200);
-  expect(s.warning()).toContain('lacks state.coupon');
-  await s.run(s.member('n2').activate());
-  await s.advance(200);
-  expect(s.warning()).toBeUndefined();
-});
-
-test.each([5, 6])('a new cluster at format level %i starts without waiting for a timeout', async (maxFormatLevel) => {
-  const s = await shop({ ids: ONE, maxFormatLevel, isStarted: false });
-  const startMs = s.clock.now();
-  await s.deploy({}, ONE);
-  expect(s.clock.now() - startMs).toBeLessThan(s.replica('n1').silenceMs);
-});
-
 test('the result of an intermediate migration is not compared with the newest state', async () => {
-  const s = await shop({ maxFormatLevel: 4, ...MANUAL });
+  const s = await shop(MANUAL);
   const second = { ...migrating((state) => state), state: before.state };
   await s.deploy(second);
   await s.deploy({ ...after, stateVersion: 3, previous: second, migrate: () => ({ ...after.state }) }, ONE);
@@ -228,12 +197,9 @@ test('a new text field that an edited command has appended to is reported, and t
   expect(repair({ trail: 'undefined+' })).toEqual({ trail: '+' });
 });
 
-test.each([
-  ['the log has recorded the field', 6],
-  ['the log records no fields', 5],
-])('a text with "undefined" is not reported if %s', async (_, maxFormatLevel) => {
+test('a text with "undefined" is not reported if the log has recorded the field', async () => {
   const notes = { state: { note: '' }, commands: { number: (shop, note) => (shop.note = note) } };
-  const s = await shop({ ...notes, ids: ONE, maxFormatLevel });
+  const s = await shop({ ...notes, ids: ONE });
   await s.run(s.call().number('undefined behaviour'));
   await s.deploy(notes, ONE);
   expect(s.warning()).toBeUndefined();

@@ -33,45 +33,28 @@ describe.each(PROTOCOL_NAMES)('batches on %s', (protocol) => {
     }
   });
 
-  test('this.index rises and random() differs across the upgrade, a replay, a snapshot and a restore', async () => {
-    const s = await scenario(protocol, { ...ALONE, maxFormatLevel: 3 });
+  test('this.index rises and random() differs across a replay, a snapshot and a restore', async () => {
+    const s = await scenario(protocol, ALONE);
     const drawn: number[][] = [];
     const announced: number[] = [];
-    async function startAndDraw(maxFormatLevel: number, options = {}) {
-      const db = await s.run(s.start('n1', { ...options, maxFormatLevel }));
-      await s.until(() => db.status().formatLevel.active === maxFormatLevel);
+    async function startAndDraw(options = {}) {
+      const db = await s.run(s.start('n1', options));
       db.on('applied', ({ index }) => announced.push(index));
       const contexts = [...(await s.run(times(70, () => db.call.context()))), await s.run(db.call.context())];
       expect(contexts.at(-1)![0]! - contexts[0]![0]!).toBe(70);
       drawn.push(...contexts);
     }
-    await startAndDraw(3);
-    await startAndDraw(4);
-    await startAndDraw(4);
+    await startAndDraw();
+    await startAndDraw();
     await s.run(s.member('n1').snapshot());
     const backup = await s.backUp('n1');
-    await startAndDraw(4);
-    await startAndDraw(4, await s.restore(backup, 'second'));
+    await startAndDraw();
+    await startAndDraw(await s.restore(backup, 'second'));
     const indexes = drawn.map(([index]) => index!);
     expect(indexes).toEqual([...new Set(indexes)].sort((a, b) => a - b));
     expect(announced).toEqual(indexes);
     expect(new Set(drawn.map(([, , random]) => random)).size).toBe(drawn.length);
   });
-});
-
-test('nothing is batched at format level 3, and a connected client starts after the upgrade', async () => {
-  const s = await scenario('Raft', { ...ALONE, maxFormatLevel: 3, checkIntervalMs: 0 });
-  const client = await s.connect();
-  for (const { call } of [s.member('n1'), client]) expect(await entriesFor(s, call.add)).toBe(100);
-  await s.run(s.start('n1', { maxFormatLevel: 4 }));
-  await s.advance(10_000);
-  expect(await entriesFor(s, client.call.add)).toBe(2);
-});
-
-test("a member at format level 3 keeps a client's batch out of the log, and the calls succeed", async () => {
-  const s = await scenario('Raft', { ...ALONE, maxFormatLevel: 3 });
-  s.faults.intercept = ({ type }, deliver) => (type === 'limits' ? { type, maxBatchBytes: 9_000 } : deliver());
-  expect(await entriesFor(s, (await s.connect()).call.add)).toBe(100);
 });
 
 test('a batch whose reply is lost is applied once', async () => {

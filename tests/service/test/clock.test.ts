@@ -57,14 +57,6 @@ describe.each(PROTOCOL_NAMES)('a wrong clock on %s', (protocol) => {
     expect(await s.run(s.replica('n1').trySystem({ type: 'check' }))).toBe(true);
     expect(await callWithClockAhead(s, 0)).toBe(before);
   });
-
-  test('a reset is rejected at format level 1', async () => {
-    const s = await scenario(protocol, { ids: ['n1'], maxFormatLevel: 1 });
-    await expect(s.run(s.member('n1').resetClock())).rejects.toMatchObject({
-      name: 'NotApplied',
-      message: expect.stringContaining('requires format level 2'),
-    });
-  });
 });
 
 test.each([

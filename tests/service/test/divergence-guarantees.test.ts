@@ -1,5 +1,7 @@
 /** A wrong state is never served, never outvotes a correct one, and does not replace the log that can rebuild it. */
 import { expect, test } from 'vitest';
+import { encodeCall } from '../../../packages/core/src/replicated/log-format.js';
+import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
 import { gate, scenario } from './scenario.js';
 import { counter } from './virtual-cluster.js';
 
@@ -12,7 +14,7 @@ async function withEditedMember(options: object = {}) {
   const start = (id: string) => s.start(id, id === 'n3' ? EDITED : {});
   await s.run(Promise.all(['n1', 'n2', 'n3'].map(start)));
   if (s.leader() !== 'n1') await s.run(s.member(s.leader()).node.transferLeadership('n1'));
-  await s.until(() => s.member('n3').leader === 'n1' && s.member('n3').status().formatLevel.active >= 5);
+  await s.until(() => s.member('n3').leader === 'n1');
   s.faults.isLost = ({ channel }) => channel === 'repair';
   return {
     ...s,
@@ -99,10 +101,10 @@ test('core C38: a repaired member stays excluded, also on disk, until a snapshot
 });
 
 test('core C39: an edited replay takes no snapshot before its check, so the previous code still starts', async () => {
-  const s = await scenario('Raft', { ids: ['n1'], checkIntervalMs: 200, maxFormatLevel: 3 });
-  const { call } = s.member('n1');
-  // At this format level, each call is an entry. Raft applies 4,096 at a time, and then finds a snapshot due.
-  await s.run(Promise.all(Array.from({ length: 4_300 }, () => call.add(1))));
+  const s = await scenario('Raft', { ids: ['n1'], checkIntervalMs: 200 });
+  // Raft applies 4,096 entries at a time, and then finds a snapshot due. The caller makes an entry of each call.
+  const add = () => s.replica('n1').caller.call(encodeCall('add', [1]), deadlineIn(s.clock, 30_000));
+  await s.run(Promise.all(Array.from({ length: 4_300 }, add)));
   await s.advance(500);
   // The replay is slow, so that a snapshot would be durable before it reaches the check.
   const slow = withAdd((state, n) => {

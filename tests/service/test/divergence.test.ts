@@ -12,9 +12,9 @@ const withFee = (fee: number) => withAdd((state, n) => (state.count += n + fee))
 const EDITED = withFee(5);
 const DIVERGED = { name: 'NotApplied', code: 'diverged' };
 
-/** Starts a cluster at format level 5 in which n3 runs an edited `add`. Repairs wait for `heal`. */
+/** Starts a cluster in which n3 runs an edited `add`. Repairs wait for `heal`. */
 async function withCanary(protocol: (typeof PROTOCOL_NAMES)[number] = 'Raft', options: object = {}) {
-  const s = await scenario(protocol, { maxFormatLevel: 5, ...options });
+  const s = await scenario(protocol, options);
   const deploy = async (id: string, changes: Record<string, unknown> = {}) => {
     await s.run(s.member(id).close());
     return s.run(s.start(id, changes));
@@ -125,7 +125,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   test('a command that overflows the stack on all members can be corrected in place', async () => {
     const recurse = (): number => recurse() + 1;
     const faulty = withAdd((state, n) => (n < 0 ? recurse() : (state.count += n)));
-    const s = await scenario(protocol, { maxFormatLevel: 5, checkIntervalMs: 200, ...faulty });
+    const s = await scenario(protocol, { checkIntervalMs: 200, ...faulty });
     await s.run(s.member('n1').call.add(10));
     await s.advance(500);
     await expect(s.run(s.member('n1').call.add(-1))).rejects.toMatchObject({ name: 'OutcomeUnknown' });
@@ -272,7 +272,6 @@ test('a member is not repaired from members that differ from each other', async 
 });
 
 test.each([
-  ['below format level 5', { maxFormatLevel: 4 }, 0],
   ['with allowReplayMismatch', { allowReplayMismatch: true }, 0],
   ['if all members differ', {}, 1],
   ['if two of four members agree', { ids: [...IDS, 'n4'] }, 1],
@@ -302,7 +301,7 @@ describe('a replay with an edited migration', () => {
     migrate: (state: typeof counter.state) => ({ ...state, count: factor * state.count }),
   });
   async function migrated(ids: string[]) {
-    const s = await scenario('Raft', { maxFormatLevel: 5, ids });
+    const s = await scenario('Raft', { ids });
     const startAll = (factor: number) => s.run(Promise.all(ids.map((id) => s.start(id, times(factor)))));
     await s.run(s.member('n1').call.add(1));
     await startAll(100);

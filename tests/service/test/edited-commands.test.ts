@@ -84,15 +84,6 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
     expect(await countOn('n3')).toBe(15);
   });
 
-  test('below format level 3 a mismatch only warns, and a rollback restores the state', async () => {
-    const { cluster, run, member, countOn } = await checkedCluster({ maxFormatLevel: 2 });
-    await run(cluster.restart('n3', EDITED));
-    expect(member('n3').health().warnings).toMatchObject(WARNED);
-    await run(member('n3').close());
-    await run(cluster.restart('n3', ORIGINAL));
-    expect(await countOn('n3')).toBe(10);
-  });
-
   test('if the members never agreed, a mismatch only warns', async () => {
     let outside = 0;
     const { cluster, run, member } = await checkedCluster(withAdd((state) => (state.count = ++outside)));

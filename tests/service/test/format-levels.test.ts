@@ -1,34 +1,37 @@
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
-import { describe, expect, test } from 'vitest';
-import { gate, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.js';
+/** The negotiation of a level above the floor. These tests run the code as if it supported one more level. */
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import * as formatLevels from '../../../packages/core/src/replicated/format-level.js';
+import { holdLevel } from './old-level.js';
+import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
-const HELD = { maxFormatLevel: 1 };
+const FLOOR = formatLevels.MIN_FORMAT_LEVEL;
+const NEXT = formatLevels.FORMAT_LEVEL + 1;
+const HELD = { maxFormatLevel: FLOOR };
 const UNHELD = { maxFormatLevel: undefined };
+const AT_FLOOR = IDS.map(() => FLOOR);
 /** Longer than the pause between two rounds. */
 const ROUND_MS = 2_500;
 
+beforeEach(() => void vi.spyOn(formatLevels, 'FORMAT_LEVEL', 'get').mockReturnValue(NEXT));
+afterEach(() => void vi.restoreAllMocks());
+
 const levels = (s: Scenario, ids = IDS) => ids.map((id) => s.member(id).status().formatLevel.active);
 const waitingFor = (s: Scenario) => s.member(s.leader()).status().formatLevel.waitingFor;
-const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === FORMAT_LEVEL));
+const raised = (s: Scenario, ids = IDS) => s.until(() => levels(s, ids).every((level) => level === NEXT));
 const warnings = (s: Scenario, id: string) => s.health(id).warnings.filter(({ code }) => code.startsWith('format'));
-const hasGuard = async (s: Scenario, id: string) =>
-  (await s.storage(id).snapshots.list()).some(({ name }) => name.endsWith('Infinity'));
 
-/** Makes these members answer the leader's question as release 0.1 does. */
-function actAsFirstRelease(s: Scenario, ...ids: string[]): void {
-  s.faults.intercept = ({ type, to }, deliver) =>
-    type === 'level' && ids.includes(to) ? refusal('bad-request', 'version at byte 0: expected 1, found 2') : deliver();
-}
+/** Makes these members answer the leader's question as a release that supports only the floor. */
+const actAsOlderRelease = (s: Scenario, ...ids: string[]): void => holdLevel(s, ids, FLOOR, FLOOR);
 
 describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
-  /** Starts a cluster at level 1, in which the follower `old` acts as release 0.1. */
+  /** Starts a cluster at the floor, in which the follower `old` acts as an older release. */
   async function mixedCluster() {
     const s = await scenario(protocol, { isStarted: false });
-    actAsFirstRelease(s, ...IDS);
+    actAsOlderRelease(s, ...IDS);
     await s.run(Promise.all(IDS.map((id) => s.start(id))));
     const [old, other] = s.followers() as [string, string];
-    actAsFirstRelease(s, old);
+    actAsOlderRelease(s, old);
     return { s, old, other };
   }
 
@@ -37,18 +40,15 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await raised(s);
     for (const id of IDS) s.member(id).node.takeSnapshot();
     await s.advance(200);
-    expect(s.logs.filter((line) => line.includes('raised the format level'))).toHaveLength(1);
-    // A field with this name would replace the severity in a logger that spreads the fields.
-    expect(s.logs.join()).not.toContain('"level":');
-    expect(await hasGuard(s, 'n1')).toBe(true);
+    expect(s.logs.filter((line) => line.includes(`"formatLevel":${NEXT}`))).toHaveLength(1);
     await s.run(s.start('n1', HELD));
     await s.wipe('n2');
     await s.run(s.start('n2', HELD));
-    expect(levels(s)).toEqual(IDS.map(() => FORMAT_LEVEL));
+    expect(levels(s)).toEqual(IDS.map(() => NEXT));
     expect(s.member('n3').status().formatLevel).toEqual({
-      active: FORMAT_LEVEL,
-      supported: FORMAT_LEVEL,
-      max: FORMAT_LEVEL,
+      active: NEXT,
+      supported: NEXT,
+      max: NEXT,
       waitingFor: [],
     });
     expect(warnings(s, 'n3')).toEqual([]);
@@ -57,6 +57,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
 
   test('maxFormatLevel on any one member holds the level back, until the option is removed', async () => {
     const s = await scenario(protocol, HELD);
+    await s.advance(500);
     const asked: string[] = [];
     s.faults.intercept = ({ type, from }, deliver) => {
       if (type === 'level') asked.push(from);
@@ -65,51 +66,50 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     const holder = s.leader();
     for (const id of s.followers()) await s.run(s.start(id, UNHELD));
     await s.advance(500);
-    expect([levels(s), asked]).toEqual([[1, 1, 1], []]);
+    expect([levels(s), asked]).toEqual([AT_FLOOR, []]);
     await s.run(s.member(holder).node.transferLeadership(s.followers()[0]!));
     await s.advance(500);
-    expect(levels(s)).toEqual([1, 1, 1]);
+    expect(levels(s)).toEqual(AT_FLOOR);
     expect(waitingFor(s)).toEqual([{ id: holder, reason: 'is starting, or sets maxFormatLevel' }]);
-    expect(await hasGuard(s, holder)).toBe(false);
     expect(warnings(s, holder)).toEqual([]);
     await s.run(s.start(holder, UNHELD));
     await raised(s);
   });
 
-  test('a member of release 0.1 holds the level back, and the leader warns after ten minutes', async () => {
+  test('a member of an older release holds the level back, and the leader warns after ten minutes', async () => {
     const { s, old } = await mixedCluster();
     const leader = s.leader();
     const { lastIndex } = s.member(leader).node.status();
     await s.advance(ROUND_MS);
     expect(s.member(leader).node.status().lastIndex).toBe(lastIndex);
-    expect(waitingFor(s)).toEqual([{ id: old, reason: 'runs release 0.1' }]);
+    expect(waitingFor(s)).toEqual([{ id: old, reason: 'runs an older release' }]);
     expect(warnings(s, leader)).toEqual([]);
     s.clock.stall(600_000);
     expect(warnings(s, leader)).toEqual([
-      { code: 'format-level-pending', detail: expect.stringContaining(`${old} runs release 0.1`) },
+      { code: 'format-level-pending', detail: expect.stringContaining(`${old} runs an older release`) },
     ]);
     expect(warnings(s, old)).toEqual([]);
   });
 
-  test('a member that has announced the newest level and then stops can return with release 0.1', async () => {
+  test('a member that has announced the newest level and then stops can return with an older release', async () => {
     const { s, other } = await mixedCluster();
     await s.advance(500);
     await s.run(s.crash(other));
-    actAsFirstRelease(s);
+    actAsOlderRelease(s);
     await s.advance(ROUND_MS);
     expect(waitingFor(s)).toEqual([{ id: other, reason: 'does not respond' }]);
-    actAsFirstRelease(s, other);
+    actAsOlderRelease(s, other);
     await s.run(s.start(other));
     await s.advance(ROUND_MS);
-    expect(levels(s)).toEqual([1, 1, 1]);
+    expect(levels(s)).toEqual(AT_FLOOR);
   });
 
-  test('a member that has not finished its start announces nothing', async () => {
+  test('a member that has not finished its start announces only the floor', async () => {
     const { s, old } = await mixedCluster();
     s.isolate(old);
     s.startInBackground(old);
     await s.advance(100);
-    actAsFirstRelease(s);
+    actAsOlderRelease(s);
     await s.advance(ROUND_MS);
     expect(waitingFor(s)).toMatchObject([{ id: old, reason: expect.stringContaining('is starting') }]);
   });
@@ -124,12 +124,12 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     expect(waitingFor(s)).toEqual([{ id: old, reason: 'has not joined with its present disk' }]);
   });
 
-  test('at level 1, release 0.1 can replace a disk, and holds the level back', async () => {
+  test('at the floor, an older release can replace a disk, and holds the level back', async () => {
     const { s, old } = await mixedCluster();
     await s.wipe(old);
     await s.run(s.start(old));
     await s.advance(ROUND_MS);
-    expect(levels(s)).toEqual([1, 1, 1]);
+    expect(levels(s)).toEqual(AT_FLOOR);
   });
 
   test('an invitation during a round cancels the raise, and holds the level back until it is withdrawn', async () => {
@@ -148,7 +148,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     const { lastIndex } = db.node.status();
     reply.open();
     await s.advance(ROUND_MS);
-    // Even a raise without effect would stop a member of release 0.1 that joins later.
+    // Even a raise without effect would stop a member of an older release that joins later.
     expect(db.node.status().lastIndex).toBe(lastIndex);
     expect(waitingFor(s)).toEqual([{ id: 'n4', reason: 'is invited, but has not joined' }]);
     await s.run(db.members.remove('n4'));
@@ -160,9 +160,24 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     const db = s.member(s.leader());
     const { lastIndex } = db.node.status();
     s.isolate(...IDS);
-    actAsFirstRelease(s);
+    actAsOlderRelease(s);
     await s.advance(ROUND_MS);
     expect(db.node.status().lastIndex).toBe(lastIndex);
+  });
+
+  test('a leader that is cut off while the members announce their level appends no raise', async () => {
+    const { s } = await mixedCluster();
+    const { node } = s.member(s.leader());
+    let lastIndex = 0;
+    s.faults.intercept = ({ type }, deliver) => {
+      if (type !== 'level') return deliver();
+      s.isolate(...IDS);
+      lastIndex ||= node.status().lastIndex;
+      return deliver();
+    };
+    await s.until(() => lastIndex > 0);
+    await s.advance(100);
+    expect(node.status().lastIndex).toBe(lastIndex);
   });
 
   test.each(['n4', 'n3'])('after a raise, the empty disk of %s is admitted only after an upgrade', async (id) => {
@@ -170,21 +185,21 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await raised(s);
     if (id === 'n4') await s.run(s.member('n1').members.add(id, id));
     else await s.wipe(id);
-    actAsFirstRelease(s, id);
+    actAsOlderRelease(s, id);
     const node = s.startInBackground(id);
-    const problem = `the cluster uses format level ${FORMAT_LEVEL}, but "${id}" runs an older release. Upgrade "${id}"`;
+    const problem = `the cluster uses format level ${NEXT}, but "${id}" runs an older release. Upgrade "${id}"`;
     await s.until(() => s.logs.some((line) => line.startsWith('waiting for') && line.includes(problem)));
     await s.advance(500);
     expect(node.isReady).toBe(false);
     expect(s.logs.filter((line) => line.startsWith(`refused a node: ${problem}`))).toHaveLength(1);
-    actAsFirstRelease(s);
-    expect((await s.run(node.started)).status().formatLevel.active).toBe(FORMAT_LEVEL);
+    actAsOlderRelease(s);
+    expect((await s.run(node.started)).status().formatLevel.active).toBe(NEXT);
   });
 
   test.each([
     ['does not answer', null, 'the leader cannot reach "n2" at n2'],
     ['is not the process that answers', { diskId: 'another' }, 'the leader cannot reach "n2" at n2'],
-    ['supports only an earlier level', { supported: 2 }, '"n2" runs an older release'],
+    ['supports only an earlier level', { supported: FLOOR }, '"n2" runs an older release'],
   ])('after a raise, a new node is not admitted if it %s', async (_, change, problem) => {
     const s = await scenario(protocol, { ids: ['n1'] });
     await raised(s, ['n1']);
@@ -198,25 +213,11 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await s.advance(300);
     expect(s.health('n2').reasons[0]!.detail).toContain(problem);
   });
-
-  test('a disk that cannot store the downgrade guard does not stop its member, and gets it later', async () => {
-    const s = await scenario(protocol, { ids: ['n1'] });
-    const { snapshots } = s.storage('n1');
-    const create = snapshots.create;
-    snapshots.create = () => Promise.reject(new Error('no space left on device'));
-    await raised(s, ['n1']);
-    await s.advance(300);
-    expect([await s.run(s.member('n1').call.add(1)), await hasGuard(s, 'n1')]).toEqual([1, false]);
-    snapshots.create = create;
-    s.clock.stall(10_000);
-    await s.advance(300);
-    expect(await hasGuard(s, 'n1')).toBe(true);
-  });
 });
 
-test.each([0, FORMAT_LEVEL + 1, 1.5, '1'])('maxFormatLevel: %j is rejected', async (maxFormatLevel) => {
+test.each([NEXT + 1, 1.5, '1'])('maxFormatLevel: %j is rejected', async (maxFormatLevel) => {
   const s = await scenario('Raft', { isStarted: false });
   await expect(s.start('n1', { maxFormatLevel })).rejects.toThrow(
-    new RegExp(`maxFormatLevel.*from 1 to ${FORMAT_LEVEL}`),
+    new RegExp(`maxFormatLevel.*from ${FLOOR} to ${NEXT}`),
   );
 });

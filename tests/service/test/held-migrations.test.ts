@@ -73,18 +73,15 @@ test.each([undefined, null, 5, 'text'])('a migration that returns %s fails, even
   expect(await s.state()).toEqual(STORED);
 });
 
-test.each([4, 5, 6])(
-  'at format level %i, activate() overrides the hold and ends its warning',
-  async (maxFormatLevel) => {
-    const s = await cluster(STORED, { maxFormatLevel });
-    await s.migrate(() => ({}));
-    expect(await s.state()).toEqual(STORED);
+test('activate() overrides the hold and ends its warning', async () => {
+  const s = await cluster(STORED);
+  await s.migrate(() => ({}));
+  expect(await s.state()).toEqual(STORED);
 
-    await s.run(s.member('n1').activate());
-    await s.advance(500);
-    expect([await s.state(), s.warnings(), (await s.release()).activation]).toEqual([{}, [], 'automatic']);
-  },
-);
+  await s.run(s.member('n1').activate());
+  await s.advance(500);
+  expect([await s.state(), s.warnings(), (await s.release()).activation]).toEqual([{}, [], 'automatic']);
+});
 
 test('a migration that drops only some fields is activated, and the warning names it and a backup', async () => {
   const s = await cluster(STORED);

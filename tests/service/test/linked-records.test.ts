@@ -2,7 +2,7 @@ import { defineService } from '@dsys/core/service';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS, virtualCluster } from './virtual-cluster.js';
+import { virtualCluster } from './virtual-cluster.js';
 
 interface Link {
   next: Link | null;
@@ -38,7 +38,7 @@ const linked = defineService({
 });
 
 async function survives(protocol: (typeof PROTOCOL_NAMES)[number], length: number): Promise<void> {
-  const s = await scenario(protocol, { ...linked, ids: ['n1'], maxFormatLevel: 5, checkIntervalMs: 200 });
+  const s = await scenario(protocol, { ...linked, ids: ['n1'], checkIntervalMs: 200 });
   await s.run(s.member('n1').as(linked).call.grow(length));
   await s.until(() => s.replica('n1').registry().checksums.length === 1);
   const options = await s.restore(await s.backUp('n1'), 'second');
@@ -67,25 +67,19 @@ test('a linked list of 100,000 survives a restore and a migration, and passes st
   await passesStrictChecks(100_000);
 });
 
-test('a deep state and a deep result wait for format level 5, and a deep argument is always refused', async () => {
-  const s = await scenario('Raft', { ...linked, maxFormatLevel: 4, checkIntervalMs: 200 });
+test('a state and a result may be deep, but an argument may not', async () => {
+  const s = await scenario('Raft', { ...linked, checkIntervalMs: 200 });
   const { call } = (await s.connect()).as(linked);
   await s.run(call.grow(600));
-  await expect(s.run(call.whole())).rejects.toThrow('nested deeper than 500 levels. Use JSON values');
-  for (const id of IDS) {
-    await expect(s.run(s.member('n1').snapshot())).rejects.toThrow('remove the maxFormatLevel option');
-    await s.run(s.start(id, { maxFormatLevel: 5 }));
-  }
-  await s.until(() => IDS.every((id) => s.member(id).status().formatLevel.active === 5));
+  await s.advance(500);
   expect(s.health('n1').warnings.map(({ code }) => code)).not.toContain('state-not-serializable');
   await s.run(s.member('n1').snapshot());
   expect(lengthOf(await s.run(call.whole()))).toBe(600);
   await expect(s.run(call.whole(listOf(600)))).rejects.toMatchObject({ code: 'bad-value' });
 });
 
-test('a deep initial state requires format level 5', async () => {
-  const s = await scenario('Raft', { ...linked, state: listOf(600), ids: ['n1'], isStarted: false });
-  await expect(s.run(s.start('n1', { maxFormatLevel: 4 }))).rejects.toThrow('Remove the maxFormatLevel option');
-  const db = await s.run(s.start('n1', { maxFormatLevel: 5 }));
+test('an initial state may be deep', async () => {
+  const s = await scenario('Raft', { ...linked, state: listOf(600), ids: ['n1'] });
+  const db = s.member('n1');
   expect(await s.run(db.as(linked).query.length())).toBe(600);
 });

@@ -1,9 +1,8 @@
-/** Changes of the members and of the format level are complete or absent, and unknown nodes stay outside. */
+/** Changes of the members are complete or absent, and unknown nodes stay outside. */
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
 import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
-import { PROTOCOL_NAMES, refusal, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
 
 test.each(PROTOCOL_NAMES)('on %s, the next leader completes a change whose caller and leader crashed', async (name) => {
   const s = await scenario(name);
@@ -25,23 +24,6 @@ test('members.remove resolves only once the configuration has changed', async ()
   const db = s.member(s.leader());
   const voters = await s.run(db.members.remove(s.followers()[0]!).then(() => db.node.status().members!.voters));
   expect(voters).toHaveLength(2);
-});
-
-test('a leader that is cut off while the members announce their format level appends no raise', async () => {
-  const s = await scenario('Raft', { isStarted: false, maxFormatLevel: 2 });
-  s.faults.intercept = ({ type }, deliver) => (type === 'level' ? refusal('unavailable') : deliver());
-  await s.run(Promise.all(IDS.map((id) => s.start(id))));
-  const { node } = s.member(s.leader());
-  let lastIndex = 0;
-  s.faults.intercept = ({ type }, deliver) => {
-    if (type !== 'level') return deliver();
-    s.isolate(...IDS);
-    lastIndex ||= node.status().lastIndex;
-    return deliver();
-  };
-  await s.until(() => lastIndex > 0);
-  await s.advance(100);
-  expect(node.status().lastIndex).toBe(lastIndex);
 });
 
 describe.each([

@@ -1,4 +1,4 @@
-/** Migrations of one cluster at format level 5. `migrations.test.ts` has those of the earlier levels. */
+/** The attempt in which all members verify a migration. `migrations.test.ts` has the life cycle around it. */
 import { randomUUID } from 'node:crypto';
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
@@ -9,7 +9,6 @@ import { IDS } from './virtual-cluster.js';
 
 type Deployment = Awaited<ReturnType<typeof deployment>>;
 
-const LEVEL_5 = { maxFormatLevel: 5 };
 const withFactor = (factor: number) => ({
   ...currencies,
   migrate: ({ cents }: typeof first.state) => ({ totals: new Map([['EUR', factor * cents]]), migrations: 1 }),
@@ -32,7 +31,7 @@ async function pausedAttempt(s: Deployment) {
 
 describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   test('members with different migrations activate nothing, until the last one is corrected', async () => {
-    const s = await deployment(protocol, LEVEL_5);
+    const s = await deployment(protocol);
     await s.deposit(500);
     await s.deploy(withFactor(0.1), ['n1']);
     await s.deploy(currencies, ['n3', 'n2']);
@@ -44,7 +43,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('a missing report releases the writes, and the migration follows when its member returns', async () => {
-    const s = await deployment(protocol, { ...LEVEL_5, ...MANUAL });
+    const s = await deployment(protocol, MANUAL);
     await s.deploy(currencies);
     const { leader, activated } = await pausedAttempt(s);
     const via = s.followers()[0]!;
@@ -60,7 +59,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
 test.each([[IDS], [['n1']]])(
   'a migration with a random ID is not activated on %j, and can be rolled back',
   async (ids) => {
-    const s = await deployment('Raft', { ...LEVEL_5, ids });
+    const s = await deployment('Raft', { ids });
     await s.deploy({ ...currencies, migrate: () => ({ ...currencies.state, id: randomUUID() }) }, ids);
     expect(await stateVersion(s)).toBe(1);
     expect(s.health('n1').warnings).toEqual([warning('migration-failed', 'different results')]);
@@ -77,7 +76,7 @@ test('this.now and this.random() are the same on all members, and in a replay', 
       return { totals: new Map([['EUR', this.random()]]), migrations: this.now };
     },
   });
-  const s = await deployment('Raft', LEVEL_5);
+  const s = await deployment('Raft');
   const startMs = s.clock.wallNow();
   const read = (id: string) => s.run(s.member(id).read((state): unknown => state));
   await s.deploy(stamped);
@@ -96,7 +95,7 @@ test.each([
   ['overdrawn', fragile],
   ['Maximum call stack', overflowing],
 ])('if one follower fails on late data with "%s", nothing is activated and no member stops', async (text, faulty) => {
-  const s = await deployment('Raft', { ...LEVEL_5, ...MANUAL });
+  const s = await deployment('Raft', MANUAL);
   await s.deploy(currencies);
   const [id] = s.followers();
   await s.deploy(faulty, [id!]);
@@ -106,7 +105,7 @@ test.each([
 });
 
 test('each member logs different results once, after the last report', async () => {
-  const s = await deployment('Raft', { ...LEVEL_5, ...MANUAL });
+  const s = await deployment('Raft', MANUAL);
   const logged = () => s.logs.filter((line) => line.includes('different results'));
   await s.deposit(7);
   await s.deploy(currencies);
@@ -122,7 +121,7 @@ test('each member logs different results once, after the last report', async () 
 });
 
 test('a call that overtakes an attempt cancels it, and is part of the next one', async () => {
-  const s = await deployment('Raft', { ...LEVEL_5, ...MANUAL });
+  const s = await deployment('Raft', MANUAL);
   await s.deploy(withFactor(10));
   const { leader, activated, resume } = await pausedAttempt(s);
   s.replica(leader).forwarder.mustWait = () => false;
@@ -136,7 +135,7 @@ test.each([
   ['gives another result', withFactor(2)],
   ['throws', fragile],
 ])('a member whose migration %s in a replay never serves that state', async (_, edited) => {
-  const s = await deployment('Raft', LEVEL_5);
+  const s = await deployment('Raft');
   await s.deposit(-7);
   await s.deploy(currencies);
   await s.deploy(edited, ['n3']);
@@ -179,8 +178,8 @@ test('a rejected read names a migration that waits only for activate()', async (
   await expect(s.run(s.member('n1').read(() => 0))).rejects.toThrow('waits for activate()');
 });
 
-test('from format level 6, the results of a migration may differ in which objects they share', async () => {
-  const s = await deployment('Raft', { maxFormatLevel: 6 });
+test('the results of a migration may differ in which objects they share', async () => {
+  const s = await deployment('Raft');
   const large = Array(500).fill(0);
   const sharing = (second: number[]) => ({ ...currencies, migrate: () => ({ ...currencies.state, large, second }) });
   await s.deploy(sharing(large), ['n1']);

@@ -1,13 +1,9 @@
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
-import { deployment as deploymentWith, MANUAL, refusal, unsupported } from './deployment.js';
+import { deployment, MANUAL, refusal, unsupported } from './deployment.js';
 import { currencies, currenciesOnly, first, fragile } from './ledger.js';
 import { gate, PROTOCOL_NAMES } from './scenario.js';
 import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
-
-/** These are the rules below format level 5. `migration-attempts.test.ts` has the later ones. */
-const deployment: typeof deploymentWith = (protocol, options) =>
-  deploymentWith(protocol, { maxFormatLevel: 4, ...options });
 
 type Deployment = Awaited<ReturnType<typeof deployment>>;
 
@@ -15,15 +11,18 @@ const ALONE = { ids: ['n1'] };
 const migratedWith = (cents: number, migrations = 1) => ({ totals: new Map([['EUR', cents]]), migrations });
 const stateOf = (s: Deployment, id = 'n1') => s.run(s.member(id).read((state): unknown => state));
 
-/** Starts an activation, and pauses the leader at the end of its dry run. */
+/** Starts an activation, and pauses the leader between its dry run and its report. */
 async function pausedActivation(s: Deployment) {
   const leader = s.leader();
   const { opened, open } = gate();
   let isPaused = false;
-  s.replica(leader).runner!.serializer.validate = () => {
-    isPaused = true;
-    return opened;
-  };
+  const { migrator } = s.replica(leader).runner!;
+  const dryRun = migrator.dryRun.bind(migrator);
+  migrator.dryRun = (registry) =>
+    dryRun(registry).finally(() => {
+      isPaused = true;
+      return opened;
+    });
   const activated = s.member(s.followers()[0]!).activate();
   activated.catch(() => undefined);
   await s.until(() => isPaused);
@@ -76,21 +75,6 @@ describe.each(PROTOCOL_NAMES)('migrations on %s', (protocol) => {
     await s.deploy({ ...currencies, activation: 'automatic' }, ['n3']);
     for (const id of IDS) expect(await stateOf(s, id)).toEqual(migratedWith(-8));
     expect(s.health('n1').warnings).toEqual([]);
-  });
-
-  test('calls wait for a migration, which the next leader completes if the first one crashes', async () => {
-    const s = await deployment(protocol, MANUAL);
-    await s.deploy(fragile);
-    const { leader, activated } = await pausedActivation(s);
-    const via = s.followers()[0]!;
-    const { deposit } = s.member(via).as(first).call;
-    const single = deposit(-1);
-    await s.advance(20);
-    const batch = [deposit(-2), deposit(-4)];
-    await s.advance(200);
-    await s.run(s.crash(leader));
-    await s.run(Promise.all([activated, single, ...batch]));
-    expect(await stateOf(s, via)).toEqual(migratedWith(-7));
   });
 });
 
@@ -153,17 +137,6 @@ test.each([
   const s = await deployment('Raft', ALONE);
   await s.deploy({ ...currencies, migrate }, ['n1']);
   expect((await s.release()).waitingFor).toEqual([{ id: 'n1', reason: expect.stringContaining(text) }]);
-});
-
-test('a member stops if its migration throws although that of the leader succeeded', async () => {
-  const s = await deployment('Raft', MANUAL);
-  await s.deploy(currencies);
-  const [other] = s.followers();
-  await s.deploy(fragile, [other!]);
-  await s.deposit(-7);
-  const closed = new Promise((resolve) => s.member(other!).on('closed', ({ error }) => resolve(error?.message)));
-  await s.run(s.member(s.leader()).activate());
-  expect(await s.run(closed)).toContain('succeeded on the leader, but failed here');
 });
 
 test('a migration that overflows the stack stops the member, which can be rolled back', async () => {

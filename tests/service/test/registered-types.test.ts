@@ -13,10 +13,10 @@ import { handlersOf } from '../../../packages/core/src/replicated/definition.js'
 import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
 import { bytesOf, pageViews, visitorsOf } from '../page-views.js';
 import { refusal } from './deployment.js';
+import { clusterAtLevel } from './old-level.js';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { counter, IDS, virtualTime } from './virtual-cluster.js';
+import { counter, virtualTime } from './virtual-cluster.js';
 
-const LEVEL_5 = { maxFormatLevel: 5 };
 const types = { hll: pageViews.types.hll };
 const rejected = (text: string) => ({ name: 'NotApplied', code: 'rejected', message: expect.stringContaining(text) });
 
@@ -35,7 +35,7 @@ const approximate = defineService({
 });
 
 test.each(PROTOCOL_NAMES)('on %s, sketches survive a snapshot, a replay, an empty disk and a backup', async (name) => {
-  const s = await scenario(name, { ...pageViews, ...LEVEL_5, checkIntervalMs: 200 });
+  const s = await scenario(name, { ...pageViews, checkIntervalMs: 200 });
   const stateOf = async (id: string) => bytesOf(await s.run(s.member(id).as(pageViews).query.all()));
   const client = (await s.connect()).as(pageViews);
   await s.run(client.call.view('/', 'ann'));
@@ -64,7 +64,7 @@ test('both top-k lists are registered by their class, and continue from a snapsh
     },
     queries: { lists: ({ lists }) => lists },
   });
-  const s = await scenario('Raft', { ...ranking, ...LEVEL_5, ids: ['n1'] });
+  const s = await scenario('Raft', { ...ranking, ids: ['n1'] });
   await s.run(s.member('n1').as(ranking).call.view(['/a', '/a', '/a', '/a', '/b']));
   await s.run(s.member('n1').snapshot());
   await s.run(s.start('n1'));
@@ -77,7 +77,7 @@ test('both top-k lists are registered by their class, and continue from a snapsh
 
 describe.each(['member', 'client'])('the calls of a %s', (caller) => {
   async function started() {
-    const s = await scenario('Raft', { ...pageViews, ...LEVEL_5, ids: ['n1'] });
+    const s = await scenario('Raft', { ...pageViews, ids: ['n1'] });
     const db = (caller === 'member' ? s.member('n1') : await s.connect()).as(pageViews);
     await s.run(db.call.view('/', 'ann'));
     return { s, db };
@@ -124,7 +124,7 @@ describe.each(['member', 'client'])('the calls of a %s', (caller) => {
 describe('deploying a type', () => {
   test('makes it usable once every member has it, and then refuses a member without it', async () => {
     const commands = { ...counter.commands, sketch: () => visitorsOf() };
-    const s = await scenario('Raft', { ...LEVEL_5, commands });
+    const s = await scenario('Raft', { commands });
     for (const id of ['n1', 'n2']) await s.run(s.start(id, { types }));
     const typed = { ...counter, commands, types };
     const callers = [s.member('n1').as(typed), (await s.connect()).as(typed)];
@@ -143,18 +143,11 @@ describe('deploying a type', () => {
     await expect(s.run(s.start('n3'))).rejects.toMatchObject({ cause: refusal('uses the type "hll"') });
   });
 
-  test.each([2, 4])('from format level %i holds the new code back until level 5', async (maxFormatLevel) => {
-    const s = await scenario('Raft', { ...exact, maxFormatLevel });
-    await s.run(s.member('n1').as(exact).call.visit('ann'));
-    await s.run(s.member('n1').members.add('n4', 'n4'));
-    for (const id of IDS) await s.run(s.start(id, { ...approximate, ...LEVEL_5 }));
-    await s.advance(1_000);
-    await expect(s.run(s.member('n1').activate())).rejects.toMatchObject(rejected('but the cluster is at level'));
-    const active = () => s.member('n1').status().release!.active;
-    expect(active()).toEqual({ stateVersion: 1, commands: { visit: 1 } });
-    await s.run(s.member('n1').members.remove('n4'));
-    await s.until(() => active().stateVersion === 2);
-    expect(await s.run(s.member('n1').activate())).toEqual(active());
+  test.each([2, 4])('works in a migration, on a log of format level %i', async (level) => {
+    const s = await clusterAtLevel('Raft', level, exact);
+    await s.call('visit', 'ann');
+    await s.upgrade(approximate);
+    await s.until(() => s.member('n1').status().release!.active.stateVersion === 2);
     expect((await s.run(s.member('n1').as(approximate).query.users())).toBytes()).toEqual(visitorsOf('ann').toBytes());
   });
 
@@ -174,7 +167,7 @@ describe('deploying a type', () => {
 });
 
 test('a replay of stored data compares sketches by their bytes', async () => {
-  const s = await scenario('Raft', { ...pageViews, ...LEVEL_5, ids: ['n1'], checkIntervalMs: 0 });
+  const s = await scenario('Raft', { ...pageViews, ids: ['n1'], checkIntervalMs: 0 });
   const { call } = s.member('n1').as(pageViews);
   await s.run(Promise.all([call.view('/', 'ann'), call.merge('/', visitorsOf('bob'))]));
   const { log } = s.member('n1').node.logView();
@@ -224,10 +217,9 @@ describe('types are refused', () => {
     expect(() => handlersOf({ commands: {}, state: [Ring.of(['a'])], types: { ring } })).toThrow('would diverge');
   });
 
-  test('by shards, with a custom state machine, and below format level 5', async () => {
+  test('by shards, and with a custom state machine', async () => {
     expect(() => defineSharded({ initial: () => ({}), commands: {}, types } as never)).toThrow('no registered types');
     const s = await scenario('Raft', { isStarted: false, types });
-    await expect(s.start('n1', { maxFormatLevel: 4 })).rejects.toThrow('maxFormatLevel must be 5');
     const custom = { state: undefined, commands: undefined, stateMachine: {} };
     await expect(s.start('n1', custom)).rejects.toThrow('types must be omitted');
   });

@@ -14,8 +14,8 @@ const euros = defineService({
 });
 
 describe.each(PROTOCOL_NAMES)('releases on %s', (protocol) => {
-  test.each([3, 2])('at format level %i, a member without the active version is refused', async (maxFormatLevel) => {
-    const s = await deployment(protocol, { maxFormatLevel });
+  test('a member without the active version is refused', async () => {
+    const s = await deployment(protocol);
     await s.deploy(withFee);
     expect(await s.deposit(100)).toBe(99);
     await s.snapshot();
@@ -83,10 +83,10 @@ describe.each(PROTOCOL_NAMES)('releases on %s', (protocol) => {
     expect(await s.deposit(100, 'n3')).toBe(199);
   });
 
-  test.each([3, 1])('the active versions survive the restore of a backup of level %i', async (maxFormatLevel) => {
-    const s = await deployment(protocol, { ...withFee, maxFormatLevel });
+  test('the active versions survive the restore of a backup', async () => {
+    const s = await deployment(protocol, withFee);
     await s.deposit(100);
-    const restored = { ...(await s.restore(await s.backUp('n1'), 'second')), maxFormatLevel: 3 };
+    const restored = await s.restore(await s.backUp('n1'), 'second');
     await expect(s.deploy({ ...restored, ...first }, ['n1'])).rejects.toMatchObject(refusal(VERSION_2));
     await s.deploy({ ...restored, ...MANUAL }, ['n1']);
     expect(await s.deposit(100)).toBe(198);
@@ -144,33 +144,7 @@ test('removing the member that held a release back activates it, and commands se
   expect(release).toEqual({ stateVersion: 1, commands: { deposit: 2, release: 1 } });
 });
 
-test('a cluster that is held at format level 3 can be created with a signature', async () => {
-  const s = await deployment('Raft', { ...euros, ids: ['n1'], maxFormatLevel: 3 });
+test('a cluster can be created with a signature', async () => {
+  const s = await deployment('Raft', { ...euros, ids: ['n1'] });
   expect(await s.run(s.member('n1').as(euros).call.deposit(5))).toBe(500);
-});
-
-describe('below format level 3', () => {
-  test('a signature stays out of the log, and becomes active with the level', async () => {
-    const s = await deployment('Raft', { maxFormatLevel: 2 });
-    await s.deploy(euros);
-    for (const caller of [s.member('n1'), await s.connect()])
-      await expect(s.run(caller.as(euros).call.deposit(5))).rejects.toThrow('requires format level 3');
-    expect(await s.deposit(5)).toBe(5);
-    await s.deploy({ ...euros, maxFormatLevel: 3 });
-    await s.until(() => s.member('n1').status().release!.active.commands.deposit === 2);
-    expect(await s.run(s.member('n1').as(euros).call.deposit(5))).toBe(505);
-  });
-
-  test('manual activation holds a version back', async () => {
-    const s = await deployment('Raft', { ...MANUAL, maxFormatLevel: 2 });
-    await s.deploy(withFee);
-    expect(await s.deposit(5)).toBe(5);
-    await expect(s.run(s.member('n1').activate())).rejects.toThrow('requires format level 3');
-  });
-
-  test('a cluster cannot be created with a signature', async () => {
-    await expect(deployment('Raft', { ...euros, ids: ['n1'], maxFormatLevel: 2 })).rejects.toThrow(
-      'maxFormatLevel is 2',
-    );
-  });
 });

@@ -1,5 +1,4 @@
 /** A copy is no second opinion, and an operator chooses the correct state with `repair`. */
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
 import { handlersOf } from '../../../packages/core/src/replicated/definition.js';
 import { REPAIR_REQUESTS } from '../../../packages/core/src/service/divergence/requested-repair.js';
@@ -16,7 +15,7 @@ const withFee = (fee: number) => ({
     add: (state: { count: number }, n: number) => (state.count += n === 10 ? n + fee : n),
   },
 });
-const REFUSED = { cause: { code: 'replay-mismatch' } };
+const _REFUSED = { cause: { code: 'replay-mismatch' } };
 
 /** Starts members with these fees, of which n1 leads. */
 async function withFees(fees: number[], protocol: Protocol = 'Raft', options: object = {}) {
@@ -206,27 +205,24 @@ test('a repair also replaces the state of a member with allowReplayMismatch', as
   expect(await s.counts()).toEqual([11, 11, 11]);
 });
 
-test('a repair is refused with the remedy below format level 6, and for a wrong ID', async () => {
-  const s = await withFees([0, 0, 0], 'Raft', { maxFormatLevel: 5 });
-  await expect(s.repair('n1')).rejects.toThrow('remove the maxFormatLevel option');
-  await s.run(Promise.all(IDS.map((id) => s.start(id, { maxFormatLevel: undefined }))));
-  await s.until(() => s.member('n1').status().formatLevel.active === FORMAT_LEVEL);
+test('a repair is refused for a wrong ID', async () => {
+  const s = await withFees([0, 0, 0]);
   await expect(s.repair('n4', 'n1')).rejects.toThrow('from must be a voter (n1, n2, n3), but it is "n4"');
   await expect(s.member('n1').repair({} as never)).rejects.toThrow(TypeError);
 });
 
 describe('a canary that is rolled back after the next check', () => {
   /** n3 has run an edited command, and no periodic check is due. */
-  async function withCanary(maxFormatLevel = 6) {
-    const s = await withFees([0, 0, 0], 'Raft', { maxFormatLevel, checkIntervalMs: 60_000 });
+  async function withCanary() {
+    const s = await withFees([0, 0, 0], 'Raft', { checkIntervalMs: 60_000 });
     await s.run(s.start('n3', withFee(5)));
     await s.add(10, 'n3');
     const missCheck = () => s.add(1).then(() => s.run(s.member('n1').checkState()));
     return { ...s, missCheck };
   }
 
-  test.each([5, 6])('repairs itself at format level %i if it was closed', async (level) => {
-    const s = await withCanary(level);
+  test('repairs itself if it was closed', async () => {
+    const s = await withCanary();
     await s.run(s.member('n3').snapshot());
     await s.run(s.member('n3').close());
     await s.missCheck();
@@ -252,38 +248,6 @@ describe('a canary that is rolled back after the next check', () => {
     const since = s.clock.now();
     await s.run(s.member('n3').close());
     expect(s.clock.now() - since).toBeLessThan(2_200);
-  });
-});
-
-describe('a replay that fails a check of format level 5', () => {
-  const PLAN = { text: 'x'.repeat(400) };
-  const storing = (plan: object) => ({
-    commands: { ...counter.commands, add: (state: typeof counter.state) => (state.count = state.things.push(plan)) },
-  });
-
-  /** n3 replays one of two calls with this constant. It is the first member that allows level 6. */
-  async function upgrade(plan: object) {
-    const s = await scenario('Raft', { ...storing(PLAN), maxFormatLevel: 5 });
-    await s.run(s.member('n1').call.add(0));
-    await s.run(s.member('n3').snapshot());
-    await s.run(s.member('n1').call.add(0));
-    await s.run(s.member('n3').checkState());
-    await expect(s.run(s.start('n3', storing(plan)))).rejects.toThrow('remove the maxFormatLevel option');
-    const { epoch } = s.replica('n1').registry();
-    const starting = s.startInBackground('n3', { ...storing(plan), maxFormatLevel: undefined });
-    await s.advance(500);
-    expect(s.replica('n1').registry().epoch, 'unverified code is not published').toBe(epoch);
-    expect([starting.isReady, s.health('n3').reasons]).toMatchObject([false, [{ code: 'excluded' }]]);
-    for (const id of ['n1', 'n2']) await s.run(s.start(id, { maxFormatLevel: undefined }));
-    return s.run((await s.run(starting.started)).query.count());
-  }
-
-  test('lets the cluster reach level 6, and then serves if only the sharing differed', async () => {
-    expect(await upgrade(PLAN)).toBe(2);
-  });
-
-  test('is refused at level 6 if the command was edited', async () => {
-    await expect(upgrade({ text: 'edited' })).rejects.toMatchObject(REFUSED);
   });
 });
 

@@ -35,7 +35,7 @@ test('a node that replays a state check before its start has resolved continues 
 });
 
 test('a member whose corrected code replays to the right state is not excluded for its earlier report', async () => {
-  const s = await scenario('Raft', { maxFormatLevel: 5 });
+  const s = await scenario('Raft');
   const add = (state: { count: number }, n: number) => (state.count += n + 5);
   await s.run(s.start('n3', { commands: { ...counter.commands, add } }));
   s.faults.isLost = ({ channel }) => channel === 'repair';

@@ -5,15 +5,14 @@ import { PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from 
 const tokenFrom = async (s: Scenario, id = 'n1') => (await s.run(s.member(id).call.context()))[0]!;
 
 describe.each(PROTOCOL_NAMES)('this.index after a restore on %s', (protocol) => {
-  test.each([1, 2])('it exceeds all earlier values, for a backup at format level %i', async (maxFormatLevel) => {
-    const s = await scenario(protocol, { ids: ['n1', 'n2'], maxFormatLevel });
-    await s.until(() => s.member('n1').status().formatLevel.active === maxFormatLevel);
+  test('it exceeds all earlier values', async () => {
+    const s = await scenario(protocol, { ids: ['n1', 'n2'] });
     const backup = await s.backUp('n1');
     const tokens: number[] = [];
     for (let i = 0; i < 20; i++) tokens.push(await tokenFrom(s));
     expect(tokens.at(-1)).toBe(s.member('n1').node.status().appliedIndex);
     for (const name of ['second', 'third']) {
-      await s.run(s.start('n1', { ...(await s.restore(backup, name)), maxFormatLevel: 2 }));
+      await s.run(s.start('n1', await s.restore(backup, name)));
       for (let i = 0; i < 3; i++) tokens.push(await tokenFrom(s));
       await s.advance(20);
     }
@@ -49,36 +48,13 @@ describe.each(PROTOCOL_NAMES)('this.index after a restore on %s', (protocol) => 
     expect(await tokenFrom(s)).toBeGreaterThan(last);
   });
 
-  test('it rises whichever flush of the first start is cut short by a crash', async () => {
-    const s = await scenario(protocol, { ids: ['n1'], maxFormatLevel: 1 });
-    const backup = await s.backUp('n1');
-    for (let flushes = 0, isReady = false; !isReady; flushes++) {
-      const options = { ...(await s.restore(backup, 'second')), maxFormatLevel: 2 };
-      const first = s.startInBackground('n1', options);
-      await null;
-      s.storage('n1').hang(flushes);
-      await s.advance(700);
-      isReady = first.isReady;
-      await s.run(s.start('n1', options));
-      expect(await tokenFrom(s), `after ${flushes} flushes`).toBeGreaterThan(1e14);
-    }
-  });
-
-  test('a restore keeps the format level and the clock epoch, even with maxFormatLevel: 1', async () => {
+  test('a restore keeps the format level and the clock epoch', async () => {
     const s = await scenario(protocol, { ids: ['n1'] });
-    await s.until(() => s.member('n1').status().formatLevel.active === FORMAT_LEVEL);
     await s.run(s.member('n1').resetClock());
     const options = await s.restore(await s.backUp('n1'), 'second');
-    const db = await s.run(s.start('n1', { ...options, maxFormatLevel: 1 }));
+    const db = await s.run(s.start('n1', options));
     expect(db.status()).toMatchObject({ formatLevel: { active: FORMAT_LEVEL }, clockEpoch: 1 });
     expect(await tokenFrom(s)).toBeGreaterThan(1e14);
-  });
-
-  test('a restore that is held at format level 1 warns that values repeat', async () => {
-    const s = await scenario(protocol, { ids: ['n1'], maxFormatLevel: 1 });
-    const db = await s.run(s.start('n1', await s.restore(await s.backUp('n1'), 'second')));
-    expect(db.status().formatLevel.active).toBe(1);
-    expect(s.logs).toContainEqual(expect.stringMatching(/^this.index will repeat values.* warn$/));
   });
 });
 

@@ -54,17 +54,6 @@ describe('freeze', () => {
     await run(caller.at('bob', 'cy').transfer(10));
     expect(await run(db.freeze())).toEqual({ keys: 3 });
   });
-
-  test('it needs format level 5 on all shards, but no activation', async () => {
-    const { cluster, db, run, advance } = await shardedBank({ maxFormatLevel: 4, activation: 'manual' });
-    for (const shard of [0, 1]) {
-      await expect(run(db.freeze())).rejects.toThrow(`level 5, which shard ${shard}`);
-      await run(db.at('ada').deposit(1));
-      await run(cluster.shard(shard).restart('n1', { maxFormatLevel: 5 }));
-      await advance(200);
-    }
-    expect(await run(db.freeze())).toEqual({ keys: 1 });
-  });
 });
 
 describe('import', () => {
@@ -180,14 +169,5 @@ describe('a shard that has lost all disks, and has never been in a transaction',
       expect(await run(db.at(kept).nextId())).toBeLessThan(other + 100);
       expect(await run(db.at(lost).nextId())).toBeGreaterThan(before);
     }
-  });
-
-  test('it is also detected in a service that was created at format level 4', async () => {
-    const { cluster, db, run, advance } = await shardedBank({ maxFormatLevel: 4 });
-    for (const shard of [0, 1]) await run(cluster.shard(shard).restart('n1', { maxFormatLevel: 5 }));
-    await advance(2_000);
-    await run(cluster.shard(0).wipe('n1'));
-    await run(cluster.shard(0).restart('n1'));
-    await expect(run(db.at('ada').balances())).rejects.toMatchObject(rejected('acceptDataLoss'));
   });
 });

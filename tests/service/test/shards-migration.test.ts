@@ -164,15 +164,6 @@ test('no migration starts during a pause for backups', async () => {
   await untilMigrated();
 });
 
-test.each([0, 1])('shard %i at format level 5 follows a shard that migrates at level 4', async (shard) => {
-  const { deploy, until, untilMigrated, balances, member } = await rollout({ maxFormatLevel: 4 });
-  await deploy(shard, bankInCents, ['n1'], { maxFormatLevel: 5 });
-  await until(() => member(shard).status().formatLevel.active === 5);
-  await deploy(1 - shard);
-  await untilMigrated();
-  expect(await balances()).toEqual([100, 0]);
-});
-
 test('a member that is down postpones the migration of all shards, which accept writes meanwhile', async () => {
   const s = await rollout({ members: IDS, activation: 'manual' });
   for (const shard of [0, 1]) await s.deploy(shard);

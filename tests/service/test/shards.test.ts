@@ -237,10 +237,8 @@ describe('releases', () => {
     expect(await run(db.at('ada').deposit(1))).toBe('closed');
   });
 
-  test('at level 4, a migration waits for all shards and for locks, and can be rolled back until then', async () => {
-    const { cluster, db, run, advance, balances, status, warnings, stallTransfer } = await shardedBank({
-      maxFormatLevel: 4,
-    });
+  test('a migration waits for all shards, and can be rolled back until then', async () => {
+    const { cluster, db, run, advance, balances, status, warnings } = await shardedBank();
     const deploy = (shard: number, definition: object) => run(cluster.shard(shard).restart('n1', { definition }));
     const versions = async () => (await status()).map(({ stateVersion }) => stateVersion);
     await deploy(0, bankInCents);
@@ -254,18 +252,15 @@ describe('releases', () => {
     await deploy(1, bankInCents);
     await advance(1_200);
     expect(await versions()).toEqual([1, 1]);
-    const { resume, outcome } = await stallTransfer('commit', 20_000);
     await deploy(0, bankInCents);
     await advance(1_500);
-    expect(await versions()).toEqual([1, 2]);
-    resume();
-    expect([await run(outcome), await balances(), await versions()]).toEqual(['ok', [70, 30], [2, 2]]);
+    expect([await balances(), await versions()]).toEqual([
+      [100, 0],
+      [2, 2],
+    ]);
     await deploy(0, bankInCents);
     await expect(run(collect(db.export()))).rejects.toMatchObject(notApplied('migration-pending'));
-    expect(await run(collect(db.as(bankInCents).export()))).toEqual([
-      ['ada', { cents: 7_000 }],
-      ['bob', { cents: 3_000 }],
-    ]);
+    expect(await run(collect(db.as(bankInCents).export()))).toEqual([['ada', { cents: 10_000 }]]);
   });
 
   test('if the dry run fails on one shard, no shard migrates until its data is corrected', async () => {

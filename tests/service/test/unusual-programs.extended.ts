@@ -39,12 +39,6 @@ const PROGRAMS: Record<string, Program> = {
   'a key is generated once per build': { state: seeded, use: count, added: { users: { 'id-b2': {} } }, alarm: 'held' },
   'a command deletes an initial record': { state: seeded, use: removeSeed },
   'a migration does not restore a deleted record': { state: seeded, use: removeSeed, migrate: (state) => state },
-  'a command deleted an initial record before format level 6': {
-    state: seeded,
-    use: removeSeed,
-    options: [{ maxFormatLevel: 5 }, { maxFormatLevel: 6 }],
-    alarm: 'warned',
-  },
   'a field comes and goes': {
     state: () => ({ lock: 1 }),
     use: (state) => (state.lock ? delete state.lock : (state.lock = 1)),

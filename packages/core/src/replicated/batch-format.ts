@@ -12,7 +12,6 @@ import * as f from '@dsys/codec/schema';
 import { PAYLOAD_KIND } from './log-format.js';
 import { PAYLOAD } from './wire-format.js';
 
-export const BATCH_LEVEL = 4;
 export const MAX_BATCH_CALLS = 64;
 /** Larger entries would save little, because their cost is in their bytes. */
 export const MAX_BATCH_BYTES: number = 64 * 1_024;

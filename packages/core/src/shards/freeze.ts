@@ -1,29 +1,16 @@
 /** Makes a service read-only, so that an export is an exact copy. */
 import type { Deadline } from '../service/deadline.js';
-import {
-  callShard,
-  ignoreLowerLevel,
-  type Links,
-  readSummaries,
-  requireBuiltIns,
-  shardNumbers,
-  totalKeys,
-} from './links.js';
+import { callShard, type Links, readSummaries, shardNumbers, totalKeys } from './links.js';
 import { untilAll } from './maintenance.js';
 import type { KeyCount } from './types.js';
 
 /** No transaction commits once all shards are frozen. The values are final when those that had committed have finished. */
 export async function freeze(links: Links, deadline: Deadline): Promise<KeyCount> {
-  await requireBuiltIns(links, 'freeze()', deadline);
   await Promise.all(shardNumbers(links.shardCount).map((shard) => callShard(links, shard, deadline, '$freeze')));
   await untilAll(links, deadline, ({ owed }) => owed.length === 0);
   return { keys: totalKeys(await readSummaries(links, deadline)) };
 }
 
 export async function unfreeze(links: Links, deadline: Deadline): Promise<void> {
-  await Promise.all(
-    shardNumbers(links.shardCount).map((shard) =>
-      callShard(links, shard, deadline, '$unfreeze').catch(ignoreLowerLevel),
-    ),
-  );
+  await Promise.all(shardNumbers(links.shardCount).map((shard) => callShard(links, shard, deadline, '$unfreeze')));
 }

@@ -13,7 +13,7 @@ import { type Deadline, interrupted } from '../service/deadline.js';
 import { isObject } from '../values/cbor/format.js';
 import { encodeValue } from '../values/values.js';
 import { accepted, checksumWith, type Endpoint, ImportStream, START_OVER } from './import-stream.js';
-import { callShard, type Links, readSummaries, requireBuiltIns, totalKeys } from './links.js';
+import { callShard, type Links, readSummaries, totalKeys } from './links.js';
 import { untilAll } from './maintenance.js';
 import type { ImportOptions, ImportResult, Pages } from './types.js';
 
@@ -100,7 +100,6 @@ async function begin(target: Endpoint): Promise<ImportStream[]> {
     if (imported === undefined && status.keys + status.lockedKeys > 0) accepted(shard, 'in-use');
     if (status.stateVersion !== stateVersion) accepted(shard, 'other-state-version');
   }
-  await requireBuiltIns(links, 'import()', newDeadline());
   const replies = await Promise.all(all.map((_, shard) => callShard(links, shard, newDeadline(), '$beginImport')));
   return replies.map((reply, shard) => new ImportStream(target, shard, accepted(shard, reply)));
 }

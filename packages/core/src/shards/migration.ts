@@ -89,7 +89,7 @@ export class ShardMigration {
     }
   }
 
-  warnings({ migration, attempts }: Summary): HealthIssue[] {
+  warnings({ migration }: Summary): HealthIssue[] {
     const { attempt } = this.log.registry().migrations;
 
     const waiting = (version: number, reason: string): HealthIssue[] => [
@@ -103,10 +103,10 @@ export class ShardMigration {
     const { version, isAgreed } = migration;
     if (version === 0) return [];
     if (!isAgreed) return waiting(version, 'Deploy it to every shard, and check status().release on each');
-
-    const condition =
-      attempts === undefined ? 'the release of all locks' : 'all shards must be reachable and not paused';
-    return waiting(version, `It needs its activation, and ${condition}. ${ACTIVATION_REMEDY}`);
+    return waiting(
+      version,
+      `It needs its activation, and all shards must be reachable and not paused. ${ACTIVATION_REMEDY}`,
+    );
   }
 
   private obstacleOf({ round, vote }: Attempt): string {

@@ -3,7 +3,7 @@ import { originOf } from '../replicated/shards/origins.js';
 import { areConsistent } from '../replicated/shards/restore-check.js';
 import type { Summary } from '../replicated/shards/summary.js';
 import type { Deadline } from '../service/deadline.js';
-import { callShard, ignoreLowerLevel, type Links, readSummaries, readSummary, shardNumbers } from './links.js';
+import { callShard, type Links, readSummaries, readSummary, shardNumbers } from './links.js';
 
 const differingFrom = (shard: number, all: readonly Summary[]): number[] =>
   all.filter((other) => !areConsistent(all[shard]!, other)).map(({ status }) => status.shard);
@@ -13,7 +13,7 @@ export async function openIfConsistent(links: Links, shard: number, deadline: De
   const all = await readSummaries(links, deadline);
   const differing = differingFrom(shard, all);
   if (differing.length === 0) {
-    await exchangeOrigins(links, shard, deadline).catch(ignoreLowerLevel);
+    await exchangeOrigins(links, shard, deadline);
   } else {
     if (String(differing) === String(all[shard]!.inconsistentWith)) return;
     // One round may read a shard before it has an origin, and another after it has recorded that origin.
@@ -30,10 +30,10 @@ async function exchangeOrigins(links: Links, shard: number, deadline: Deadline):
     await callShard(links, shard, deadline, '$recordOrigins', [[other, theirs]]);
   };
   const others = shardNumbers(links.shardCount).filter((other) => other !== shard);
-  await Promise.all(others.map((other) => exchangeWith(other).catch(ignoreLowerLevel)));
+  await Promise.all(others.map(exchangeWith));
 }
 
-/** Records an origin that was not exchanged, because a shard was already open when it reached format level 5. */
+/** Records an origin that was not exchanged, because the shard was opened below format level 5. */
 export async function learnOrigin(links: Links, shard: number, other: number, deadline: Deadline): Promise<void> {
   if (other === shard) {
     await callShard(links, shard, deadline, '$recordOrigins', []);

@@ -126,13 +126,11 @@ describe('checksums', () => {
 });
 
 test.each([
-  [0, 3, 5_000],
-  [1_000, 3, 200_000],
-  [1_000, 2, 600_000],
-  [5_000, 2, 1_000_000],
-  [1e6, 3, 3_600_000],
-])('a check of %i ms at format level %i is repeated after %i ms', (costMs, level, intervalMs) => {
-  expect(defaultCheckIntervalMs(costMs, level)).toBe(intervalMs);
+  [0, 5_000],
+  [1_000, 200_000],
+  [1e6, 3_600_000],
+])('a check of %i ms is repeated after %i ms', (costMs, intervalMs) => {
+  expect(defaultCheckIntervalMs(costMs)).toBe(intervalMs);
 });
 
 describe('a property of a Map or Set', () => {

@@ -2,12 +2,7 @@
 import { openMemory } from '@dsys/wal';
 import { expect, test, vi } from 'vitest';
 import { EMPTY_REGISTRY } from '../../src/replicated/registry.js';
-import {
-  type DiskRecord,
-  readRecord,
-  writeDowngradeGuard,
-  writeRecord,
-} from '../../src/service/cluster/disk-record.js';
+import { type DiskRecord, readRecord, writeRecord } from '../../src/service/cluster/disk-record.js';
 import { Quarantine } from '../../src/service/divergence/quarantine.js';
 import { Repair } from '../../src/service/divergence/repair.js';
 import { manualTime } from './fakes.js';
@@ -25,18 +20,23 @@ const RECORD: DiskRecord = {
   peers: [],
 };
 
-test.each([
-  ['record', 'write', writeRecord],
-  ['record', 'finish', writeRecord],
-  ['downgrade guard', 'write', writeDowngradeGuard],
-  ['downgrade guard', 'finish', writeDowngradeGuard],
-] as const)('if the new %s fails to %s, the call rejects and only the old record remains', async (_, step, write) => {
+test.each(['write', 'finish'])(
+  'if the new record fails to %s, the call rejects and the old one remains',
+  async (step) => {
+    const { snapshots } = openMemory();
+    await writeRecord(snapshots, RECORD);
+    const create = snapshots.create.bind(snapshots);
+    snapshots.create = async (name) => Object.assign(await create(name), { [step]: () => Promise.reject(FAILURE) });
+    await expect(writeRecord(snapshots, { ...RECORD, incarnation: 2 })).rejects.toBe(FAILURE);
+    expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 1]);
+  },
+);
+
+test('the downgrade guard of an earlier release is not taken for the latest record, and stays', async () => {
   const { snapshots } = openMemory();
+  await (await snapshots.create('service-identity.Infinity')).finish();
   await writeRecord(snapshots, RECORD);
-  const create = snapshots.create.bind(snapshots);
-  snapshots.create = async (name) => Object.assign(await create(name), { [step]: () => Promise.reject(FAILURE) });
-  await expect(write(snapshots, { ...RECORD, incarnation: 2 })).rejects.toBe(FAILURE);
-  expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 1]);
+  expect([await readRecord(snapshots), (await snapshots.list()).length]).toEqual([RECORD, 2]);
 });
 
 test('a failed read of the record is not reported as damage', async () => {

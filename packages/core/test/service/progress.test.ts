@@ -40,14 +40,14 @@ test('the wait for the dry run of a slow member doubles after each timeout, four
   expect(waitsSeconds).toEqual([3, 6, 12, 24, 48, 48, 3]);
 });
 
-test('a member that has not applied format level 2 yet catches up before it resets the clock', async () => {
-  const machine = { formatLevel: 1, now: 7, registry: { clockEpoch: 0 } };
+test('a member catches up before it resets the clock', async () => {
+  const machine = { now: 0, registry: { clockEpoch: 0 } };
   const context = {
     runner: {},
     machine,
     async barrier() {
       await manualTime().advance();
-      machine.formatLevel = 2;
+      machine.now = 7;
     },
     system: async () => void machine.registry.clockEpoch++,
   };

@@ -67,13 +67,6 @@ test('an import sends no batch after one that failed, so that a second attempt c
   expect(await finish(importPages(target, pages, {}))).toEqual({ keys: 2, skippedKeys: 0 });
 });
 
-test('an import closes no shard if one is below format level 5', async () => {
-  const { shards, target, fail, finish } = threeShards();
-  fail('$recordOrigins 2', 'unsupported-command');
-  await expect(finish(importPages(target, [], {}))).rejects.toThrow('import() needs format level 5');
-  expect(shards.map(({ state }) => state.imported)).toEqual([undefined, undefined, undefined]);
-});
-
 test('an import closes no shard if expectedKeys is invalid', async () => {
   const { shards, target, finish } = threeShards();
   await expect(finish(importPages(target, [], { expectedKeys: -1 }))).rejects.toThrow(/^expectedKeys must be/);

@@ -22,7 +22,7 @@ export type Stream = Pick<ChangeStream, 'next' | 'close'>;
 
 /** The part of a backend that a namespace uses. */
 export interface Backend extends Pick<KvBackend, 'renewLease'> {
-  hasAtomicTtl(): boolean;
+  readonly hasAtomicTtl: boolean;
   newLeaseId(): bigint | undefined;
   execute<R extends KvRequest>(request: R, options?: ExecuteOptions): Promise<ResponseTo<R>>;
   grantLease(ttlSeconds: number, id: bigint, options?: GrantOptions): ReturnType<KvBackend['grantLease']>;

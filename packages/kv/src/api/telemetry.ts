@@ -102,7 +102,7 @@ function recorded<T>(calls: shared.CallMetrics, method: string, sinceMs: number,
 export function measured(backend: KvBackend, calls: shared.CallMetrics, clock: Clock): Backend {
   const adapt: typeof withRealSignal = backend.acceptsLightSignals ? (options) => options : withRealSignal;
   return {
-    hasAtomicTtl: () => backend.hasAtomicTtl === true,
+    hasAtomicTtl: backend.hasAtomicTtl === true,
     newLeaseId: () => backend.newLeaseId?.(),
     execute: (request, options) => recorded(calls, request.type, clock.now(), backend.execute(request, adapt(options))),
     watch: (request, options) => calls.measure('watch', () => backend.watch(request, adapt(options))),

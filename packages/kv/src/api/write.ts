@@ -28,7 +28,7 @@ export function write<R extends KvRequest>(
   call?: ReadOptions,
   ttlSeconds?: number,
 ): Promise<ResponseTo<R>> {
-  const isOneStep = context.opening.size === 0 && (ttlSeconds === undefined || context.backend.hasAtomicTtl());
+  const isOneStep = context.opening.size === 0 && (ttlSeconds === undefined || context.backend.hasAtomicTtl);
   // A write does not overtake those that wait for their first step.
   if (isOneStep && context.multiStep.isEmpty) {
     return context.writes.add(sendWithTtl(context, request, call, ttlSeconds));
@@ -66,7 +66,7 @@ export function sendWithTtl<R extends KvRequest>(
   ttlSeconds: number | undefined,
 ): Promise<ResponseTo<R>> {
   if (ttlSeconds === undefined) return send(context, request, call);
-  if (context.backend.hasAtomicTtl()) return send(context, request, { ...call, ttlSeconds });
+  if (context.backend.hasAtomicTtl) return send(context, request, { ...call, ttlSeconds });
   return grantAndWrite(context, request, ttlSeconds, call);
 }
 

@@ -1,10 +1,8 @@
 /** The store's byte-level API on a running member. Writes go through the log, and reads through a read barrier. */
-import { assert } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, PriorityOptions } from '../backend.js';
-import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
 import type {
   KvRequest,
@@ -15,10 +13,10 @@ import type {
   ResponseTo,
   WatchRequest,
 } from '../model.js';
-import { type NewLease, VERSION_3_FORMAT_LEVEL } from '../store/commands.js';
+import type { NewLease } from '../store/commands.js';
 import { lookUp } from '../store/range.js';
 import { hashOf } from '../store/snapshot.js';
-import { isLargeTxn, isReadOnly, MAX_TXN_OPERATIONS } from '../store/validation.js';
+import { isReadOnly } from '../store/validation.js';
 import { withLease } from '../with-lease.js';
 import type { LeaseRequests } from './leases/lease-requests.js';
 import type { LocalBackend, StoreHash, StoreStatus } from './local-backend.js';
@@ -41,12 +39,10 @@ export interface BackendParts {
 
 /** etcd's limit. */
 const MAX_TTL_SECONDS = 9_000_000_000;
-const LARGE_TXN_FORMAT_LEVEL = 3;
-const LEVEL_WAIT_MS = 3_000;
-const LEVEL_POLL_MS = 50;
 
 export class EmbeddedBackend implements LocalBackend {
   readonly acceptsLightSignals = true;
+  readonly hasAtomicTtl = true;
   private readonly parts: BackendParts;
   private readonly reader: Reader;
 
@@ -61,10 +57,6 @@ export class EmbeddedBackend implements LocalBackend {
 
   get isStalled(): boolean {
     return this.parts.replica.stall.isStalled;
-  }
-
-  get hasAtomicTtl(): boolean {
-    return this.parts.replica.machine.formatLevel >= VERSION_3_FORMAT_LEVEL;
   }
 
   execute<R extends KvRequest>(request: R, options: ExecuteOptions = {}): Promise<ResponseTo<R>> {
@@ -118,7 +110,7 @@ export class EmbeddedBackend implements LocalBackend {
 
   async grantLease(ttlSeconds: number, id: bigint, options: GrantOptions = {}): Promise<NewLease> {
     const lease = this.newLease(ttlSeconds, id);
-    const type = options.isImplicit && this.hasAtomicTtl ? 'implicit-grant' : 'grant';
+    const type = options.isImplicit ? 'implicit-grant' : 'grant';
     await this.parts.proposer.submit(
       { type, ...lease, quotaBytes: this.parts.settings.quotaBytes },
       this.deadline(options),
@@ -218,14 +210,9 @@ export class EmbeddedBackend implements LocalBackend {
     deadline: shared.Deadline,
     options: ExecuteOptions,
   ): Promise<KvResponse> {
-    const { proposer, replica } = this.parts;
-    if (replica.machine.formatLevel < LARGE_TXN_FORMAT_LEVEL && isLargeTxn(request)) {
-      return this.waitForLargeTxns(deadline).then(() => this.write(request, byteCount, deadline, options));
-    }
     const lease = options.ttlSeconds === undefined ? null : this.newLease(options.ttlSeconds, 0n);
-    assert(lease === null || this.hasAtomicTtl, 'a command is written only at its format level');
     const write = { tag: 0, lease, request: lease === null ? request : withLease(request, lease.id) };
-    return proposer.write(write, byteCount, deadline, options);
+    return this.parts.proposer.write(write, byteCount, deadline, options);
   }
 
   private newLease(seconds: number, given: bigint): NewLease {
@@ -233,22 +220,6 @@ export class EmbeddedBackend implements LocalBackend {
     const ttlSeconds = Math.max(1, checkInteger('ttlSeconds', seconds, Number.MIN_SAFE_INTEGER));
     checkLeaseId(given);
     return { id: given || this.newLeaseId(), ttlSeconds };
-  }
-
-  /** A new cluster raises its format level just after it starts, so this waits a moment before it throws. */
-  private async waitForLargeTxns(deadline: shared.Deadline): Promise<void> {
-    const { replica } = this.parts;
-    const untilMs = replica.clock.now() + LEVEL_WAIT_MS;
-    while (replica.machine.formatLevel < LARGE_TXN_FORMAT_LEVEL) {
-      if (replica.clock.now() >= untilMs) {
-        throw new KvError(
-          'too-many-operations',
-          `A transaction with more than ${MAX_TXN_OPERATIONS} operations requires format level ${LARGE_TXN_FORMAT_LEVEL}, but the cluster is at level ${replica.machine.formatLevel}. Upgrade all members, and remove maxFormatLevel.`,
-        );
-      }
-      await shared.pause(replica.clock, LEVEL_POLL_MS, replica.signal);
-      await replica.barrier(deadline);
-    }
   }
 
   private deadline({ timeoutMs, signal }: CallOptions): shared.Deadline {

@@ -73,7 +73,6 @@ export function startEmbedded(
     const timers = new LeaseTimers({
       clock,
       store: () => local.store,
-      formatLevel: () => replica.machine.formatLevel,
       leadingTerm,
       sync: async () => (await replica.sync()) && isAdopted(backend, replica),
       tryCommand,

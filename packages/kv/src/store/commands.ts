@@ -14,9 +14,6 @@ export const MAX_METADATA_ITEMS = 1_024;
 export const MAX_EXPIRED_LEASES = 256;
 export const MAX_CHECKPOINTED_LEASES = 4_096;
 
-/** The format level at which all members can apply the commands of version 3. */
-export const VERSION_3_FORMAT_LEVEL = 5;
-
 export type Command = Version1Command | Version2Command | Version3Command;
 
 type Version1Command =

@@ -121,7 +121,6 @@ test('a write that can never fit neither compacts the history nor makes the stor
 });
 
 test('concurrent writes share a log entry, keep their order, and fail separately', async () => {
-  // In real time, the entry that raises the format level could fall among the counted ones.
   const { leader: kv, finish } = await virtualCluster();
   const before = kv.status().appliedIndex;
   const writes = [kv.put('key', '1'), kv.put('key', '2', { lease: 7n }), kv.put('key', '3', { timeoutMs: 60_000 })];

@@ -3,36 +3,29 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connectKv } from '../../src/etcd-client.js';
 import { serveEtcd } from '../../src/etcd-server.js';
 import { openKv } from '../../src/index.js';
-import { eventually } from '../etcd/server/harness.js';
 import { virtualCluster } from '../virtual-cluster.js';
 
 const DAY = { ttlSeconds: 86_400 };
 /** It has room for 100 leases, of which one may be emptied. */
 const quotaBytes = 25_600;
 
-async function atLevel(maxFormatLevel: number) {
-  const world = await virtualCluster({ maxFormatLevel, quotaBytes });
-  await world.until(() => world.a.status().formatLevel.active === maxFormatLevel);
-  return world;
-}
-
 test('overwrites with a TTL do not fill the store', async () => {
-  const { a, finish } = await atLevel(5);
+  const { a, finish } = await virtualCluster({ quotaBytes });
   for (let round = 0; round < 10; round++)
     await finish(Promise.all(Array.from({ length: 30 }, () => a.put('k', '', DAY))));
   expect(a.status().leases).toBe(2);
 });
 
 test('writes with and without a TTL keep their order', async () => {
-  const { a, finish } = await atLevel(5);
+  const { a, finish } = await virtualCluster({ quotaBytes });
   const options = [{}, DAY, {}, { ...DAY, previous: true }, {}];
   const results = await finish(Promise.all(options.map((each, i) => a.put('k', `${i}`, each))));
   expect(results.map(({ revision }) => revision - results[0]!.revision)).toEqual([0, 1, 2, 3, 4]);
   expect(results[3]!.previous).toMatchObject({ lease: 0n });
 });
 
-test.each([4, 5])('every kind of write expires at format level %i, and a conflict leaves no lease', async (level) => {
-  const { a, finish, elapse } = await atLevel(level);
+test('every kind of write expires, and a conflict leaves no lease', async () => {
+  const { a, finish, elapse } = await virtualCluster({ quotaBytes });
   const [kv, ttl] = [a.namespace('n/'), { ttlSeconds: 2 }];
   await finish(Promise.all([kv.put('a', '', ttl), kv.increment('b', 1, ttl), kv.compareAndSet('c', null, '', ttl)]));
   expect(await finish(kv.compareAndSet('c', null, '', DAY))).toBe(false);
@@ -40,7 +33,6 @@ test.each([4, 5])('every kind of write expires at format level %i, and a conflic
   expect([await finish(kv.count({ prefix: '' })), a.status().leases]).toEqual([3, 3]);
   await elapse(1_000);
   expect([await finish(kv.count({ prefix: '' })), a.status().leases]).toEqual([0, 0]);
-  expect(a.backend.parts.local.store.needsVersion3).toBe(level === 5);
 });
 
 test("a remote client's emptied leases end too, unless it has granted them explicitly", async () => {
@@ -49,7 +41,6 @@ test("a remote client's emptied leases end too, unless it has granted them expli
   const { url } = await serveEtcd(member, { listen: '127.0.0.1:0' });
   const client = await connectKv({ endpoints: [url] });
   onTestFinished(() => client.close());
-  await eventually(() => member.status().formatLevel.active).toBeGreaterThanOrEqual(5);
   await client.put('k', '', { lease: await client.lease(DAY) });
   for (let i = 0; i < 5; i++) await client.put('k', '', DAY);
   expect(member.status().leases).toBe(3);

@@ -35,16 +35,8 @@ test('members with a lower maxTxnOperations apply and replay a large transaction
   expect(await finish(lowered.backend.hash())).toEqual(await finish(leader.backend.hash()));
 });
 
-test('a large transaction is refused while another member holds the format level back', async () => {
-  const { cluster, a, finish } = await virtualCluster({ maxFormatLevel: 2 });
-  const raised = await finish(cluster.restart(a.id, { maxTxnOperations: 300, maxFormatLevel: 3 }));
-  await expect(finish(raised.backend.execute(puts(129)))).rejects.toThrow('the cluster is at level 2');
-  await finish(raised.backend.execute(puts(128)));
-  expect(await finish(raised.count({ prefix: 'key' }))).toBe(128);
-});
-
-test('a cluster that is held at format level 3 accepts a large transaction', async () => {
-  const { a, finish } = await virtualCluster({ maxTxnOperations: 300, maxFormatLevel: 3 });
+test('a cluster accepts a large transaction as soon as it has started', async () => {
+  const { a, finish } = await virtualCluster({ maxTxnOperations: 300 });
   await finish(a.backend.execute(puts(300)));
   expect(await finish(a.count({ prefix: 'key' }))).toBe(300);
 });

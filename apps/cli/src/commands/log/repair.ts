@@ -32,7 +32,7 @@ export const repairCommandOf = (family: LogFamily, name: string = family.name): 
   description:
     'Shows which members have the same state. With --from, every member that differs from the named one keeps its state in a ' +
     'file, and copies the state of that member. Run the same code on all members first. Answers that wrong members have ' +
-    'given are not undone. It requires the admin API and format level 6. For a shard, pass the URLs of its members.',
+    'given are not undone. It requires the admin API. For a shard, pass the URLs of its members.',
   options: [
     new Option('--from <id>', 'the member whose state is correct'),
     new Option('--cancel', 'end the repair that is in progress').conflicts('from'),

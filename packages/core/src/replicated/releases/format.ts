@@ -6,8 +6,6 @@ import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.js';
 
 /** The format level from which releases are activated through the log. */
 export const RELEASES_LEVEL = 3;
-/** The format level from which an activation records the paths of the release's `state`. */
-export const PATHS_LEVEL = 6;
 export const MAX_PATHS = 1_000;
 
 /** One function of a definition. A query has only version 1. */

@@ -33,7 +33,7 @@ export class Migrator {
   }
 
   /** Migrates a copy of the state, or of a shard's values. Only a shard's migration runs in time slices. */
-  async migrateCopy(from: number, to: number, context?: MigrationContext): Promise<unknown> {
+  async migrateCopy(from: number, to: number, context: MigrationContext): Promise<unknown> {
     const { handlers, serializer, state } = this.runner;
     const migrate = (copy: unknown): unknown => migrated(handlers, copy, from, to, context);
     if (handlers.shard === undefined) return migrate(await serializer.copy(state));

@@ -5,12 +5,12 @@
  *     serving ──► diverged or overruled ──state replaced──► replaced ──agreed──► confirmed ──snapshot──► serving
  *        └──────► disputed or unverified ──────────agreed, or chosen as the donor────┘
  *
- * Guarantee: from format level 5, a member of a typed service that has applied the reports of a majority with another
- * checksum answers nothing from that state. The verdict is part of applying the last report, and so precedes all later
- * results. A marker carries it across restarts, and is removed only once a snapshot of the confirmed state is durable. Until
+ * Guarantee: a member of a typed service that has applied the reports of a majority with another checksum answers
+ * nothing from that state. The verdict is part of applying the last report, and so precedes all later results. A
+ * marker carries it across restarts, and is removed only once a snapshot of the confirmed state is durable. Until
  * the marker is durable, the member takes no snapshot, and the replay of its own report repeats the verdict.
  *
- * Guarantee: from level 6, a repair replaces a state only if the operator has chosen another, or if the log proves it wrong
+ * Guarantee: a repair replaces a state only if the operator has chosen another, or if the log proves it wrong
  * without the report of a copy. A suspect state has no vote, so it cannot help to outvote a correct member.
  */
 import type { NodeId } from '@dsys/transport';
@@ -31,7 +31,7 @@ import { Provenance } from './provenance.js';
 import { EDITED, exclusionRemedy } from './remedies.js';
 import { keepState } from './replaced-state.js';
 
-/** The format level from which a diverged member is excluded. */
+/** The format level from which the reports in a log can exclude a member. */
 export const EXCLUSION_LEVEL = 5;
 
 export type Stage =
@@ -58,9 +58,12 @@ export interface QuarantineContext extends Pick<LogAccess, 'registry'> {
   readonly settings: Pick<Settings, 'allowReplayMismatch' | 'log' | 'stateCheck'>;
 }
 
-interface LogPosition {
+interface OwnCheck {
   readonly index: number;
+  /** It is below the floor if the check is from an old log. */
   readonly formatLevel: number;
+  /** The checksum is null if the state could not be serialized. */
+  readonly checksums: readonly (string | null)[];
 }
 
 export class Quarantine {
@@ -75,9 +78,9 @@ export class Quarantine {
   private readonly incarnation: number;
   private readonly outvoted: Marker;
   private readonly disputed: Marker;
-  /** The latest check that this process has computed. The checksum is null if the state could not be serialized. */
-  private own: (LogPosition & { readonly checksums: readonly (string | null)[] }) | null = null;
-  private replacement: (LogPosition & { readonly release: string }) | null = null;
+  /** The latest check that this process has computed. */
+  private own: OwnCheck | null = null;
+  private replacement: { readonly index: number; readonly release: string } | null = null;
   /** Creates the error with which an unverified member stops. */
   private replayError: (() => Error) | null = null;
   /** Says where the latest replaced state is. */
@@ -237,8 +240,7 @@ export class Quarantine {
   }
 
   onReplaced(index: number): void {
-    const registry = this.context.registry();
-    this.replacement = { index, formatLevel: registry.formatLevel, release: activeReleaseIn(registry) };
+    this.replacement = { index, release: activeReleaseIn(this.context.registry()) };
     this.own = null;
     this.stage = 'replaced';
     this.provenance.markCopied(index).catch(() => undefined); // The repair retries it.
@@ -283,13 +285,13 @@ export class Quarantine {
   }
 
   /**
-   * A process is repaired only once, unless a new format level has changed the checksums, or the operator asks again. An
-   * operator's repair also gets another attempt after each activation, which may have corrected the cause.
+   * A process is repaired only once, unless the operator asks again. An operator's repair also gets another attempt
+   * after each activation, which may have corrected the cause.
    */
   private get isReplacementSpent(): boolean {
     const { replacement } = this;
     const registry = this.context.registry();
-    if (replacement?.formatLevel !== registry.formatLevel) return false;
+    if (replacement === null) return false;
     const repair = repairAwaiting(registry, this.context.id);
     return repair === null || (replacement.index >= repair.index && replacement.release === activeReleaseIn(registry));
   }

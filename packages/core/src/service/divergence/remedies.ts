@@ -2,15 +2,13 @@
 
 import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { Checksum, Registry } from '../../replicated/registry.js';
-import { openRepair, REPAIR_LEVEL } from '../../replicated/repairs.js';
+import { openRepair } from '../../replicated/repairs.js';
 import type { Stage } from './quarantine.js';
 
 export const EDITED =
   'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies.';
 export const CORRECTION =
   'If a command uses Date.now() or Math.random(), deploy a new version that uses this.now or this.random(), as in commands: { name: [old, corrected] }.';
-export const RAISE_LEVEL = 'upgrade the library on all members, and remove the maxFormatLevel option';
-export const STORED_CONSTANT: string = `Below format level ${REPAIR_LEVEL}, a command that stores a large constant has this effect too. So if the code is correct, ${RAISE_LEVEL}.`;
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
 
 /**
@@ -18,24 +16,19 @@ export const CANCEL = 'call cancelRepair(), or run the repair command with --can
  *
  * @param family - The CLI's command family, such as `raft`.
  */
-export function chooseState(formatLevel: number, family: string): string {
-  const repair = `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
-  return formatLevel >= REPAIR_LEVEL ? repair : `${RAISE_LEVEL}. Then ${repair}`;
-}
+export const chooseState = (family: string): string =>
+  `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
 
 /** Says what an excluded member waits for. */
 export function exclusionRemedy(stage: Stage, registry: Registry, family: string): string {
   const repair = openRepair(registry);
-  // A member that has not restored its snapshot yet does not know the format level.
-  const formatLevel = registry.clusterId === '' ? REPAIR_LEVEL : registry.formatLevel;
-  const choice = chooseState(formatLevel, family);
-  const constants = formatLevel < REPAIR_LEVEL ? ` ${STORED_CONSTANT}` : '';
+  const choice = chooseState(family);
   if (stage === 'halted') {
     const next = repair === null ? `Then ${choice}.` : 'The repair continues once all members have that version.';
     return (
       'It had already been repaired, so it stays excluded. Restart it with the same code as the other members. ' +
       'If it has that code, a command is not deterministic: deploy a new version of it. ' +
-      `${next}${constants} See the guide "Divergence and repair".`
+      `${next} See the guide "Divergence and repair".`
     );
   }
   if (repair !== null) return `It serves again once it has the state of ${repair.from}, which an operator has chosen.`;
@@ -43,7 +36,7 @@ export function exclusionRemedy(stage: Stage, registry: Registry, family: string
     return `It keeps its state, because the members that differ may have copied a wrong one. Run the same code on all members, and ${choice}.`;
   }
   if (stage === 'unverified') {
-    return `If a command was edited, restart it with the previous code.${constants || ` Otherwise, ${choice}.`}`;
+    return `If a command was edited, restart it with the previous code. Otherwise, ${choice}.`;
   }
   return `It serves again once it has copied the state of the other members, and a majority agrees with it. If that does not happen, ${choice}.`;
 }

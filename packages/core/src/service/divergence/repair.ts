@@ -6,7 +6,7 @@ import type { NodeId } from '@dsys/transport';
 import { TimeSlicer } from '../../driver/time/yield.js';
 import { messageOf } from '../../replicated/errors.js';
 import type { Checksum } from '../../replicated/registry.js';
-import { type ChosenRepair, isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.js';
+import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../../replicated/repairs.js';
 import { deadlineIn, pause, withSignal } from '../deadline.js';
 import type { LogAccess } from '../member/log-access.js';
 import { durableSnapshot, type SnapshotContext } from '../member/snapshots.js';
@@ -102,9 +102,7 @@ export class Repair {
     if (quarantine.isIn('diverged', 'halted', 'overruled')) return false;
     if (quarantine.lacksChosenState) return isDonorReady(registry().repair!);
     if (quarantine.stage === 'replaced') return true;
-    return (
-      quarantine.isIn('disputed', 'unverified') && registry().formatLevel >= REPAIR_LEVEL && !quarantine.hasVerdict
-    );
+    return quarantine.isIn('disputed', 'unverified') && !quarantine.hasVerdict;
   }
 
   private async replace(): Promise<void> {

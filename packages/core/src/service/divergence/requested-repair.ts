@@ -7,13 +7,13 @@ import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
 import { NotApplied, OutcomeUnknown } from '../../replicated/errors.js';
 import type { Registry, Standing } from '../../replicated/registry.js';
-import { openRepair, REPAIR_LEVEL } from '../../replicated/repairs.js';
+import { openRepair } from '../../replicated/repairs.js';
 import { type Deadline, interrupted, interruptionOf, pause } from '../deadline.js';
 import type { LogAccess } from '../member/log-access.js';
 import { checkCallOptions, deadlineOf, type Settings } from '../options.js';
 import { configuredMembers, type ServiceNode } from '../protocol.js';
 import type { RepairOptions, RepairStatus, ServiceCallOptions } from '../types.js';
-import { CANCEL, RAISE_LEVEL, repairWarnings } from './remedies.js';
+import { CANCEL, repairWarnings } from './remedies.js';
 
 /** The parts of a member that the requests use. */
 export interface RepairRequestContext extends Pick<LogAccess, 'registry' | 'system'> {
@@ -127,18 +127,13 @@ export class RepairRequests {
     if (repair !== null) await this.context.system({ type: 'cancelRepair', repairIndex: repair.index }, deadline);
   }
 
-  /** Brings the registry up to date, and throws unless the cluster supports repairs. */
+  /** Brings the registry up to date, and throws unless the service supports repairs. */
   private async prepare(deadline: Deadline): Promise<void> {
     const { context } = this;
     if (!context.hasStateChecks) throw rejected('A repair requires the commands option.');
     do {
       await this.wait(deadline);
     } while (!(await context.syncUntil(deadline)));
-    const { formatLevel } = context.registry();
-    if (formatLevel >= REPAIR_LEVEL) return;
-    throw rejected(
-      `A repair requires format level ${REPAIR_LEVEL}, but the cluster is at level ${formatLevel}. First ${RAISE_LEVEL}. The level rises a few seconds after all of them run.`,
-    );
   }
 
   /** Waits for these members' reports of a new check. If later checks replace it, the most complete one counts. */

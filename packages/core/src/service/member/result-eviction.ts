@@ -2,7 +2,7 @@
  * Bounds the bytes of the results that the session table caches for retries. A caller acknowledges results with its next
  * command, so one that is idle or has crashed would leave them in memory and in snapshots until its session expires.
  *
- * The leader acknowledges them in the caller's place, with a keep-alive, which every format level has.
+ * The leader acknowledges them in the caller's place, with a keep-alive.
  *
  * Guarantee: no command runs twice. The keep-alive raises the session's `firstUnanswered` above the dropped results, and the
  * table never applies a command below that number. The caller reports such a retry as `OutcomeUnknown`.

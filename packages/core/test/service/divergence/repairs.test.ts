@@ -14,7 +14,6 @@ import { withGuardedSnapshots } from '../../../src/service/divergence/files.js';
 import { verdictOn } from '../../../src/service/divergence/majority.js';
 import { Marker } from '../../../src/service/divergence/marker.js';
 import { Quarantine } from '../../../src/service/divergence/quarantine.js';
-import { exclusionRemedy } from '../../../src/service/divergence/remedies.js';
 import { Repair } from '../../../src/service/divergence/repair.js';
 import { manualTime, peers, registryOf } from '../fakes.js';
 
@@ -56,15 +55,6 @@ test.each([
   ['a b a', repairOf('n2', 'n4'), 'agreed'],
 ])('with the reports "%s" and the repair %j, the verdict is %s', (reports, repair, expected) => {
   expect(verdictOn('n1', ['a'], { ...BASE, checksums: reportsOf(reports), repair }, node as never)).toBe(expected);
-});
-
-test.each([
-  ['halted', { formatLevel: 5 }, true],
-  ['halted', {}, false],
-  ['diverged', { formatLevel: 5 }, true],
-  ['disputed', { formatLevel: 1, clusterId: '' }, false],
-] as const)('the remedy for a %s member with %j includes raising the level: %s', (stage, fields, expected) => {
-  expect(exclusionRemedy(stage, { ...BASE, ...fields }, 'raft').includes('maxFormatLevel')).toBe(expected);
 });
 
 describe('the registry', () => {
@@ -231,13 +221,11 @@ describe('the quarantine', () => {
 
   test.each([
     [{}, 'halted', false],
-    [{ formatLevel: 6 }, 'diverged', true],
     [{ repair: repairOf('n2', 'n1', 22) }, 'diverged', true],
     [{ repair: repairOf('n2', 'n1 n2', 22) }, 'diverged', false],
     [{ repair: repairOf('n2', 'n1', 21) }, 'halted', false],
   ])('leaves a halted member, after the change %j, %s and ready to copy: %s', (fields, stage, mayReplace) => {
     const { quarantine, change, check } = memberWith();
-    change({ formatLevel: 5 });
     quarantine.onReplaced(21);
     expect([check('a b b'), change(fields), quarantine.mayReplace]).toEqual(['halted', stage, mayReplace]);
   });
@@ -361,17 +349,12 @@ describe('an attempt to repair', () => {
   );
 
   test.each([
-    [5, 'a? b -', ''],
-    [6, 'a? b -', 'check'],
-    [6, 'a? b b*', ''],
-  ])(
-    'an unverified member at level %i with the reports "%s" takes the steps "%s"',
-    async (formatLevel, reports, steps) => {
-      const member = memberWith();
-      member.quarantine.markUnverified(20, '', vi.fn());
-      member.change({ formatLevel });
-      member.check(reports);
-      expect(await attempt(member)).toBe(steps);
-    },
-  );
+    ['a? b -', 'check'],
+    ['a? b b*', ''],
+  ])('an unverified member with the reports "%s" takes the steps "%s"', async (reports, steps) => {
+    const member = memberWith();
+    member.quarantine.markUnverified(20, '', vi.fn());
+    member.check(reports);
+    expect(await attempt(member)).toBe(steps);
+  });
 });

@@ -38,7 +38,8 @@ function replicaWith(own = 'a') {
     events: { emit: vi.fn() },
     registry: () => machine.registry,
     trySystem: vi.fn(
-      async (command: SystemCommand) => commands.push(command.type === 'report' ? command.checksum : command.type) > 0,
+      async (command: SystemCommand) =>
+        commands.push(command.type === 'reportWithStanding' ? command.checksum : command.type) > 0,
     ),
     /** Sets the reports of a check, one letter each. */
     reported(letters: string, checkIndex = 5) {
@@ -95,7 +96,7 @@ describe('a state check', () => {
     [[10_000, 10_000, 1], true],
   ])('after checks of %j ms, starts within the shortest default interval: %s', async (durations, isStarted) => {
     const replica = { ...replicaWith(), settings: { log() {} } };
-    Object.assign(replica.machine, { formatLevel: 6, commandIndex: 6 });
+    Object.assign(replica.machine, { commandIndex: 6 });
     const check = new StateCheck(replica as never);
     for (const ms of durations) await Promise.all([check.onCheck(5), replica.clock.stall(ms)]);
     replica.clock.stall(5_000);
@@ -103,77 +104,41 @@ describe('a state check', () => {
     expect(replica.commands.includes('check')).toBe(isStarted);
   });
 
-  test.each([
-    ['a', '', 5, 'a'],
-    ['ab', '', 5, ''],
-    ['ab', 'b', 6, ''],
-    ['ab', 'b', 5, 'b'],
-    ['ab', 'c', 5, 'a'],
-  ])(
-    'with the checksums "%s" and the reports "%s" of index %i reports "%s" once, after a failed attempt',
-    async (own, reports, index, expected) => {
-      const replica = replicaWith(own);
-      const check = new StateCheck(replica as never);
-      replica.reported(reports, index);
-      replica.trySystem.mockResolvedValueOnce(false);
-      await check.onCheck(5);
-      for (let i = 0; i < 3; i++) await check.tick();
-      expect(replica.commands.join()).toBe(expected);
-    },
-  );
+  test.each(['a', ''])('with the checksum "%s" reports that once, after a failed attempt', async (own) => {
+    const replica = replicaWith(own);
+    const check = new StateCheck(replica as never);
+    replica.trySystem.mockResolvedValueOnce(false);
+    await check.onCheck(5);
+    for (let i = 0; i < 3; i++) await check.tick();
+    expect(replica.commands.join()).toBe(own);
+  });
 
-  test.each([
-    [4, []],
-    [5, ['check']],
-  ])('at format level %i, a restarted follower that missed the latest check requests %j', async (level, expected) => {
+  test('is requested by a restarted follower that missed the latest one', async () => {
     const replica = { ...replicaWith(), leader: 'n2' };
-    replica.machine.formatLevel = level;
     const check = new StateCheck(replica as never, true);
     replica.clock.stall(100);
     await check.tick();
-    expect(replica.commands).toEqual(expected);
+    expect(replica.commands).toEqual(['check']);
   });
 
-  test.each([
-    [5, true],
-    [6, false],
-  ])('at format level %i, the remedy starts with raising the level: %s', async (formatLevel, expected) => {
+  test.each(['suspect', 'copy'])('reports the standing "%s" of the state', async (standing) => {
     const replica = replicaWith();
+    replica.quarantine.standing = standing;
     const check = new StateCheck(replica as never);
-    Object.assign(replica.machine, { formatLevel });
-    replica.reported('ab');
+    await check.onCheck(5);
     await check.tick();
-    expect(check.warnings()[0]!.detail.includes('remove the maxFormatLevel')).toBe(expected);
+    expect(replica.trySystem.mock.calls.flat()).toMatchObject([{ type: 'reportWithStanding', standing }]);
   });
-
-  test.each([
-    [5, 'suspect', []],
-    [5, 'copy', [{ type: 'report' }]],
-    [6, 'suspect', [{ type: 'reportWithStanding', standing: 'suspect' }]],
-  ])(
-    'at format level %i, a state with the standing "%s" is reported as %j',
-    async (formatLevel, standing, expected) => {
-      const replica = replicaWith();
-      replica.machine.formatLevel = formatLevel;
-      replica.quarantine.standing = standing;
-      const check = new StateCheck(replica as never);
-      await check.onCheck(5);
-      await check.tick();
-      expect(replica.trySystem.mock.calls.flat()).toMatchObject(expected);
-    },
-  );
 
   test.each([
     [{}, true],
-    [{ level: 4 }, false],
     [{ quarantine: { agreedAt: 5 } }, false],
     [{ leader: null }, false],
     [{ runner: null }, false],
     [{ runner: { serializer: { restoreMs: 2_000 } } }, false],
     [{ settings: { checkIntervalMs: 0 } }, false],
   ])('with %j is due in close(): %s', (changes, expected) => {
-    const replica = { ...replicaWith(), level: 5, ...changes };
-    replica.machine.formatLevel = replica.level;
+    const replica = { ...replicaWith(), ...changes };
     expect(new StateCheck(replica as never).isDueAtClose).toBe(expected);
   });
 
@@ -186,12 +151,12 @@ describe('a state check', () => {
   });
 
   test('announces a difference once, and warns until all active members agree', async () => {
-    const replica = replicaWith('ab');
+    const replica = replicaWith();
     const check = new StateCheck(replica as never);
     await check.onCheck(5);
     const warnings: number[] = [];
     for (const [reports, index] of [
-      ['ab', 5],
+      ['aa', 5],
       ['ab', 6],
       ['ab', 6],
       ['c', 7],
@@ -247,7 +212,7 @@ describe('a replay', () => {
 
   test.each([
     [4, null, /of the command\. To accept/],
-    [5, null, /large constant/],
+    [5, null, /^waits$/],
     [6, null, /while the repair waits/],
     [6, { from: 'm0', waitingFor: ['n1'] }, /^waits$/],
     [6, { from: 'm0', waitingFor: ['m1'] }, /^waits$/],

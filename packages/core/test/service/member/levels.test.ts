@@ -1,10 +1,9 @@
-/** The rounds in which the leader n1 raises the format level, and a restore that depends on them. */
-import { openMemory } from '@dsys/wal';
+/** The rounds in which the leader n1 raises the format level from the floor to 7, and the index of a restored cluster. */
 import { expect, test, vi } from 'vitest';
 import { refusal } from '../../../src/replicated/wire-format.js';
 import { LevelNegotiation } from '../../../src/service/member/level-negotiation.js';
 import { raiseRestoredIndex } from '../../../src/service/member/restored-index.js';
-import { peers, registryOf, type Script, scriptedNetwork, UNKNOWN_VERSION } from '../fakes.js';
+import { peers, registryOf, type Script, scriptedNetwork } from '../fakes.js';
 
 const record = {
   type: 'identity',
@@ -17,17 +16,17 @@ const record = {
   initialMembers: [],
   peers: [],
 } as const;
-const level = (announced: number, supported = 2) => ({ type: 'level', diskId: 'n2', announced, supported }) as const;
+const level = (announced: number, supported = 7) => ({ type: 'level', diskId: 'n2', announced, supported }) as const;
 
 /** `reply` is that of n2. */
 function leaderWith(
   reply: ReturnType<Script>,
-  { formatLevel = 1, isCommitted = true, ...changes }: Record<string, unknown> = {},
+  { formatLevel = 6, isCommitted = true, ...changes }: Record<string, unknown> = {},
 ) {
   const { sender, clock, sent } = scriptedNetwork(() => reply);
   const machine = { formatLevel };
-  const settings = { name: 'shop', maxFormatLevel: 2, log: vi.fn() };
-  const propose = vi.fn(async () => isCommitted && Object.assign(machine, { formatLevel: 2 }));
+  const settings = { name: 'shop', maxFormatLevel: 7, log: vi.fn() };
+  const propose = vi.fn(async () => isCommitted && Object.assign(machine, { formatLevel: 7 }));
   const node = { propose, status: () => ({ members: { voters: peers('n1', 'n2') } }) };
   const registry = () => registryOf({ n1: {}, n2: {} });
   const calls = { sync: async () => true, trySystem: vi.fn(async () => true) };
@@ -37,6 +36,7 @@ function leaderWith(
     clusterId: 'c',
     runner: {},
     signal: sender.signal,
+    sender,
     clock,
     machine,
     settings,
@@ -45,33 +45,62 @@ function leaderWith(
     ...calls,
     ...changes,
   };
-  const storage = openMemory();
-  const negotiation = () => new LevelNegotiation(replica as never, { ...sender, storage, record } as never);
-  return { ...replica, levels: negotiation(), negotiation, sent, propose, snapshots: storage.snapshots };
+  return { ...replica, levels: new LevelNegotiation(replica as never), sent, propose };
 }
 
 test.each([
-  ['raises the level', {}, [1, 1, 1, 0]],
-  ['reports no raise that did not commit', { isCommitted: false }, [1, 1, 0, 0]],
-  ['proposes nothing with an outdated registry', { sync: async () => false }, [1, 0, 0, 0]],
-  ['does nothing on a follower', { leader: 'n2' }, [0, 0, 0, 0]],
-  ['only guards the disk at the highest level', { formatLevel: 2 }, [0, 0, 0, 1]],
-])('a tick %s', async (_, changes, [requests, proposals, logs, files]) => {
-  const { levels, sent, propose, settings, snapshots } = leaderWith(level(2), changes);
+  ['raises the level', {}, [1, 1, 1]],
+  ['reports no raise that did not commit', { isCommitted: false }, [1, 1, 0]],
+  ['proposes nothing with an outdated registry', { sync: async () => false }, [1, 0, 0]],
+  ['does nothing on a follower', { leader: 'n2' }, [0, 0, 0]],
+  ['does nothing at the highest level', { formatLevel: 7 }, [0, 0, 0]],
+])('a tick %s', async (_, changes, [requests, proposals, logs]) => {
+  const { levels, sent, propose, settings } = leaderWith(level(7), changes);
   await levels.tick();
   expect(sent).toHaveLength(requests!);
   expect(propose).toHaveBeenCalledTimes(proposals!);
   expect(settings.log).toHaveBeenCalledTimes(logs!);
-  expect(await snapshots.list()).toHaveLength(files!);
+});
+
+test('the leader also asks a member that is only in the registry', async () => {
+  const { levels, sent } = leaderWith(level(7), { registry: () => registryOf({ n1: {}, n2: {}, n3: {} }) });
+  await levels.tick();
+  expect(sent).toHaveLength(2);
+});
+
+let epochs = 0;
+
+test.each([
+  ['an invited member', () => registryOf({ n1: {}, n2: { state: 'invited' } })],
+  ['a membership change', () => ({ ...registryOf({ n1: {}, n2: {} }), epoch: epochs++ })],
+])('%s prevents the raise', async (_, registry) => {
+  const { levels, propose } = leaderWith(level(7), { registry });
+  await levels.tick();
+  expect(propose).not.toHaveBeenCalled();
 });
 
 test.each([
-  ['its own cluster', 'c', 2],
-  ['the cluster of its backup', 'restored', 1],
-])('whether the leader asks a member that is only in the registry of %s', async (_, clusterId, requests) => {
-  const { levels, sent } = leaderWith(level(2), { clusterId, registry: () => registryOf({ n1: {}, n2: {}, n3: {} }) });
-  await levels.tick();
-  expect(sent).toHaveLength(requests);
+  [level(6), null],
+  [level(6, 6), 'runs an older release'],
+  [{ ...level(7), diskId: 'other' }, 'cannot reach'],
+  [undefined, 'cannot reach'],
+])('at level 7, the objection to an empty disk with the reply %j is "%s"', async (reply, text) => {
+  const { levels } = leaderWith(reply, { formatLevel: 7 });
+  const objection = await levels.objectionTo({ id: 'n2', address: 'n2', diskId: 'n2' } as never);
+  expect(objection).toEqual(text && { ...refusal('unavailable'), detail: expect.stringContaining(text) });
+});
+
+test('a disk that is refused again is logged once', async () => {
+  const { levels, settings } = leaderWith(level(6, 6), { formatLevel: 7 });
+  for (let i = 0; i < 2; i++) await levels.objectionTo({ id: 'n2', address: 'n2', diskId: 'n2' } as never);
+  expect(settings.log).toHaveBeenCalledOnce();
+});
+
+test.each([
+  [7, []],
+  [8, [{ code: 'format-level-exceeded' }]],
+])('with maxFormatLevel 7, a cluster at level %i has the warnings %j', (formatLevel, expected) => {
+  expect(leaderWith(undefined, { formatLevel }).levels.warnings()).toMatchObject(expected);
 });
 
 test('the pause between rounds doubles', async () => {
@@ -86,12 +115,11 @@ test('the pause between rounds doubles', async () => {
 });
 
 test.each([
-  [UNKNOWN_VERSION, 'n2 runs release 0.1'],
   [refusal('unavailable'), 'n2 does not respond'],
-  [{ ...level(2), diskId: 'other' }, 'n2 has not joined with its present disk'],
-  [level(1), 'n2 is starting'],
-  [level(1, 1), 'n2 runs an older release'],
-  [level(2), null],
+  [{ ...level(7), diskId: 'other' }, 'n2 has not joined with its present disk'],
+  [level(6), 'n2 is starting'],
+  [level(6, 6), 'n2 runs an older release'],
+  [level(7), null],
 ])('ten minutes after the reply %j, the warning is "%s"', async (reply, text) => {
   const { levels, clock } = leaderWith(reply);
   await levels.tick();
@@ -104,39 +132,22 @@ test('the warning and the rounds end once the level has been raised', async () =
   await levels.tick();
   clock.stall(600_000);
   expect(levels.warnings()).toHaveLength(1);
-  machine.formatLevel = 2;
+  machine.formatLevel = 7;
   await levels.tick();
   expect([levels.warnings(), sent.length]).toEqual([[], 1]);
 });
 
-test('the downgrade guard is retried after 10 seconds, and is not written again after a restart', async () => {
-  const { levels, negotiation, snapshots, clock } = leaderWith(undefined, { formatLevel: 2 });
-  const create = vi.spyOn(snapshots, 'create').mockRejectedValueOnce(new Error('the disk is full'));
-  const attempts: number[] = [];
-  for (const [ms, each] of [
-    [0, levels],
-    [9_999, levels],
-    [1, levels],
-    [0, negotiation()],
-  ] as const) {
-    clock.stall(ms);
-    await each.tick();
-    attempts.push(create.mock.calls.length);
-  }
-  expect(attempts).toEqual([1, 1, 2, 2]);
-});
-
 test.each([
   ['the level and the index are raised', {}, true, 1],
-  ['the level is not raised', { isCommitted: false }, false, 0],
+  ['the level is not raised', { isAtFloor: false }, false, 0],
   ['the index is not raised', { trySystem: async () => false }, false, 1],
   ['the log already has its cluster ID', { registry: () => ({ clusterId: 'new' }) }, true, 0],
-  ['its backup is above maxFormatLevel', { formatLevel: 2, settings: { maxFormatLevel: 1, log() {} } }, true, 1],
   ['it has a custom state machine', { runner: null }, true, 0],
 ])('whether a restored member may publish if %s', async (_, changes, mayPublish, commands) => {
-  const replica = leaderWith(level(2), changes);
+  const replica = { isAtFloor: true, ...leaderWith(undefined, changes) };
+  const floor = { reach: async () => replica.isAtFloor };
   const trySystem = vi.spyOn(replica, 'trySystem');
-  expect([await raiseRestoredIndex(replica as never, record), trySystem.mock.calls.length]).toEqual([
+  expect([await raiseRestoredIndex(replica as never, record, floor), trySystem.mock.calls.length]).toEqual([
     mayPublish,
     commands,
   ]);
@@ -144,11 +155,9 @@ test.each([
 
 test.each([
   ['a failed round', {}, 10],
-  ['a failed downgrade guard', { formatLevel: 2 }, 10_000],
   ['a tick on a follower', { leader: 'n2' }, Infinity],
 ])('after %s (%j), the next tick is due at %d', async (_, changes, expected) => {
-  const { levels, snapshots } = leaderWith(undefined, changes);
-  vi.spyOn(snapshots, 'create').mockRejectedValue(new Error('the disk is full'));
+  const { levels } = leaderWith(undefined, changes);
   await levels.tick();
   expect(levels.dueAtMs()).toBe(expected);
 });

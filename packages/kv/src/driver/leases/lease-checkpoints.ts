@@ -13,25 +13,20 @@
  *   taken that number. A delayed checkpoint therefore cannot take effect after the entry that cleared it.
  * - Idle times are read when their entry is proposed, so a later checkpoint counts from the renewal.
  *
- * A lease whose checkpoint is still in effect has therefore not been renewed since. From format level 5, each entry also
+ * A lease whose checkpoint is still in effect has therefore not been renewed since. Each entry also
  * advances the store's *lease clock*, which adds to the idle time of all such leases without listing them. A leader
  * continues that clock from the value that it found, so the clock never runs faster than the leaders' own clocks.
  */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import { type Command, MAX_CHECKPOINTED_LEASES, VERSION_3_FORMAT_LEVEL } from '../../store/commands.js';
+import { type Command, MAX_CHECKPOINTED_LEASES } from '../../store/commands.js';
 import type { Lease } from '../../store/leases.js';
 import type { Store } from '../../store/store.js';
-
-/** The format level at which all members can apply checkpoints. */
-export const CHECKPOINT_FORMAT_LEVEL = 3;
 
 /** The parts of a member that checkpoints use. */
 export interface CheckpointContext {
   readonly clock: Clock;
   store(): Store;
-  /** Returns the cluster's active format level. */
-  formatLevel(): number;
   /** Applies a command. Resolves with false if the store refuses it, or after a short timeout. */
   tryCommand(command: Command): Promise<boolean>;
 }
@@ -113,7 +108,7 @@ export class LeaseCheckpoints {
   }
 
   private async propose(idle: readonly IdleLease[]): Promise<boolean> {
-    const { store, formatLevel, tryCommand } = this.context;
+    const { store, tryCommand } = this.context;
     assert(!this.isProposing, 'a leader proposes one checkpoint entry at a time');
     const clockMs = this.readClock();
     const now = this.clockOrigin + clockMs;
@@ -122,14 +117,10 @@ export class LeaseCheckpoints {
       grantIndex,
       idleMs: idleSince === null ? 0 : Math.max(0, Math.floor(now - idleSince)),
     }));
-    const fields = { term: this.term, sequence: store().checkpointSequence + 1, leases };
-    this.isProposing = true;
+    const sequence = store().checkpointSequence + 1;
 
-    const isApplied = await tryCommand(
-      formatLevel() >= VERSION_3_FORMAT_LEVEL
-        ? { type: 'clocked-checkpoint', clockMs, ...fields }
-        : { type: 'checkpoint', ...fields },
-    );
+    this.isProposing = true;
+    const isApplied = await tryCommand({ type: 'clocked-checkpoint', clockMs, term: this.term, sequence, leases });
     this.isProposing = false;
 
     // No earlier entry can take effect any more, so the store shows whether these leases have a checkpoint.

@@ -11,12 +11,12 @@
  * - Once the leader has proposed an expiry, it no longer renews that lease.
  * - An expiry names its term, and has no effect if it reaches the log under another leader.
  *
- * **No lease lives on indefinitely.** From format level 3, a lease outlives its TTL by at most the time without a
- * working leader, one grace period in total, and one checkpoint interval for each leader that ends without a handover.
+ * **No lease lives on indefinitely.** A lease outlives its TTL by at most the time without a working leader,
+ * one grace period in total, and one checkpoint interval for each leader that ends without a handover.
  */
 import { assert } from '@dsys/codec';
 import { MAX_CHECKPOINTED_LEASES, MAX_EXPIRED_LEASES } from '../../store/commands.js';
-import { CHECKPOINT_FORMAT_LEVEL, type CheckpointContext, LeaseCheckpoints } from './lease-checkpoints.js';
+import { type CheckpointContext, LeaseCheckpoints } from './lease-checkpoints.js';
 import {
   checkpointIntervalMs,
   followsClock,
@@ -151,7 +151,7 @@ export class LeaseTimers {
   private async checkpoint({ schedule, checkpoints }: Leadership, due: readonly Timer[], now: number): Promise<void> {
     for (let at = 0; at < due.length; at += MAX_CHECKPOINTED_LEASES) {
       const timers = due.slice(at, at + MAX_CHECKPOINTED_LEASES);
-      if (this.context.formatLevel() >= CHECKPOINT_FORMAT_LEVEL && !(await checkpoints.save(timers))) return;
+      if (!(await checkpoints.save(timers))) return;
       for (const timer of timers) {
         // A renewal in the meantime clears this checkpoint, and has scheduled the next one.
         if (timer.idleSince >= now) continue;

@@ -21,7 +21,7 @@ export type BatchResults = readonly (Result | Promise<Result>)[];
 type Send = (command: Uint8Array, writes: number, timeoutMs: number | undefined) => Promise<BatchResults>;
 
 interface Batch {
-  /** Only `writes` can create leases, but it requires format level 5. */
+  /** Only `writes` can create leases, but `batch` is more compact. */
   readonly type: 'batch' | 'writes';
   readonly timeoutMs: number | undefined;
   readonly results: Promise<BatchResults>;

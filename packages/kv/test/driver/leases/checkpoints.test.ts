@@ -14,16 +14,15 @@ const checkpoint = (sequence: number, idleMs: number, grantIndex = 1) =>
   ({ type: 'checkpoint', term: 1, sequence, leases: [{ id: 1n, grantIndex, idleMs }] }) as const;
 
 /** Grants leases with the IDs 1, 2 and so on, and starts their timers in term 1. */
-async function setUp(ttlSeconds: number, count = 1, level = 3) {
+async function setUp(ttlSeconds: number, count = 1) {
   const [machine, clock] = [new Machine(), new ManualClock()];
   for (let id = 1n; id <= count; id++) machine.apply(grant(id, ttlSeconds));
   const proposed: Command[] = [];
   const apply = (command: Command): boolean => machine.apply(command, leader.term).refusal === null;
-  const leader = { term: 1, level, sync: async () => true, commit: async (command: Command) => apply(command) };
+  const leader = { term: 1, sync: async () => true, commit: async (command: Command) => apply(command) };
   const timers = new LeaseTimers({
     clock,
     store: () => machine.store,
-    formatLevel: () => leader.level,
     leadingTerm: () => leader.term,
     sync: () => leader.sync(),
     tryCommand(command) {
@@ -66,7 +65,7 @@ describe('the schedule', () => {
     expect(proposed).toEqual([]);
     await tickAfter(1);
     await tickAfter(ms - 1);
-    expect(proposed).toEqual([checkpoint(1, ms)]);
+    expect(proposed).toEqual([{ ...checkpoint(1, ms), type: 'clocked-checkpoint', clockMs: ms }]);
   });
 
   test('a short lease that is renewed on time costs no entries', async () => {
@@ -78,14 +77,15 @@ describe('the schedule', () => {
     expect(proposed).toEqual([]);
   });
 
-  test('leases that were granted at different times share one entry per minute', async () => {
-    const { machine, tickAfter, proposed } = await setUp(900);
-    for (let second = 1; second <= 300; second++) {
-      if (second < 10) machine.apply(grant(BigInt(second + 1), 900));
-      if (second === 100) proposed.length = 0;
+  test('leases that were granted at different times share the entry of their second checkpoint', async () => {
+    const { machine, tickAfter, proposed } = await setUp(100);
+    for (let second = 1; second <= 100; second++) {
+      if (second < 10) machine.apply(grant(BigInt(second + 1), 100));
+      if (second === 70) proposed.length = 0;
       await tickAfter(1_000);
     }
-    expect(proposed.map(({ leases }) => leases.length)).toEqual([10, 10, 10, 10]);
+    // Two of the ten leases were granted at time 0, and expire at that tick.
+    expect(proposed.filter(({ type }) => type !== 'expire').map(({ leases }) => leases.length)).toEqual([8]);
   });
 
   test('a checkpoint that timed out is repeated at the next tick', async () => {
@@ -93,16 +93,6 @@ describe('the schedule', () => {
     await timingOut(() => tickAfter(60_000));
     await tickAfter(100);
     expect(idleMs()).toBe(60_100);
-  });
-
-  test('nothing is logged below format level 3, and the first checkpoint includes that time', async () => {
-    const { leader, timers, tickAfter, proposed } = await setUp(900);
-    leader.level = 2;
-    await tickAfter(60_000);
-    await timers.checkpointAll();
-    leader.level = 3;
-    await tickAfter(60_000);
-    expect(proposed).toEqual([checkpoint(1, 120_000)]);
   });
 
   test('an entry covers up to 4,096 checkpoints or renewals', async () => {
@@ -133,7 +123,7 @@ describe('the schedule', () => {
   });
 
   test('a lease that has ended causes no entry', async () => {
-    const { apply, tickAfter, proposed } = await setUp(900, 1, 5);
+    const { apply, tickAfter, proposed } = await setUp(900, 1);
     await tickAfter(60_000);
     apply({ type: 'revoke', id: 1n });
     await tickAfter(900_000);
@@ -163,7 +153,7 @@ describe('the schedule', () => {
 
 describe('the lease clock', () => {
   test('a long lease is listed once, and later leaders continue its idle time from the clock', async () => {
-    const { timers, tickAfter, elect, proposed, expectExpiryAfter } = await setUp(900, 3, 5);
+    const { timers, tickAfter, elect, proposed, expectExpiryAfter } = await setUp(900, 3);
     for (let i = 0; i < 5; i++) await tickAfter(30_000);
     await elect(3_600_000); // Loses the last 30 s.
     for (let i = 0; i < 3; i++) await tickAfter(30_000);
@@ -174,7 +164,7 @@ describe('the lease clock', () => {
   });
 
   test('a renewed lease stops following the clock until its next checkpoint', async () => {
-    const { timers, tickAfter, idleMs } = await setUp(900, 2, 5);
+    const { timers, tickAfter, idleMs } = await setUp(900, 2);
     await tickAfter(60_000);
     await timers.answer(1n, true);
     await tickAfter(30_000);
@@ -185,7 +175,7 @@ describe('the lease clock', () => {
   });
 
   test('a lease that is renewed while its checkpoint is in flight gets another one', async () => {
-    const { clock, leader, timers, tickAfter, apply, idleMs } = await setUp(900, 1, 5);
+    const { clock, leader, timers, tickAfter, apply, idleMs } = await setUp(900, 1);
     leader.commit = (command) => new Promise((resolve) => clock.wakeAfter(1, () => resolve(apply(command))));
     const both = track(Promise.all([tickAfter(60_000), timers.answer(1n, true)]));
     for (await clock.settle(); !both.isSettled; await clock.settle()) clock.advance(1);
@@ -195,13 +185,14 @@ describe('the lease clock', () => {
   });
 
   test('a checkpoint from below format level 5 does not grow with the clock', async () => {
-    const { leader, timers, tickAfter, idleMs } = await setUp(900, 2, 4);
-    await tickAfter(60_000);
-    leader.level = 5;
+    const { clock, timers, tickAfter, elect, apply, idleMs } = await setUp(900, 2);
+    apply(checkpoint(1, 60_000));
+    await elect();
+    clock.advance(30_000);
     await timers.answer(2n, true);
     expect(idleMs()).toBe(60_000);
     for (let i = 0; i < 2; i++) await tickAfter(60_000);
-    expect(idleMs()).toBe(180_000);
+    expect(idleMs()).toBe(210_000);
   });
 });
 
@@ -313,13 +304,13 @@ describe('a renewal', () => {
     expect(await answer).toEqual({ type: 'retry' });
   });
 
-  test.each([3, 5])(
-    'holds for a full TTL at level %i, in any order of commits, timeouts and elections',
-    async (level) => {
+  test.each([90, 120])(
+    'holds for a full TTL of %i s, in any order of commits, timeouts and elections',
+    async (ttlSeconds) => {
       const actions = fc.constantFrom('tick', 'tick', 'renew', 'commit', 'commit', 'timeout', 'handover', 'elect');
       const schedules = fc.array(fc.tuple(actions, fc.nat(9)), { minLength: 30, maxLength: 60 });
       const property = fc.asyncProperty(schedules, async (schedule) => {
-        const { clock, leader, timers, tickAfter, elect, apply, idleMs } = await setUp(120, 2, level);
+        const { clock, leader, timers, tickAfter, elect, apply, idleMs } = await setUp(ttlSeconds, 2);
         const pending: { command: Command; resolve(isApplied: boolean): void }[] = [];
         leader.commit = (command) => new Promise((resolve) => pending.push({ command, resolve }));
         const renewals = [];
@@ -333,7 +324,7 @@ describe('a renewal', () => {
             for (const { command, resolve } of pending.splice(n % pending.length, 1)) resolve(apply(command));
           await clock.settle();
           const renewedAt = renewals.findLast(({ answer }) => answer.value?.type === 'alive')?.sentAt ?? 0;
-          expect(idleMs() ?? 120_000).toBeLessThanOrEqual(clock.now() - renewedAt);
+          expect(idleMs() ?? 1_000 * ttlSeconds).toBeLessThanOrEqual(clock.now() - renewedAt);
         }
       });
       await fc.assert(property, { numRuns: 60, seed: -1981316329 });
@@ -385,7 +376,7 @@ describe('the state machine', () => {
 });
 
 test('a tick is due every minute for a lease that follows the lease clock', async () => {
-  const { timers, tickAfter } = await setUp(3_600, 1, 5);
+  const { timers, tickAfter } = await setUp(3_600, 1);
   for (const expected of [60_000, 120_000, 180_000]) {
     expect(timers.dueAtMs()).toBe(expected);
     await tickAfter(60_000);

@@ -57,21 +57,6 @@ test('a leader without a majority closes after one attempt at a checkpoint', asy
   expect(clock.now() - startMs).toBeLessThan(2_500);
 });
 
-test('checkpoints start only when the last member supports format level 3', async () => {
-  const { cluster, leader, a, b, finish, elapse, until, remainingOn } = await setUp(0, { maxFormatLevel: 2 });
-  const upgrade = ({ id }: KvMember) => finish(cluster.restart(id, { maxFormatLevel: 3 }));
-  const [first, second] = [await upgrade(a), await upgrade(b)];
-  await finish(leader.transferLeadership(first.id));
-  await elapse(3_000);
-  await finish(first.transferLeadership(second.id));
-  expect(await remainingOn(first)).toBeGreaterThanOrEqual(11);
-  await upgrade(leader);
-  await until(() => second.status().formatLevel.active === 3);
-  await elapse(3_000);
-  await finish(second.transferLeadership(first.id));
-  expect(await remainingOn(first)).toBeLessThan(9);
-});
-
 test('a restored cluster discards the checkpoints in its backup, and agrees with its next member', async () => {
   const { a, clock, finish, elapse, remainingOn } = await setUp(7_000);
   const { records, bytes } = await openBackup(await finish(a.backup()));

@@ -11,10 +11,10 @@ async function setUp(ttlSeconds = 2) {
   const timers = new LeaseTimers({
     clock,
     store: () => machine.store,
-    formatLevel: () => 2,
     leadingTerm: () => leader.term,
     sync: () => leader.sync(),
-    tryCommand: async (command) => leader.proposed.push(command as never) > 0,
+    // `checkpoints.test.ts` has the tests of the other commands.
+    tryCommand: async (command) => command.type !== 'expire' || leader.proposed.push(command as never) > 0,
   });
   const tickAfter = (ms: number) => {
     clock.advance(ms);

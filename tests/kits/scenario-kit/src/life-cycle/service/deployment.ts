@@ -16,8 +16,6 @@ const CASES = {
   available: 'calls succeed while a member is down during a rollout',
 } as const;
 const deployed = (change: string): string => `a release is deployed that ${change}`;
-/** The format level from which activations go through the log. */
-const RELEASE_FORMAT_LEVEL = 3;
 
 /** Returns the active versions, in the notation of `RELEASES`. */
 const activeVersions = (operator: ServiceOperator): Promise<string> =>
@@ -116,10 +114,6 @@ export const deployment: Episode<Db, Client> = {
   cases: [...Object.values(CASES), ...RELEASES.slice(1).map(({ change }) => deployed(change))],
   async run(operator) {
     const { cluster, random } = operator;
-    await operator.until('the format level of releases', () =>
-      cluster.members.some((id) => (cluster.member(id)?.status().formatLevel.active ?? 0) >= RELEASE_FORMAT_LEVEL),
-    );
-
     let { release } = cluster.deployments.get(cluster.members[0]!)!;
     do {
       const { active, change } = RELEASES[release + 1]!;

@@ -1,0 +1,143 @@
+/**
+ * Raises a cluster to the lowest format level at which this release serves (see `format-level.ts`). Every log begins at
+ * level 1, and an old directory or backup can be at any level.
+ *
+ * Guarantee: a member finishes its start only at that level or above, and so accepts no call below it.
+ *
+ * Unlike the levels of `level-negotiation.ts`, this one needs only a majority, because the cluster would otherwise be
+ * unavailable while one member is down. Only a member that answers, and announces a lower level, holds it back.
+ */
+import type { NodeId } from '@dsys/transport';
+import type { Clock } from '../../driver/time/clock.js';
+import { FIRST_FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../replicated/format-level.js';
+import { memberIn } from '../../replicated/registry.js';
+import type { LevelReply } from '../../replicated/wire-format.js';
+import { askAll, mergePeers, type Sender } from '../cluster/peer-queries.js';
+import type { WaitLog } from '../cluster/wait-log.js';
+import { deadlineIn, pause, withSignal } from '../deadline.js';
+import type { Settings } from '../options.js';
+import { configuredMembers, type ServiceNode } from '../protocol.js';
+import type { LogAccess } from './log-access.js';
+
+/** The parts of a member that raising the level uses. */
+export interface FloorContext extends Pick<LogAccess, 'registry' | 'trySystem'> {
+  readonly id: NodeId;
+  readonly leader: NodeId | null;
+  readonly clusterId: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly sender: Sender;
+  /** Time without a response after which a member counts as down, in milliseconds. */
+  readonly silenceMs: number;
+  readonly settings: Pick<Settings, 'log'>;
+  readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
+}
+
+/** A member that holds the level back. */
+type Holder = LevelReply & { readonly id: NodeId };
+
+/** Pause between the attempts of a member that has to wait for an operator. */
+const HELD_RETRY_MS = 500;
+
+export class FormatFloor {
+  private readonly context: FloorContext;
+  private readonly waits: Pick<WaitLog, 'waitingFor'>;
+  /** The end of the grace period, which begins with the first attempt. */
+  private graceEndMs: number | null = null;
+  private nextHandoverAtMs = 0;
+  private hasReportedHolders = false;
+
+  constructor(context: FloorContext, waits: Pick<WaitLog, 'waitingFor'>) {
+    this.context = context;
+    this.waits = waits;
+  }
+
+  /** Whether the start waits for other members to allow the level. */
+  get isHeldBack(): boolean {
+    return this.hasReportedHolders && !this.isReached;
+  }
+
+  private get isReached(): boolean {
+    return this.context.registry().formatLevel >= MIN_FORMAT_LEVEL;
+  }
+
+  /**
+   * Makes one attempt to raise the level, and returns whether the cluster has reached it. Call it only once the member
+   * has caught up, and the cluster has a state, because the entries that create one set the level too.
+   */
+  async reach(): Promise<boolean> {
+    if (this.isReached) return true;
+
+    // Normally the leader raises the level. A follower steps in later, because a leader of 0.11 waits for all members.
+    const { id, leader, clock, signal, silenceMs } = this.context;
+    this.graceEndMs ??= clock.now() + silenceMs;
+    const isInGrace = clock.now() < this.graceEndMs;
+    if (isInGrace && (leader !== id || this.hasUnpublishedMembers())) return false;
+
+    const holders = await this.findHolders();
+    if (this.isReached) return true;
+    if (holders.length === 0) return this.raise();
+    if (isInGrace) return false;
+
+    this.report(holders);
+    await this.transferLeadership(holders);
+    await pause(clock, HELD_RETRY_MS, signal);
+    return false;
+  }
+
+  /** The raise fixes a new cluster's first release at the versions that its members have published until then. */
+  private hasUnpublishedMembers(): boolean {
+    const { node, clusterId } = this.context;
+    const registry = this.context.registry();
+    const isRestored = registry.clusterId !== clusterId;
+    return !isRestored && configuredMembers(node).some(({ id }) => memberIn(registry, id) === undefined);
+  }
+
+  private async findHolders(): Promise<Holder[]> {
+    const { id, node, sender } = this.context;
+    const answers = await askAll(sender, mergePeers(id, configuredMembers(node)), { type: 'level' });
+    return [...answers].flatMap(([from, answer]) =>
+      answer.type === 'level' && answer.announced < MIN_FORMAT_LEVEL ? [{ ...answer, id: from }] : [],
+    );
+  }
+
+  private async raise(): Promise<boolean> {
+    const { id, registry, settings, trySystem } = this.context;
+    await trySystem({ type: 'raiseLevel', level: MIN_FORMAT_LEVEL, epoch: registry().epoch });
+    if (this.isReached) settings.log('info', 'raised the format level', { node: id, formatLevel: MIN_FORMAT_LEVEL });
+    return this.isReached;
+  }
+
+  private report(holders: readonly Holder[]): void {
+    const ids = holders.map(({ id }) => id).join(', ');
+    this.hasReportedHolders = true;
+    this.waits.waitingFor(
+      `format level ${MIN_FORMAT_LEVEL}, below which this release serves no calls`,
+      holders.map((holder) => `${holder.id} ${reasonOf(holder)}`).join('; '),
+      `Restart ${ids} on release 0.11.10 or later, without the maxFormatLevel option`,
+    );
+  }
+
+  /** The holders still serve, and need a leader that runs migrations and expires leases. One that is starting does not. */
+  private async transferLeadership(holders: readonly Holder[]): Promise<void> {
+    const { id, leader, clock, node, signal, silenceMs } = this.context;
+    if (leader !== id || clock.now() < this.nextHandoverAtMs) return;
+
+    const voters = node.status().members?.voters ?? [];
+    const successor = holders.find((holder) => voters.some((voter) => voter.id === holder.id));
+    if (successor === undefined) return;
+
+    await withSignal(clock, deadlineIn(clock, silenceMs, signal), (limit) =>
+      node.transferLeadership(successor.id, { signal: limit }).catch(() => undefined),
+    );
+    // A leader refuses proposals during a transfer, so it must not try again at once.
+    this.nextHandoverAtMs = clock.now() + silenceMs;
+  }
+}
+
+/** A member of 0.11 announces level 1 until it has started. */
+function reasonOf({ announced, supported }: LevelReply): string {
+  if (supported < MIN_FORMAT_LEVEL) return `runs a release that supports only level ${supported}`;
+  if (announced === FIRST_FORMAT_LEVEL) return `is starting, or sets maxFormatLevel to ${announced}`;
+  return `sets maxFormatLevel to ${announced}`;
+}

@@ -1,0 +1,122 @@
+/** A member serves no call below format level 6, and raises a cluster to that level with a majority. */
+import { describe, expect, test } from 'vitest';
+import { MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
+import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
+import { first, withFee } from './ledger.js';
+import { clusterAtLevel, holdLevel } from './old-level.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
+import { IDS } from './virtual-cluster.js';
+
+const levelAtStart = (s: Scenario, id: string) => s.start(id).then((db) => db.status().formatLevel.active);
+const waitOf = (s: Scenario, id: string) => s.health(id).reasons[0]!.detail;
+
+async function send(s: Scenario, to: string, body: object) {
+  const request = encodeRequest({ cluster: 'test', to, ...body } as never);
+  return decodeReply(await s.run(s.listener(to)(request, { isClient: false, isMember: true, names: null })));
+}
+
+describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
+  test.each([[IDS], [['n1']]])(
+    'a new cluster of %j starts at the floor, without waiting for a timeout',
+    async (ids) => {
+      const s = await scenario(protocol, { ids, isStarted: false });
+      const startMs = s.clock.now();
+      expect(await s.run(Promise.all(ids.map((id) => levelAtStart(s, id))))).toEqual(ids.map(() => MIN_FORMAT_LEVEL));
+      expect(s.clock.now() - startMs).toBeLessThan(s.replica('n1').silenceMs / 2);
+      expect(s.logs.filter((line) => line.includes('raised the format level'))).toHaveLength(1);
+      // A field with this name would replace the severity in a logger that spreads the fields.
+      expect(s.logs.join()).not.toContain('"level":');
+    },
+  );
+
+  test.each([1, 2, 3, 4, 5])(
+    'a log at level %i rises while a member is down, which catches up later',
+    async (level) => {
+      const s = await clusterAtLevel(protocol, level);
+      await s.call('add', 5);
+      const startMs = s.clock.now();
+      const [db] = await s.upgrade({}, ['n1', 'n2']);
+      expect(s.clock.now() - startMs).toBeLessThan(s.replica('n1').silenceMs);
+      expect([db!.status().formatLevel.active, await s.run(db!.call.add(1))]).toEqual([MIN_FORMAT_LEVEL, 6]);
+      expect(await s.run((await s.run(s.start('n3'))).query.count())).toBe(6);
+    },
+  );
+
+  test('a follower raises the level if the leader does not', async () => {
+    const s = await clusterAtLevel(protocol, 4);
+    const leader = s.leader();
+    s.faults.intercept = async ({ type, from }, deliver) => ({
+      ...(await deliver()),
+      ...(type === 'level' && from === leader && { announced: 4 }),
+    });
+    s.replica(leader).node.transferLeadership = async () => ({ outcome: 'timeout' }) as never;
+    await s.until(() => s.registry().formatLevel === MIN_FORMAT_LEVEL);
+    expect(s.logs).not.toContainEqual(expect.stringContaining(`raised the format level {"node":"${leader}"`));
+    expect(s.leader()).toBe(leader);
+  });
+
+  test('a leader that is held back passes its leadership to the member that still serves', async () => {
+    const s = await clusterAtLevel(protocol, 4);
+    const holder = IDS.findLast((id) => id !== s.leader())!;
+    holdLevel(s, [holder], 4);
+    s.replica(holder).trySystem = async () => false; // It would raise the level itself.
+    await s.until(() => s.leader() === holder);
+    expect(s.registry().formatLevel).toBe(4);
+  });
+});
+
+test('a member that is held back refuses clients, but announces the floor', async () => {
+  const s = await clusterAtLevel('Raft', 5);
+  await s.advance(5_000);
+  expect(IDS.map((id) => s.starting[id]!.isReady || s.health(id).ready)).toEqual([false, false, false]);
+  expect(await send(s, 'n1', { type: 'ping', clusterId: '' })).toMatchObject({ reason: 'unavailable' });
+  expect(await send(s, 'n1', { type: 'level' })).toMatchObject({ announced: MIN_FORMAT_LEVEL });
+});
+
+test.each([
+  [5, 6, 'sets maxFormatLevel to 5'],
+  [1, 6, 'is starting, or sets maxFormatLevel to 1'],
+  [4, 4, 'runs a release that supports only level 4'],
+])('if peers announce %i of %i, every member names them and the remedy', async (announced, supported, reason) => {
+  const s = await clusterAtLevel('Raft', 1);
+  holdLevel(s, IDS, announced, supported);
+  await s.advance(6_000);
+  const expected = `waiting for format level 6, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.11.10 or later, without the maxFormatLevel option`;
+  expect(s.logs).toContain(`${expected} {"node":"n1"} warn`);
+  for (let i = 0; i < 12; i++) {
+    await s.advance(100);
+    for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 6');
+  }
+
+  holdLevel(s, []);
+  await s.run(Promise.all(IDS.map((id) => s.starting[id]!.started)));
+  expect(s.health('n1')).toMatchObject({ ready: true, warnings: [] });
+});
+
+test("a new cluster's first release has the versions that all its members have", async () => {
+  const s = await scenario('Raft', { isStarted: false });
+  // The third member catches up later than the others.
+  s.isolate('n3');
+  const started = Promise.all(IDS.map((id) => s.start(id, id === 'n3' ? first : withFee)));
+  await s.advance(20);
+  await s.until(() => s.replica('n1')?.registry().members.length === 2);
+  await s.advance(200);
+  s.heal();
+  await s.run(started);
+  expect(s.member('n3').status().release!.active.commands).toEqual({ deposit: 1 });
+});
+
+test('a new cluster starts although one of its members never publishes its code', async () => {
+  const s = await scenario('Raft', { isStarted: false });
+  s.isolate('n3');
+  s.startInBackground('n3');
+  expect(await s.run(Promise.all(['n1', 'n2'].map((id) => levelAtStart(s, id))))).toEqual([6, 6]);
+});
+
+test.each([0, 1, MIN_FORMAT_LEVEL - 1])('maxFormatLevel: %i is rejected with the remedy', async (maxFormatLevel) => {
+  const s = await scenario('Raft', { isStarted: false });
+  await expect(s.start('n1', { maxFormatLevel })).rejects.toMatchObject({
+    code: 'bad-option',
+    message: expect.stringMatching(/^maxFormatLevel must be at least 6.*remove the option on all members/),
+  });
+});
