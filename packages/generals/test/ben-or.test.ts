@@ -64,12 +64,12 @@ test('with an equivocating sender, all nodes accept the same value or none does'
 });
 
 test('a node rejects a cluster that is too small at startup', () => {
-  const start = (protocol, count, more = {}) =>
-    protocol.recover({ agreement: 'a', nodes: named(count), input: 1, seed: 1, ...more }, { id: 'n1', boot: 1 }, [], 0);
+  const start = (protocol, count, more: object = { seed: 1 }) =>
+    protocol.recover({ agreement: 'a', nodes: named(count), input: 1, ...more }, { id: 'n1', boot: 1 }, [], 0);
   expect(() => start(benOr({ faults: 1 }), 5)).toThrow(/^nodes must be 6 or more, got 5/);
   expect(() => start(benOr({ faults: 2, kind: 'fail-stop' }), 4)).toThrow(/^nodes must be 5 or more, got 4/);
-  expect(() => start(reliableBroadcast({ traitors: 1 }), 3)).toThrow(/^nodes must be more than 3, got 3/);
-  expect(() => start(benOr({ faults: 1 }), 6, { input: 2 })).toThrow(/^input must be 0 or 1/);
+  expect(() => start(reliableBroadcast({ traitors: 1 }), 3, {})).toThrow(/^nodes must be more than 3, got 3/);
+  expect(() => start(benOr({ faults: 1 }), 6, { seed: 1, input: 2 })).toThrow(/^input must be 0 or 1/);
   expect(() => benOr({ faults: 1, kind: 'lazy' as never })).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 

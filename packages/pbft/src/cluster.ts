@@ -132,6 +132,25 @@ const CLUSTER_FIELDS: OptionNames<PbftCluster> = {
   restoredFrom: true,
 };
 
+/** A result of `checkCluster` is a valid argument too. */
+const CHECKED_FIELDS: OptionNames<Cluster> = {
+  ...CLUSTER_FIELDS,
+  ids: true,
+  quorum: true,
+  mark: true,
+  shortMark: true,
+  epoch: true,
+  epochMark: true,
+  start: true,
+  clients: true,
+  retiredKeys: true,
+};
+
+/** The entries of a service's cluster file also have an address. */
+const REPLICA_FIELDS = { id: true, publicKey: true, address: true } as const;
+
+const CHECKPOINT_FIELDS: OptionNames<CheckpointId> = { sequence: true, bytes: true, digest: true };
+
 const CLUSTER_SUGGESTIONS: Readonly<Record<string, string>> = {
   cluster: 'name',
   nodes: 'replicas',
@@ -179,8 +198,10 @@ export function mustBeCluster(cluster: Cluster): void {
  */
 export function checkCluster(of: PbftCluster): Cluster {
   const { name, replicas } = requireOptions(of);
-  // A result of this function is a valid argument, although it has further fields.
-  if (!('mark' in of)) resolveOptions('PbftCluster', of, CLUSTER_FIELDS, { suggestions: CLUSTER_SUGGESTIONS });
+  const fields = 'mark' in of ? CHECKED_FIELDS : CLUSTER_FIELDS;
+  resolveOptions<object>('PbftCluster', of, fields, {
+    suggestions: CLUSTER_SUGGESTIONS,
+  });
 
   if ('epoch' in of && 'mark' in of && of.epoch !== 0) {
     throw outOfRange('cluster.epoch', '0: pass the initial configuration, and later ones as its history', of.epoch);
@@ -260,7 +281,7 @@ function textOf({ replicas, restoredFrom, ...limits }: Pick<Cluster, keyof PbftC
 }
 
 function checkStart(start: CheckpointId, checkpointSlots: number): CheckpointId {
-  const { sequence, bytes, digest } = Object(start) as CheckpointId;
+  const { sequence, bytes, digest } = resolveOptions<CheckpointId>('restoredFrom', Object(start), CHECKPOINT_FIELDS);
   checkInteger('restoredFrom.sequence', sequence, 1, MAX_SEQUENCE);
   checkInteger('restoredFrom.bytes', bytes, 0);
 
@@ -298,7 +319,7 @@ function checkReplicas(replicas: readonly PbftReplica[]): void {
   const ids = new Set<string>();
   const keys = new Map<string, string>();
   for (const [i, replica] of replicas.entries()) {
-    const { id, publicKey } = Object(replica) as PbftReplica;
+    const { id, publicKey } = resolveOptions<PbftReplica>(`replicas[${i}]`, Object(replica), REPLICA_FIELDS);
     checkNodeId(`replicas[${i}].id`, id);
     if (typeof publicKey !== 'string') throw wrongType(`replicas[${i}].publicKey`, 'a string', publicKey);
     if (!/^[0-9a-f]{64}$/i.test(publicKey)) {

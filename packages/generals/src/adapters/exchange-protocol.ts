@@ -2,11 +2,12 @@ import {
   ByteReader,
   ByteWriter,
   integerWithin,
+  type OptionNames,
   readBool,
   readNullable,
   readString,
   readU8,
-  requireOptions,
+  resolveOptions,
   writeBool,
   writeNullable,
   writeString,
@@ -22,13 +23,17 @@ import { AGREEMENT_BYTES, checkMembers } from './members.js';
 
 const VERSION = 1;
 
+const OPTION_NAMES: OptionNames<ExchangeOptions> = { agreement: true, nodes: true, input: true, resendMs: true };
+
 /** Wraps an `Exchange` as a `Protocol` for the driver and the simulator. */
 export function protocolOf<State, Message, V extends Value, Own extends object = object>(
   exchange: Exchange<State, Message, V, Own>,
 ): Protocol<ExchangeTypes<Message, V, Own>> {
+  const optionNames = { ...OPTION_NAMES, ...exchange.optionNames };
   return {
     name: exchange.name,
     recover(options, { id, boot }): Recovered<ExchangeTypes<Message, V, Own>> {
+      resolveOptions(exchange.name, options as object, optionNames);
       const me = checkOptions(options, id);
       exchange.check(options, me);
       return { core: new ExchangeCore({ exchange, options, me, isRestarted: boot > 1 }), outputs: [] };
@@ -42,7 +47,7 @@ export function protocolOf<State, Message, V extends Value, Own extends object =
 }
 
 function checkOptions<V extends Value>(options: ExchangeOptions<V>, id: string): number {
-  const { agreement, nodes, resendMs = 1 } = requireOptions(options);
+  const { agreement, nodes, resendMs = 1 } = options;
   checkMembers(agreement, nodes, id);
   integerWithin('resendMs', resendMs, 1, 3_600_000);
   return nodes.indexOf(id);

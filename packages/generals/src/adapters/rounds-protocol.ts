@@ -1,4 +1,4 @@
-import { integerWithin, type OptionNames, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { integerWithin, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, Recovered, Recovery } from '@dsys/core';
 import { keyOf } from '../json.js';
 import type { Rounds, Value } from '../synchronous/rounds.js';
@@ -10,6 +10,7 @@ import { RoundsCore } from './rounds-core.js';
 import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.js';
 
 const OPTION_NAMES: OptionNames<ToProtocolOptions> = { keys: true };
+const NODE_OPTION_NAMES: OptionNames<RoundsOptions> = { agreement: true, nodes: true, input: true, roundMs: true };
 
 /** Options of {@link toProtocol}. */
 export interface ToProtocolOptions {
@@ -64,7 +65,7 @@ function checkOptions<State, Message, V extends Value>(
   options: RoundsOptions<V>,
   id: string,
 ): number {
-  const { agreement, nodes, input, roundMs } = requireOptions(options);
+  const { agreement, nodes, input, roundMs } = resolveOptions('rounds', options, NODE_OPTION_NAMES);
   checkMembers(agreement, nodes, id);
   checkNodes(nodes.length);
   const values = valuesOf(protocol, nodes.length);

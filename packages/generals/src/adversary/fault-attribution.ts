@@ -11,6 +11,7 @@ import { isValue } from '../validation.js';
 import { subsets } from './exhaustive-search.js';
 
 const OPTION_NAMES: OptionNames<FindSuspectsOptions<Value>> = { nodes: true, traitors: true, testimony: true };
+const REPORT_FIELDS: OptionNames<OrderReport> = { by: true, of: true, order: true, signed: true };
 
 /** General `by` reports the order that it received from general `of`. */
 export interface OrderReport<V extends Value = Value> {
@@ -83,7 +84,8 @@ export function findSuspects<V extends Value = Value>(options: FindSuspectsOptio
   return { explanations, convicted: first.filter((general) => others.every((set) => set.includes(general))) };
 }
 
-function checkReport({ by, of, order, signed = false }: OrderReport, nodes: number): void {
+function checkReport(report: OrderReport, nodes: number): void {
+  const { by, of, order, signed = false } = resolveOptions('testimony', report, REPORT_FIELDS);
   integerWithin('testimony.by', by, 0, nodes - 1);
   integerWithin('testimony.of', of, 0, nodes - 1);
   if (order !== null && !isValue(order)) throw wrongType('testimony.order', 'a value or null', order);

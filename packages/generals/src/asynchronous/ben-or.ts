@@ -145,6 +145,7 @@ export function benOrExchange(
   return {
     name: 'ben-or',
     maxByzantine: kind === 'fail-stop' ? 0 : f,
+    optionNames: { seed: true },
     check({ nodes, input, seed }) {
       if (nodes.length < fewest) throw outOfRange('nodes', `${fewest} or more`, nodes.length);
       if (input !== 0 && input !== 1) throw outOfRange('input', '0 or 1', input);

@@ -96,6 +96,7 @@ export function binaryAgreement(
   return protocolOf<AgreementState, AgreementMessage, Bit, Coins>({
     name: 'binary-agreement',
     maxByzantine: f,
+    optionNames: { coins: true },
     check({ nodes, input, coins }, me) {
       if (nodes.length <= 3 * f) throw outOfRange('nodes', `more than ${3 * f}`, nodes.length);
       if (input !== 0 && input !== 1) throw outOfRange('input', '0 or 1', input);

@@ -4,6 +4,7 @@
  *
  * Messages are broadcast to all nodes, including the sender. Duplicates must have no effect.
  */
+import type { OptionNames } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
 import type { Value } from '../synchronous/rounds.js';
 
@@ -11,6 +12,8 @@ export interface Exchange<State, Message, V extends Value, Own extends object = 
   readonly name: string;
   /** Number of Byzantine nodes (f), or 0 for crash faults. */
   readonly maxByzantine: number;
+  /** The names of the options that this protocol adds to `ExchangeOptions`. */
+  readonly optionNames: OptionNames<Own>;
   /** Validates the options of node `me`. Throws `TypeError` or `RangeError`. */
   check(options: ExchangeOptions<V> & Own, me: number): void;
   begin(context: NodeContext<V, Own>): Turn<State, Message>;

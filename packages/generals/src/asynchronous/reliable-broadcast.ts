@@ -90,6 +90,7 @@ export function broadcastExchange<V extends Value>(
   return {
     name: 'reliable-broadcast',
     maxByzantine: f,
+    optionNames: {},
     check({ nodes, input }) {
       if (nodes.length <= 3 * f) throw outOfRange('nodes', `more than ${3 * f}`, nodes.length);
       if (sender >= nodes.length) {

@@ -101,6 +101,7 @@ describeWith([OPENSSL], 'a service over TCP', () => {
     for (const [name, each] of all) {
       const codes = () => each.health().warnings.map(({ code }) => code);
       expect(() => each.setCredentials(foreign)).toThrow('the pinned key');
+      expect(() => each.setCredentials({ ...foreign, ca: '' })).toThrow('unknown option "ca"');
       expect(codes()).toContain('certificate');
       each.setCredentials({ cert: certificateFor(join(root, name), name, 999) });
       expect(codes()).not.toContain('certificate');

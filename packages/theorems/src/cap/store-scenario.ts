@@ -15,6 +15,8 @@ const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
   hint: true,
 };
 
+const STEP_FIELDS = { write: true, read: true, cut: true, waitMs: true } as const;
+
 /** One register of a simulated system. */
 export interface Store<V extends ProtocolTypes, Op> {
   /** The system. Its workload must report the result of a read as the written number, or null. */
@@ -297,6 +299,8 @@ function checkStep(name: string, step: StoreStep, nodes: readonly string[]): voi
   if (typeof step !== 'object' || step === null) {
     throw wrongType(name, '{ write }, { read }, { cut } or { waitMs }', step);
   }
+  resolveOptions(name, step as object, STEP_FIELDS);
+
   if ('waitMs' in step) return checkCount(`${name}.waitMs`, step.waitMs, 0);
   const named = 'cut' in step ? step.cut : ['write' in step ? step.write : step.read];
   if (!Array.isArray(named)) throw wrongType(`${name}.cut`, 'a list of nodes', named);

@@ -2,7 +2,7 @@
  * Assumptions that circumvent FLP. Each restricts the adversarial scheduler, whose free choice can prevent a decision
  * forever.
  */
-import { outOfRange, requireOptions, unreachable } from '@dsys/codec';
+import { outOfRange, requireOptions, resolveOptions, unreachable } from '@dsys/codec';
 import { checkFunction } from '../state-space/configuration-graph.js';
 
 /** A restriction on the scheduler that a protocol may rely on. */
@@ -28,10 +28,18 @@ export interface Pause {
   readonly waits: (action: string) => boolean;
 }
 
+const FIELDS = {
+  leader: { type: true, may: true },
+  pause: { type: true, waits: true },
+  coin: { type: true },
+} as const;
+
 /** Throws `TypeError` or `RangeError` unless the assumption has one of these types. */
 export function checkAssumption(assumption: Assumption, ...types: readonly Assumption['type'][]): void {
   const { type } = requireOptions(assumption);
   if (!types.includes(type)) throw outOfRange('assumption.type', types.map((each) => `'${each}'`).join(' or '), type);
+
+  resolveOptions('assumption', assumption as object, FIELDS[type]);
   if (type === 'leader') {
     checkFunction('assumption.may', (assumption as Leader).may);
   } else if (type === 'pause') {

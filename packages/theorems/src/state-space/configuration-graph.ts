@@ -2,7 +2,7 @@
  * Builds the graph of a system's configurations. A configuration is the combined state of all processes and messages.
  */
 import { StateSpace, type TransitionSystem } from '@dsys/check';
-import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { outOfRange, wrongType } from '@dsys/codec';
 import { describeInvariant } from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
 
@@ -73,7 +73,7 @@ export function configurationsOf<S, N>(
 
 /** Applies the defaults. Throws a `TypeError` or `RangeError` that names the invalid option. */
 export function limitsOf(options: Limits): Limits & { readonly maxStates: number } {
-  const { maxStates = 250_000, signal } = requireOptions(options);
+  const { maxStates = 250_000, signal } = options;
   if (!(Number.isSafeInteger(maxStates) && maxStates >= 1)) {
     throw outOfRange('maxStates', 'a positive integer', maxStates);
   }

@@ -1,7 +1,7 @@
 /** Validates a definition, and refuses the features that rely on trusting a single member. */
-import { outOfRange, requireOptions } from '@dsys/codec';
+import { outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
 import type { ValueTypes } from '@dsys/core/service';
-import { type Handlers, handlersOf, type UncheckedDefinition } from '@dsys/core/service/internal';
+import { DEFINITION_NAMES, type Handlers, handlersOf, type UncheckedDefinition } from '@dsys/core/service/internal';
 import type { PbftDefinition, PbftFunctions } from './types.js';
 
 /** @throws TypeError or RangeError if the definition is invalid, or has versions or a migration. */
@@ -56,6 +56,7 @@ export function defineService<S extends object, C extends PbftFunctions<S>, Q = 
   readonly commands: C;
   readonly queries: unknown extends Q ? Record<never, never> : Q;
 } & ([T] extends [never] ? unknown : Readonly<Record<'types', T>>) {
+  resolveOptions('defineService', definition as object, DEFINITION_NAMES);
   pbftHandlersOf(definition);
   return { ...definition, queries: definition.queries ?? {} } as ReturnType<typeof defineService<S, C, Q, T>>;
 }
