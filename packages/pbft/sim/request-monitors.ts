@@ -1,8 +1,9 @@
 /** The invariants of request handling, checked on the honest replicas. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import type { PbftState, PbftTypes, PendingRequest, Request } from '../src/index.js';
+import type { PbftState, PbftTypes, Request } from '../src/index.js';
 import { bodyOf } from '../src/ordering/batches.js';
 import { representativeOf } from '../src/ordering/forwarding.js';
+import type { PendingRequest } from '../src/ordering/state.js';
 import { decodeOutcome } from '../src/reply-cache/results.js';
 import { isPrimary, lowWatermark, mayVote } from '../src/state.js';
 import { stateOf } from './monitors.js';
@@ -79,9 +80,9 @@ export const boundedWaiting = (honest: readonly string[]): Monitor<PbftTypes, re
 });
 
 /**
- * The longest view change timeout that a replica may use: the configured one, or the time of 8 writes. It doubles for
- * each failed view change and each overload, up to 64 times the configured one. The rule is restated here, because a
- * bound from the core's own function would grow with a bug in that function.
+ * The longest view change timeout that a replica may use: the configured one, doubled for each overload, or the time of
+ * 8 writes. It doubles for each failed view change, up to 64 times the configured one. The rule is restated here, because
+ * a bound from the core's own function would grow with a bug in that function.
  */
 export function allowedTimeoutMs({
   settings: { viewChangeTimeoutMs },
@@ -89,8 +90,8 @@ export function allowedTimeoutMs({
   viewChangeAttempts,
   overloadDoublings,
 }: State): number {
-  const backoff = 2 ** (Math.max(viewChangeAttempts - 1, 0) + overloadDoublings);
-  return Math.min(backoff * Math.max(viewChangeTimeoutMs, 8 * writeLatencyMs), 64 * viewChangeTimeoutMs);
+  const baseMs = Math.max(viewChangeTimeoutMs * 2 ** overloadDoublings, 8 * writeLatencyMs);
+  return Math.min(baseMs * 2 ** Math.max(viewChangeAttempts - 1, 0), 64 * viewChangeTimeoutMs);
 }
 
 function age(before: Ages | null, s: State): Ages {

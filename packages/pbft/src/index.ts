@@ -63,9 +63,4 @@ export type { PbftAnswer, PbftEntry, PbftEvent, PbftTypes, WaitingLimit } from '
 // Internal exports, which are not a stable API.
 
 export { statementsOf } from './authentication/evidence.js';
-export type { BaseSnapshot, LocalSnapshot, PinnedSnapshot, Transfer } from './checkpoints/state.js';
-export type { Settings } from './options.js';
-export type { Caller, PendingRequest, QuotaUsage } from './ordering/state.js';
-export type { FinalSnapshot } from './reconfiguration/state.js';
-export type { Body, PbftState, Slot } from './state.js';
-export type { PendingWrite } from './storage/state.js';
+export type { PbftState } from './state.js';

@@ -41,8 +41,8 @@ export interface PbftOptions {
    */
   readonly batchDelayMs?: number;
   /**
-   * Whether clients may sign several requests together, once all replicas accept that. A release without bundles cannot
-   * open a log that holds one, so set it to false for as long as you may want to roll back.
+   * Whether clients may sign several requests together, which saves verifications. Such *bundles* are used only
+   * while all replicas accept them.
    *
    * @defaultValue true
    */
@@ -93,11 +93,7 @@ export const PBFT_SUGGESTIONS: Readonly<Record<string, string>> = {
   maxInFlight: 'pipeline',
 };
 
-/**
- * A replica's options with the defaults filled in.
- *
- * @internal
- */
+/** A replica's options with the defaults filled in. */
 export type Settings = Required<PbftOptions>;
 
 /** One day. Sums of timeouts stay far below 2^53. */

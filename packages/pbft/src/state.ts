@@ -68,11 +68,7 @@ export interface PbftState
   newView: NewView | null;
 }
 
-/**
- * The logged messages for one sequence number.
- *
- * @internal
- */
+/** The logged messages for one sequence number. */
 export interface Slot {
   readonly sequence: number;
   /** The PRE-PREPARE that was accepted in the highest view, and whether it is on disk. */
@@ -91,11 +87,7 @@ export interface Slot {
   since: Position | null;
 }
 
-/**
- * A batch that was received for a slot, and whether it is in a durable record.
- *
- * @internal
- */
+/** A batch that was received for a slot, and whether it is in a durable record. */
 export interface Body {
   readonly digest: string;
   readonly batch: readonly Request[];

@@ -35,7 +35,7 @@ export type PbftAnswer =
   | { readonly outcome: 'too-many-open'; readonly limit: WaitingLimit };
 
 /**
- * An event of the protocol core. `PbftNode` also emits `liar` as `equivocation`, and `abstains` as `votingDisabled`.
+ * An event of the protocol core. `PbftNode` emits `liar` as `equivocation`, and `abstains` as `votingDisabled`.
  */
 export type PbftEvent =
   /** The replica has entered this view. */

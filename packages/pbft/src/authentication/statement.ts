@@ -242,8 +242,8 @@ export function finalCheckpointText(
 }
 
 /**
- * Returns the bytes that the digest of a reconfiguration covers. An earlier release computes another digest, so it
- * stops at this slot instead of executing it as an ordinary request.
+ * Returns the bytes that the digest of a reconfiguration covers. They differ from an ordinary request's, so a replica
+ * that cannot reconfigure stops at this slot instead of executing it.
  */
 export function reconfigurationText(cluster: Cluster, { timestamp, operation }: Request): Uint8Array {
   const writer = startStatement(cluster, 'reconfiguration', '');

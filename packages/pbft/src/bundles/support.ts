@@ -1,8 +1,8 @@
 /**
- * Negotiation of bundles. An earlier release cannot read a PRE-PREPARE that holds one, so a replica admits bundled
- * requests only after *all* peers have confirmed that they can. A quorum would not do, because it may include Byzantine
- * replicas that confirm and then withhold their votes. A replica that never confirms costs only speed: clients then
- * sign each request.
+ * Negotiation of bundles. A peer may have disabled them, or be unable to read them, so a replica admits bundled
+ * requests only after *all* peers have confirmed that they accept them. A quorum would not do, because it may include
+ * Byzantine replicas that confirm and then withhold their votes. A replica that never confirms costs only speed: clients
+ * then sign each request.
  */
 import type { Request } from '../message.js';
 import type { PbftState } from '../state.js';

@@ -48,11 +48,7 @@ export interface CheckpointFields extends Receiver {
   links: Map<NodeId, { readonly drainedAt: number }>;
 }
 
-/**
- * A local snapshot at a checkpoint. `digest` is null until it has been hashed.
- *
- * @internal
- */
+/** A local snapshot at a checkpoint. `digest` is null until it has been hashed. */
 export interface LocalSnapshot {
   readonly sequence: number;
   readonly name: string;
@@ -61,22 +57,14 @@ export interface LocalSnapshot {
   readonly digest: string | null;
 }
 
-/**
- * The snapshot from which this replica restarts.
- *
- * @internal
- */
+/** The snapshot from which this replica restarts. */
 export interface BaseSnapshot {
   readonly stable: StableCheckpoint;
   readonly name: string;
   readonly checksum: string;
 }
 
-/**
- * A state transfer in progress.
- *
- * @internal
- */
+/** A state transfer in progress. */
 export interface Transfer {
   readonly stable: StableCheckpoint;
   readonly source: number;
@@ -86,11 +74,7 @@ export interface Transfer {
   readonly movedAt: number;
 }
 
-/**
- * A snapshot that another replica is fetching. It is retained even after a newer one replaces it.
- *
- * @internal
- */
+/** A snapshot that another replica is fetching. It is retained even after a newer one replaces it. */
 export interface PinnedSnapshot {
   readonly to: number;
   readonly base: BaseSnapshot;

@@ -30,7 +30,7 @@ export class ConfigurationWatch {
     for (const id of this.current.ids) this.poll(calls, id);
   }
 
-  /** Replaces the poll at one replica. A poll that fails, as at a replica of an earlier release, is not repeated. */
+  /** Replaces the poll at one replica. A poll that fails is not repeated. */
   poll(calls: RequestReply, id: NodeId): void {
     if (!this.current.ids.includes(id)) return;
 

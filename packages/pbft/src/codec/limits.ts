@@ -7,7 +7,7 @@ export const MESSAGE_VERSION = 4;
 export const RECORD_VERSION = 4;
 /** The version of bundles, and of the messages and records that hold a bundled request. */
 export const BUNDLE_VERSION = 3;
-/** The format version of the first release with services. Its checkpoints cover query results and error messages. */
+/** The lowest format version of a service. Its checkpoints cover query results and error messages. */
 export const FIRST_SERVICE_VERSION = 3;
 /** The version to which a service upgrades, and that of the messages and records that hold the upgrade request. */
 export const UPGRADE_VERSION = 4;

@@ -29,7 +29,7 @@ const KINDS: Parameters<typeof f.kinds<PbftRecord, InEpoch>>[1] = {
 
 const RECORDS = f.kinds<PbftRecord, InEpoch>('record', KINDS);
 
-/** A log stays in version 1, which earlier releases can read, until its first reconfiguration or bundle is proposed. */
+/** A log stays in version 1 until its first reconfiguration or bundle is proposed. */
 const versionOf = (record: PbftRecord): number => Math.max(versionOfContents(record), KINDS[record.type].since ?? 1);
 
 /** Whether an encoded record is of a version 1 kind, but has a later version. This release never writes one. */

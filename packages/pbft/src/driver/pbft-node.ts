@@ -454,9 +454,8 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   }
 
   /**
-   * Orders a configuration change, and resolves once this replica has entered the new epoch. Upgrade all running
-   * replicas first, because an older release may not support changes. The first change is `rejected` unless a
-   * quorum confirms within `viewChangeTimeoutMs` that it has been upgraded.
+   * Orders a configuration change, and resolves once this replica has entered the new epoch. A cluster's first change is
+   * `rejected` unless a quorum confirms within `viewChangeTimeoutMs` that it supports reconfiguration.
    *
    * @param approvals - The approvals of a quorum of the current members.
    * @example

@@ -42,7 +42,7 @@ export function propose(s: PbftState, commands: readonly Command[], now: number,
   const taken: Request[] = [];
   for (const { ref, bytes } of commands) {
     const requests = readRequests(s, bytes);
-    // A replica that does not admit bundles responds like a release that cannot read them.
+    // A replica that does not admit bundles refuses them as malformed, so the client signs each request.
     if (requests === null || (isBundled(requests[0]!) && !admitsBundles(s, out))) {
       answer(s, ref, { outcome: 'malformed' }, out);
       continue;

@@ -38,11 +38,7 @@ export interface OrderingFields {
   recentBytes: number;
 }
 
-/**
- * A pending request.
- *
- * @internal
- */
+/** A pending request. */
 export interface PendingRequest {
   readonly digest: string;
   readonly request: Request;
@@ -64,18 +60,10 @@ export interface PendingRequest {
   readonly relayedAt: number | null;
 }
 
-/**
- * A local caller that waits for a request: a call, or one position in the call for a bundle.
- *
- * @internal
- */
+/** A local caller that waits for a request: a call, or one position in the call for a bundle. */
 export type Caller = Ref | { readonly ref: Ref; readonly position: number };
 
-/**
- * Quota usage: a number of pending requests and the size of their operations.
- *
- * @internal
- */
+/** Quota usage: a number of pending requests and the size of their operations. */
 export interface QuotaUsage {
   readonly requests: number;
   readonly bytes: number;

@@ -1,6 +1,6 @@
 /**
  * The request that switches a service to format version 4. Like a reconfiguration, it has no client, and its timestamp
- * is the epoch. It does not end the epoch, so clients of earlier releases never see it.
+ * is the epoch. It does not end the epoch, so clients never see it.
  *
  *     version 4 │ the signed consent of each replica, in the order of the configuration
  *

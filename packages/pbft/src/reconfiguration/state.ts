@@ -22,11 +22,7 @@ export interface ReconfigurationFields {
   finalCheckpoints: readonly (Checkpoint & { readonly change: CheckedChange })[];
 }
 
-/**
- * The snapshot at the end of an epoch, once it is recorded in the log.
- *
- * @internal
- */
+/** The snapshot at the end of an epoch, once it is recorded in the log. */
 export interface FinalSnapshot {
   readonly checkpoint: CheckpointId;
   readonly name: string;

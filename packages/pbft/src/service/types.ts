@@ -11,7 +11,7 @@ export interface PbftMemberOptions extends Pick<MemberOptions, 'log' | 'metrics'
   /**
    * The highest format version to which this member consents: 3 or 4. The cluster switches once all members consent, and
    * cannot switch back. From version 4 on, query results and error messages may differ between members. At version 3,
-   * such a difference halts the service, but a rollback to release 0.5 remains possible.
+   * such a difference halts the service.
    *
    * @defaultValue 4
    */

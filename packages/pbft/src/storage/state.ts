@@ -51,11 +51,7 @@ export interface StorageFields {
   isEssentialRefused: boolean;
 }
 
-/**
- * A pending write. Its record is built from the state at the time when the write is issued.
- *
- * @internal
- */
+/** A pending write. Its record is built from the state at the time when the write is issued. */
 export type PendingWrite =
   | { readonly type: 'head' | 'checkpoint' }
   | { readonly type: 'view' | 'newView'; readonly view: number }

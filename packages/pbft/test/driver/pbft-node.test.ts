@@ -241,3 +241,21 @@ describe('startup fails with a clear error and writes nothing', () => {
     expect(await refusal('restart', clusterOf(4), new MemoryDisk())).toBe('not-begun');
   });
 });
+
+test('the core’s events liar and abstains are emitted as equivocation and votingDisabled', async () => {
+  const node = await cluster().start('n1');
+  const subscribe = vi.spyOn(node['driver'], 'on');
+  const events: unknown[] = [];
+  for (const name of ['equivocation', 'votingDisabled'] as const) node.on(name, (event) => events.push(event));
+
+  const proof = { replica: 'n2', statements: [] };
+  for (const [, listener] of subscribe.mock.calls) {
+    listener({ type: 'liar', accusation: proof });
+    listener({ type: 'abstains', reason: 'replaced' });
+  }
+
+  expect(events).toEqual([
+    { type: 'equivocation', proof },
+    { type: 'votingDisabled', reason: 'replaced' },
+  ]);
+});

@@ -21,7 +21,7 @@ import type { Rows } from './rows.js';
 const kings = phaseKing({ traitors: 1 });
 const nodes = ['n1', 'n2', 'n3', 'n4'];
 const report = { by: 1, of: 0, order: 'attack' };
-const dealing = { nodes: 4, traitors: 1, rounds: 1, random: (length: number) => new Uint8Array(length) };
+const dealing = { nodes: 4, traitors: 1, rounds: 1, random: () => 0 };
 
 function recover<V extends ProtocolTypes>(protocol: Protocol<V>, options: object): unknown {
   return protocol.recover({ agreement: 'a', nodes, input: 1, ...options }, { id: 'n1', boot: 1 } as Recovery, [], 0);

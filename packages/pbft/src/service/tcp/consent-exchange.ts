@@ -1,7 +1,7 @@
 /**
  * Carries the members' consents to a format upgrade over their ports.
  *
- *     request   2                    reply   a signature, or nothing, which is also the reply of earlier releases
+ *     request   2                    reply   a signature, or nothing if the member does not consent
  */
 import { PortRequester } from '@dsys/transport/port';
 import { type ConsentExchange, NO_CONSENT } from '../format-upgrader.js';
