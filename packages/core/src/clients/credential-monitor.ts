@@ -12,6 +12,8 @@ export interface CredentialMonitorOptions {
   readonly tls: unknown;
   /** The fields that `tls` must have. By default, both. */
   readonly required?: readonly ('cert' | 'ca')[];
+  /** Further fields of `tls`, which `apply` reads. */
+  readonly otherNames?: Readonly<Record<string, true>>;
   /** Whether peers pin the key. They then accept a certificate that is not valid yet. */
   readonly isPinned?: boolean;
   readonly log: Log;
@@ -53,12 +55,13 @@ export class CredentialMonitor {
 
   constructor(options?: CredentialMonitorOptions) {
     if (options?.tls === undefined) return;
-    const { tls, required = ['cert', 'ca'], isPinned = false, ...rest } = options;
+    const { tls, required = ['cert', 'ca'], otherNames = {}, isPinned = false, ...rest } = options;
     this.state = {
       ...rest,
       required,
+      otherNames,
       isPinned,
-      report: new CredentialReport(checkCredentials(tls, required), options.role),
+      report: new CredentialReport(checkCredentials(tls, required, otherNames), options.role),
     };
   }
 
@@ -78,7 +81,7 @@ export class CredentialMonitor {
   replace(given: unknown): void {
     const { state } = this;
     if (state === null) throw withoutTls();
-    const credentials = checkCredentials(given, state.required);
+    const credentials = checkCredentials(given, state.required, state.otherNames);
     const report = state.report.checkRenewal(credentials, Date.now());
     state.apply(credentials, given as never);
     state.report = report;
