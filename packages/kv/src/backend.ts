@@ -70,7 +70,7 @@ export interface ChangeStream {
  */
 export interface KvBackend {
   /**
-   * Whether `execute` accepts `ttlSeconds`. Once it is true, it stays true.
+   * Whether `execute` accepts `ttlSeconds`.
    *
    * @internal
    */

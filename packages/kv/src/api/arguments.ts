@@ -1,13 +1,10 @@
 /** Checks of arguments and options that many methods share. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ReadOptions } from '../backend.js';
+import type { ReadOptions } from '../backend.js';
 
 const WITH_TTL = { suggestions: { ttl: 'ttlSeconds' } };
 const WITH_LEASE = { suggestions: { ttl: 'lease', ttlSeconds: 'lease' } };
-
-export const CALL_NAMES: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
-export const READ_NAMES: OptionNames<ReadOptions> = { timeoutMs: true, signal: true, stale: true };
 
 /** Rejects unknown option names. */
 export function checkNames<T extends object>(caller: string, options: T, names: NoInfer<OptionNames<T>>): T {

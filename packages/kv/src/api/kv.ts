@@ -2,10 +2,11 @@ import type { Clock } from '@dsys/core/driver';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, KvBackend } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { PendingWrites } from '../pending-writes.js';
 import { StartLimiter } from '../recipes/jobs/start-limiter.js';
 import { NameChecks } from '../recipes/name-checks.js';
-import { CALL_NAMES, callOptionsOf, integerOf } from './arguments.js';
+import { callOptionsOf, checkNames, integerOf } from './arguments.js';
 import type { Context } from './context.js';
 import { KvNamespace } from './namespace.js';
 import { Deferred, Scope, wakeUnlessAborted } from './scope.js';
@@ -113,6 +114,8 @@ export class Kv extends KvNamespace {
    * ```
    */
   async close(options?: CloseOptions): Promise<void> {
+    if (options !== undefined) checkNames('close', options, { drainTimeoutMs: true });
+
     const { clock, stopping, closing } = this.#context;
     const giveUpAfter = (delayMs: number): void =>
       wakeUnlessAborted(clock, delayMs, this.#draining.signal, () => this.#draining.abort());

@@ -1,4 +1,5 @@
 import type { CallOptions, ReadOptions } from '../backend.js';
+import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
 import type { BackgroundOptions } from '../recipes/background.js';
 import { discover, type Instance, type RegisterOptions, type Registration, register } from '../recipes/discovery.js';
 import { type Election, electionOf } from '../recipes/election.js';
@@ -19,7 +20,7 @@ import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes
 import { type Mirror, PrefixMirror } from '../recipes/mirror.js';
 import { type Semaphore, semaphoreOf } from '../recipes/semaphore.js';
 import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.js';
-import { CALL_NAMES, callOptionsOf, flagOf, positiveOf, READ_NAMES } from './arguments.js';
+import { callOptionsOf, flagOf, positiveOf } from './arguments.js';
 import { type Bytes, jsonOf, keyOf } from './bytes.js';
 import type { Context } from './context.js';
 import { Entry } from './entry.js';

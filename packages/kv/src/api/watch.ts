@@ -2,8 +2,9 @@
 import { outOfRange } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import type { Change, WatchRequest } from '../model.js';
-import { CALL_NAMES, callOptionsOf, flagOf, positiveOf } from './arguments.js';
+import { callOptionsOf, flagOf, positiveOf } from './arguments.js';
 import { textOf } from './bytes.js';
 import type { Context, Stream } from './context.js';
 import { Entry, entryOf } from './entry.js';

@@ -1,10 +1,11 @@
 /** The pending calls of `waitForOwner`. */
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { CALL_NAMES, callOptionsOf } from '../api/arguments.js';
+import { callOptionsOf } from '../api/arguments.js';
 import type { Context } from '../api/context.js';
 import { wakeAt } from '../api/scope.js';
 import type { CallOptions } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { namesOf } from './distribute-error.js';
 
 export class OwnerWaits {

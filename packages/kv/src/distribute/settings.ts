@@ -1,5 +1,5 @@
 /** Validates the arguments of a group. */
-import { type OptionNames, outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { checkFunction, checkNames, integerOf } from '../api/arguments.js';
 import { bytesOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
@@ -77,7 +77,7 @@ export const itemsOf = (items: Iterable<string>): string[] =>
 
 export function settingsOf(context: Context, name: string, options: DistributeOptions, work: Work): Settings {
   const keys = new GroupKeys(checkText('name', name));
-  const { id, address = id, graceSeconds = 0 } = checkNames('distribute', requireOptions(options), NAMES);
+  const { id, address = id, graceSeconds = 0 } = checkNames('distribute', options, NAMES);
   checkFunction('work', work);
 
   const timing = timingOf(options);

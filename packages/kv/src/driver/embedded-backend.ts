@@ -3,6 +3,7 @@ import { checkInteger } from '@dsys/codec/schema';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream, ExecuteOptions, GrantOptions, PriorityOptions } from '../backend.js';
+import { CALL_NAMES, checkOptions, EXECUTE_NAMES, GRANT_NAMES, REVOKE_NAMES } from '../backend-options.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';
 import type {
   KvRequest,
@@ -39,6 +40,7 @@ export interface BackendParts {
 
 /** etcd's limit. */
 const MAX_TTL_SECONDS = 9_000_000_000;
+const EXECUTE_WITH_TTL_NAMES = { ...EXECUTE_NAMES, ttlSeconds: true } as const;
 
 export class EmbeddedBackend implements LocalBackend {
   readonly acceptsLightSignals = true;
@@ -63,7 +65,7 @@ export class EmbeddedBackend implements LocalBackend {
     const { maxRequestBytes, maxTxnOperations } = this.parts.settings;
     try {
       const byteCount = checkRequest(request, maxRequestBytes, maxTxnOperations);
-      const deadline = this.deadline(options);
+      const deadline = this.deadline('execute', options, EXECUTE_WITH_TTL_NAMES);
       if (isReadOnly(request)) return this.reader.read(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
       return this.write(request, byteCount, deadline, options) as Promise<ResponseTo<R>>;
     } catch (error) {
@@ -79,12 +81,13 @@ export class EmbeddedBackend implements LocalBackend {
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
     await this.parts.proposer.submit(
       { type: 'compact', revision: checkInteger('revision', revision, 0) },
-      this.deadline(options),
+      this.deadline('compact', options),
     );
   }
 
   async watch(request: WatchRequest, options: CallOptions = {}, isSharing = false): Promise<ChangeStream> {
     const { local, replica } = this.parts;
+    checkOptions('watch', options);
     checkRange(request);
     if (request.fromRevision !== undefined) checkInteger('fromRevision', request.fromRevision, 0);
 
@@ -113,7 +116,7 @@ export class EmbeddedBackend implements LocalBackend {
     const type = options.isImplicit ? 'implicit-grant' : 'grant';
     await this.parts.proposer.submit(
       { type, ...lease, quotaBytes: this.parts.settings.quotaBytes },
-      this.deadline(options),
+      this.deadline('grantLease', options, GRANT_NAMES),
     );
     return lease;
   }
@@ -121,7 +124,7 @@ export class EmbeddedBackend implements LocalBackend {
   async renewLease(id: bigint, options: CallOptions = {}): Promise<number | null> {
     const { leases, local, replica } = this.parts;
     checkLeaseId(id);
-    const deadline = this.deadline(options);
+    const deadline = this.deadline('renewLease', options);
 
     // The holder would not see its turn in a queue, or the deletion of its key, and would keep all others waiting.
     const ttlMs = 1_000 * (local.store.leases.get(id)?.ttlSeconds ?? MAX_TTL_SECONDS);
@@ -138,14 +141,15 @@ export class EmbeddedBackend implements LocalBackend {
 
   async revokeLease(id: bigint, options: PriorityOptions = {}): Promise<number> {
     checkLeaseId(id);
+    const deadline = this.deadline('revokeLease', options, REVOKE_NAMES);
     const { priority = 'release' } = options;
-    return (await this.parts.proposer.submit({ type: 'revoke', id }, this.deadline(options), priority)).revision;
+    return (await this.parts.proposer.submit({ type: 'revoke', id }, deadline, priority)).revision;
   }
 
   async leaseStatus(id: bigint, withKeys: boolean, options: CallOptions = {}): Promise<LeaseStatus | null> {
     const { leases, local, replica } = this.parts;
     checkLeaseId(id);
-    const deadline = this.deadline(options);
+    const deadline = this.deadline('leaseStatus', options);
     const answer = await leases.send(id, false, deadline);
     if (answer.type === 'missing') return null;
     const { ttlSeconds, remainingSeconds } = answer;
@@ -156,7 +160,7 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   async listLeases(options: CallOptions = {}): Promise<bigint[]> {
-    await this.sync(options);
+    await this.parts.replica.barrier(this.deadline('listLeases', options));
     return [...this.parts.local.store.leases.keys()];
   }
 
@@ -180,13 +184,13 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   sync(options: CallOptions = {}): Promise<void> {
-    return this.parts.replica.barrier(this.deadline(options));
+    return this.parts.replica.barrier(this.deadline('sync', options));
   }
 
   async bumpRevision(by: number, options: CallOptions = {}): Promise<void> {
     await this.parts.proposer.submit(
       { type: 'bump', by: checkInteger('by', by, 1, 2 ** 48) },
-      this.deadline(options),
+      this.deadline('bumpRevision', options),
       'urgent',
     );
   }
@@ -196,7 +200,11 @@ export class EmbeddedBackend implements LocalBackend {
   }
 
   async setMetadata(name: string, value: string | null, options: CallOptions = {}): Promise<void> {
-    await this.parts.proposer.submit({ type: 'metadata', name, value }, this.deadline(options), 'urgent');
+    await this.parts.proposer.submit(
+      { type: 'metadata', name, value },
+      this.deadline('setMetadata', options),
+      'urgent',
+    );
   }
 
   close(): Promise<void> {
@@ -222,8 +230,11 @@ export class EmbeddedBackend implements LocalBackend {
     return { id: given || this.newLeaseId(), ttlSeconds };
   }
 
-  private deadline({ timeoutMs, signal }: CallOptions): shared.Deadline {
+  /** Validates the options of a call, and returns its deadline. */
+  private deadline(method: string, options: CallOptions, names: object = CALL_NAMES): shared.Deadline {
     const { replica, settings } = this.parts;
+    checkOptions(method, options, names);
+    const { timeoutMs, signal } = options;
     shared.checkSignal(signal);
     return shared.deadlineIn(
       replica.clock,

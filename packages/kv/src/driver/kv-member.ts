@@ -1,5 +1,5 @@
 /** The public object of a running member. */
-import { requireOptions, resolveOptions } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import type {
   HealthIssue,
   MemberInfo,
@@ -15,6 +15,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Credentials } from '@dsys/transport/tcp';
 import { Kv } from '../api/kv.js';
 import type { CallOptions } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { backUp, type KvBackup } from './backup/backup.js';
 import { adoptRevisions } from './backup/backup-revisions.js';
 import type { Embedded } from './embedded.js';
@@ -235,8 +236,7 @@ export class KvMember extends Kv {
 
   #deadline(method: string, options: CallOptions): shared.Deadline {
     const { clock, settings } = this.#embedded;
-    const names = { timeoutMs: true, signal: true } as const;
-    const { timeoutMs = settings.timeoutMs, signal } = resolveOptions(method, requireOptions(options), names);
+    const { timeoutMs = settings.timeoutMs, signal } = resolveOptions(method, options, CALL_NAMES);
     shared.checkSignal(signal);
     return shared.deadlineIn(clock, shared.timeoutOf(timeoutMs), signal);
   }

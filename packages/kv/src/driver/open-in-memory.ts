@@ -1,5 +1,5 @@
 /** Starts members without sockets or files. */
-import { type OptionNames, outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
 import type { SimulatedEnvironment, SimulatedOptions } from '@dsys/core/service';
@@ -52,7 +52,7 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
 
 /** Starts a store with one member, whose log is in memory. */
 export async function openInMemory(given: InMemoryOptions = {}): Promise<KvMember> {
-  const options = resolveOptions('openKv', requireOptions(given), IN_MEMORY_OPTION_NAMES);
+  const options = resolveOptions('openKv', given, IN_MEMORY_OPTION_NAMES);
   const id = 'local';
   const settings = settingsOf({
     ...options,

@@ -1,5 +1,5 @@
 /** Starts a member on Node.js, with TCP, TLS and a log on disk. */
-import { requireOptions, resolveOptions } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
@@ -64,7 +64,7 @@ async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMemb
   } as const;
 
   const policy = { suggestions: sharedTcp.SUGGESTIONS };
-  const given = resolveOptions('openKv', requireOptions(options) as KvOptions, names, policy);
+  const given = resolveOptions('openKv', options as KvOptions, names, policy);
 
   // A name counts even if its value is undefined, so that an unset environment variable never selects the memory.
   if (Object.keys(options).every((name) => name in IN_MEMORY_OPTION_NAMES)) return openInMemory(options);

@@ -1,5 +1,5 @@
 /** Runs several members without sockets or files: in one process for unit tests, or inside `@dsys/sim`. */
-import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import type { SimulatedEnvironment } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
@@ -60,10 +60,10 @@ export interface TestKvCluster {
  * ```
  */
 export async function testKvCluster(options: TestKvClusterOptions = {}): Promise<TestKvCluster> {
-  resolveOptions('testKvCluster', requireOptions(options), { ...OPTION_NAMES, clock: true });
+  resolveOptions('testKvCluster', options, { ...OPTION_NAMES, clock: true });
   const { clock = systemClock(), ...common } = options;
   const listed = common.members ?? shared.DEFAULT_MEMBERS;
-  const { member, partition, heal, crash, wipe, restart, close } = await shared.startMemoryCluster<KvMember>(
+  const cluster = await shared.startMemoryCluster<KvMember>(
     { listed, clock, ownsClock: options.clock === undefined },
     (environment, changes) => {
       const starting = startSimulated(environment, { ...common, ...changes });
@@ -77,6 +77,9 @@ export async function testKvCluster(options: TestKvClusterOptions = {}): Promise
       };
     },
   );
+  const restart: TestKvCluster['restart'] = async (id, changes = {}) =>
+    cluster.restart(id, resolveOptions('restart', changes, OPTION_NAMES));
+  const { member, partition, heal, crash, wipe, close } = cluster;
   return { member, partition, heal, crash, wipe, restart, close, [Symbol.asyncDispose]: close };
 }
 
@@ -95,6 +98,6 @@ export async function openKvIn(environment: SimulatedEnvironment, options: Simul
   if (typeof environment?.transport?.send !== 'function') {
     throw wrongType('environment', 'the ServiceEnv of a simulated node', environment);
   }
-  resolveOptions('openKvIn', requireOptions(options), OPTION_NAMES);
+  resolveOptions('openKvIn', options, OPTION_NAMES);
   return kvMemberOf(await startSimulated(environment, options).started);
 }

@@ -1,9 +1,11 @@
 /** Leader election: a lock whose key holds a value that others can observe. */
-import { CALL_NAMES, callOptionsOf, checkNames, READ_NAMES } from '../api/arguments.js';
+
+import { callOptionsOf, checkNames } from '../api/arguments.js';
 import { type Bytes, bytesOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
 import { type Entry, entryOf } from '../api/entry.js';
 import type { CallOptions, ReadOptions } from '../backend.js';
+import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
 import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
 import { checkName, isContender, rangeUnder } from './layout.js';
 import { type LiveView, RangeView } from './live-view.js';

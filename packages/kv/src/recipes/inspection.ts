@@ -1,10 +1,12 @@
 /** Lists the locks, jobs and services in a store. There is no index, so it scans the keys and recognizes their layout. */
-import { callOptionsOf, READ_NAMES } from '../api/arguments.js';
+
+import { callOptionsOf } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
 import { Entry } from '../api/entry.js';
 import { pagesOf } from '../api/scan.js';
 import type { ReadOptions } from '../backend.js';
+import { READ_NAMES } from '../backend-options.js';
 import { prefixRange } from '../keys.js';
 import type { KeyValue, RangeResponse } from '../model.js';
 import type { Instance } from './discovery.js';

@@ -1,12 +1,13 @@
 /** Fair locks with fencing tokens. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { CALL_NAMES, callOptionsOf, checkFunction } from '../api/arguments.js';
+import { callOptionsOf, checkFunction } from '../api/arguments.js';
 import { textOf } from '../api/bytes.js';
 import { type Context, isClosed, retry } from '../api/context.js';
 import { type LeaseTiming, TIMING_NAMES, timingOf } from '../api/lease.js';
 import { LightScope, wakeAt } from '../api/scope.js';
 import type { Condition } from '../api/transaction-types.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { checkName } from './layout.js';
 import { type Admit, contend, instanceOf, isRecoverable, type Ticket } from './queue.js';
 

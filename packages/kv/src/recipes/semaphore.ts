@@ -7,13 +7,14 @@
  * create revision is its fencing token.
  */
 import { assert } from '@dsys/codec';
-import { CALL_NAMES, callOptionsOf, checkFunction, integerOf } from '../api/arguments.js';
+import { callOptionsOf, checkFunction, integerOf } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
 import { type Entry, entriesOf } from '../api/entry.js';
 import { LeaseEnded } from '../api/lease.js';
 import { openStream } from '../api/watch.js';
 import type { CallOptions } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { Compacted } from '../errors.js';
 import { prefixRange } from '../keys.js';
 import type { KeyRange, PutRequest, RangeResponse } from '../model.js';

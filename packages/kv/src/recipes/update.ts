@@ -11,13 +11,14 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { CALL_NAMES, callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
+import { callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
 import { type Bytes, bytesOf, jsonOf, keyOf, textOf } from '../api/bytes.js';
 import { type Context, isFull, remainingMs } from '../api/context.js';
 import { wakeAt } from '../api/scope.js';
 import type { UpdateOptions } from '../api/types.js';
 import { inSteps, sendWithTtl, ttlOf } from '../api/write.js';
 import type { CallOptions } from '../backend.js';
+import { CALL_NAMES } from '../backend-options.js';
 import { compareBytes } from '../keys.js';
 import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
 

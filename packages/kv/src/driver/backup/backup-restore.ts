@@ -1,5 +1,5 @@
 /** Writes the data directory of a new cluster's first member from a backup. */
-import { type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import { recoverFromSurvivor } from '@dsys/raft';
@@ -84,7 +84,7 @@ const OPTION_NAMES: OptionNames<RestoreOptions> = {
  * ```
  */
 export async function restoreKv(options: RestoreOptions): Promise<RestoreResult> {
-  const given = resolveOptions('restoreKv', requireOptions(options), OPTION_NAMES);
+  const given = resolveOptions('restoreKv', options, OPTION_NAMES);
   const { dir, name, id, address, dropAuth = false } = given;
   shared.checkName(name);
   shared.peerOf('address', id, address);

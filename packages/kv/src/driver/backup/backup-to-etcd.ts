@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { requireOptions, resolveOptions } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import { WrongBackup } from '@dsys/raft';
 import { type Buckets, writeBbolt } from '../../etcd/snapshot/bbolt-writer.js';
 import { bucketsOf } from '../../etcd/snapshot/export.js';
@@ -48,7 +48,7 @@ const MAX_PAGES_PER_CHUNK = 128;
  * ```
  */
 export async function exportEtcdSnapshot(options: BackupSourceOptions): Promise<EtcdSnapshot> {
-  const given = resolveOptions('exportEtcdSnapshot', requireOptions(options), SOURCE_OPTION_NAMES);
+  const given = resolveOptions('exportEtcdSnapshot', options, SOURCE_OPTION_NAMES);
   const chunks = chunksOf(given);
   try {
     const file = await openBackupFile(chunks);

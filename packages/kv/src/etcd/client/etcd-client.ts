@@ -4,6 +4,7 @@ import { NotApplied, type ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { Kv } from '../../api/kv.js';
 import type { CallOptions } from '../../backend.js';
+import { checkOptions } from '../../backend-options.js';
 import { STATUS_OF } from '../grpc/metadata.js';
 import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';
 import { Call, encodeRequest } from './call.js';
@@ -111,7 +112,8 @@ export class EtcdClient extends Kv {
   }
 
   /** Returns the status of every endpoint, in the configured order. It needs no leader. */
-  status(options?: CallOptions): Promise<EndpointStatus[]> {
+  async status(options?: CallOptions): Promise<EndpointStatus[]> {
+    checkOptions('status', options);
     return Promise.all(
       this.#caller.settings.endpoints.map((endpoint) =>
         this.#caller.unary('Status', {}, { ...STALE_READ, endpoint }, options).then(
@@ -135,6 +137,7 @@ export class EtcdClient extends Kv {
 
   /** Returns the members that the current endpoint knows. It needs no leader. */
   async members(options?: CallOptions): Promise<EtcdMember[]> {
+    checkOptions('members', options);
     const { members } = await this.#caller.unary('MemberList', {}, STALE_READ, options);
     return members.map(({ ID, name, peerURLs, clientURLs, isLearner }) => ({
       id: ID,
@@ -151,6 +154,7 @@ export class EtcdClient extends Kv {
    * @throws NotApplied if the transfer fails. Discard the chunks in that case.
    */
   async *snapshot(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, undefined> {
+    checkOptions('snapshot', options);
     const { call, first, endpoint } = await this.#caller.run(
       STALE_READ,
       options,

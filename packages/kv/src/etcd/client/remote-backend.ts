@@ -8,6 +8,7 @@ import type {
   PriorityOptions,
   ReadOptions,
 } from '../../backend.js';
+import { checkOptions, EXECUTE_NAMES, GRANT_NAMES, REVOKE_NAMES } from '../../backend-options.js';
 import { compareBytes } from '../../keys.js';
 import type {
   KvRequest,
@@ -55,10 +56,12 @@ export class RemoteBackend implements KvBackend {
   }
 
   async compact(revision: number, options?: CallOptions): Promise<void> {
+    checkOptions('compact', options);
     await this.#caller.unary('Compact', { revision }, WRITE, options);
   }
 
   async watch(request: WatchRequest, options?: CallOptions): Promise<ChangeStream> {
+    checkOptions('watch', options);
     const watch = new RemoteWatch(this.#caller, request, (ended) => this.watches.delete(ended));
     this.watches.add(watch);
     await watch.open(options);
@@ -70,6 +73,7 @@ export class RemoteBackend implements KvBackend {
     id: bigint,
     options?: GrantOptions,
   ): Promise<{ readonly id: bigint; readonly ttlSeconds: number }> {
+    checkOptions('grantLease', options, GRANT_NAMES);
     const policy = options?.isImplicit ? IMPLICIT_GRANT : WRITE;
     const { ID, TTL } = await this.#caller.queued('LeaseGrant', { TTL: ttlSeconds, ID: id }, policy, options);
     // A lease ID of 0 would make keys permanent.
@@ -80,16 +84,19 @@ export class RemoteBackend implements KvBackend {
   }
 
   async renewLease(id: bigint, options?: CallOptions): Promise<number | null> {
+    checkOptions('renewLease', options);
     const ttlSeconds = await this.#renewals.renew(id, options);
     return ttlSeconds > 0 ? ttlSeconds : null;
   }
 
   async revokeLease(id: bigint, options?: PriorityOptions): Promise<number> {
+    checkOptions('revokeLease', options, REVOKE_NAMES);
     const release = { ...options, priority: options?.priority ?? 'release' };
     return (await this.#caller.queued('LeaseRevoke', { ID: id }, WRITE, release)).header?.revision ?? 0;
   }
 
   async leaseStatus(id: bigint, withKeys: boolean, options?: CallOptions): Promise<LeaseStatus | null> {
+    checkOptions('leaseStatus', options);
     const { TTL, grantedTTL, keys } = await this.#caller.queued(
       'LeaseTimeToLive',
       { ID: id, keys: withKeys },
@@ -101,6 +108,7 @@ export class RemoteBackend implements KvBackend {
   }
 
   async listLeases(options?: CallOptions): Promise<bigint[]> {
+    checkOptions('listLeases', options);
     return (await this.#caller.unary('LeaseLeases', {}, READ, options)).leases.map(({ ID }) => ID);
   }
 
@@ -110,6 +118,7 @@ export class RemoteBackend implements KvBackend {
   }
 
   private async send(request: KvRequest, options: ReadOptions): Promise<KvResponse> {
+    checkOptions('execute', options, EXECUTE_NAMES);
     const caller = this.#caller;
     const policy = !onlyReads(request) ? WRITE : options.stale ? STALE_READ : READ;
     switch (request.type) {

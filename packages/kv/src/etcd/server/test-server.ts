@@ -36,11 +36,19 @@ export async function startTestEtcd(options: TestEtcdOptions = {}): Promise<Test
     maxTxnOperations,
     history = 'manual',
     watch,
+    maxFormatLevel,
     listen = '127.0.0.1:0',
     ...others
   } = options;
 
-  const member = await openKv({ quotaBytes, maxRequestBytes, maxTxnOperations, history, watch } as StoreOptions);
+  const member = await openKv({
+    quotaBytes,
+    maxRequestBytes,
+    maxTxnOperations,
+    history,
+    watch,
+    maxFormatLevel,
+  } as StoreOptions);
   try {
     const server = await serveEtcd(member, { ...others, listen });
     const close = (): Promise<void> => server.close().then(() => member.close());
