@@ -53,6 +53,21 @@ test('after the leader’s crash the first timeout elects another: the other fol
   expect(said.at(-1)).toContain('so it is chosen');
 });
 
+test('a follower that compares a chosen slot with its new leader does not report it as missing', () => {
+  const twoChosen = played(played().stage).stage;
+  const said = played(wished(scene, ['crash n1 0'], twoChosen).stage).said.join();
+  expect(said).toContain(
+    'n3 gets “check slot 1” from n2. n2 wants to verify that its new leader has the same chosen value',
+  );
+  expect(said).not.toContain('missing');
+});
+
+test('a node that keeps campaigning while nothing is chosen backs off, and the page says so', () => {
+  const duel = ['crash n1 0', 'timeout n2', 'restart n1', 'timeout n1', 'quiet', 'timeout n2', 'quiet'];
+  const { said } = wished(scene, ['crash n3 0', ...duel, ...duel]);
+  expect(said.at(-1)).toContain('n2 has campaigned repeatedly while nothing was chosen, so it backs off');
+});
+
 test('the run as a test moves the clocks too, and so ends where the page does', () => {
   const demo = demoOf(scene);
   let stage = demo.start(demo.defaults);

@@ -36,6 +36,10 @@ export const shortSlots = (entries: readonly SlotEntry[]): string =>
 export const inSlots = (entries: readonly SlotEntry[]): string =>
   listed(entries.map((entry) => `${entry.kind === 'noop' ? 'the ' : ''}${valueIn(entry)} in slot ${entry.index}`));
 
+/** Whether a follower requests a slot that it has, to compare its chosen value with the new leader's. */
+const isCheck = ({ missing, index }: Extract<LogMessage, { type: 'accepted' }>): boolean =>
+  missing > 0 && missing <= index;
+
 export function labelOfMessage(message: LogMessage): string {
   switch (message.type) {
     case 'prepare':
@@ -45,6 +49,7 @@ export function labelOfMessage(message: LogMessage): string {
     case 'accept':
       return message.entries.length === 0 ? 'heartbeat' : `accept ${shortSlots(message.entries)}`;
     case 'accepted':
+      if (isCheck(message)) return `check slot ${message.missing}`;
       if (message.missing > 0) return `slot ${message.missing} is missing`;
       return message.index === 0 ? 'ok' : `accepted up to ${message.index}`;
     case 'refused':
@@ -62,10 +67,16 @@ export function changesOf(before: Stage<MultiPaxosTypes>, after: Stage<MultiPaxo
     if (chosen.length > 0)
       return [`a majority has accepted ${inSlots(chosen)}, so ${plural(chosen.length, 'it is', 'they are')} chosen`];
     if (act === null) return [];
+    if (act.type === 'timeout' && skipsCampaign(step))
+      return [`${step.is.id} has campaigned repeatedly while nothing was chosen, so it backs off`];
     return step.is.role === 'leader' ? ofLeader(step) : ofOthers(step);
   });
   return [...clauses, ...clientResponses(before, after)];
 }
+
+/** Whether a timeout has restarted a node's election timer without a campaign. */
+const skipsCampaign = ({ was, is }: LogStep): boolean =>
+  was.role !== 'leader' && is.role === 'follower' && is.electionAt !== was.electionAt;
 
 function ofLeader({ was, is, got, from }: LogStep): string[] {
   const { id, log, chosenIndex } = is;
@@ -81,7 +92,9 @@ function ofLeader({ was, is, got, from }: LogStep): string[] {
   if (added.length > 0) return [`${id} puts ${inSlots(added)}, and needs no new promises`];
   if (got?.type === 'promise') return [`${id} had enough promises already`];
   if (got?.type === 'prepare') return [`${id} is still the leader, and ignores the candidate`];
-  if (got?.type !== 'accepted' || got.missing > 0 || compareBallots(got.ballot, is.promised!) !== 0) return [];
+  if (got?.type !== 'accepted' || compareBallots(got.ballot, is.promised!) !== 0) return [];
+  if (isCheck(got)) return [`${from} wants to verify that its new leader has the same chosen value`];
+  if (got.missing > 0) return [];
   return [got.index === 0 ? `${id} knows that ${from} follows it` : `${id} had a majority for that already`];
 }
 
