@@ -61,7 +61,6 @@ export function isValidToken(cluster: Cluster, replica: NodeId, name: string, ke
  */
 function textOf(cluster: Cluster, replica: NodeId, name: string): Uint8Array {
   const writer = new ByteWriter();
-  // Clients sign this text, so it must never change.
   writeString(writer, 'dsys-pbft client at the door');
   writeFixedBytes(writer, cluster.mark, cluster.mark.length);
   writeString(writer, replica);
