@@ -45,10 +45,7 @@ const RIGHT: readonly (readonly [what: RegExp, reason: string])[] = [
   [/ intercept: {} as by\b/, 'All hooks are optional.'],
   [/\.addPrefix: {} as config\b/, 'Both the rule and n have defaults.'],
   [/ pbft: {} as context\b/, 'All fields of the context are optional.'],
-  [
-    / (?:isLocalAddress|advertisedAddress|isOwnMachine|toldAddress): /,
-    'A non-string is not a local address, and is returned unchanged.',
-  ],
+  [/ (?:isLocalAddress|advertisedAddress): /, 'A non-string is not a local address, and is returned unchanged.'],
 ];
 export const isRight = (what: string): boolean => RIGHT.some(([those]) => those.test(what));
 
@@ -83,7 +80,7 @@ export const PARTS: readonly (readonly [type: RegExp, value: unknown])[] = [
     /^Omit<Request|^Request$/,
     { client: 'c', timestamp: 1, operation: new Uint8Array(), signature: new Uint8Array(64) },
   ],
-  [/^Pick<(?:RecoveryResult|Survived)/, { records: [], snapshot: { name: 's', index: 1 } }],
+  [/^Pick<RecoveryResult/, { records: [], snapshot: { name: 's', index: 1 } }],
 ];
 
 /** One shared node. It is the leader, so it validates arguments. */

@@ -14,7 +14,7 @@ export interface ElectionFields {
   /** @internal The time of the last slow-link hint that counted as contact with a leader, in ms. */
   slowLinkAt?: number;
   /** @internal The latest term in which this node has acted on a leader-down hint, if any. */
-  hintedTerm?: number | null;
+  hintedTerm: number | null;
 
   /** @internal The leadership transfer in progress. A former leader keeps it until it knows the new leader. */
   transfer: Transfer | null;

@@ -2,6 +2,7 @@
 import { wrongType } from '@dsys/codec';
 import {
   type AdminOptions,
+  BadRequest,
   handlerFor,
   type IncomingRequest,
   listenerFor,
@@ -9,6 +10,7 @@ import {
   type OutgoingReply,
   type Routes,
 } from '@dsys/core/operator';
+import { checkTargetNames } from '../driver/options.js';
 import type { RaftNode } from '../driver/raft-node.js';
 import type { Target } from '../membership/membership-plan.js';
 import { operatorStatus } from './status.js';
@@ -70,9 +72,19 @@ function routesOf(node: RaftNode): Routes {
   if (!methods.some((method) => typeof method === 'function')) throw wrongType('node', 'a RaftNode', node);
   return logRoutes(node, {
     status: () => operatorStatus(node),
-    targetOf: ({ voters, learners }) => ({ voters, learners }) as Target,
+    targetOf: ({ voters, learners }) => checkedTarget({ voters, learners } as Target),
     isSameMembers: (from, members) => canonical(from) === canonical(members),
   });
+}
+
+/** An unknown name in a member is the client's mistake, so it must not become an internal server error. */
+function checkedTarget(target: Target): Target {
+  try {
+    checkTargetNames(target);
+  } catch (error) {
+    throw new BadRequest(400, (error as Error).message);
+  }
+  return target;
 }
 
 /** Serializes a configuration canonically, regardless of field order and of whether `outgoing: null` is present. */

@@ -13,7 +13,7 @@ import type { StoredRecord } from '@dsys/wal';
 import { encodeConfiguration } from '../codec/configuration.js';
 import { decodeVersion } from '../codec/version.js';
 import type { Configuration, Member } from '../membership/configuration.js';
-import { checkGroup, type RaftGroup, withDefaults } from '../options.js';
+import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup, withDefaults } from '../options.js';
 import type { LogEntry } from '../replication/entry.js';
 import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
 import { INITIAL_VERSION, isSameVersion, type Version } from '../upgrades/version.js';
@@ -139,6 +139,7 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
   } = resolveOptions('recoverFromSurvivor', options, SURVIVOR_OPTION_NAMES);
 
   const { cluster, group } = checkGroup(options.to);
+  resolveOptions('to', options.to, GROUP_OPTION_NAMES);
   const sole: Configuration = { voters: [member], outgoing: null, learners: [] };
   withDefaults({ bootstrap: sole });
 

@@ -220,6 +220,7 @@ function stateFrom(
     inFlight: [],
     lastId: 0,
     diskBackoffMs: 0,
+    diskBackoffUntil: null,
     compactionPoints: damage === null ? replayed.marks : [],
     isDiskFull: false,
     writeRetryAt: null,

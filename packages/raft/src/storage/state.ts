@@ -15,8 +15,8 @@ export interface StorageFields {
   lastId: number;
   /** @internal The estimated flush duration by which timeouts are extended, in ms. 0 while the disk is fast. */
   diskBackoffMs: number;
-  /** @internal When the backoff expires. It is absent until there has been one, which keeps saved runs valid. */
-  diskBackoffUntil?: number | null;
+  /** @internal When the backoff expires. It is set by the first contact with a leader after a slow flush. */
+  diskBackoffUntil: number | null;
   /** @internal Compaction points, which map log indices to record positions. Neither ever decreases along the list. */
   compactionPoints: Mark[];
 

@@ -102,6 +102,7 @@ test.each<[string, string, unknown, Record<string, string>, number]>([
   ['a target of the wrong type', 'transfer', { to: 7 }, JSON_TYPE, 400],
   ['no members at all', 'members', {}, JSON_TYPE, 409],
   ['a member without an id', 'members', { voters: [{}], learners: [] }, JSON_TYPE, 409],
+  ['a member with an unknown field', 'members', { voters: [{ id: 'n1', adress: '' }], learners: [] }, JSON_TYPE, 400],
   ['an oversized body', 'members', ' '.repeat((2 << 20) + 1), JSON_TYPE, 413],
 ])('%s is rejected and has no effect', async (_, path, body, headers, status) => {
   const before = leader.status();
