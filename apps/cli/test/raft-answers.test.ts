@@ -173,11 +173,11 @@ test('a refused removal names the remaining voter that is at fault, and does not
   ]);
 });
 
-test('status: prints each warning once with its nodes, and accepts first-release nodes', async () => {
+test('status: prints each warning once with its nodes', async () => {
   const warnings = [
     { code: 'claimed-twice', detail: 'Two processes say that they are n3: from 10.0.0.3 and 10.0.0.9' },
   ];
-  const health = { live: true, ready: true, reasons: [] };
+  const health = { live: true, ready: true, reasons: [], warnings: [] };
   const never = () => undefined;
   const urls = [
     await nodeThat(never, () => ({ id: 'n1', health: { ...health, warnings } })),

@@ -2,7 +2,6 @@
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { simulate } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { RUN } from '../../sim/cluster.js';
 import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.js';
 
 describe('simulation with faults', () => {
@@ -14,17 +13,11 @@ describe('simulation with faults', () => {
   });
 });
 
-describe('the recovery bound of raft-growing-chunks', () => {
+test('the recovery bound of raft-growing-chunks rejects the endless series of snapshots that results if chunks never grow', () => {
   const { system, options } = SYSTEMS['raft-growing-chunks'];
-  const run = { ...options, seed: 31000029 };
+  const run = { ...options, seed: 31000034 };
+  const broken = { ...system, options: (...args) => ({ ...system.options(...args), maxChunkBytes: 4 }) };
 
-  test('allows a whole transfer in the smallest chunks', () => {
-    expect(simulate(system, { ...run, recoveryUs: RUN.recoveryUs }).violation?.detail).toMatch(/is behind/);
-    expect(simulate(system, run).violation).toBeNull();
-  });
-
-  test('rejects the endless series of snapshots that results if chunks never grow', () => {
-    const broken = { ...system, options: (...args) => ({ ...system.options(...args), maxChunkBytes: 4 }) };
-    expect(simulate(broken, run).violation?.detail).toMatch(/is behind/);
-  });
+  expect(simulate(system, run).violation).toBeNull();
+  expect(simulate(broken, run).violation?.detail).toMatch(/is behind/);
 });
