@@ -24,7 +24,47 @@ const trace = [
 const broken = event(161_000, 'n2', 'broken', { text: 'one is elected: there are two' });
 const run = { version: 1, system: 'votes', seed: 7, actions: [], trace: [...trace, broken] };
 
+/** Written by release 0.11.10. */
+const FROZEN = readFileSync(new URL('../../../packages/sim/test/vectors/run-v1.json', import.meta.url), 'utf8');
+const untraced = { ...JSON.parse(FROZEN), trace: undefined };
+
 describe('dsys trace', () => {
+  test('shows the stored trace of a run of version 1', async () => {
+    const { code, out } = await dsys(['trace', '--json', '-'], { stdin: FROZEN });
+    expect([code, JSON.parse(out).events]).toEqual([0, JSON.parse(FROZEN).trace]);
+  });
+
+  test('lists the actions of a run without a trace, and says how to get its events', async () => {
+    const stdin = JSON.stringify(untraced);
+    const { code, out, err } = await dsys(['trace', '-'], { stdin });
+    expect(code).toBe(0);
+    expect(
+      out
+        .trimEnd()
+        .split('\n')
+        .map((line) => line.slice(13)),
+    ).toEqual(untraced.actions.map(([, id]) => id));
+    expect(err).toContain('call traceOf(system, run)');
+
+    const json = JSON.parse((await dsys(['trace', '--json', '--last', '2', '-'], { stdin })).out);
+    expect(json).toMatchObject({ events: null, actions: untraced.actions.slice(-2), release: null, broken: null });
+    const drawn = await dsys(['trace', '--html', file('untraced.html', ''), '-'], { stdin });
+    expect(drawn).toMatchObject({ code: 3, err: expect.stringContaining('has no trace, so it cannot be drawn') });
+  });
+
+  test('exits with 1 for the violation of a run without a trace', async () => {
+    const stdin = JSON.stringify({ ...untraced, violation: { invariant: 'one is elected', detail: 'two' } });
+    const { code, out } = await dsys(['trace', '-'], { stdin });
+    expect([code, out.split('\n').at(-2)]).toEqual([1, 'Violated: one is elected: two']);
+  });
+
+  test('says in a drawing that a trace with a mismatch is not the recorded run', async () => {
+    const mismatch = event(161_000, 'n2', 'mismatch', { text: 'actions[4] no longer applies: timeout n2' });
+    const html = file('mismatch.html', '');
+    await dsys(['trace', '--html', html, '-'], { stdin: JSON.stringify([...trace, mismatch]) });
+    expect(readFileSync(html, 'utf8')).toContain('This trace is not the recorded run: actions[4] no longer applies');
+  });
+
   test('the deprecated name dsys run gives the same output and is hidden from --help', async () => {
     const stdin = JSON.stringify(run);
     const current = await dsys(['trace', '-'], { stdin });
@@ -84,7 +124,7 @@ describe('dsys trace', () => {
   });
 
   test.each([
-    ['a run without its trace', JSON.stringify({ ...run, trace: undefined }), /is a run without its trace/],
+    ['a run with a malformed action', JSON.stringify({ ...untraced, actions: [[0, 'boom']] }), /run\.actions\[0\]/],
     ['another file', '{"a":1}', /neither a saved run nor a trace/],
     ['no JSON', '{"at":0}\nnonsense', /stdin:2: not JSON/],
     ['a file that was never written', '', /stdin is empty/],

@@ -114,7 +114,7 @@ const arrowOf = ({ event, from, to, text }: Send, endedAt: number | null, isLost
 /** The label next to a dot, or null if an arrow already describes the event. */
 function markOf({ type, text }: TracedEvent): string | null {
   if (type === 'send' || type === 'receive' || type === 'lost') return null;
-  return cut(text === '' || type === 'broken' ? type : `${type} ${summarize(text)}`, 26);
+  return cut(text === '' || type === 'broken' || type === 'mismatch' ? type : `${type} ${summarize(text)}`, 26);
 }
 
 /** A message without a custom description is JSON. Summarize it by its values. */

@@ -35,6 +35,7 @@ export type { OutgoingFrame, Tamper } from './faults/tamper.js';
 export { disruptsSlowElections } from './liveness/slow-elections.js';
 export type { CoreChoice, LastingFault, LivenessHooks, LivenessOptions, LivenessPlan } from './liveness/types.js';
 export { Digest, digestOf } from './runs/digest.js';
+export type { ReplayMismatch } from './runs/mismatch.js';
 export {
   parseRun,
   type Replayable,

@@ -51,6 +51,8 @@ export interface SimulationResult {
   readonly actions: readonly TimedAction[];
   /** The settings that a replay of `actions` needs. */
   readonly options: RunOptions;
+  /** The digest with which a replay of `actions` is compared, as in {@link Run}. Present if `record` is set. */
+  readonly effectsDigest?: string;
   /** Present if the run was in the liveness mode. */
   readonly liveness?: LivenessResult;
 }

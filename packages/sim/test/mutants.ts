@@ -5,6 +5,7 @@ const WORLD = ['test/world.test.ts'];
 const SIMULATION = ['test/simulation.test.ts'];
 const BATCH = ['test/batch.extended.ts'];
 const LIVENESS = ['test/liveness.test.ts'];
+const MISMATCH = ['test/mismatch.test.ts'];
 const SHRINK = ['test/shrink.test.ts'];
 
 /** Mutation tests: bugs that make the simulation unfaithful or hide violations. */
@@ -264,5 +265,29 @@ export const mutants: readonly Mutant[] = [
     find: 'private hasMemberStarted = false;',
     replace: 'private hasMemberStarted = true;',
     killedBy: LIVENESS,
+  },
+  {
+    id: 'S57',
+    sentence: 'A replay does not report the first action that no longer applies.',
+    file: 'src/runs/replay.ts',
+    find: 'firstSkipped ??= { index, action: each.action.id };',
+    replace: '',
+    killedBy: MISMATCH,
+  },
+  {
+    id: 'S58',
+    sentence: 'A replay in which every action applies passes for the recorded run.',
+    file: 'src/runs/mismatch.ts',
+    find: 'run.effectsDigest !== undefined && run.effectsDigest !== effectsDigest',
+    replace: 'false',
+    killedBy: MISMATCH,
+  },
+  {
+    id: 'S59',
+    sentence: 'A trace does not show that it is another run.',
+    file: 'src/runs/mismatch.ts',
+    find: 'return events.toSpliced(position, 0, event);',
+    replace: 'return events;',
+    killedBy: MISMATCH,
   },
 ];

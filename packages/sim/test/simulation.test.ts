@@ -294,6 +294,6 @@ test('recoveryThinkUs has no effect before the recovery phase', () => {
 test('a recorded run is a value', () => {
   const result = simulate(randomPings, { ...BRIEF, seed: 1, operations: 3, record: true });
   const run = runOf(randomPings, result);
-  expect(run).toMatchObject({ version: 1, system: 'ping-counter', seed: 1, violation: null });
+  expect(run).toMatchObject({ version: 2, system: 'ping-counter', seed: 1, violation: null });
   expect(run.actions).toHaveLength(result.actions.length);
 });

@@ -214,7 +214,7 @@ describe('each action', () => {
     expect(failure!.violation.detail).toContain('RangeError: what is this?');
     expect(failure!.run.actions).toHaveLength(2);
     const lost = {
-      ...failure!.run,
+      options: failure!.run.options,
       actions: [[0, doing({ type: 'send', to: 'n2', message: 'x' }).id]] as Run['actions'],
     };
     const [frame] = replay(system, lost).world.network.inOrder();

@@ -36,6 +36,7 @@ export const MAX_MEMBERS = 100;
 /** The longest address that a configuration of Raft or Multi-Paxos can hold. */
 const MAX_ADDRESS_BYTES = 256;
 
+/** @internal */
 export const isExchangeFrame = (frame: Uint8Array): boolean => frame[0] === MARKER;
 
 export function encodeExchangeFrame(message: ExchangeMessage): Uint8Array {

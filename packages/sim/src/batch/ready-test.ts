@@ -137,10 +137,11 @@ function simulatingBody(
 
 const expectWithSeed = (actual: string): string => `expect(${actual}, \`seed \${seed}\`)`;
 
-function replayingBody({ system, judge, isService }: Subject, { seed, options, actions }: Run): TestBody {
+function replayingBody({ system, judge, isService }: Subject, { release, seed, options, actions }: Run): TestBody {
   const runner = isService ? 'replayService' : 'replay';
   const lines = [
     'const run = {',
+    ...(release === undefined ? [] : [`  release: ${quoted(release)},`]),
     `  seed: ${seed},`,
     `  options: ${JSON.stringify(options)},`,
     '  actions: [',

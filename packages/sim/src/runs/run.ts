@@ -7,14 +7,18 @@ import type { SimulationResult, TimedAction } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { parseAction } from '../world/action.js';
 import { World } from '../world/world.js';
-import { atOnce, type ReplayedIn, replaying } from './replay.js';
+import { compared } from './mismatch.js';
+import { currentRelease } from './release.js';
+import { atOnce, type Performed, type ReplayedIn, replaying } from './replay.js';
 
-/** The version of the format of saved runs. */
-export const RUN_VERSION = 1;
+/** The format version in which runs are saved. {@link parseRun} also reads version 1. */
+export const RUN_VERSION = 2;
 
 /** A saved run. */
 export interface Run {
-  readonly version: typeof RUN_VERSION;
+  readonly version: 1 | typeof RUN_VERSION;
+  /** Version of the `@dsys` packages that recorded the run. A run of version 1 has none, and a manual one needs none. */
+  readonly release?: string;
   /** Name of the system. */
   readonly system: string;
   /** The seed that produced the run, or null if the run was written manually. */
@@ -23,6 +27,11 @@ export interface Run {
   /** The actions in chronological order, each with its time in microseconds: `[1500, "timeout n1"]`. */
   readonly actions: readonly (readonly [at: number, action: string])[];
   readonly violation: Violation | null;
+  /**
+   * Digest of the frames, events, client history, disks and clocks of the run. With it, a replay detects a difference
+   * even if every action applies. Remove it if you edit the actions.
+   */
+  readonly effectsDigest?: string;
 }
 
 /** The settings that a replay needs. */
@@ -58,20 +67,37 @@ export interface ReplayOptions {
  * const json = JSON.stringify(runOf(system, simulate(system, { seed: 7, record: true })));
  * ```
  */
-export function runOf(system: { readonly name: string }, result: SimulationResult): Run {
+export function runOf(
+  system: { readonly name: string },
+  result: Pick<SimulationResult, 'options' | 'actions' | 'violation' | 'effectsDigest'> & Pick<Run, 'seed'>,
+): Run {
   checkHas('system', system, 'name');
   checkHas('result', result, 'actions');
-  const { seed, options, actions, violation } = result;
-  return { version: RUN_VERSION, system: system.name, seed, options, actions: written(actions), violation };
+  const { seed, options, actions, violation, effectsDigest } = result;
+  return {
+    version: RUN_VERSION,
+    release: currentRelease(),
+    system: system.name,
+    seed,
+    options,
+    actions: actions.map(({ at, action }) => [at, action.id] as const),
+    violation,
+    ...(effectsDigest !== undefined && { effectsDigest }),
+  };
 }
 
-/** The parts of a run that a replay needs. The seed matters only for `tamper` and for a service's `env.random`. */
-export type Replayable = Pick<Run, 'options' | 'actions'> & Partial<Pick<Run, 'seed'>>;
+/**
+ * A run of which only `options` and `actions` are required. The seed matters for `tamper` and for a service's
+ * `env.random`. The replay is compared with the other fields that are present.
+ */
+export type Replayable = Pick<Run, 'options' | 'actions'> & Partial<Run>;
 
 export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
 
 /**
- * Replays a saved run.
+ * Replays a saved run. If the system or the `@dsys` packages have changed, this can be another run: actions that are not
+ * enabled are skipped, and the result's `mismatch` describes the first difference. For a run of another release, a
+ * warning is printed too.
  *
  * @throws RangeError if an action is malformed. The message contains its index.
  * @example
@@ -81,7 +107,8 @@ export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
  *
  * declare const system: System<ProtocolTypes>;
  * declare const run: Run;
- * console.log(replay(system, run, { strict: true }).violation);
+ * const { violation, mismatch } = replay(system, run);
+ * console.log(mismatch === null ? violation : mismatch.detail);
  * ```
  */
 export function replay<V extends ProtocolTypes>(
@@ -92,10 +119,9 @@ export function replay<V extends ProtocolTypes>(
   const { strict = false } = resolveOptions('replay', options, REPLAY_OPTION_NAMES);
   checkHas('run', run, 'actions');
   const { actions, seed = null } = run;
-  const parsed = parsedActions(actions);
-  const replayed = replayActions(system, run.options, parsed, { seed });
-  if (strict) refuseSkipped(replayed, parsed);
-  return replayed;
+  const performed = replayActions(system, run.options, parsedActions(actions), { seed });
+  if (strict) refuseSkipped(performed);
+  return compared('replay', run, performed);
 }
 
 /** Parses action IDs. Throws a `RangeError` with the index of a malformed one. */
@@ -110,11 +136,9 @@ export function parsedActions(actions: Run['actions']): TimedAction[] {
 }
 
 /** Throws `RangeError` for the first action that was skipped. */
-export function refuseSkipped({ skipped, happened }: ReplayedIn<unknown>, actions: readonly TimedAction[]): void {
-  const [id] = skipped;
-  if (id === undefined) return;
-  const place = actions.findIndex((each) => each.action.id === id && !happened.includes(each));
-  throw outOfRange(`actions[${place}]`, 'enabled at that point of the replay', id);
+export function refuseSkipped({ firstSkipped }: Performed<unknown>): void {
+  if (firstSkipped === null) return;
+  throw outOfRange(`actions[${firstSkipped.index}]`, 'enabled at that point of the replay', firstSkipped.action);
 }
 
 /** Replays parsed actions. See `replaying` for `guess`. */
@@ -123,17 +147,13 @@ export function replayActions<V extends ProtocolTypes>(
   { fused, clocks }: RunOptions,
   actions: readonly TimedAction[],
   { guess = false, seed = null }: { readonly guess?: boolean; readonly seed?: number | null } = {},
-): Replayed<V> {
+): Performed<World<V>> {
   const world = new World(system, { network: 'bag', fused, seed: seed ?? 0 });
-  return atOnce(replaying(world, clocks, actions, guess));
+  return atOnce(replaying(world, clocks, actions, { guess }));
 }
 
-/** Converts actions to the saved format. */
-export const written = (actions: readonly TimedAction[]): Run['actions'] =>
-  actions.map(({ at, action }) => [at, action.id] as const);
-
 /**
- * Parses and validates a saved run.
+ * Parses and validates a saved run of any format version. Further fields, such as a `trace`, are kept.
  *
  * @throws DecodeError if the text is not a valid run. The error names the field.
  * @example
@@ -152,8 +172,19 @@ export function parseRun(text: string): Run {
     throw bad('run', 'JSON', String(text).slice(0, 40));
   }
 
-  const { version, system, seed, options, actions, violation } = fields('run', run);
-  if (version !== RUN_VERSION) throw bad('run.version', String(RUN_VERSION), shown(version), 'decode-unknown-version');
+  const { version, release, system, seed, options, actions, violation, effectsDigest } = fields('run', run);
+  if (version !== 1 && version !== RUN_VERSION) {
+    throw bad('run.version', `1 or ${RUN_VERSION}`, shown(version), 'decode-unknown-version');
+  }
+
+  // Version 1 has neither field, so a user may have stored anything under these names.
+  if (version === RUN_VERSION) {
+    if (release !== undefined && typeof release !== 'string') throw bad('run.release', 'a string', shown(release));
+    if (effectsDigest !== undefined && !isDigest(effectsDigest)) {
+      throw bad('run.effectsDigest', '16 hexadecimal digits', shown(effectsDigest));
+    }
+  }
+
   if (typeof system !== 'string') throw bad('run.system', 'a string', shown(system));
   if (seed !== null && !isCount(seed)) throw bad('run.seed', 'a whole number or null', shown(seed));
 
@@ -198,6 +229,8 @@ function fields(field: string, value: unknown): Record<string, unknown> {
 }
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+
+const isDigest = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{16}$/.test(value);
 
 const shown = (value: unknown): string => (JSON.stringify(value) ?? String(value)).slice(0, 60);
 

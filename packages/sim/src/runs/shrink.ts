@@ -15,8 +15,8 @@ import { simulate } from '../simulation.js';
 import type { LivenessResult, TimedAction } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { named } from '../world/action.js';
-import type { ReplayedIn } from './replay.js';
-import { RUN_VERSION, type Run, type RunOptions, replayActions, runOf, written } from './run.js';
+import type { Performed } from './replay.js';
+import { type Run, type RunOptions, replayActions, runOf } from './run.js';
 
 /** Options of {@link shrink}. */
 export interface ShrinkOptions {
@@ -89,7 +89,7 @@ export interface Trial extends Candidate {
   readonly guess: boolean;
 }
 
-type ReplayResult = Pick<ReplayedIn<unknown>, 'violation' | 'happened'>;
+type ReplayResult = Pick<Performed<unknown>, 'violation' | 'happened' | 'effectsDigest'>;
 
 const OPTION_NAMES: OptionNames<ShrinkOptions> = { replays: true, signal: true, onProgress: true };
 
@@ -163,14 +163,7 @@ class Shrinking {
 
     const { options, actions } = this.best;
     const last = yield { options, actions, guess: false };
-    return {
-      version: RUN_VERSION,
-      system: this.system,
-      seed: this.seed,
-      options,
-      actions: written(actions),
-      violation: last.violation,
-    };
+    return runOf({ name: this.system }, { ...last, seed: this.seed, options, actions });
   }
 
   /** Accepts the candidate if it violates the same invariant, keeping only the actions that were performed. */

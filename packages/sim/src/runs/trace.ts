@@ -6,7 +6,14 @@
  */
 
 import { outOfRange, withoutUndefined } from '@dsys/codec';
-import type { CommonInput, CoreOf, Input, Output, ProtocolTypes } from '@dsys/core';
+import {
+  type CommonInput,
+  type CoreOf,
+  type Input,
+  isExchangeFrame,
+  type Output,
+  type ProtocolTypes,
+} from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { checkHas, checkObject } from '../checked.js';
 import type { TimedAction } from '../simulation-result.js';
@@ -17,6 +24,8 @@ import type { Frame } from '../world/network.js';
 import type { PendingOperation } from '../world/operations.js';
 import type { SimNode } from '../world/sim-node.js';
 import { World, type WorldOptions } from '../world/world.js';
+import { compared, type SkipMark, withMismatch } from './mismatch.js';
+import { atOnce, replaying } from './replay.js';
 import { parsedActions, type Replayable, type Run } from './run.js';
 import { type VectorClock, VectorClocks } from './vector-clocks.js';
 
@@ -39,8 +48,8 @@ export interface TraceEvent {
   readonly node: NodeId;
   /**
    * The kind of event: an input (`start`, `receive`, `timeout`, `ask`, `persisted`, …), an output (`send`, `persist`,
-   * `apply`, `answer`, or the type of a protocol event), a fault (`crash`, `cut`, `lost`, …), or `broken` for a final
-   * violation.
+   * `apply`, `answer`, or the type of a protocol event), a fault (`crash`, `cut`, `lost`, …), `broken` for a final
+   * violation, or `mismatch` where a replay differs from its recording.
    */
   readonly type: string;
   /** The other participants: the sender, the receivers, the other end of a link, or the client. */
@@ -226,7 +235,10 @@ export class Tracer<V extends ProtocolTypes, Op = unknown> {
 
   private read(frame: Frame): string {
     const message = this.world.read(frame);
-    return message === null ? `unreadable: ${frame.bytes.length} bytes` : this.describeMessage(message.said);
+    if (message !== null) return this.describeMessage(message.said);
+
+    const hasExchange = [...this.world.nodes.values()].some(({ executor }) => executor?.core.membershipView?.());
+    return hasExchange && isExchangeFrame(frame.bytes) ? 'peer exchange' : `unreadable: ${frame.bytes.length} bytes`;
   }
 
   private describeMessage(message: V['message']): string {
@@ -268,6 +280,9 @@ export type Traceable = Omit<Replayable, 'actions'> & {
  * Replays a saved run or a recorded {@link SimulationResult} and returns its events. Actions that are not enabled are
  * skipped.
  *
+ * If the replay is not the recorded run, the trace has one event of type `mismatch`, whose text is the `detail` of
+ * {@link ReplayMismatch}. It takes the place of the first action that no longer applies. If all apply, it is at the end.
+ *
  * @throws RangeError if an action is malformed.
  * @example
  * ```ts
@@ -298,19 +313,13 @@ export function traceOf<V extends ProtocolTypes, Op>(
     fused: options.fused,
   });
   const tracer = new Tracer(world, show);
-  for (const [id, { ppm, offsetUs }] of Object.entries(options.clocks)) {
-    const node = world.nodes.get(id);
-    if (node !== undefined) Object.assign(node, { ppm, offsetUs });
-  }
 
-  world.boot();
-  for (const { at, action } of all) {
-    if (world.violation() !== null) break;
-    if (at > world.now) world.advance(at);
-    tracer.tryPerform(action);
-  }
-
-  return tracer.events;
+  let skip: SkipMark | undefined;
+  const onSkipped = (): void => {
+    skip ??= { position: tracer.events.length, at: world.now };
+  };
+  const performed = atOnce(replaying(world, options.clocks, all, { performer: tracer, onSkipped }));
+  return withMismatch(tracer.events, compared('traceOf', run, performed), skip);
 }
 
 /** Parses the actions if they are in the saved format. Throws `RangeError` for a malformed one. */

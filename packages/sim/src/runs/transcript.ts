@@ -49,8 +49,8 @@ export function transcript(events: readonly TraceEvent[], options: TranscriptOpt
   const typeWidth = Math.max(9, widest(events.map(({ type }) => type)));
   const stateWidth = clocks ? widest(events.map(({ state }) => state ?? '')) : 0;
   const lines = events.map(({ at, node, type, peers, text, state, clock }) => {
-    // A violation is the last line, so it is never truncated.
-    const shownText = type === 'broken' ? text : cut(text, textWidth);
+    // These two have no later column, and must be read in full.
+    const shownText = type === 'broken' || type === 'mismatch' ? text : cut(text, textWidth);
     const columns = [
       millis(at).padStart(11),
       node.padEnd(nodeWidth),

@@ -4,6 +4,7 @@ import type { NodeId } from '@dsys/transport';
 import type { MemoryDisk } from '@dsys/wal';
 import type { HistoryEvent } from '../checking/history.js';
 import type { Skew } from '../faults/skew.js';
+import type { EffectsDigest } from '../runs/effects.js';
 import type { SimAction } from '../world/action.js';
 import type { Frame, Network } from '../world/network.js';
 
@@ -57,6 +58,8 @@ export interface ScheduledWorld<N extends ScheduledNode> {
   readonly tampered: number;
   /** Whether no invariant runs in this world. @internal */
   readonly hasNoInvariant?: boolean;
+  /** Set while the run is recorded. @internal */
+  effects?: EffectsDigest | null;
   /** Starts every node. Call it once, after setting the watcher. */
   boot(): unknown;
   /** Advances virtual time. */

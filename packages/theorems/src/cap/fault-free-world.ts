@@ -3,7 +3,16 @@
  * 0.1 ms and is recorded for replay.
  */
 import type { ProtocolTypes } from '@dsys/core';
-import { describeInvariant, named, RUN_VERSION, type Run, type SimAction, type System, World } from '@dsys/sim';
+import {
+  describeInvariant,
+  named,
+  type Run,
+  runOf,
+  type SimAction,
+  type System,
+  type TimedAction,
+  World,
+} from '@dsys/sim';
 import { TheoremsError } from '../errors.js';
 
 const STEP_US = 100;
@@ -17,7 +26,7 @@ export interface ClientResponse {
 
 export class FaultFreeWorld<V extends ProtocolTypes, Op> {
   readonly world: World<V, Op>;
-  private readonly actions: [at: number, action: string][] = [];
+  private readonly actions: TimedAction[] = [];
   private readonly maxSteps: number;
   private clients = 0;
   private answer: unknown = null;
@@ -71,11 +80,8 @@ export class FaultFreeWorld<V extends ProtocolTypes, Op> {
   }
 
   run(): Run {
-    const { name } = this.world.system;
-    return {
-      version: RUN_VERSION,
-      ...{ system: name, seed: null, options: { fused: false, clocks: {} }, actions: this.actions, violation: null },
-    };
+    const options = { fused: false, clocks: {} };
+    return runOf(this.world.system, { seed: null, options, actions: this.actions, violation: null });
   }
 
   /** Performs the next action. Returns false if there is none before `untilUs`. */
@@ -128,7 +134,7 @@ export class FaultFreeWorld<V extends ProtocolTypes, Op> {
       );
     }
 
-    actions.push([world.now, action.id]);
+    actions.push({ at: world.now, action });
     world.perform(action);
     world.advance(world.now + STEP_US);
 

@@ -8,6 +8,7 @@ import {
   type Profile,
   profileAlone,
   profileNamed,
+  type ReplayMismatch,
   type ReproducedSeed,
   type Run,
   readSystemModule,
@@ -125,14 +126,14 @@ export class Engine {
     }
 
     const system = systemNamed(this.module, variant);
-    const { violation, happened, skipped, world } = isService(system)
+    const { violation, happened, skipped, mismatch, isVerified, world } = isService(system)
       ? await replayService(system, run)
       : replay(system, run);
     const judged =
       violation === null && run.violation?.invariant === JUDGED ? this.module.judge?.(world.history()) : null;
     const text = wantsTrace ? await this.transcript(variant, run, clocks) : null;
     const broken = judged?.verdict === 'illegal' ? run.violation : violation;
-    return { variant, violation: broken, happened: happened.length, skipped, text };
+    return { variant, violation: broken, happened: happened.length, skipped, mismatch, isVerified, text };
   }
 
   /** Returns the trace of a run. */
@@ -194,6 +195,8 @@ export interface Replay {
   readonly violation: Run['violation'];
   readonly happened: number;
   readonly skipped: readonly string[];
+  readonly mismatch: ReplayMismatch | null;
+  readonly isVerified: boolean;
   readonly text: string | null;
 }
 

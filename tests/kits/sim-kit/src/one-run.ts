@@ -38,30 +38,30 @@ export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Opt
   return { held: EXIT.held, broken: EXIT.broken, 'nothing-proven': EXIT.nothingProven }[totals.outcome];
 }
 
-/** Replays a saved run. Returns 1 if it still violates an invariant, and otherwise 0. */
+/**
+ * Replays a saved run. Returns 1 if it violates an invariant. Otherwise returns 0, or 2 if the replay was another run,
+ * which proves nothing about the saved one.
+ */
 export async function replayRun(io: Io, bundle: Bundle, options: Options): Promise<number> {
-  const file = options.replay!;
-  const run = readRun(io, file);
-  const { variant, violation, happened, skipped, text } = await bundle.engine.replay(
-    run,
-    options.trace,
-    options.clocks,
-  );
+  const run = readRun(io, options.replay!);
+  const { text, ...replayed } = await bundle.engine.replay(run, options.trace, options.clocks);
+  const { violation, happened, skipped, mismatch, isVerified } = replayed;
+  const exitCode = violation !== null ? EXIT.broken : mismatch !== null ? EXIT.nothingProven : EXIT.held;
 
   if (options.json) {
-    const trace = text === null ? {} : { trace: text };
-    io.stdout.write(`${JSON.stringify({ system: run.system, variant, violation, happened, skipped, ...trace })}\n`);
-    return violation === null ? EXIT.held : EXIT.broken;
+    io.stdout.write(`${JSON.stringify({ system: run.system, ...replayed, ...(text !== null && { trace: text }) })}\n`);
+    return exitCode;
   }
 
   if (text !== null) io.stdout.write(text);
   const lines = [
     `${happened} of ${run.actions.length} actions were replayed${violation === null ? '' : ', up to the violation'}.`,
   ];
-  if (skipped.length > 0) {
-    lines.push(
-      `${skipped.length} were skipped because they were not enabled (has the system changed?), first: ${skipped[0]}`,
-    );
+  if (skipped.length > 0) lines.push(`${skipped.length} were skipped because they were not enabled.`);
+  if (mismatch !== null) {
+    lines.push(`This is not the saved run: ${mismatch.detail}`);
+  } else if (!isVerified) {
+    lines.push('The file has no digest of its effects, so the nodes may have behaved differently when it was saved.');
   }
 
   lines.push(
@@ -73,5 +73,5 @@ export async function replayRun(io: Io, bundle: Bundle, options: Options): Promi
     lines.push(`The run was saved for a stall, which a replay does not check. Use --seed ${run.seed} for that.`);
   }
   io.stdout.write(`${lines.join('\n')}\n`);
-  return violation === null ? EXIT.held : EXIT.broken;
+  return exitCode;
 }

@@ -241,17 +241,17 @@ describe('a failing seed', async () => {
     });
   });
 
-  test('replays as another run when its actions can’t happen', async () => {
+  test('proves nothing, and names the first action, if some no longer apply', async () => {
     const { actions, ...rest } = saved();
     checkout.write('cut.json', JSON.stringify({ ...rest, actions: actions.slice(1) }));
     const { code, stdout } = await checkout.sim('lock', '--replay', 'cut.json');
-    expect(code).toBe(0);
-    expect(stdout).toMatch(/were skipped because they were not enabled .*first: deliver/);
+    expect(code).toBe(2);
+    expect(stdout).toMatch(/This is not the saved run: actions\[0\] no longer applies: deliver/);
     expect(stdout).toContain('No invariant is violated.');
   });
 
   test.each([
-    [{ version: 2 }, 'lock', /run\.version .*expected 1, found 2/],
+    [{ version: 3 }, 'lock', /run\.version .*expected 1 or 2, found 3/],
     [{ actions: [[0, 'explode lock']] }, 'lock', /run\.actions\[0\] .*expected the name of an action/],
     [{ system: 'other' }, 'lock', /the run is of the system "other", not of lock, lock-by-clock/],
   ])('is not replayed when the file is another: %j', async (other, name, message) => {

@@ -9,6 +9,7 @@ import { htmlOption, writeHtml } from '../../shared/html.js';
 import { showLines } from '../../shared/key.js';
 import { Source } from '../../shared/source.js';
 import { count } from '../../shared/table.js';
+import { listActions } from './actions.js';
 import { readSavedTrace, type SavedTrace } from './saved-trace.js';
 
 interface Options {
@@ -31,9 +32,9 @@ const runCommand: CommandSpec<Options> = {
   name: 'trace',
   summary: 'show the events of a saved simulation run',
   description:
-    'Reads a run that was saved with its trace, or a bare trace (the output of traceOf from @dsys/sim, as a JSON array or one event per ' +
-    'line). Prints one event per line, or writes a space-time diagram to a file. Exit code: 0 all invariants held, 1 an ' +
-    'invariant was violated, 3 invalid input.',
+    'Reads a saved run, or a bare trace (the output of traceOf from @dsys/sim, as a JSON array or one event per line). Prints one ' +
+    'event per line, or writes a space-time diagram to a file. If the run was saved without its trace, lists its actions. Nothing ' +
+    'is replayed. Exit code: 0 all invariants held, 1 an invariant was violated, 3 invalid input.',
   operands: [['<file>', 'a saved run or trace; - for stdin']],
   options: [
     htmlOption('draw the run into this self-contained file'),
@@ -45,7 +46,7 @@ const runCommand: CommandSpec<Options> = {
       Number.MAX_SAFE_INTEGER,
     ),
   ],
-  json: 'one JSON object: kind "dsys-run", with its events',
+  json: 'one JSON object: kind "dsys-run", with its events, or its actions if it has no trace',
   examples: [
     ['dsys trace .sim/raft-4711.json', 'list the events'],
     ['dsys trace .sim/raft-4711.json --html run.html', 'draw the run into an HTML file'],
@@ -56,6 +57,8 @@ const runCommand: CommandSpec<Options> = {
     const source = new Source(context, path!);
     const { name } = source;
     const saved = readSavedTrace(await source.wholeText(MAX_BYTES), name);
+    if ('actions' in saved) return await listActions(context, saved, name, { html, last, json });
+
     const events = last === undefined ? saved.events : saved.events.slice(-last);
     const broken = saved.events.find(({ type }) => type === 'broken')?.text ?? null;
     const shown = events.map((event) => (event.type === 'broken' ? { ...event, text: described(event.text) } : event));
@@ -89,6 +92,7 @@ function sectionOf(events: SavedTrace['events'], saved: SavedTrace, broken: stri
   const shown = events.slice(-MAX_DRAWN);
   const { diagram, nodes, brokenAt } = diagramOfTrace(shown, [...new Set(saved.events.map(({ node }) => node))]);
   const all = saved.events.length;
+  const mismatch = saved.events.find(({ type }) => type === 'mismatch');
   const extent =
     shown.length === all ? `${count(all)} events.` : `The last ${count(shown.length)} of ${count(all)} events.`;
 
@@ -97,6 +101,7 @@ function sectionOf(events: SavedTrace['events'], saved: SavedTrace, broken: stri
     tone: broken === null ? 'holds' : 'broken',
     sentences: [
       broken === null ? 'This run violated no invariant.' : described(broken),
+      ...(mismatch === undefined ? [] : [`This trace is not the recorded run: ${mismatch.text}.`]),
       `${extent} Time goes down; each lane is a node, and each arrow is a message.`,
     ],
     picture: sequenceShape(diagram, { nodes, at: shown.length, room: WIDTH, brokenAt, rowsTakeFocus: true }),

@@ -1,5 +1,6 @@
-/** Reads a saved run with its `trace`, or a trace alone, and checks every field. */
+/** Reads a saved run, with or without its `trace`, or a trace alone, and checks every field. */
 import type { TracedEvent } from '@dsys/drawing';
+import { parseRun, type Run } from '@dsys/sim';
 import { inputError } from '../../shared/exit.js';
 
 export interface SavedTrace {
@@ -9,22 +10,17 @@ export interface SavedTrace {
   readonly events: readonly TracedEvent[];
 }
 
-/** Reads a run. Throws an input error, which names the event. */
-export function readSavedTrace(text: string, name: string): SavedTrace {
+/** Returns the trace, or the run if it has none. Throws an input error, which names the event or the field. */
+export function readSavedTrace(text: string, name: string): SavedTrace | Run {
   const value = parse(text, name);
   if (Array.isArray(value)) return { system: null, seed: null, events: value.map((each, i) => eventOf(each, i, name)) };
 
   const { system, seed, trace, actions } = value as Record<string, unknown>;
   if (!Array.isArray(trace)) {
-    if (Array.isArray(actions)) {
-      throw inputError(
-        `${name} is a run without its trace: its ${actions.length} actions must be replayed to produce events`,
-        'Replay it: `traceOf(system, run)` of @dsys/sim gives the events; save them as JSON, alone or as "trace" of the run.',
-      );
-    }
+    if (Array.isArray(actions)) return runOf(text, name);
     throw inputError(
       `${name} is neither a saved run nor a trace`,
-      'A run has "actions" and "trace"; a trace is an array of events, or one event per line.',
+      'A run has "actions"; a trace is an array of events, or one event per line.',
     );
   }
 
@@ -33,6 +29,14 @@ export function readSavedTrace(text: string, name: string): SavedTrace {
     seed: typeof seed === 'number' ? seed : null,
     events: trace.map((each, i) => eventOf(each, i, name)),
   };
+}
+
+function runOf(text: string, name: string): Run {
+  try {
+    return parseRun(text);
+  } catch (error) {
+    throw inputError(`${name} is not a valid run: ${(error as Error).message}`);
+  }
 }
 
 function parse(text: string, name: string): object {
