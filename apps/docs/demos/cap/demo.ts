@@ -70,6 +70,7 @@ export const capDemo: Demo<Quorums, Action, State> = {
   narrate,
   intro: () => INTRO,
   goals,
+  hasDigestInLink: true,
   digest: ({ r, w, quorum, raft }) => digestOf([r, w, quorum, raft]),
   readOptions: readQuorums,
   readAction,

@@ -42,6 +42,7 @@ export const flpDemo: Demo<Options, Action, State> = {
   intro: () =>
     'A wants tea and B wants coffee. Each needs both x and y. Press Play to see the network prevent a decision.',
   goals,
+  hasDigestInLink: true,
   digest: ({ net, under, deliveries: count }) => digestOf([canonicalize(net), under, count]),
   readOptions: () => ({}),
   readAction,

@@ -66,3 +66,24 @@ export class Replay<O, A, S> {
 export function digestOf<O, A, S>(demo: Demo<O, A, S>, run: Run<O, A>): string {
   return demo.digest(new Replay(demo, run.options).stateAt(run.history));
 }
+
+/**
+ * Replays every step of a link's run. Returns a notice for the reader if it leads to another state than the one that the
+ * link stores, and otherwise ''. Throws `RangeError` with a sentence about the first step that does not apply.
+ */
+export function checkLink<O, A, S>(demo: Demo<O, A, S>, { options, history, digest }: Run<O, A>): string {
+  const replay = new Replay(demo, options);
+  for (const [i, { action }] of history.steps.entries()) {
+    try {
+      replay.stateAt(history, i);
+    } catch (error) {
+      throw new RangeError(
+        `This link no longer applies, probably because the code has changed. Step ${i + 1} of ${history.steps.length} ` +
+          `(${demo.label(action)}) fails: ${(error as Error).message}`,
+      );
+    }
+  }
+
+  if (digest === undefined || digest === demo.digest(replay.stateAt(history))) return '';
+  return 'The code has changed since this link was made. Its steps still apply, but they lead to another state.';
+}

@@ -22,6 +22,11 @@ export interface Demo<Options, Action, State> {
   readonly goals: readonly Goal<Action, State>[];
   /** Equal states have equal digests, in every process: a page and a test can compare what they got. */
   digest(state: State): string;
+  /**
+   * Whether links store the digest. Set it if the demo runs a protocol: after a change to that, every action of a link
+   * may still apply, but lead to another state.
+   */
+  readonly hasDigestInLink?: boolean;
   /** Both validate untrusted input, and throw `RangeError` or `TypeError` if it is invalid. */
   readOptions(value: unknown): Options;
   readAction(value: unknown): Action;
@@ -50,6 +55,8 @@ export interface Run<Options, Action> {
   readonly history: History<Action>;
   /** IDs of the goals that were reached before a reset, which the history no longer shows. */
   readonly earlierGoals?: readonly string[];
+  /** Digest of the state that the link showed when it was made. */
+  readonly digest?: string;
 }
 
 interface RunJson {
@@ -59,6 +66,7 @@ interface RunJson {
   readonly s: readonly (readonly [unknown] | readonly [unknown, number])[];
   readonly at?: number;
   readonly g?: readonly string[];
+  readonly h?: string;
 }
 
 /** Maximum history length, because links are untrusted. */
@@ -76,6 +84,7 @@ export function encodeRun(run: Run<unknown, unknown>): string {
     s: steps.map(({ action, parent }, i) => (parent === i - 1 ? [action] : [action, parent])),
     ...(at === steps.length - 1 ? {} : { at }),
     ...(run.earlierGoals?.length ? { g: run.earlierGoals } : {}),
+    ...(run.digest === undefined ? {} : { h: run.digest }),
   };
   const bytes = new TextEncoder().encode(JSON.stringify(json));
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
@@ -105,7 +114,15 @@ export function decodeRun<O, A>(
   });
   const at: unknown = json.at ?? steps.length - 1;
   if (!isStep(at, steps.length)) throw new RangeError('This link points at a step that it does not hold.');
-  const run = { demo: demo.name, version: demo.version, options: demo.readOptions(json.o), history: { steps, at } };
+  if (json.h !== undefined && typeof json.h !== 'string')
+    throw new RangeError('The digest of this link is not a text.');
+  const run = {
+    demo: demo.name,
+    version: demo.version,
+    options: demo.readOptions(json.o),
+    history: { steps, at },
+    ...(json.h !== undefined && { digest: json.h }),
+  };
   if (json.g === undefined) return run;
   if (!Array.isArray(json.g) || json.g.some((id) => typeof id !== 'string'))
     throw new RangeError('The reached goals of this link are not a list of names.');

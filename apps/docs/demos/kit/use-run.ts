@@ -12,7 +12,7 @@ import {
   watch,
 } from 'vue';
 import { back, emptyHistory, followers, forward, goTo, type History, record, START } from './history.js';
-import { Replay } from './replay.js';
+import { checkLink, Replay } from './replay.js';
 import { type Demo, decodeRun, encodeRun, type Goal, MAX_LINK_LENGTH, MAX_STEPS } from './run.js';
 
 export interface RunInPage<O, A, S> {
@@ -32,7 +32,7 @@ export interface RunInPage<O, A, S> {
   /** The goal that the user picked from the list or by a link, until another run begins. */
   readonly chosenGoal: ShallowRef<Goal<A, S> | null>;
   readonly digest: ComputedRef<string>;
-  /** Why the last action was rejected or a link could not be read, or '' if there is no error. */
+  /** Why the last action was rejected or a link does not show its run, or '' if there is no error. */
   readonly errorMessage: Ref<string>;
   /** Number of resets so far. Watch it, or use it as a `key`, to clear state that is not part of the run. */
   readonly resetCount: Readonly<Ref<number>>;
@@ -76,6 +76,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   const replay = computed(() => new Replay(demo.value, options.value));
   const reached = computed(() => replay.value.reached(history.value));
   const state = computed(() => replay.value.stateAt(history.value));
+  const digest = computed(() => demo.value.digest(state.value));
   const action = computed(() =>
     history.value.at === START ? undefined : history.value.steps[history.value.at]!.action,
   );
@@ -156,30 +157,31 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     if (!location.hash.startsWith(PREFIX)) return;
     try {
       const run = decodeRun(location.hash.slice(PREFIX.length), demo.value);
-      const trial = new Replay(demo.value, run.options);
-      for (let i = 0; i < run.history.steps.length; i++) trial.stateAt(run.history, i);
+      const notice = checkLink(demo.value, run);
       options.value = run.options;
       earlierGoals.value = run.earlierGoals ?? [];
       chosenGoal.value = null;
       move(run.history);
+      errorMessage.value = notice;
     } catch (error) {
       errorMessage.value = messageOf(error);
     }
   }
 
-  const encoded = (whole: History<A>): string =>
+  const encoded = (whole: History<A>, digest?: string): string =>
     encodeRun({
       demo: demo.value.name,
       version: demo.value.version,
       options: options.value,
       history: whole,
       earlierGoals: earlierGoals.value,
+      ...(digest !== undefined && { digest }),
     });
 
   function address(): string {
     const isEmpty = history.value.steps.length === 0 && earlierGoals.value.length === 0;
     if (isEmpty && JSON.stringify(options.value) === JSON.stringify(demo.value.defaults)) return '';
-    return PREFIX + encoded(history.value);
+    return PREFIX + encoded(history.value, demo.value.hasDigestInLink === true ? digest.value : undefined);
   }
 
   const onHashChange = (): void => readAddress();
@@ -207,7 +209,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     reached,
     earlierGoals,
     tries: computed(() => replay.value.tries(history.value)),
-    digest: computed(() => demo.value.digest(state.value)),
+    digest,
     chosenGoal,
     errorMessage,
     resetCount,

@@ -91,6 +91,7 @@ export const pacelcDemo: Demo<Network, Action, State> = {
   intro: () =>
     'Three nodes, 10 ms apart, with no partition. Press Play to see the latency cost of avoiding stale reads.',
   goals,
+  hasDigestInLink: true,
   digest: ({ delayMs, afterMs, points }) =>
     digestOf([delayMs, afterMs, ORDER.map((setting) => points[setting] ?? null)]),
   readOptions: readNetwork,

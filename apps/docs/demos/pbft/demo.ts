@@ -120,6 +120,7 @@ export const pbftDemo: Demo<Options, Action, State> = {
   narrate,
   intro,
   goals,
+  hasDigestInLink: true,
   digest: ({ net, replies }) => digestOf([net.digest(), replies]),
   readOptions,
   readAction,

@@ -197,6 +197,7 @@ export function demoOf<V extends ProtocolTypes>(scene: Scene<V>): SceneDemo<V> {
     goals: scene.goals.map(({ solution, ...goal }) =>
       solution === undefined ? goal : { ...goal, solution: () => played(scene, start(solution.variant), solution) },
     ),
+    hasDigestInLink: true,
     digest: ({ world }) => world.digest(),
     readOptions(value) {
       if (typeof value !== 'object' || value === null) throw new TypeError('Options are an object.');

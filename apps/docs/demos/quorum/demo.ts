@@ -102,6 +102,7 @@ export const quorumDemo: Demo<Options, Action, State> = {
   narrate,
   intro: ({ topic }) => `${INTROS[topic]} Press Play.`,
   goals,
+  hasDigestInLink: true,
   digest: ({ cluster, reads }) => digestOf([cluster.nodes, reads.Ada?.values, reads.Bob?.values]),
   readOptions,
   readAction,
