@@ -15,9 +15,8 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
   const context = new Context(io);
   const outcome: Outcome = { exitCode: EXIT.ok };
   try {
-    const args = withCurrentFamilyName(argv);
-    const program = await programFor(args, context, outcome);
-    await program.parseAsync(args, { from: 'user' });
+    const program = await programFor(argv, context, outcome);
+    await program.parseAsync(argv, { from: 'user' });
     await flushed(context);
     return outcome.exitCode;
   } catch (error) {
@@ -25,13 +24,6 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
   } finally {
     context.close();
   }
-}
-
-/** Replaces a deprecated family name, which is the first argument or follows `help`. */
-function withCurrentFamilyName(argv: readonly string[]): readonly string[] {
-  const at = argv[0] === 'help' ? 1 : 0;
-  const family = families.find(({ deprecatedName }) => deprecatedName !== undefined && deprecatedName === argv[at]);
-  return family === undefined ? argv : argv.with(at, family.name);
 }
 
 async function programFor(argv: readonly string[], context: Context, outcome: Outcome): Promise<Command> {

@@ -17,7 +17,7 @@ testWith([POSIX], 'output never overwrites an input file of keys, histories or r
     ['top', '--keys', path, '--out', link],
     ['bloom', 'build', '--expected', '9', '--keys', link, '--out', path],
     ['check', path, '--html', path],
-    ['run', path, '--html', path],
+    ['trace', path, '--html', path],
   ]) {
     expect(await dsys(call)).toMatchObject({ code: 2, out: '', err: expect.stringContaining('would be replaced') });
     expect(readFileSync(path, 'utf8')).toBe(text);

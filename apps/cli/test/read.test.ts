@@ -103,7 +103,7 @@ test('histories and runs are read from packed files and UTF-16 as well', async (
   const history = event('invoke') + event('ok');
   for (const bytes of [gzipSync(history), utf16(`\ufeff${history}`)]) {
     expect((await dsys(['check', file('history', bytes)])).out).toContain('linearizable, 1 operation');
-    expect((await dsys(['run', file('trace', bytes)])).out).toContain('invoke');
+    expect((await dsys(['trace', file('trace', bytes)])).out).toContain('invoke');
   }
 });
 

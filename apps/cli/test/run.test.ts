@@ -65,30 +65,15 @@ describe('dsys trace', () => {
     expect(readFileSync(html, 'utf8')).toContain('This trace is not the recorded run: actions[4] no longer applies');
   });
 
-  test('the deprecated name dsys run gives the same output and is hidden from --help', async () => {
-    const stdin = JSON.stringify(run);
-    const current = await dsys(['trace', '-'], { stdin });
-    expect(current.out).toContain('one is elected');
-    expect(await dsys(['run', '-'], { stdin })).toMatchObject({ code: current.code, out: current.out });
-    expect((await dsys(['--help'])).out).not.toMatch(/^ {2}run\b/m);
-  });
-  test('prints a saved run, and exits with 1 for a violated invariant', async () => {
-    const { code, out } = await dsys(['run', file('run.json', JSON.stringify(run))]);
-    expect(code).toBe(1);
-    expect(out.split('\n')).toHaveLength(8);
-    expect(out).toMatch(/150\.000 {2}n1 {2}send\s+n2 {2}ask 1/);
-    expect(out).toContain('one is elected: there are two');
-  });
-
   test('accepts a bare trace, as an array or one event per line', async () => {
     const lines = trace.map((each) => `${JSON.stringify(each)}\n`).join('');
-    const asLines = await dsys(['run', '-'], { stdin: lines });
-    expect(asLines).toMatchObject({ code: 0, out: (await dsys(['run', '-'], { stdin: JSON.stringify(trace) })).out });
-    expect((await dsys(['run', '-', '--last', '2', '--clocks'], { stdin: lines })).out.split('\n')).toHaveLength(3);
+    const asLines = await dsys(['trace', '-'], { stdin: lines });
+    expect(asLines).toMatchObject({ code: 0, out: (await dsys(['trace', '-'], { stdin: JSON.stringify(trace) })).out });
+    expect((await dsys(['trace', '-', '--last', '2', '--clocks'], { stdin: lines })).out.split('\n')).toHaveLength(3);
   });
 
   test('--json reports the same run', async () => {
-    const { code, out } = await dsys(['run', '--json', '-'], { stdin: JSON.stringify(run) });
+    const { code, out } = await dsys(['trace', '--json', '-'], { stdin: JSON.stringify(run) });
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
       kind: 'dsys-run',
@@ -112,7 +97,7 @@ describe('dsys trace', () => {
 
   test('--html writes a self-contained file', async () => {
     const out = file('run.html', '');
-    const { code, err } = await dsys(['run', '--html', out, '-'], { stdin: JSON.stringify(run) });
+    const { code, err } = await dsys(['trace', '--html', out, '-'], { stdin: JSON.stringify(run) });
     expect(code).toBe(1);
     expect(err).toContain(`the drawing is in ${out}`);
     const html = readFileSync(out, 'utf8');
@@ -130,7 +115,7 @@ describe('dsys trace', () => {
     ['a file that was never written', '', /stdin is empty/],
     ['an event without a node', JSON.stringify([{ at: 0 }]), /event 1: "node" must be a string/],
   ])('rejects %s with its location', async (_what, stdin, message) => {
-    const { code, err } = await dsys(['run', '-'], { stdin });
+    const { code, err } = await dsys(['trace', '-'], { stdin });
     expect(code).toBe(3);
     expect(err).toMatch(message);
   });
@@ -138,10 +123,10 @@ describe('dsys trace', () => {
   test('escapes control characters', async () => {
     const clearing = '\u001b[2J';
     const stdin = JSON.stringify([event(0, `n${clearing}`, 'start', { text: clearing })]);
-    expect((await dsys('run -', { stdin, isTTY: true })).out).toContain('n\\u{1b}[2J');
+    expect((await dsys('trace -', { stdin, isTTY: true })).out).toContain('n\\u{1b}[2J');
     for (const [call, given] of [
-      ['run -', stdin],
-      ['run -', clearing],
+      ['trace -', stdin],
+      ['trace -', clearing],
       ['check -', clearing],
     ]) {
       const { out, err } = await dsys(call!, { stdin: given!, isTTY: true });
@@ -152,13 +137,13 @@ describe('dsys trace', () => {
   test('replaces a drawing atomically', async () => {
     const path = file('again.html', 'the one before');
     const reader = await open(path);
-    await dsys(['run', '--html', path, '-'], { stdin: JSON.stringify(trace) });
+    await dsys(['trace', '--html', path, '-'], { stdin: JSON.stringify(trace) });
     expect(await reader.readFile('utf8')).toBe('the one before');
     await reader.close();
   });
 
   test('reports an unwritable file', async () => {
-    const { code, err } = await dsys(['run', '--html', missing('out.html'), '-'], { stdin: JSON.stringify(trace) });
+    const { code, err } = await dsys(['trace', '--html', missing('out.html'), '-'], { stdin: JSON.stringify(trace) });
     expect(code).toBe(3);
     expect(err).toContain("can't be written");
   });

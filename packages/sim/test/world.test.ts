@@ -128,27 +128,24 @@ describe('each action', () => {
     expect(ids(play(on, 'resume n1'))).toContain('flushed n1');
   });
 
-  test.each(['onSuspendResume', 'afterStandstill'])(
-    'after a system suspend, the clock has not advanced and the core is notified through %s',
-    (hook) => {
-      const steps: string[] = [];
-      class Told extends ScriptedCore {
-        override step(input: Input<ScriptWords>, now?: number): Output<ScriptWords>[] {
-          steps.push(`${input.type} at ${now}`);
-          return [];
-        }
+  test('after a system suspend, the clock has not advanced and the core is notified through onSuspendResume', () => {
+    const steps: string[] = [];
+    class Told extends ScriptedCore {
+      override step(input: Input<ScriptWords>, now?: number): Output<ScriptWords>[] {
+        steps.push(`${input.type} at ${now}`);
+        return [];
       }
-      const protocol = {
-        ...scripted(() => new Told()),
-        [hook]: () => ({ type: 'do', ref: 0, outputs: [] }) as const,
-      };
-      const on = worldOf(scriptedSystem([], { protocol }), 'jump n1 20', 'pause n1', 'jump n1 500', 'wake n1');
-      expect(steps).toEqual(['do at 20']);
-      expect(() => on.perform(parseAction('wake n1'))).toThrow(RangeError);
-      worldOf(scriptedSystem([], { protocol }), 'pause n1', 'jump n1 500', 'resume n1');
-      expect(steps).toHaveLength(1);
-    },
-  );
+    }
+    const protocol = {
+      ...scripted(() => new Told()),
+      onSuspendResume: () => ({ type: 'do', ref: 0, outputs: [] }) as const,
+    };
+    const on = worldOf(scriptedSystem([], { protocol }), 'jump n1 20', 'pause n1', 'jump n1 500', 'wake n1');
+    expect(steps).toEqual(['do at 20']);
+    expect(() => on.perform(parseAction('wake n1'))).toThrow(RangeError);
+    worldOf(scriptedSystem([], { protocol }), 'pause n1', 'jump n1 500', 'resume n1');
+    expect(steps).toHaveLength(1);
+  });
 
   test('a full disk rejects non-essential writes, and a disk error fails the node without a violation', () => {
     const failed = play(world(), 'timeout n1', 'ioError n1', 'flushed n1');

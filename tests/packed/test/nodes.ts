@@ -56,7 +56,10 @@ export const stateMachine = {
   async restore(): Promise<void> {},
 };
 const transport = (): Transport.Transport => memoryNetwork().join('n1');
-const line: Clients.Line = { isAuthenticated: false, ask: async () => ({ type: 'unsent', reason: 'no node' }) };
+const clientTransport: Clients.ClientTransport = {
+  isAuthenticated: false,
+  request: async () => ({ type: 'unsent', reason: 'no node' }),
+};
 
 /** Valid values, by parameter type. */
 export const PARTS: readonly (readonly [type: RegExp, value: unknown])[] = [
@@ -111,7 +114,8 @@ const storeOfOne = (): Quorum.QuorumNodeOptions => ({
  * other packages call them.
  */
 export const NODES: Readonly<Record<string, (exports: never) => unknown>> = {
-  Client: ({ openClient }: typeof Clients) => openClient({ nodes: { n1: '' }, line, tryMs: 1 }),
+  Client: ({ openClient }: typeof Clients) =>
+    openClient({ nodes: { n1: '' }, transport: clientTransport, timeoutMs: 1 }),
   ClientSession: ({ ClientSession }: typeof Sessions) => new ClientSession(1),
   ManualClock: ({ ManualClock }: typeof Driver) => new ManualClock(),
   Driver: async () => ((await (started ??= leader())) as unknown as { driver: unknown }).driver,

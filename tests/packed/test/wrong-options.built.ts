@@ -2,7 +2,7 @@
  * Passes values of the wrong type to each constructor option, one at a time. The constructor must succeed or throw an
  * error with a `code`. Listeners bind only to loopback, and no peers are configured.
  */
-import { type DoorOptions, doorOf, listenForClients, openClient } from '@dsys/core/clients';
+import { type ClientHandlerOptions, createClientHandler, listenForClients, openClient } from '@dsys/core/clients';
 import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork, requestReply, streams, type WatchedTransport } from '@dsys/transport';
 import { openMessagePorts } from '@dsys/transport/message-port';
@@ -39,10 +39,10 @@ const DOORS: Readonly<Record<string, readonly [open: (options: never) => unknown
     (options: never) => streams(transport(), options),
     () => ({ boot: 1, onStream: nothing, windowBytes: 3, watch: transport() }),
   ],
-  openClient: [openClient, () => ({ nodes: { n1: 'http://127.0.0.1:1/' }, line: undefined, clock: undefined })],
-  doorOf: [
-    (options: DoorOptions) => doorOf(node as never, options),
-    () => ({ query: nothing, urlOf: nothing, questionBytes: 10 }),
+  openClient: [openClient, () => ({ nodes: { n1: 'http://127.0.0.1:1/' }, transport: undefined, clock: undefined })],
+  createClientHandler: [
+    (options: ClientHandlerOptions) => createClientHandler(node as never, options),
+    () => ({ query: nothing, urlOf: nothing, maxRequestBytes: 10 }),
   ],
   listenForClients: [listenForClients, () => ({ node, listen: '127.0.0.1:0', authorize: nothing, maxOpen: 4 })],
   'RaftNode.bootstrap': [

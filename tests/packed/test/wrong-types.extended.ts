@@ -29,7 +29,7 @@ const OTHERS: readonly (readonly [name: string, value: unknown, takes: RegExp])[
   ['{}', {}, /Options|Limits|Which|FrameFilter|^\{|Partial|Parts|Parameters|Change|skip/],
   ['[]', [], /\[\]|Iterable|Batch|ArrayLike|Chunks/],
   ['a symbol', Symbol('x'), /^$/],
-  ['a function', () => 1, /=>|^(?:BeginsRecovery|RecoveryGenerator)/],
+  ['a function', () => 1, /=>|^RecoveryGenerator/],
 ];
 
 /** Types that a caller chooses, and calls that our packages make of each other. */

@@ -54,12 +54,9 @@ test('a shard refuses a transport', async () => {
   await expect(replicateShard(bank, { transport: shared } as never)).rejects.toThrow(/shards use TCP/);
 });
 
-test.each(['transport', 'storage'])('nodeOptions.%s is reported with the option to use', async (name) => {
-  const lines: string[] = [];
-  const log = (level: string, message: string) => void lines.push(`${level}: ${message}`);
-  const options = { ...optionsOf(), log, members: ['n1'], nodeOptions: { [name]: {} } };
-  await expect(replicate(options)).rejects.toMatchObject({ code: 'create-required' });
-  expect(lines).toEqual([`warn: nodeOptions.${name} is ignored; pass it as the top-level option ${name}`]);
+test.each(['transport', 'storage'])('nodeOptions.%s is refused with the option to use', async (name) => {
+  const options = { ...optionsOf(), nodeOptions: { [name]: {} } };
+  await expect(replicate(options)).rejects.toThrow(`the top-level option ${name} replaces it`);
 });
 
 test('two empty disks get different IDs from equal options', async () => {

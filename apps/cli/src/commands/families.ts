@@ -7,8 +7,6 @@ import type { Context } from '../shared/context.js';
  */
 export interface Family {
   readonly name: string;
-  /** An earlier name that keeps working, but is hidden from `--help`. */
-  readonly deprecatedName?: string;
   /** One line, for `dsys --help`. */
   readonly summary: string;
   load(): Promise<{ addTo(family: Command, context: Context, outcome: Outcome): void }>;
@@ -78,7 +76,6 @@ export const families: readonly Family[] = [
   },
   {
     name: 'trace',
-    deprecatedName: 'run',
     summary: 'show the events of a saved simulation run, as text or as a drawing',
     load: () => import('./run/run.js'),
   },

@@ -11,8 +11,6 @@ export interface CommandSpec<Options> {
   /** Operands, as commander writes them: `[keys...]`. */
   readonly operands?: readonly (readonly [name: string, description: string])[];
   readonly options: readonly Option[];
-  /** Deprecated flags and the flags that replace them. They keep working, but `--help` hides them. */
-  readonly deprecatedFlags?: Readonly<Record<string, string>>;
   /** Adds flags that need more than an entry in `options`. */
   addFlags?(command: Command, context: Context): void;
   /** Describes the output of `--json`, in one line. */
@@ -69,7 +67,6 @@ function fill<Options>(
     }
   }
 
-  for (const [old, current] of Object.entries(spec.deprecatedFlags ?? {})) addDeprecatedFlag(command, old, current);
   spec.addFlags?.(command, context);
   command.option('--json', spec.json);
   command.addHelpText('after', examplesText(spec.examples));
@@ -78,24 +75,6 @@ function fill<Options>(
     // The arguments are the operands, each a value or a list, then the options and the command itself.
     const operands = args.slice(0, -2).flat() as string[];
     outcome.exitCode = await spec.run(context, command.opts(), operands);
-  });
-}
-
-function addDeprecatedFlag(command: Command, old: string, current: string): void {
-  const option = command.options.find(({ long }) => long === current)!;
-  const alias = new Option(option.flags.replace(current, old)).hideHelp();
-  if (option.parseArg !== undefined) alias.argParser(option.parseArg);
-
-  command.addOption(alias).hook('preAction', () => {
-    const value: unknown = command.getOptionValue(alias.attributeName());
-    if (value === undefined) return;
-    const other: unknown = command.getOptionValue(option.attributeName());
-    if (other !== undefined && String(other) !== String(value)) {
-      command.error(
-        `error: ${old} is the deprecated name of ${current}, and their values differ. Use only ${current}.`,
-      );
-    }
-    command.setOptionValue(option.attributeName(), value);
   });
 }
 

@@ -2,7 +2,7 @@
  * The server side of the client protocol, independent of the transport. `listenForClients` serves it over HTTP, and
  * `requestReply` from `@dsys/transport` serves it over WebSockets and message ports.
  */
-import { isDecodeError, isError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isDecodeError, isError, outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../protocol/options-or-index.js';
 import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
 
@@ -51,17 +51,10 @@ export interface ClientHandlerOptions {
    * @defaultValue 1 MiB
    */
   readonly maxRequestBytes?: number;
-  /** @deprecated Use `maxRequestBytes`. */
-  readonly questionBytes?: number;
 }
 
 /** The option names that `createClientHandler` and `listenForClients` share. */
-export const HANDLER_OPTION_NAMES = {
-  query: true,
-  urlOf: true,
-  maxRequestBytes: true,
-  questionBytes: 'maxRequestBytes',
-} as const;
+export const HANDLER_OPTION_NAMES = { query: true, urlOf: true, maxRequestBytes: true } as const;
 
 /** Handles one encoded request and resolves with the encoded reply. It rejects only if `query` or `urlOf` throws. */
 export type ClientHandler = (request: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
@@ -81,25 +74,18 @@ export type ClientHandler = (request: Uint8Array, context: { readonly signal: Ab
  * ```
  */
 export function createClientHandler(node: NodeForClients, options: ClientHandlerOptions = {}): ClientHandler {
-  const given = optionsOrIndex(options);
-  return handlerOf(node, resolveOptions('createClientHandler', given, HANDLER_OPTION_NAMES), given);
+  return handlerOf(node, optionsOrIndex('createClientHandler', options, HANDLER_OPTION_NAMES));
 }
 
-/** Creates the handler from options whose names are resolved. `original` holds the names that the user wrote, for errors. */
-export function handlerOf(
-  node: NodeForClients,
-  given: ClientHandlerOptions,
-  original: ClientHandlerOptions,
-): ClientHandler {
+/** Creates the handler from options whose names the caller has checked. */
+export function handlerOf(node: NodeForClients, given: ClientHandlerOptions): ClientHandler {
   if (typeof node?.propose !== 'function' || typeof node.read !== 'function') {
     throw wrongType('node', 'a node with propose and read', node);
   }
 
   const { maxRequestBytes = 1 << 20 } = given;
   if (!Number.isSafeInteger(maxRequestBytes) || maxRequestBytes < 1) {
-    throw Object.assign(outOfRange('maxRequestBytes', 'an integer from 1', maxRequestBytes), {
-      option: original.questionBytes === undefined ? 'maxRequestBytes' : 'questionBytes',
-    });
+    throw outOfRange('maxRequestBytes', 'an integer from 1', maxRequestBytes);
   }
 
   for (const [option, callback] of Object.entries({ query: given.query, urlOf: given.urlOf })) {

@@ -144,7 +144,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const credentials = new CredentialMonitor({ owner: 'the client listener', role: 'server', tls, log, apply });
   if (!Number.isSafeInteger(maxOpen) || maxOpen < 1) throw outOfRange('maxOpen', 'an integer from 1', maxOpen);
 
-  const handler = handlerOf(node, given, options);
+  const handler = handlerOf(node, given);
   /** All TCP connections, including those that have not finished the TLS handshake. */
   const sockets = new Set<Socket>();
   let open = 0;

@@ -3,7 +3,7 @@
  * costs several times more CPU time than a write does. Other runtimes use `fetch`, except for mutual TLS, because
  * `fetch` cannot present a client certificate.
  */
-import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials } from '@dsys/transport';
 import { batchingTransport } from './batching.js';
 import { connectionPool } from './connection-pool.js';
@@ -37,7 +37,7 @@ export interface HttpTransportOptions {
  * @throws TypeError or RangeError if the credentials are incomplete or an option is invalid.
  */
 export function httpTransport(tls?: ClientCredentials, options: HttpTransportOptions = {}): ClientTransport {
-  requireOptions(options);
+  resolveOptions('httpTransport', options, { headers: true, fetch: true });
   if (tls !== undefined) checkCredentials(tls, ['cert', 'ca']);
   return transportFor(tls, options);
 }
@@ -48,6 +48,7 @@ export function transportFor(tls: ClientCredentials | undefined, options: HttpTr
   if (tls !== undefined && (typeof tls !== 'object' || tls === null)) {
     throw wrongType('tls', 'an object with cert, key and ca', tls);
   }
+  if (tls !== undefined) resolveOptions('tls', tls, { cert: true, key: true, ca: true, crl: true, passphrase: true });
 
   const headers = checkHeaders(options.headers);
   if (fetch !== undefined) {

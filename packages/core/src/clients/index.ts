@@ -32,21 +32,3 @@ export { Cancellation, type CancelSignal } from './cancellation.js';
 export { Deadlines } from './deadlines.js';
 export { isUrl } from './nodes.js';
 export { customTransport } from './transport.js';
-
-// Deprecated exports.
-
-export {
-  type Calls,
-  type Door,
-  type DoorOptions,
-  decodeQuestion,
-  doorOf,
-  encodeQuestion,
-  type Heard,
-  lineOver,
-  lineOverHttp,
-  type Proposed,
-  type Question,
-  type Read,
-} from './deprecated.js';
-export type { Line } from './transport.js';

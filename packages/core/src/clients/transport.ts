@@ -30,27 +30,21 @@ export interface ClientTransport {
   close?(): void;
 }
 
-/** @deprecated Use {@link ClientTransport}. */
-export interface Line extends Omit<ClientTransport, 'request'> {
-  /** @deprecated Use {@link ClientTransport.request}. */
-  ask(id: string, url: string, request: Uint8Array, signal: AbortSignal): Promise<AttemptResult>;
-}
-
 /**
- * Validates the `transport` option, or its deprecated name `line`, and returns `undefined` if neither is set. Pass the options as the
- * user wrote them: `line` is always called through `ask`, even if it also has a `request` method.
+ * Validates the `transport` option, and returns `undefined` if it is not set.
  *
  * @internal
  */
 export function customTransport(options: {
-  readonly transport?: ClientTransport | Line | undefined;
-  readonly line?: Line | undefined;
+  readonly transport?: ClientTransport | undefined;
   readonly headers?: unknown;
   readonly fetch?: unknown;
 }): ClientTransport | undefined {
-  const { transport = null, line = null } = options;
+  const { transport = null } = options;
+  if (transport === null) return undefined;
+
   for (const option of ['headers', 'fetch'] as const) {
-    if ((transport ?? line) !== null && options[option] !== undefined) {
+    if (options[option] !== undefined) {
       throw outOfRange(
         option,
         'omitted with a custom transport; pass the option to httpTransport instead',
@@ -59,25 +53,10 @@ export function customTransport(options: {
     }
   }
 
-  if (line !== null) {
-    if (typeof line.ask !== 'function') throw wrongType('line', 'an object with an ask method', line);
-    return adapt(line);
-  }
-
-  if (transport === null) return undefined;
-
-  const { request, ask, isAuthenticated } = transport as Partial<ClientTransport & Line>;
   // An RpcClient also has a `request` method, but with other parameters.
-  if (typeof request === 'function' && typeof isAuthenticated === 'boolean') return transport as ClientTransport;
-  if (typeof ask === 'function') return adapt(transport as Line);
+  if (typeof transport.request === 'function' && typeof transport.isAuthenticated === 'boolean') return transport;
   throw wrongType('transport', 'an object with request and isAuthenticated, as rpcTransport returns', transport);
 }
-
-const adapt = (line: Line): ClientTransport => ({
-  isAuthenticated: line.isAuthenticated,
-  request: (id, url, request, signal) => line.ask(id, url, request, signal),
-  close: () => line.close?.(),
-});
 
 /** Makes RPCs to nodes by ID. The result of `requestReply` from `@dsys/transport` implements it. */
 export interface RpcClient {

@@ -65,7 +65,3 @@ export { hasSafetyMark } from './lifecycle/safety-mark.js';
 export { stalePeersWarning } from './network/stale-peers.js';
 export type { LogView } from './storage/log-view.js';
 export { notCommittingReason } from './telemetry/not-committing.js';
-
-// Deprecated exports.
-
-export { AlreadyBegun, type AskOptions, type Beginning, beginLog, type Guard, NotBegun } from './deprecated.js';

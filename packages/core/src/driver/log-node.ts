@@ -1,7 +1,7 @@
-import { isUint8Array } from '@dsys/codec';
+import { isUint8Array, resolveOptions } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Ref } from '../protocol/input.js';
-import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import type { Applied } from '../protocol/output.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import type { StateMachine } from '../protocol/state-machine.js';
@@ -10,7 +10,7 @@ import { encodeCommand } from '../sessions/commands.js';
 import { answerOf, commandOf, openedSession, refuseUnreadable } from '../sessions/proposal.js';
 import { hasSessions } from '../sessions/with-sessions.js';
 import { CALL_OPTION_NAMES } from './configuration/option-names.js';
-import { ProtocolNode, type ProtocolNodeParts } from './node.js';
+import { PARTS_NAMES, ProtocolNode, type ProtocolNodeParts } from './node.js';
 import type { Busy, CallOptions } from './requests/admission.js';
 import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './snapshots/rescue-backup.js';
 import type { DriverEvents } from './telemetry/events.js';
@@ -27,6 +27,8 @@ export interface ProposeOptions extends CallOptions {
    */
   readonly session?: ClientSession;
 }
+
+const PROPOSE_OPTION_NAMES = { signal: true, session: true } as const;
 
 /**
  * The outcome of a proposal. Every outcome except `applied` and `unknown` means that this attempt did not and will not
@@ -120,8 +122,9 @@ export class LogNode<
 
   /** @throws TypeError if the driver is missing. */
   constructor(parts: LogNodeParts<V>) {
-    super(parts);
-    this.takesSessions = hasSessions(parts.stateMachine);
+    const { stateMachine, ...common } = resolveOptions('LogNode', parts, { ...PARTS_NAMES, stateMachine: true });
+    super(common);
+    this.takesSessions = hasSessions(stateMachine);
   }
 
   /**
@@ -141,9 +144,8 @@ export class LogNode<
    * if (outcome !== 'applied') throw new Error(`the proposal ended with ${outcome}`);
    * ```
    */
-  async propose(command: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult<Refusal>> {
-    warnOfUnknownOptions('propose', options, { signal: true, session: true });
-    const session = options?.session; // The driver rejects null options.
+  async propose(command: Uint8Array, options?: ProposeOptions): Promise<ProposeResult<Refusal>> {
+    const { session, signal } = optionsOrIndex('propose', options, PROPOSE_OPTION_NAMES);
     if (session !== undefined) {
       this.refuseWithoutSessions();
     } else if (this.takesSessions) {
@@ -154,7 +156,8 @@ export class LogNode<
     if (this.isTooLarge(command)) return { outcome: 'too-large', commandBytes: this.driver.commandBytes };
 
     // An updated `firstUnanswered` can add a few bytes. If that exceeds the limit, propose the original.
-    const answer = await this.driver.propose(this.isTooLarge(bytes) ? command : bytes, options);
+    const fitting = this.isTooLarge(bytes) ? command : bytes;
+    const answer = await this.driver.propose(fitting, signal === undefined ? undefined : { signal });
     if (answer.outcome !== 'applied') return answer as ProposeResult<Refusal>;
 
     const { index, result } = answer as Applied;
@@ -178,8 +181,8 @@ export class LogNode<
    * const count = outcome === 'readable' ? stateMachine.count : undefined;
    * ```
    */
-  async read(options: CallOptions = {}): Promise<ReadResult> {
-    warnOfUnknownOptions('read', options, CALL_OPTION_NAMES);
+  async read(options?: CallOptions): Promise<ReadResult> {
+    optionsOrIndex('read', options, CALL_OPTION_NAMES);
     return (await this.driver.ask((ref: Ref) => ({ type: 'read', ref }), options)) as ReadResult;
   }
 
@@ -189,7 +192,7 @@ export class LogNode<
    * @throws TypeError if the state machine is not wrapped in `withSessions`.
    */
   async openSession(options: CallOptions = {}): Promise<OpenResult<Refusal>> {
-    warnOfUnknownOptions('openSession', options, CALL_OPTION_NAMES);
+    optionsOrIndex('openSession', options, CALL_OPTION_NAMES);
     this.refuseWithoutSessions();
     const answer = await this.driver.propose(encodeCommand({ type: 'open' }), options);
     if (answer.outcome !== 'applied') return answer as OpenResult<Refusal>;

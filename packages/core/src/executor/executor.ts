@@ -9,10 +9,11 @@
  *     flushed(now)      ─► persisted { id: the highest of that flush }
  *     appliedDone(now)  ─► responses to the refs, applied { index, results }
  */
-import { assert, outOfRange, unreachable } from '@dsys/codec';
+import { assert, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Appended, Position, SnapshotInfo } from '@dsys/wal';
 import type { CoreOf, Rename } from '../protocol/core.js';
 import type { Input } from '../protocol/input.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import type { Output } from '../protocol/output.js';
 import type { Protocol } from '../protocol/protocol.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
@@ -44,6 +45,16 @@ export interface ExecutorOptions<V extends ProtocolTypes> {
    */
   readonly limits?: ExecutorLimits;
 }
+
+const OPTION_NAMES = {
+  protocol: true,
+  core: true,
+  host: true,
+  nextPosition: true,
+  appliedIndex: true,
+  limits: true,
+} as const;
+const LIMIT_NAMES = { flushBytes: true, applyEntries: true, applyBytes: true } as const;
 
 /**
  * Steps a core and enforces the ordering of its sends, writes and applied entries. The driver and the simulator are
@@ -81,8 +92,20 @@ export class Executor<V extends ProtocolTypes> {
   private dead: string | null = null;
 
   /** @throws RangeError if a limit, index or position is invalid. */
-  constructor({ protocol, core, host, nextPosition, appliedIndex = 0, limits = {} }: ExecutorOptions<V>) {
-    const { flushBytes = 4 << 20, applyEntries = 1024, applyBytes = 1 << 20 } = limits;
+  constructor(options: ExecutorOptions<V>) {
+    const {
+      protocol,
+      core,
+      host,
+      nextPosition,
+      appliedIndex = 0,
+      limits,
+    } = resolveOptions('Executor', options, OPTION_NAMES);
+    const {
+      flushBytes = 4 << 20,
+      applyEntries = 1024,
+      applyBytes = 1 << 20,
+    } = optionsOrIndex('limits', limits, LIMIT_NAMES);
     checkInteger('appliedIndex', appliedIndex, 0);
     checkInteger('nextPosition', nextPosition, 1);
     for (const [name, limit] of Object.entries({ flushBytes, applyEntries, applyBytes })) checkInteger(name, limit, 1);
@@ -263,7 +286,7 @@ export class Executor<V extends ProtocolTypes> {
   /** Number and size of the unapplied entries, including those being applied and those that the core withholds. */
   get lag(): { readonly entries: number; readonly bytes: number } {
     const given = this.applies.lag();
-    const held = (this.core.heldBack ?? this.core.applyBacklog)?.call(this.core) ?? null;
+    const held = this.core.applyBacklog?.() ?? null;
     return held === null ? given : { entries: given.entries + held.entries, bytes: given.bytes + held.bytes };
   }
 

@@ -1,6 +1,6 @@
 /**
- * What the protocol packages share for their formats and compatibility: log replay, version negotiation, deprecated
- * state fields and a mock next release. It is not a stable API.
+ * What the protocol packages share for their formats and compatibility: log replay, version negotiation and a mock
+ * next release. It is not a stable API.
  *
  * @internal
  * @module
@@ -8,5 +8,4 @@
 export { type Codec, IDENTITY, snapshotNameField } from './codec.js';
 export { ignoringNextVersion, mockNextCodec } from './mock-upgrade.js';
 export { checkRecords, type LogFormat, readLog } from './replay.js';
-export { type Aliases, stateAliases, type WithEitherNames } from './state-aliases.js';
 export { commonVersion, FIRST_VERSION, stampOutputs } from './versions.js';

@@ -2,7 +2,7 @@
  * Access control for the admin API: the host check, then the bearer token. Without a token, requests from web pages are
  * refused. A token makes that unnecessary, because a browser never adds it by itself. The probes are exempt.
  */
-import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../protocol/options-or-index.js';
 import { createTokenCheck } from './bearer-token.js';
 import { type BrowserHeaders, isFromWebPage } from './cross-site.js';
@@ -35,6 +35,8 @@ export interface AdminOptions {
   readonly metricsToken?: string | undefined;
 }
 
+export const ADMIN_OPTION_NAMES = { allowedHosts: true, token: true, metricsToken: true } as const;
+
 /** Returns the response to a request that may not be served, or null. `host` is null if it need not be checked. */
 type AccessCheck = (
   request: Pick<AdminRequest, 'method' | 'path'>,
@@ -45,8 +47,7 @@ type AccessCheck = (
 
 /** Validates the options. An unknown one throws, because a misspelled `token` would leave the API open. */
 export function createAccessCheck(caller: string, given: AdminOptions): AccessCheck {
-  const names = { allowedHosts: true, token: true, metricsToken: true } as const;
-  const options = resolveOptions(caller, optionsOrIndex(given), names);
+  const options = optionsOrIndex(caller, given, ADMIN_OPTION_NAMES);
   const isAllowed = createHostCheck(options.allowedHosts);
   const isAuthorized = 'token' in options ? createTokenCheck(options.token) : null;
   const isScraper = createScraperCheck(options);

@@ -27,13 +27,9 @@ export { handlerFor } from './web.js';
 // Internal exports, which are not a stable API.
 
 /** @internal */
-export { type BrowserHeaders, isFromWebPage } from './cross-site.js';
+export { isFromWebPage } from './cross-site.js';
 /** @internal */
 export { createHostCheck } from './host-check.js';
 export { logRoutes } from './log-routes.js';
 export { metricsRoute } from './metrics-route.js';
 export { statusEnvelope } from './status-envelope.js';
-
-// Deprecated exports.
-
-export type { Question } from './deprecated.js';

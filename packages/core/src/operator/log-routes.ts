@@ -18,7 +18,8 @@
  *     POST repair       { from, checkIndex? }           200 once the repair has started; only under `replicate()`
  *     POST cancel-repair  {}                            200 once no repair is in progress; only under `replicate()`
  *
- * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the node's `outcome`.
+ * A body with another field gets status 400. If the cluster rejects a request, the status is 409, 503 or 504, and
+ * the body has the node's `outcome`.
  */
 import type { CallOptions } from '../driver/requests/admission.js';
 import { metricsRoute } from './metrics-route.js';
@@ -67,6 +68,8 @@ export function logRoutes<Target>(
   },
   protocol: {
     status(): object;
+    /** The protocol's own fields of `POST members`. They include those of the status's `members`, which a caller may edit and post. */
+    readonly furtherFields: readonly string[];
     targetOf(body: Record<string, unknown>): Target;
     isSameMembers(from: unknown, members: unknown): boolean;
   },
@@ -82,7 +85,7 @@ export function logRoutes<Target>(
     }),
     members: {
       async POST(request) {
-        const body = await jsonOf(request);
+        const body = await jsonOf(request, ['voters', 'learners', 'from', ...protocol.furtherFields]);
         const { members } = node.status();
         // The target was computed from the members in `from`, and must not undo a later change.
         if (body.from !== undefined && !protocol.isSameMembers(body.from, members)) {
@@ -93,13 +96,13 @@ export function logRoutes<Target>(
     },
     cancel: {
       async POST(request) {
-        await jsonOf(request); // Requires the JSON content type, which prevents cross-site request forgery.
+        await jsonOf(request, []); // Requires the JSON content type, which prevents cross-site request forgery.
         return reply(node.cancelChange({ signal: request.signal }));
       },
     },
     transfer: {
       async POST(request) {
-        const { to } = await jsonOf(request);
+        const { to } = await jsonOf(request, ['to']);
         if (typeof to !== 'string') throw new BadRequest(400, 'to must be the id of a voter');
         return reply(node.transferLeadership(to, { signal: request.signal }));
       },
@@ -110,13 +113,13 @@ export function logRoutes<Target>(
       ...repairRoutes(service),
       activate: {
         async POST(request) {
-          await jsonOf(request);
+          await jsonOf(request, []);
           return reply(service.activate({ signal: request.signal }));
         },
       },
       'reset-clock': {
         async POST(request) {
-          await jsonOf(request);
+          await jsonOf(request, []);
           return reply(service.resetClock({ signal: request.signal }));
         },
       },
@@ -128,14 +131,14 @@ function repairRoutes(service: ServiceRoutes): Routes {
   return {
     compare: {
       async POST(request) {
-        await jsonOf(request);
+        await jsonOf(request, []);
         return outcomeReply(await service.compare({ signal: request.signal }), ['compared']);
       },
     },
     repair: {
       GET: async ({ signal }) => outcomeReply(await service.latestRepair({ signal }), ['listed']),
       async POST(request) {
-        const { from, checkIndex } = await jsonOf(request);
+        const { from, checkIndex } = await jsonOf(request, ['from', 'checkIndex']);
         if (typeof from !== 'string') throw new BadRequest(400, 'from must be the id of a voter');
         if (checkIndex !== undefined && !isLogIndex(checkIndex)) {
           throw new BadRequest(400, 'checkIndex must be the index that compare has returned');
@@ -145,7 +148,7 @@ function repairRoutes(service: ServiceRoutes): Routes {
     },
     'cancel-repair': {
       async POST(request) {
-        await jsonOf(request);
+        await jsonOf(request, []);
         return outcomeReply(await service.cancelRepair({ signal: request.signal }), ['cancelled']);
       },
     },
@@ -158,7 +161,7 @@ function rosterRoute(service: ServiceRoutes): Routes[string] {
   return {
     GET: async ({ signal }) => outcomeReply(await service.listMembers({ signal }), ['listed']),
     async POST(request) {
-      const { id, address, learner = false } = await jsonOf(request);
+      const { id, address, learner = false } = await jsonOf(request, ['id', 'address', 'learner']);
       if (typeof id !== 'string' || typeof address !== 'string' || typeof learner !== 'boolean') {
         throw new BadRequest(400, 'id and address must be strings, and learner must be a boolean');
       }

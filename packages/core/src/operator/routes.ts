@@ -9,7 +9,7 @@
  *
  * `outcomeReply` maps the outcome of an operation to a status.
  */
-import { BrandedError, isError, joinBytes, requireOptions, wrongType } from '@dsys/codec';
+import { BrandedError, isError, joinBytes, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /** An admin API request, independent of the HTTP server. */
 export interface AdminRequest {
@@ -133,9 +133,25 @@ const MAX_BODY_BYTES = 2 << 20;
  * prevents cross-site request forgery: a web page can send plain text to localhost without a CORS preflight, but not
  * JSON.
  *
+ * @param fields - The names that the object may have. By default, it may have any.
  * @throws BadRequest if the content type or the body is invalid.
  */
-export async function jsonOf(request: Pick<AdminRequest, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
+export async function jsonOf(
+  request: Pick<AdminRequest, 'contentType' | 'body'>,
+  fields?: readonly string[],
+): Promise<Record<string, unknown>> {
+  if (fields !== undefined && !Array.isArray(fields)) throw wrongType('fields', 'an array of names', fields);
+  const body = await readObject(request);
+  if (fields === undefined) return body;
+
+  try {
+    return resolveOptions('the body', body, Object.fromEntries(fields.map((name) => [name, true] as const)));
+  } catch (error) {
+    throw new BadRequest(400, (error as Error).message);
+  }
+}
+
+async function readObject(request: Pick<AdminRequest, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
   const { contentType, body } = requireOptions(request);
   if (!/^application\/json\s*(?:;|$)/i.test(contentType ?? '')) {
     throw new BadRequest(415, 'content-type must be application/json');

@@ -35,9 +35,6 @@ export interface Core<In, Out> {
    */
   applyBacklog?(): { readonly entries: number; readonly bytes: number } | null;
 
-  /** @deprecated Use `applyBacklog`. If a core has both methods, only this one is called. */
-  heldBack?(): { readonly entries: number; readonly bytes: number } | null;
-
   /**
    * Defined by a core that accepts a `SlowLinkHint` as an input. The driver calls it once.
    *

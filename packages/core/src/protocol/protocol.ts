@@ -80,8 +80,6 @@ export interface Protocol<V extends ProtocolTypes> {
    * expired. Return null, or omit the method, if the core does not rely on elapsed time with these options.
    */
   onSuspendResume?(options: V['options']): V['input'] | null;
-  /** @deprecated Use {@link Protocol.onSuspendResume}. */
-  afterStandstill?(options: V['options']): V['input'] | null;
   /** Encodes a message as one frame. Equal messages must produce equal bytes. */
   encodeMessage(message: V['message']): Uint8Array;
   /**

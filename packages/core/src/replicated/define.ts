@@ -1,5 +1,5 @@
-import { requireOptions } from '@dsys/codec';
-import { handlersOf } from './definition.js';
+import { resolveOptions } from '@dsys/codec';
+import { DEFINITION_NAMES, handlersOf } from './definition.js';
 import type { Commands, Migration, ServiceDefinition } from './types.js';
 
 /**
@@ -26,7 +26,7 @@ export function defineService<S extends object, C extends Commands<S>, Q = unkno
   readonly queries: unknown extends Q ? Record<never, never> : Q;
 } & ([P] extends [never] ? unknown : Migration<S, P>) &
   (unknown extends T ? unknown : Readonly<Record<'types', T>>) {
-  const queries = requireOptions(definition).queries ?? ({} as Q);
+  const queries = resolveOptions('defineService', definition, DEFINITION_NAMES).queries ?? ({} as Q);
   handlersOf({ ...definition, queries });
   return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T>>;
 }

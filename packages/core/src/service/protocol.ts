@@ -118,6 +118,8 @@ export interface ServiceProtocol<N extends ServiceNode> {
   readonly family?: string;
   /** @internal Maximum number of characters in a member's address, if the protocol allows fewer than a service does. */
   readonly maxAddressLength?: number;
+  /** @internal The names of the node's options, so that a service can check `nodeOptions` before it starts. */
+  readonly optionNames?: Readonly<Record<string, unknown>>;
   /** Starts an initial member on empty storage. */
   bootstrap(options: ServiceNodeOptions): Promise<N>;
   /** Starts a node on empty storage, to be added by the leader. */

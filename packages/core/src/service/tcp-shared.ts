@@ -1,6 +1,5 @@
 /**
- * The Node.js counterpart of `@dsys/core/service/internal`. This is not a stable API. Version 0.1 exported it as
- * `sharedTcp` from `@dsys/core/service-tcp`.
+ * The Node.js counterpart of `@dsys/core/service/internal`. This is not a stable API.
  *
  * @internal
  * @module

@@ -15,11 +15,3 @@ export type { ReplayOptions } from './testing/replay-files.js';
 export { countCallEntries } from '../replicated/logged-calls.js';
 export { startOverTcp } from './tcp-start.js';
 export { replayFiles } from './testing/replay-files.js';
-
-// Deprecated exports.
-
-/**
- * @deprecated Import from `@dsys/core/service-tcp/internal`.
- * @internal
- */
-export * as sharedTcp from './tcp-shared.js';

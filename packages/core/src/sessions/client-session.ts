@@ -1,5 +1,4 @@
-import { checkBytes, outOfRange, requireOptions, wrongType } from '@dsys/codec';
-import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import { checkBytes, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { encodeCommand } from './commands.js';
 
 /** Options of {@link ClientSession}. */
@@ -43,8 +42,7 @@ export class ClientSession {
   /** @throws RangeError if `session` or `firstSequence` is out of range. */
   constructor(session: number, options: ClientSessionOptions = {}) {
     if (!Number.isSafeInteger(session) || session < 1) throw outOfRange('session', 'an integer from 1', session);
-    const { firstSequence = 1 } = requireOptions(options);
-    warnOfUnknownOptions('ClientSession', options, { firstSequence: true });
+    const { firstSequence = 1 } = resolveOptions('ClientSession', options, { firstSequence: true });
     if (!Number.isSafeInteger(firstSequence) || firstSequence < 1 || firstSequence > 2 ** 52) {
       throw outOfRange('firstSequence', '1..2^52', firstSequence);
     }

@@ -13,7 +13,3 @@ export { decodeResult, encodeResult, type SessionResult } from './results.js';
 export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.js';
 export { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 export { hasSessions, type SessionOptions, withSessions } from './with-sessions.js';
-
-// Deprecated exports.
-
-export { joinTable, splitTable } from './deprecated.js';

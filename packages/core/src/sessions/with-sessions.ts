@@ -9,7 +9,7 @@
  * The cached results are part of the state, so every snapshot has them before the state machine's own bytes.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import type { Entry } from '../protocol/output.js';
 import type { StateMachine } from '../protocol/state-machine.js';
 import { classifyAll, resultsOf } from './batch.js';
@@ -106,8 +106,7 @@ export const hasSessions = (stateMachine: StateMachine): boolean => HAS_SESSIONS
 
 /** Fills in the defaults. */
 export function sessionSettings(options: SessionOptions): SessionSettings {
-  const given = optionsOrIndex(options);
-  warnOfUnknownOptions('sessions', given, { expireAfterMs: true, maxSessions: true, maxUnanswered: true });
+  const given = optionsOrIndex('sessions', options, { expireAfterMs: true, maxSessions: true, maxUnanswered: true });
 
   const of = (name: keyof SessionSettings, defaultValue: number, max: number): number => {
     const value = given[name] ?? defaultValue;

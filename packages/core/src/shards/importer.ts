@@ -3,7 +3,7 @@
  * `this.index`, and opens the shards again. No shard opens before the whole copy is verified. The client stores nothing,
  * so any process can resume.
  */
-import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import { NotApplied } from '../replicated/errors.js';
 import { integer } from '../replicated/integer.js';
 import { checkKeys, checkSize, MAX_VALUE_BYTES } from '../replicated/shards/limits.js';
@@ -81,7 +81,7 @@ function checkArguments(pages: Pages<unknown>, options: ImportOptions): void {
   if (!isObject(pages) || !(Symbol.asyncIterator in pages || Symbol.iterator in pages)) {
     throw wrongType('pages', 'an iterable of pages, such as the result of export()', pages);
   }
-  resolveOptions('import', requireOptions(options), { expectedKeys: true, onProgress: true });
+  resolveOptions('import', options, { expectedKeys: true, onProgress: true });
   const { expectedKeys, onProgress } = options;
   if (expectedKeys !== undefined) integer('expectedKeys', expectedKeys, 0, Number.MAX_SAFE_INTEGER);
   if (onProgress !== undefined && typeof onProgress !== 'function') {

@@ -69,19 +69,3 @@ export type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 export { DEFAULT_SNAPSHOT_AFTER_ENTRIES, isSnapshotDue, responsivePeers, snapshotThreshold } from './log-limits.js';
 export { supersedesSnapshot } from './retention.js';
 export { isFailedRead, requestRewrite } from './rewrite.js';
-export type { ChunkRead } from './sending.js';
-
-// Deprecated exports.
-
-export {
-  coverLog,
-  type Fed,
-  giveUpReceiving,
-  goOnDigesting,
-  goOnSending,
-  type Keeper,
-  keptBehind,
-  sealPart,
-  takeChunk,
-  type Wrong,
-} from './deprecated.js';

@@ -1,5 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex, warnOfUnknownOptions } from '../protocol/options-or-index.js';
+import { optionsOrIndex } from '../protocol/options-or-index.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
 import { ProtocolLawBroken } from './conformance-error.js';
 import { PROPERTIES } from './properties.js';
@@ -56,8 +56,7 @@ export function protocolCases<V extends ProtocolTypes>(
     throw wrongType('subject', 'an object with a protocol', subject);
   }
 
-  const { seed = 1, seeds = 10 } = optionsOrIndex(options);
-  warnOfUnknownOptions('protocolCases', options, { seed: true, seeds: true });
+  const { seed = 1, seeds = 10 } = optionsOrIndex('protocolCases', options, { seed: true, seeds: true });
   const { nodeCount = 3 } = subject;
   if (!(Number.isInteger(nodeCount) && nodeCount >= 1 && nodeCount <= 7)) {
     throw outOfRange('nodeCount', 'an integer 1..7', nodeCount);

@@ -9,7 +9,3 @@ export { type ProtocolCase, type ProtocolCaseOptions, protocolCases } from './ca
 export { ProtocolLawBroken } from './conformance-error.js';
 export { type Interception, intercept, unwrapCore } from './intercept.js';
 export type { ProtocolUnderTest } from './protocol-under-test.js';
-
-// Deprecated exports.
-
-export { coreBehind } from './deprecated.js';

@@ -1,7 +1,6 @@
-import { requireOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, MembershipView, Rename } from '../protocol/core.js';
 import type { Input } from '../protocol/input.js';
-import { warnOfUnknownOptions } from '../protocol/options-or-index.js';
 import type { Output } from '../protocol/output.js';
 import type { Protocol } from '../protocol/protocol.js';
 import type { ProtocolTypes } from '../protocol/protocol-types.js';
@@ -69,7 +68,7 @@ export function intercept<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<
   by: Interception<V, C>,
 ): Protocol<V> {
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a Protocol', protocol);
-  warnOfUnknownOptions('intercept', requireOptions(by), { step: true, deadline: true, clone: true, fingerprint: true });
+  resolveOptions('intercept', by, { step: true, deadline: true, clone: true, fingerprint: true });
   return {
     ...protocol,
     recover(...args) {

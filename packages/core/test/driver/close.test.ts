@@ -4,6 +4,21 @@ import { describe, expect, test } from 'vitest';
 import { stage } from './puppet.js';
 
 describe('closing a node', () => {
+  test('rejects an unknown option, and leaves the node running', async () => {
+    const { driver } = await stage();
+    await expect(driver.close({ abandoned: true })).rejects.toThrow('Did you mean "abandon"?');
+    expect(driver.status().state).toBe('running');
+  });
+
+  test.each(['SIGTERM', Object.assign(new Error('failed'), { code: 'EIO' }), null])(
+    'as a listener ignores the argument %s',
+    async (argument) => {
+      const { driver } = await stage();
+      await driver.close(argument);
+      expect(driver.status().state).toBe('closed');
+    },
+  );
+
   test('releases a snapshot that is being read', async () => {
     const one = await stage();
     const { snapshots } = one.storage;

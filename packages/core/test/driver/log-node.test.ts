@@ -4,6 +4,7 @@ import {
   LogNode,
   ManualClock,
   NotInitialized,
+  ProtocolNode,
   type StartOptions,
   startDriver,
   startLogDriver,
@@ -36,7 +37,8 @@ async function begin(how: StartOptions<KeeperTypes>['how'], disk: MemoryDisk, gi
     await parts.storage.close(); // The caller still owns storage that was rejected.
     throw error;
   });
-  return { clock, node: new LogNode<KeeperTypes>({ driver, events: [], stateMachine, ...given }) };
+  const { stateMachine: used } = { ...parts, ...given };
+  return { clock, node: new LogNode<KeeperTypes>({ driver, events: [], stateMachine: used }) };
 }
 
 test('storage can be initialized only once, and restart requires initialized storage', async () => {
@@ -50,16 +52,29 @@ test('storage can be initialized only once, and restart requires initialized sto
   for (const how of ['bootstrap', 'join'] as const) {
     const refused = await begin(how, disk).catch((error: unknown) => error);
     expect(refused).toBeInstanceOf(AlreadyInitialized);
-    expect(refused).toMatchObject({ code: 'already-begun', message: expect.stringContaining('KeeperNode.restart') });
+    expect(refused).toMatchObject({
+      name: 'AlreadyBegun',
+      code: 'already-begun',
+      message: expect.stringContaining('KeeperNode.restart'),
+    });
   }
   await (await begin('restart', disk)).node.close();
+});
+
+test('an event that the node renames is unknown under the type of the core', async () => {
+  const { node } = await begin('bootstrap', new MemoryDisk());
+  const renamedEvents = { liar: { name: 'equivocation' } };
+  const renaming = new ProtocolNode({ driver: node.driver, events: ['liar'], renamedEvents });
+  renaming.on('equivocation', () => undefined);
+  expect(() => renaming.on('liar', () => undefined)).toThrow(/one of equivocation, failed/);
+  await node.close();
 });
 
 test('an oversized command returns too-large, and a malformed session command throws', async () => {
   const { node } = await begin('bootstrap', new MemoryDisk(), { commandBytes: 5 });
   expect(await node.propose(bytes('123456'))).toEqual({ outcome: 'too-large', commandBytes: 5 });
   await expect(node.openSession()).rejects.toThrow(/withSessions/);
-  expect(() => node.on('role' as never, () => undefined)).toThrow(/failed, closing, disk, rejected, warning, trouble/);
+  expect(() => node.on('role' as never, () => undefined)).toThrow(/failed, closing, disk, rejected, warning/);
   expect(() => node.on('failed', 'log it' as never)).toThrow(/listener must be a function/);
   await node.close();
   const sessions = await begin('bootstrap', new MemoryDisk(), { stateMachine: withSessions(stateMachine) });

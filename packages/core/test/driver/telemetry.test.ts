@@ -143,7 +143,7 @@ test('listeners receive events until they unsubscribe, and an unknown event name
   await say('two');
   expect(received).toEqual(['one']);
   expect(() => driver.on('nothing' as never, () => undefined)).toThrow(
-    'name must be one of event, rejected, warning, trouble, disk',
+    'name must be one of event, rejected, warning, disk',
   );
 });
 

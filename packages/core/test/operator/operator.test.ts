@@ -6,7 +6,7 @@ const handler = handlerFor({
   ...probes(node),
   name: {
     POST: async (question) => {
-      const { name } = await jsonOf(question);
+      const { name } = await jsonOf(question, ['name']);
       if (typeof name !== 'string') throw new BadRequest(422, 'name must be text');
       return outcomeReply({ outcome: name }, ['named']);
     },
@@ -33,6 +33,11 @@ describe('a request', () => {
       { message: 'unknown route "toString"; the routes are live, ready, name, ended' },
     ]);
     expect(await ask('live', '{}')).toMatchObject([405, { message: 'live requires the method GET' }]);
+  });
+
+  test('with an unknown field in its body gets status 400 and the nearest name', async () => {
+    const message = 'the body: unknown option "names". Did you mean "name"?';
+    expect(await ask('name', '{"name":"named","names":1}')).toEqual([400, { outcome: 'bad-request', message }]);
   });
 
   test('needs a JSON body with the JSON content type, within the size limit', async () => {

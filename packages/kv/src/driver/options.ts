@@ -6,6 +6,7 @@ import { electionRangeOf } from '@dsys/core';
 import type { MemberOptions } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
+import { RaftNode } from '@dsys/raft/driver';
 import { MAX_REQUEST_BYTES } from '../store/request-codec.js';
 import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from '../store/validation.js';
 import type { HistoryLimits } from './maintenance/auto-compaction.js';
@@ -127,6 +128,8 @@ export function settingsOf(options: StoreOptions & Omit<MemberOptions<TuningOpti
   const { quotaBytes = 1_024 * MIB, maxRequestBytes = 1.5 * MIB, history = {}, watch = {} } = options;
   const { maxTxnOperations = MAX_TXN_OPERATIONS } = options;
   const common = shared.commonSettingsOf(options);
+  shared.checkNodeOptions(RaftNode, common.nodeOptions);
+
   const electionMs = electionRangeOf(options.nodeOptions?.electionTimeoutMs)?.min;
   const heartbeat = electionMs === undefined ? {} : { heartbeatMs: Math.min(100, Math.ceil(electionMs / 5)) };
   const { maxQueueBytes = MIB, stallTimeoutMs = 60_000 } = group('watch', watch, {

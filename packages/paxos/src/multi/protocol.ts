@@ -1,5 +1,5 @@
 import { resolveOptions } from '@dsys/codec';
-import { incrementalRecovery, type Protocol, suspendResumeHooks } from '@dsys/core';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './membership/group.js';
@@ -32,9 +32,7 @@ export function multiPaxosOf(of: MultiPaxosGroup, codec: LogCodec): Protocol<Mul
     encodeMessage: (message) => codec.encodeMessage(group, message),
     decodeMessage: (bytes) => codec.decodeMessage(group, bytes),
     encodeRecords: codec.encodeRecords,
-    ...suspendResumeHooks<MultiPaxosTypes>(({ leaseReads = null }) =>
-      leaseReads === null ? null : { type: 'endLease' },
-    ),
+    onSuspendResume: ({ leaseReads = null }) => (leaseReads === null ? null : { type: 'endLease' }),
     fingerprintMessage,
     fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };

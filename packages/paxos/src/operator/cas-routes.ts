@@ -34,8 +34,11 @@ export const casRoutes = (node: CasRegister): Routes => ({
   members: { POST: (request) => changeMembers(node, request) },
 });
 
+/** They include those of the status's `members`, which a caller may edit and post. */
+const MEMBERS_FIELDS = ['voters', 'learners', 'from', 'era', 'next', 'floor'];
+
 async function changeMembers(node: CasRegister, request: AdminRequest): Promise<Reply> {
-  const { voters, learners, from } = await jsonOf(request);
+  const { voters, learners, from } = await jsonOf(request, MEMBERS_FIELDS);
   const { members } = node.status();
 
   // The target was computed from the members in `from`, and must not undo a later change.

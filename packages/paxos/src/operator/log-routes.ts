@@ -27,6 +27,7 @@ export const multiPaxosRoutes = (node: MultiPaxosNode): Routes =>
       const status = node.status();
       return { ...statusEnvelope('dsys-multi-paxos-status', status, node.health()), lagEntries: status.lag.entries };
     },
+    furtherFields: ['quorums', 'phase1', 'phase2'],
     targetOf,
     isSameMembers,
   });

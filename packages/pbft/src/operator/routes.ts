@@ -129,7 +129,7 @@ export function routesOf(node: PbftNode, service?: { health(): ServiceHealth }):
     history: { GET: () => jsonReply(200, { kind: 'dsys-pbft-history', version: 1, history: node.history() }) },
     reconfigure: {
       async POST(request) {
-        const { approvals } = await jsonOf(request);
+        const { approvals } = await jsonOf(request, ['approvals']);
         const result = await node.reconfigure(approvals as Approval[], { signal: request.signal }).catch((error) => {
           throw error instanceof TypeError || error instanceof RangeError ? new BadRequest(400, error.message) : error;
         });

@@ -72,6 +72,7 @@ function routesOf(node: RaftNode): Routes {
   if (!methods.some((method) => typeof method === 'function')) throw wrongType('node', 'a RaftNode', node);
   return logRoutes(node, {
     status: () => operatorStatus(node),
+    furtherFields: ['outgoing'],
     targetOf: ({ voters, learners }) => checkedTarget({ voters, learners } as Target),
     isSameMembers: (from, members) => canonical(from) === canonical(members),
   });

@@ -14,7 +14,6 @@ import {
   type Recovered,
   type Ref,
   type Rename,
-  suspendResumeInput,
 } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { type Appended, MemoryDisk } from '@dsys/wal';
@@ -139,7 +138,7 @@ export class SimNode<V extends ProtocolTypes> implements ScheduledNode {
     if (appliedIndex === 0) this.machine = machineOf(system, id);
 
     const options = system.options(id, start);
-    this.resumeInput = suspendResumeInput(protocol, options);
+    this.resumeInput = protocol.onSuspendResume?.(options) ?? null;
     const { core, outputs }: Recovered<V> = protocol.recover(
       options,
       {

@@ -57,7 +57,6 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
     unneededYesOption(),
     ...connectionOptionsFor(family.name),
   ],
-  deprecatedFlags: { '--disk': '--incarnation' },
   json: jsonHelp(family),
   examples: [
     [`dsys ${family.name} add n4=10.0.0.4:7000 --url http://localhost:9101`, 'a fourth voter'],

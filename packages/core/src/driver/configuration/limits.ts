@@ -1,7 +1,6 @@
-import { outOfRange } from '@dsys/codec';
+import { outOfRange, resolveOptions } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
 import type { ExecutorLimits } from '../../executor/host.js';
-import { warnOfUnknownOptions } from '../../protocol/options-or-index.js';
 
 /** Limits on a node's memory use and flush duration. All are positive integers. */
 export interface DriverLimits extends ExecutorLimits {
@@ -108,7 +107,7 @@ export function checkedLimits(
   storage: StorageLimits,
   { maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>,
 ): CheckedLimits {
-  warnOfUnknownOptions('limits', limits, {
+  resolveOptions('limits', limits, {
     flushBytes: true,
     applyEntries: true,
     applyBytes: true,

@@ -1,5 +1,6 @@
 /** The names of the options that all node classes share, as tables for `resolveOptions` from `@dsys/codec`. */
-import { warnOfUnknownOptions } from '../../protocol/options-or-index.js';
+import { resolveOptions } from '@dsys/codec';
+import { optionsOrIndex } from '../../protocol/options-or-index.js';
 import type { CallOptions } from '../requests/admission.js';
 
 /**
@@ -46,11 +47,24 @@ export const LOG_NODE_OPTION_NAMES = {
 export const CALL_OPTION_NAMES = { signal: true } as const;
 
 /**
- * Warns about unknown options of a call on a node, and returns the options. The driver validates the values.
+ * Returns the options of a call on a node, and throws for an unknown one. The driver validates the values.
  *
  * @internal
  */
 export function callOptions(caller: string, options: CallOptions): CallOptions {
-  warnOfUnknownOptions(caller, options, CALL_OPTION_NAMES);
-  return options;
+  return optionsOrIndex(caller, options, CALL_OPTION_NAMES);
+}
+
+/**
+ * Returns the rejection of a `close` call with an unknown option, or null. Only a plain object counts as options, because
+ * `close` may be used as a listener, and then receives an event, an error or a signal's name.
+ */
+export function closeRejection(caller: string, options: unknown): Promise<never> | null {
+  if (Object.getPrototypeOf(options ?? 0) !== Object.prototype) return null;
+  try {
+    resolveOptions(caller, options as object, { abandon: true });
+    return null;
+  } catch (error) {
+    return Promise.reject(error);
+  }
 }

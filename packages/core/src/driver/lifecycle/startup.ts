@@ -10,10 +10,9 @@
  * This check runs before anything is written. The core checks separately that the storage belongs to this node.
  */
 
-import { BrandedError, requireOptions, withoutUndefined } from '@dsys/codec';
+import { BrandedError, requireOptions, resolveOptions, withoutUndefined } from '@dsys/codec';
 import type { CoreOf } from '../../protocol/core.js';
 import { incrementalRecovery, recoveryGeneratorOf } from '../../protocol/incremental-recovery.js';
-import { warnOfUnknownOptions } from '../../protocol/options-or-index.js';
 import type { Protocol, Recovered } from '../../protocol/protocol.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
 import type { DriverOptions } from '../configuration/options.js';
@@ -162,8 +161,11 @@ function startChecked<V extends ProtocolTypes>(
 ): Promise<Driver<V>> {
   // Use null, which the driver rejects. It would treat undefined as a core that needs no storage.
   const { id, transport, storage = null as never, clock, log, metrics, trace, signal } = given;
-  const { options, guard } = requireOptions(start);
-  warnOfUnknownOptions(caller, start, {
+  const {
+    options,
+    guard,
+    errors = {},
+  } = resolveOptions(caller, start, {
     how: true,
     protocol: true,
     options: true,
@@ -172,6 +174,7 @@ function startChecked<V extends ProtocolTypes>(
     guard: true,
     errors: true,
   });
+  resolveOptions(`${caller}: errors`, errors, { AlreadyInitialized: true, NotInitialized: true });
 
   const optional = { guard, clock, log, metrics, trace, signal };
   const present = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined));

@@ -5,22 +5,25 @@ import { optionsOrIndex } from '../../protocol/options-or-index.js';
 import type { Answer } from '../../protocol/output.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
 import type { Components } from '../components.js';
+import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
 import { BUSY, type Busy, type CallOptions, checkedInput, checkSignal, type InputOptions } from './admission.js';
 import { UNKNOWN } from './outstanding.js';
 import { retainedCommand } from './retained-command.js';
+
+const INPUT_OPTION_NAMES = { signal: true, bytes: true, isUrgent: true } as const;
 
 /** Implements `Driver.propose`. An invalid argument throws synchronously. */
 export function submitCommand<V extends ProtocolTypes>(
   { admission, limits, loop, outstanding, suspension }: Components<V>,
   command: Uint8Array,
-  options: CallOptions,
+  options: CallOptions | undefined,
 ): Promise<Answer<V> | Busy> {
   if (!isUint8Array(command)) throw wrongType('command', 'a Uint8Array', command);
 
   const { commandBytes } = limits;
   if (command.length > commandBytes) throw outOfRange('command', `at most ${commandBytes} bytes`, command.length);
 
-  const { signal } = optionsOrIndex(options);
+  const { signal } = optionsOrIndex('propose', options, CALL_OPTION_NAMES);
   checkSignal(signal);
   if (signal?.aborted) return Promise.resolve(UNKNOWN);
   if (suspension.isActive) return Promise.resolve(BUSY);
@@ -35,11 +38,11 @@ export function submitCommand<V extends ProtocolTypes>(
 export async function submitRequest<V extends ProtocolTypes>(
   { admission, loop, outstanding, suspension }: Components<V>,
   make: (ref: Ref) => V['input'],
-  options: InputOptions,
+  options: InputOptions | undefined,
 ): Promise<Answer<V> | Busy> {
   if (typeof make !== 'function') throw wrongType('make', 'a function', make);
 
-  const { signal, bytes = 0, isUrgent = false } = optionsOrIndex(options);
+  const { signal, bytes = 0, isUrgent = false } = optionsOrIndex('ask', options, INPUT_OPTION_NAMES);
   checkSignal(signal);
   if (!Number.isSafeInteger(bytes) || bytes < 0) throw outOfRange('bytes', '0 or more', bytes);
   if (signal?.aborted) return UNKNOWN;

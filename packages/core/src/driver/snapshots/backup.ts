@@ -2,10 +2,11 @@
  * A backup is an ordinary snapshot that contains everything committed before the backup was requested, so it costs as
  * much as a snapshot. Any node that serves reads can make one, which offloads the leader.
  */
-import { requireOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import type { SnapshotStore } from '@dsys/wal';
 import { refusedReads } from '../../executor/failure-marks.js';
 import type { SnapshotHead } from '../../snapshots/snapshot-head.js';
+import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
 import type { ReadResult } from '../log-node.js';
 import type { CallOptions } from '../requests/admission.js';
 import type { DriverStatus } from '../telemetry/status.js';
@@ -41,6 +42,15 @@ export interface BackupParts<S extends SnapshotHead> {
   readonly ended: Promise<void>;
 }
 
+const PARTS_NAMES = {
+  node: true,
+  newest: true,
+  snapshots: true,
+  headOf: true,
+  onUnreadable: true,
+  ended: true,
+} as const;
+
 /** A backup that is ready to read, or the reason why there is none. */
 export type LogBackup<S extends SnapshotHead> =
   | {
@@ -73,7 +83,8 @@ export async function backUpLog<S extends SnapshotHead>(
   parts: BackupParts<S>,
   options: CallOptions,
 ): Promise<LogBackup<S>> {
-  const { node, newest, snapshots, headOf, ended } = requireOptions(parts);
+  const { node, newest, snapshots, headOf, ended } = resolveOptions('backUpLog', parts, PARTS_NAMES);
+  resolveOptions('backUpLog', options, CALL_OPTION_NAMES);
   if (typeof node?.read !== 'function') throw wrongType('parts.node', 'a node that keeps a log', node);
 
   const read = await readBehindBacklog(node, options);

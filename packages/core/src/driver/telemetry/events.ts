@@ -17,8 +17,6 @@ export interface DriverEvents<V extends ProtocolTypes> {
    * lists the active warnings.
    */
   readonly warning: TransportWarning;
-  /** @deprecated Use `warning`. */
-  readonly trouble: TransportWarning;
   /**
    * The disk refused a write, or accepted one again. A full disk also reports `ok` after each write to its reserve, so
    * alert on `health()` instead.
@@ -36,7 +34,6 @@ export class EventListeners<V extends ProtocolTypes> {
     'event',
     'rejected',
     'warning',
-    'trouble',
     'disk',
     'failed',
     'closing',

@@ -100,7 +100,7 @@ export const SHORT_SECONDS: readonly number[] = [
   1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
 ];
 /** Bucket bounds in seconds for work that can take minutes. */
-export const LONG_SECONDS: readonly number[] = [0.01, 0.05, 0.25, 1, 2.5, 10, 30, 60, 300, 900, 3600];
+const LONG_SECONDS: readonly number[] = [0.01, 0.05, 0.25, 1, 2.5, 10, 30, 60, 300, 900, 3600];
 /** Records that share a flush, by powers of two. */
 const RECORDS: readonly number[] = Array.from({ length: 13 }, (_, i) => 2 ** i);
 

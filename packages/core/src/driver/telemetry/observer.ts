@@ -119,10 +119,7 @@ export class Observer<V extends ProtocolTypes> {
   warning(warning: TransportWarning): void {
     const { kind, peer, detail } = warning;
     this.log('warn', 'transport problem needs operator attention', { kind, peer, detail });
-    this.dispatch(() => {
-      this.listening.emit('warning', warning);
-      this.listening.emit('trouble', warning);
-    });
+    this.dispatch(() => this.listening.emit('warning', warning));
   }
 
   snapshotted(operation: 'write' | 'restore', index: number, durationMs: number): void {

@@ -28,8 +28,6 @@ export interface DriverStatus {
   readonly peers: readonly Peer[];
   /** Transport problems that need operator attention. */
   readonly warnings: readonly TransportWarning[];
-  /** @deprecated Use `warnings`. */
-  readonly troubles: readonly TransportWarning[];
   /** Counters since the start. This object is live, so copy it to keep the current values. */
   readonly counts: Readonly<Counts>;
   /** The status of the storage. */

@@ -57,11 +57,6 @@ export class Admission {
     this.refusalMessage = `The service is overloaded or unreachable: the waiting calls have reached the limit of ${this.budget.maxBytes} bytes. Retry later, make fewer calls at once, or raise maxQueuedBytes.`;
   }
 
-  /** @deprecated Use {@link Admission.timeoutCause}. */
-  get outage(): () => string | null {
-    return this.timeoutCause;
-  }
-
   /**
    * Returns the error for a new call to a queue that holds `ownBytes`, or null if the call is admitted.
    *

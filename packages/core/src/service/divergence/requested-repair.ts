@@ -2,7 +2,7 @@
  * An operator's requests to compare the members' states, and to start or cancel a repair; see `replicated/repairs.ts`. They
  * read only the registry, so they also work on a member that is excluded.
  */
-import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
 import { NotApplied, OutcomeUnknown } from '../../replicated/errors.js';
@@ -70,7 +70,7 @@ export class RepairRequests {
 
   /** Starts a repair, and resolves once all members have the chosen state. */
   async repair(given: RepairOptions): Promise<void> {
-    const { from, ...options } = resolveOptions('repair', requireOptions(given), OPTION_NAMES);
+    const { from, ...options } = resolveOptions('repair', given, OPTION_NAMES);
     if (typeof from !== 'string') throw wrongType('from', 'the ID of the member with the correct state', from);
 
     const deadline = this.deadlineOf(options);
