@@ -362,7 +362,7 @@ export const members: readonly Row[] = [
     id: 'R48',
     sentence: 'A removed member that returns keeps its earlier match index.',
     file: 'src/membership/membership-change.ts',
-    find: '    forgetReturningMembers(s, step.configuration);\n',
+    find: '  forgetReturningMembers(s, step.configuration);\n',
     replace: '',
     killedBy: ['test/membership/removal.test.ts'],
     regression: 'R48: a removed voter that returns at once with an empty disk catches up',
