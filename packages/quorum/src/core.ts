@@ -61,12 +61,12 @@ import { continueReindex } from './storage/store.js';
 import { maybeLeaveAlone, maybeRenewDisk, onMembershipPersisted } from './topology/adoption.js';
 import { isPolling, maybePoll, peersOf, sendProgress } from './topology/barrier.js';
 import { hold, release } from './topology/first-epoch.js';
-import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, sendRings } from './topology/legacy.js';
-import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './topology/legacy-refill.js';
 import { maybeForgetPeers } from './topology/peers.js';
+import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, sendRings } from './topology/pre-epoch-changes.js';
+import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './topology/pre-epoch-refill.js';
 import { maybePropose } from './topology/proposer.js';
 import { isTopologyMessage, onMismatch, onTopologyMessage } from './topology/receive.js';
-import { maybeUseLegacy, submit } from './topology/requests.js';
+import { divertRequests, submit } from './topology/requests.js';
 import type { HeldRequest } from './topology/state.js';
 import type { QuorumTypes } from './types.js';
 
@@ -159,7 +159,7 @@ export function finishStep(
   if (mayPropose || hasFinished) {
     do {
       deliverToSelf(s, pending, now, outputs);
-      maybeUseLegacy(s, pending);
+      divertRequests(s, pending);
       maybePropose(s, now, pending);
     } while (pending.length > 0);
   }

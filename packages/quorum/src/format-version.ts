@@ -1,13 +1,13 @@
 /**
- * Format version negotiation for rolling upgrades. Each message carries the highest version that its sender reads:
+ * Format version negotiation. Every store starts in version 1, and each message carries the highest version that its sender
+ * reads:
  *
- *     n1, this release   ── version 1, reads 2 ──►   n3, older release: reads 1
- *     n1, this release   ── version 2 ──────────►    n3, upgraded: reads 2
+ *     n1   ── version 1, reads 2 ──►   n3, which has not responded yet
+ *     n1   ── version 2 ──────────►    n3, once all members have advertised version 2
  *
- * Once all members read version 2, they decide the first epoch, and from then on use only that version. Until then any node
- * can be rolled back, because its log has only old records. A peer that fails to respond may have been rolled back, so its
- * version is unknown until it reports it again. A message that cannot be decoded is dropped, which the protocol tolerates
- * like any message loss.
+ * The members then decide the first epoch, and from then on use only version 2. Until then, their logs have only records of
+ * version 1. A peer that fails to respond may have restarted with another release, so its version is unknown until it reports
+ * it again. A message that cannot be decoded is dropped, which the protocol tolerates like any message loss.
  */
 
 import { commonVersion } from '@dsys/core/format';

@@ -25,18 +25,13 @@ export function quorum(of: QuorumCluster): Protocol<QuorumTypes> {
 }
 
 /**
- * The protocol as `QuorumNode` runs it: a node that has lost its disk refills it at once, in addition to periodic anti-entropy.
+ * Returns the protocol with the codec of a given release.
  *
  * @param maxStoredValueBytes - The highest `maxValueBytes` that the node's transport and storage allow.
  */
-export const quorumWithRefill = (of: QuorumCluster, maxStoredValueBytes?: number): Protocol<QuorumTypes> =>
-  quorumOf(of, CODEC, true, maxStoredValueBytes);
-
-/** Returns the protocol with the codec of a given release. */
 export function quorumOf(
   of: QuorumCluster,
   codec: VersionedCodec,
-  refills = false,
   maxStoredValueBytes?: number,
 ): Protocol<QuorumTypes> {
   const placement = checkCluster(of);
@@ -45,7 +40,7 @@ export function quorumOf(
   return {
     name: 'quorum',
     recover: incrementalRecovery(function* (options, recovery, records) {
-      const start = yield* recovering(placement, options, recovery, records, codec, refills, maxStoredValueBytes);
+      const start = yield* recovering(placement, options, recovery, records, codec, maxStoredValueBytes);
       return (now) => {
         const recovered = start(now);
         initialPlacement = (recovered.core as QuorumCore).state.initialPlacement;

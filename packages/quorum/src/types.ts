@@ -27,7 +27,7 @@ export type LimitReason = 'sibling-limit' | 'size-limit' | 'entry-limit' | 'coun
  * - `quota-exceeded`: a replica has reached `quotaBytes`. Delete keys, add nodes, or raise the heap limit.
  * - `node-full`: a replica's disk is full, or it has no room for the record.
  * - `prefix-reserved`: a rule is being added for the key's prefix. Retry.
- * - `upgrade-required`: a member runs a release that does not support the request.
+ * - `upgrade-required`: a member runs a release that is too old for the request. Upgrade it.
  */
 export type FailureReason = 'quota-exceeded' | 'node-full' | 'prefix-reserved' | 'upgrade-required';
 
@@ -63,7 +63,7 @@ export type QuorumEvent =
   | { readonly type: 'ring'; readonly version: number; readonly step: RingStep }
   /** The node has left the cluster, or an operator has declared it lost. It no longer serves requests. */
   | { readonly type: 'left' }
-  /** Two stores with the same name have met, or two changes conflict while a member runs an older release. */
+  /** Two stores with the same name have met, or two changes conflict before the first epoch. */
   | { readonly type: 'conflict'; readonly version: number; readonly nodes: readonly (readonly NodeId[])[] };
 
 /**

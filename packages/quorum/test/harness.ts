@@ -127,10 +127,10 @@ export class Harness extends Scenario {
 }
 
 /** The protocol of a release that reads only format version 1. */
-export const firstRelease = (cluster, { refills = false } = {}) => quorumOf(cluster, FIRST_CODEC, refills);
+export const firstRelease = (cluster) => quorumOf(cluster, FIRST_CODEC);
 
 /** A cluster that reads only format version 1. It never gets an epoch, and changes its members by gossip. */
-export class LegacyHarness extends Harness {
+export class PreEpochHarness extends Harness {
   constructor(of = {}, options = {}) {
     super(of, options, firstRelease);
   }
@@ -139,5 +139,5 @@ export class LegacyHarness extends Harness {
 /** Both harnesses, for `describe.each`. */
 export const RELEASES = [
   { release: 'the current release', Cluster: Harness },
-  { release: 'format version 1', Cluster: LegacyHarness },
+  { release: 'format version 1', Cluster: PreEpochHarness },
 ];

@@ -2,7 +2,7 @@
 import { bytesOf, duplicate, testInvalidMessages } from '@dsys/scenario-kit';
 import { preferenceListOf } from '../src/configuration/cluster.js';
 import { KNOWN, MOVING, stageOf } from '../src/rebalancing/ring-transition.js';
-import { Harness, LegacyHarness } from './harness.js';
+import { Harness, PreEpochHarness } from './harness.js';
 
 const FOUR = ['n1', 'n2', 'n3', 'n4'];
 const CLUSTER = {
@@ -322,7 +322,7 @@ const tables = [
     from: 'n1',
     to: 'n2',
     when: 'that starts a membership change',
-    arrange: after(removeNode, {}, LegacyHarness),
+    arrange: after(removeNode, {}, PreEpochHarness),
     mayChange: ['conflictingRings', 'highestChoice'],
     rows: {
       'another ring of the same version': ({ now }) => ({ now: { ...now, members: now.members.slice(1) } }),

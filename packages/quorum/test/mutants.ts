@@ -202,7 +202,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q6c',
     sentence: 'In format version 1, of two conflicting next rings, a node adopts the one that it received last.',
-    file: 'src/topology/legacy.ts',
+    file: 'src/topology/pre-epoch-changes.ts',
     find: 'theirs.choice > ownRings.choice);',
     replace: 'theirs.choice >= ownRings.choice);',
     killedBy: CHANGED,
@@ -222,7 +222,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q7b',
     sentence: 'In format version 1, a request keeps responses from nodes that are no longer replicas.',
-    file: 'src/topology/legacy.ts',
+    file: 'src/topology/pre-epoch-changes.ts',
     find: 'if (isOther || (step >= BOTH',
     replace: 'if ((step >= BOTH',
     killedBy: MOVED,
@@ -232,7 +232,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q7c',
     sentence: 'In format version 1, old copies are dropped before all new replicas have the key.',
-    file: 'src/topology/legacy.ts',
+    file: 'src/topology/pre-epoch-changes.ts',
     find: "rings.standing !== 'member' || s.rebalance !== null) return;",
     replace: "rings.standing !== 'member') return;",
     killedBy: MOVED,
@@ -252,7 +252,7 @@ export const rows: readonly Row[] = [
   {
     id: 'Q1f',
     sentence: 'In format version 1, a node drops a transferred key without remembering its write count.',
-    file: 'src/topology/legacy.ts',
+    file: 'src/topology/pre-epoch-changes.ts',
     find: '  purge(s, unowned);',
     replace: '  for (const key of unowned) queueWrite(s, { home: purge && s.id, key, record: null });',
     killedBy: MOVED,

@@ -5,13 +5,13 @@ import { RUN } from '../sim/cluster.js';
 import { system } from '../sim/quorum-upgrades.system.js';
 import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
 import { readDisk } from '../src/index.js';
-import { LegacyHarness } from './harness.js';
+import { PreEpochHarness } from './harness.js';
 
 const { older, newer } = mockUpgrade({ cluster: 'test', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });
 
 /** Returns a cluster, and a way to get the format versions of the messages sent since the last check. */
 function storeOf() {
-  const store = new LegacyHarness();
+  const store = new PreEpochHarness();
   const sent = new Set();
   const noting = (release) => ({
     ...release,

@@ -21,7 +21,7 @@ import {
 import { type Clock, systemClock } from '@dsys/core/driver';
 import type { ClientTelemetryOptions, MonitoredClient } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { MAX_COPIES, MAX_KEY_BYTES, MAX_PAGE_KEYS, VERSION } from '../codec/limits.js';
+import { MAX_COPIES, MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
 import { checkOptions } from '../configuration/option-names.js';
 import type { CrdtType } from '../configuration/prefix-config.js';
@@ -48,9 +48,9 @@ import {
 } from '../driver/requests.js';
 import type { ClientHandle, ClientResult } from './results.js';
 import {
-  CLIENT_CODEC,
-  type ClientCodec,
+  decodeAnswer,
   decodeNodes,
+  encodeRequest as encodeStoreRequest,
   type KeyRequest,
   type ListRequest,
   MEMBERS_REQUEST,
@@ -130,7 +130,6 @@ export class RequestRefused extends BrandedError {
 /**
  * A remote client with the same read and write methods as `QuorumNode`. The methods reject on invalid arguments, and
  * with {@link RequestRefused}. The outcomes `unavailable` and `unknown` have a `cause`; see {@link ClientResult}.
- * Results have the node's `reason`, unless the node runs a release that does not report one.
  */
 export interface QuorumClient extends MonitoredClient {
   /** Reads a key. Concurrent writes are returned as several values (siblings). */
@@ -142,8 +141,7 @@ export interface QuorumClient extends MonitoredClient {
    */
   delete(key: string, options?: Omit<PutOptions, 'timestampMs'>): Promise<ClientResult<PutResult>>;
   /**
-   * Lists one page of the keys of the whole store. While a member runs a release without key listings, the outcome is
-   * `unavailable`, with the reason `upgrade-required`.
+   * Lists one page of the keys of the whole store.
    *
    * @example
    * ```ts
@@ -166,6 +164,19 @@ export interface QuorumClient extends MonitoredClient {
   /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
+
+const OPTION_NAMES: OptionNames<StoreClientOptions> = {
+  nodes: true,
+  tls: true,
+  headers: true,
+  fetch: true,
+  transport: true,
+  timeoutMs: true,
+  attemptTimeoutMs: true,
+  clock: true,
+  log: true,
+  metrics: true,
+};
 
 /** Interval between refreshes of the member list. */
 const LEARN_MS = 60_000;
@@ -193,24 +204,7 @@ type Exchange = Exclude<Attempt, { type: 'answered' }> | { readonly type: 'answe
  * ```
  */
 export function openStore(options: StoreClientOptions): QuorumClient {
-  return openStoreWith(CLIENT_CODEC, checkOptions('openStore', options, OPTION_NAMES));
-}
-
-const OPTION_NAMES: OptionNames<StoreClientOptions> = {
-  nodes: true,
-  tls: true,
-  headers: true,
-  fetch: true,
-  transport: true,
-  timeoutMs: true,
-  attemptTimeoutMs: true,
-  clock: true,
-  log: true,
-  metrics: true,
-};
-
-/** Like `openStore`, with the wire format of a given release. The option names must already be checked. */
-export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): QuorumClient {
+  checkOptions('openStore', options, OPTION_NAMES);
   const { nodes, tls, headers, fetch, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs })) {
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
@@ -236,8 +230,6 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
   const closing = new AbortController();
   const deadlines = new Deadlines(clock, timeoutMs, attemptTimeoutMs);
 
-  /** The highest format version that each node last reported it can read. */
-  const versions = new Map<string, number>();
   let preferred = 0;
   let learnAt = transport.isAuthenticated ? 0 : Number.POSITIVE_INFINITY;
   const monitor = startMonitor(options, transport, () =>
@@ -289,35 +281,19 @@ export function openStoreWith(codec: ClientCodec, options: StoreClientOptions): 
     }
   }
 
-  /** Sends a request to a node, in a format version that the node can read. */
+  /** Sends a request to a node, and decodes its response. */
   async function exchange(
     place: [string, string],
     asked: KeyRequest | ListRequest,
     over: CancelSignal,
   ): Promise<Exchange> {
-    const [id] = place;
-    const oldest = asked.type === 'list' ? REASONS_VERSION : VERSION;
-
-    // The first write to a node assumes version 2, because its result would otherwise lack the reason.
-    const assumed = versions.get(id) ?? (asked.type === 'write' ? REASONS_VERSION : VERSION);
-    const version = Math.max(oldest, Math.min(codec.highest, assumed));
-    const canFailOver = asked.type !== 'write';
-
     // The spread comes last, because V8 creates a new hidden class for every copy that gains a property.
-    let reply = await askOne(place, codec.encodeRequest({ version, ...asked }), over, canFailOver);
-    // The node may run, or have been rolled back to, a release that cannot decode this version.
-    if (isVersionRefused(reply) && version > oldest) {
-      reply = await askOne(place, codec.encodeRequest({ version: oldest, ...asked }), over, canFailOver);
-    }
-
-    if (isVersionRefused(reply) && oldest > VERSION) {
+    const bytes = encodeStoreRequest({ version: REASONS_VERSION, ...asked });
+    const reply = await askOne(place, bytes, over, asked.type !== 'write');
+    if (isVersionRefused(reply)) {
       return { type: 'answered', answer: { outcome: 'unavailable', reason: 'upgrade-required' } };
     }
-    if (reply.type !== 'answered') return reply;
-
-    const { answer, reads } = codec.decodeAnswer(reply.bytes);
-    versions.set(id, reads);
-    return { type: 'answered', answer };
+    return reply.type === 'answered' ? { type: 'answered', answer: decodeAnswer(reply.bytes).answer } : reply;
   }
 
   async function request(
@@ -476,7 +452,7 @@ function describeFailure(attempt: Exchange): string {
       const { answer } = attempt;
       if (!('reason' in answer)) return 'the node reported that the key is unavailable';
       return answer.reason === 'upgrade-required'
-        ? 'a member runs a release that does not support the request'
+        ? 'a member runs a release that is too old for this client. Upgrade all members'
         : `the node reported ${answer.outcome} (${answer.reason})`;
     }
     case 'unknown':

@@ -4,8 +4,8 @@ import type { QuorumNode } from '../driver/quorum-node.js';
 import type { GetOptions, PutOptions } from '../driver/requests.js';
 import { isServing } from '../rebalancing/ring-transition.js';
 import {
-  CLIENT_CODEC,
-  type ClientCodec,
+  decodeRequest,
+  encodeAnswer,
   encodeNodes,
   isMembersRequest,
   REASONS_VERSION,
@@ -30,11 +30,6 @@ import {
  * ```
  */
 export function clientAdapter(node: QuorumNode): NodeForClients {
-  return clientAdapterWith(CLIENT_CODEC, node);
-}
-
-/** Like `clientAdapter`, with the wire format of a given release. */
-export function clientAdapterWith(codec: ClientCodec, node: QuorumNode): NodeForClients {
   if (typeof node?.getCounter !== 'function') throw wrongType('node', 'a QuorumNode', node);
 
   return {
@@ -52,14 +47,14 @@ export function clientAdapterWith(codec: ClientCodec, node: QuorumNode): NodeFor
         return { outcome: 'applied', answer: encodeNodes(nodes) };
       }
 
-      const request = codec.decodeRequest(command);
+      const request = decodeRequest(command);
       const answer = await answerOf(node, request, signal);
       const version = request.version ?? 1;
 
       // The generic client handler has its own replies for these two outcomes, but they cannot carry a reason.
       if (answer.outcome === 'busy') return answer;
       if (answer.outcome === 'unknown' && (answer.reason === undefined || version < REASONS_VERSION)) return answer;
-      return { outcome: 'applied', answer: codec.encodeAnswer(answer, { version, reads: codec.highest }) };
+      return { outcome: 'applied', answer: encodeAnswer(answer, { version, reads: REASONS_VERSION }) };
     },
     read: () =>
       Promise.resolve({ outcome: 'a quorum store does not serve queries; use the client from @dsys/quorum/clients' }),

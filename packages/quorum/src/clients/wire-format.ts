@@ -15,8 +15,8 @@
  *
  * `?` marks an optional field: `00`, or `01` followed by the value.
  *
- * A node responds in the version of the request, and a client uses the highest version that the node has reported. A node
- * refuses a version that it cannot read, without any effect, and the client then repeats the request in an older one.
+ * The client sends version 2. A node also serves version 1, in which a client of 0.11.10 sends its first read, and responds in
+ * the version of the request. It refuses a version that it cannot read, without any effect.
  */
 import { ByteReader, type ByteWriter, readU8, writerPool, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
@@ -71,15 +71,6 @@ export type Reason = FailureReason | LimitReason | 'no-context';
 export interface AnswerHead {
   readonly version: number;
   readonly reads: number;
-}
-
-/** The client wire format of one release, covering all versions up to `highest`. */
-export interface ClientCodec {
-  readonly highest: number;
-  encodeRequest(request: StoreRequest): Uint8Array;
-  decodeRequest(bytes: Uint8Array): StoreRequest;
-  encodeAnswer(answer: StoreAnswer, head: AnswerHead): Uint8Array;
-  decodeAnswer(bytes: Uint8Array): { readonly answer: StoreAnswer; readonly reads: number };
 }
 
 const RULES = [null, 'counter', 'set', 'map'] as const;
@@ -183,15 +174,6 @@ function readAnswer(reader: ByteReader, version: number): StoreAnswer {
   const reason = version === VERSION ? null : REASON.read(reader, 'reason');
   return reason === null ? { outcome } : { outcome, reason };
 }
-
-/** The client wire format of this release. */
-export const CLIENT_CODEC: ClientCodec = {
-  highest: REASONS_VERSION,
-  encodeRequest,
-  decodeRequest,
-  encodeAnswer,
-  decodeAnswer,
-};
 
 /** The request for the member list. */
 export const MEMBERS_REQUEST: Uint8Array = Uint8Array.of(VERSION, NODES);

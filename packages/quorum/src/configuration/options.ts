@@ -7,8 +7,8 @@ import { checkOptions } from './option-names.js';
 export interface QuorumOptions {
   /**
    * Generation number of this node's storage. The store detects a replaced disk by itself, so you must increase this
-   * number only while a member runs a release without disk IDs, or has never started. It also accepts the loss
-   * if more than half of the disks are replaced at once.
+   * number only before the first epoch, which needs every member to have started. It also accepts the loss if
+   * more than half of the disks are replaced at once.
    *
    * @defaultValue 1
    */

@@ -4,8 +4,9 @@ import { NEW } from '../rebalancing/ring-transition.js';
 import type { QuorumState } from '../state.js';
 import { WARN_FACTOR } from '../storage/quota.js';
 import { blockedIn } from '../topology/barrier.js';
-import { describeRefill, isRefilling } from '../topology/legacy-refill.js';
+import { tooOldMembers } from '../topology/first-epoch.js';
 import { isFilled } from '../topology/own-disk.js';
+import { describeRefill, isRefilling } from '../topology/pre-epoch-refill.js';
 import { diskOf, idsOf } from '../topology/topology.js';
 import { downPeersOf, waitingFor } from './status.js';
 
@@ -51,6 +52,13 @@ function warningsOf(s: QuorumState): HealthWarning[] {
     warnings.push({
       code: 'node-down',
       detail: `${id} does not respond${effect}. Start it, or remove it as lost if it has failed permanently`,
+    });
+  }
+
+  for (const id of tooOldMembers(s)) {
+    warnings.push({
+      code: 'peer-too-old',
+      detail: `${id} runs a release that is too old to work with this one, so membership changes and new prefixes are refused. Upgrade it`,
     });
   }
 

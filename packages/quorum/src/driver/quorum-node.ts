@@ -56,8 +56,8 @@ export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event
   /** This node has reached the next step of a membership change. */
   readonly ringChange: Omit<Extract<QuorumEvent, { type: 'ring' }>, 'type'> & { readonly type: 'ringChange' };
   /**
-   * Two clusters with the same name have met, and ignore each other. While a member runs an older release, it can also
-   * mean that two changes conflict: then call {@link QuorumNode.changeMembers} with `replacePending`.
+   * Two clusters with the same name have met, and ignore each other. Before the first epoch, it can also mean
+   * that two changes conflict: then call {@link QuorumNode.changeMembers} with `replacePending`.
    */
   readonly membershipConflict: Omit<Extract<QuorumEvent, { type: 'conflict' }>, 'type'> & {
     readonly type: 'membershipConflict';

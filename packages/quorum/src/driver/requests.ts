@@ -123,9 +123,9 @@ export type AddPrefixResult =
   | { readonly outcome: 'changed' }
   /** A node has a key or a tombstone under the prefix. Nothing was changed. */
   | { readonly outcome: 'prefix-in-use' }
-  /** Another prefix is being added. Retry. */
+  /** Another prefix is being added, or a membership change precedes the first epoch. Retry. */
   | { readonly outcome: 'other-change' }
-  /** This node is not a member, or a member runs an older release. */
+  /** This node is not a member, or a member is too old (`upgrade-required`). */
   | { readonly outcome: 'unavailable'; readonly reason?: FailureReason }
   /** The call was aborted, or the node stopped. The prefix may still be added. */
   | { readonly outcome: 'unknown' }
@@ -158,8 +158,8 @@ export type ChangeNodesResult =
   | { readonly outcome: 'changed' }
   /** Another change is in progress, or has replaced this one. */
   | { readonly outcome: 'other-change' }
-  /** This node is not a member. Call another node. */
-  | { readonly outcome: 'unavailable' }
+  /** This node is not a member, so call another one. With the reason `upgrade-required`, upgrade all members first. */
+  | { readonly outcome: 'unavailable'; readonly reason?: FailureReason }
   /** The call was aborted, or the node stopped. The change continues. */
   | { readonly outcome: 'unknown' }
   | Busy;

@@ -3,12 +3,13 @@ import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { CoreOf } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
+import { CODEC } from '../codec/versioned-codec.js';
 import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from '../configuration/cluster.js';
 import { checkOptions } from '../configuration/option-names.js';
 import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.js';
 import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import type { QuorumCore } from '../core.js';
-import { quorumWithRefill } from '../protocol.js';
+import { quorumOf } from '../protocol.js';
 import { maxEncodedRecordBytes } from '../records/record.js';
 import type { QuorumTypes } from '../types.js';
 import { defaultQuotaBytes, randomDiskId } from './runtime.js';
@@ -43,7 +44,7 @@ function configure(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restar
 
   const maxStoredValueBytes = valueCapacityOf(given, maxCopies);
   const maxValueBytes = valueBytesFor(given, maxStoredValueBytes);
-  const protocol = quorumWithRefill(given, maxStoredValueBytes);
+  const protocol = quorumOf(given, CODEC, maxStoredValueBytes);
   const { diskId = randomDiskId(), quotaBytes = defaultQuotaBytes() } = given;
   return { protocol, options: { ...settingsOf(given), maxValueBytes, diskId, quotaBytes } };
 }

@@ -16,7 +16,7 @@ import { idsOf } from '../topology/topology.js';
 export interface RingStatus {
   /** Version of the current ring. It starts at 1 and increases with each membership change. */
   readonly version: number;
-  /** Number of the latest topology that the nodes have agreed on, or 0 before all of them support that. */
+  /** Number of the latest topology that the nodes have agreed on, or 0 before the first one. */
   readonly epoch: number;
   /** IDs of the current members. */
   readonly nodes: readonly NodeId[];

@@ -29,7 +29,6 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { QuorumMember } from '../configuration/cluster.js';
-import { checkOptions } from '../configuration/option-names.js';
 import type { PrefixConfig } from '../configuration/prefix-config.js';
 import type { QuorumNode } from '../driver/quorum-node.js';
 import type { AddPrefixResult, ChangeNodesOptions, ChangeNodesResult } from '../driver/requests.js';
@@ -135,17 +134,14 @@ export function routesOf(node: QuorumNode, health: () => Health = () => node.hea
   };
 }
 
-const NODES_FIELDS = { nodes: true, lost: true, replacePending: true } as const;
-const PREFIXES_FIELDS = { prefix: true, rule: true, n: true } as const;
-
 async function changeMembers(node: QuorumNode, request: AdminRequest): Promise<ChangeNodesResult> {
-  const { nodes, lost, replacePending } = checkOptions('POST nodes', await jsonOf(request), NODES_FIELDS);
+  const { nodes, lost, replacePending } = await jsonOf(request, ['nodes', 'lost', 'replacePending']);
   const options = { lost, replacePending, signal: request.signal } as ChangeNodesOptions;
   return node.changeMembers(nodes as readonly QuorumMember[], options);
 }
 
 async function addPrefix(node: QuorumNode, request: AdminRequest): Promise<AddPrefixResult> {
-  const { prefix, rule, n } = checkOptions('POST prefixes', await jsonOf(request), PREFIXES_FIELDS);
+  const { prefix, rule, n } = await jsonOf(request, ['prefix', 'rule', 'n']);
   if (typeof prefix !== 'string') throw wrongType('prefix', 'a string', prefix);
   // A prefix cannot be changed later, so its rule has no default here.
   if (rule === undefined) throw wrongType('rule', 'a conflict policy', rule);

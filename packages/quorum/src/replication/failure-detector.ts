@@ -9,7 +9,7 @@ import type { NodeId } from '@dsys/transport';
 import { TOPOLOGY_VERSION } from '../codec/limits.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { peersOf, sendProgress } from '../topology/barrier.js';
-import { sendRings } from '../topology/legacy.js';
+import { sendRings } from '../topology/pre-epoch-changes.js';
 
 /** Whether this node sends heartbeats. */
 export const sendsHeartbeats = (s: QuorumState): boolean =>

@@ -27,8 +27,6 @@ export async function initialSettingsFrom(
   const askPeer = async (peer: Peer): Promise<InitialSettings> => {
     const answer = (await shared.askAll(sender, [peer], { type: 'prefixes' })).get(peer.id)!;
     if (answer.type === 'prefixes') return without(answer.added, settings);
-    // Releases before 0.5 do not know the request.
-    if (answer.type === 'refused' && answer.reason === 'bad-request') return settings;
     throw new Error(`${peer.id} is not running`);
   };
   return Promise.any(peers.map(askPeer)).catch(() => null);

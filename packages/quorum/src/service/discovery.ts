@@ -27,12 +27,20 @@ interface Discovered {
   readonly initial: InitialSettings;
 }
 
-export async function discover(settings: Settings, sender: shared.Sender, waits: shared.WaitLog): Promise<Discovered> {
+export async function discover(
+  settings: Settings,
+  sender: shared.Sender,
+  waits: shared.WaitLog,
+  releaseCheck: shared.ReleaseCheck,
+): Promise<Discovered> {
   const { id, name, members, create, replication } = settings;
   if (members.length === 1 && create !== 'if-all-empty') throw shared.createRequired(id);
 
   for (;;) {
-    const answers = await shared.askAll(sender, shared.mergePeers(id, members), { type: 'status' });
+    const [answers] = await Promise.all([
+      shared.askAll(sender, shared.mergePeers(id, members), { type: 'status' }),
+      releaseCheck.tick(),
+    ]);
     sender.signal.throwIfAborted();
     shared.checkAccepted(name, answers);
 

@@ -40,6 +40,8 @@ export function settingsOf<V>(options: StoreOptions<V>): Settings {
   const { n, prefixes, resolve, nodeOptions = {} } = options;
   checkResolver(resolve);
   nodeSettingsOf(resolveOptions('nodeOptions', nodeOptions, TUNING_NAMES));
+  if (nodeOptions.limits !== undefined) shared.checkLimitNames(nodeOptions.limits);
+
   const replication = { ...(n !== undefined && { n }), ...(prefixes !== undefined && { prefixes }) };
   const { rules } = checkCluster({ cluster: common.name, nodes: common.members, ...replication });
   return { ...common, replication, rules: rules.toString(16) };

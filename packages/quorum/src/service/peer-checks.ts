@@ -37,12 +37,11 @@ export async function checkPeers(
     shared.askAll(sender, peers, { type: 'status' }),
     view && shared.askAll(sender, peers, { type: 'introduce', id, ...view }),
   ]);
-  const own = [...statuses].filter(([peer]) => view === null || mayBeInCluster(views!.get(peer)!, view));
+  const own = [...statuses].filter(([peer]) => view === null || isInCluster(views!.get(peer)!, view));
   const ring = latestRingIn(new Map(own));
   const isLater = ring !== undefined && ring.epoch > epoch && ring.ringVersion > version;
   return { statuses, isRemoved: membership === 'member' && isLater && !ring.known.includes(id) };
 }
 
-/** Releases before 0.3 refuse an introduction. */
-const mayBeInCluster = (answer: shared.Answer, { clusterId }: shared.ClusterView): boolean =>
-  answer.type === 'view' ? answer.clusterId === clusterId : answer.type === 'refused';
+const isInCluster = (answer: shared.Answer, { clusterId }: shared.ClusterView): boolean =>
+  answer.type === 'view' && answer.clusterId === clusterId;

@@ -5,7 +5,8 @@ import type { QuorumNode } from '../driver/quorum-node.js';
 /**
  * Returns what a starting node is waiting for, or null if it is ready.
  *
- * @param hasRecord - Whether `openQuorum` created the disk. Another disk may belong to a release without epochs.
+ * @param hasRecord - Whether `openQuorum` created the disk. Another disk was restored or written by a `QuorumNode`, and may have
+ * served without an epoch.
  * @throws StartupFailed if the node has left the cluster.
  */
 export function awaitedBy(node: QuorumNode, { id, address }: Peer, hasRecord: boolean): string | null {

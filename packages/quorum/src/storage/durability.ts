@@ -129,7 +129,7 @@ function metadataOf({
   gcState,
 }: QuorumState): QuorumRecord[] {
   const { now, next, step, choice, lost, standing } = latestRings;
-  // An older release cannot read the topology record, so it is written only once all members have upgraded. It precedes
+  // The topology record has format version 2, so it is written only once all members have advertised that. It precedes
   // the rings: after a torn write, they must not be newer than the epoch that they are derived from.
   const hasTopology = stored.topology !== null || stored.promised !== null;
   return [

@@ -19,8 +19,8 @@ import type { Outputs, QuorumState } from '../state.js';
 import { recordCountOf, usePlacement } from '../storage/store.js';
 import { sendDurableResponses } from './acceptor.js';
 import { peersOf, sendProgress } from './barrier.js';
-import { onRingsDurable } from './legacy.js';
 import { reach } from './peers.js';
+import { onRingsDurable } from './pre-epoch-changes.js';
 import { finishRequests } from './requests.js';
 import type { StoredTopology } from './state.js';
 import { completeRingOf, diskOf, idsOf, isAdmitted, isSettled, participantsOf, type Topology } from './topology.js';
@@ -165,7 +165,7 @@ export function adopt(s: QuorumState, before: PlacedRings | null, now: number, o
   if (isMember && before !== null) restartListings(s, now, out);
   if (isMember && hasWork(topology)) startRebalance(s, now, out);
 
-  // Calls that `legacy.ts` was serving when the first epoch overrode it.
+  // Calls that `pre-epoch-changes.ts` was serving when the first epoch overrode it.
   for (const ref of [...s.changeRequests.keys(), ...s.queuedChangeRequests.splice(0).map((request) => request.ref)]) {
     out.push({ type: 'answer', ref, answer: { outcome: 'unknown' } });
   }

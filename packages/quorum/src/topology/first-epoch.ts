@@ -1,17 +1,18 @@
 /**
- * A node without an epoch: in a new cluster, on an empty disk, or after an upgrade. It uses format version 1 and the ring
- * from its configuration or log. The first epoch is decided once all members support it and have the same stable ring.
+ * A node without an epoch: in a new cluster, on an empty disk, or on a log from before the first epoch. It uses format
+ * version 1 and the ring from its configuration or log. The first epoch is decided once all members have advertised
+ * version 2 and have the same stable ring.
  *
  * A node on an empty disk cannot tell whether its cluster is new. If it is not, the node's actor ID is already in use,
  * and its writes would look overwritten. It therefore holds client requests until a majority has responded.
  */
 import type { NodeId } from '@dsys/transport';
-import { TOPOLOGY_VERSION } from '../codec/limits.js';
+import { TOPOLOGY_VERSION, VERSION } from '../codec/limits.js';
 import { isServing, REST } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import { voteOf } from './acceptor.js';
 import { majorityOf, type Quorum } from './agreement.js';
-import { startRefill } from './legacy-refill.js';
+import { startRefill } from './pre-epoch-refill.js';
 import type { HeldRequest, Progress } from './state.js';
 
 /** Whether this node is a member of a ring that no change in format version 1 is replacing. */
@@ -26,15 +27,16 @@ export function mayDecideFirstEpoch(s: QuorumState, { acceptors }: Quorum): bool
   return acceptors.every((id) => id === s.id || s.versions.get(id) === TOPOLOGY_VERSION);
 }
 
-/** Whether a membership change that declares these nodes lost must use format version 1. */
-export function needsLegacy(s: QuorumState, lost: readonly NodeId[]): boolean {
-  if (s.latestMembership.topology !== null) return false;
-  if (s.highestVersion < TOPOLOGY_VERSION || s.latestRings.step !== REST) return true;
-  // A vote proves that all members have upgraded, and the first epoch may already be chosen.
-  if (voteOf(s) !== null) return false;
-  const { now, lost: lostBefore } = s.latestRings;
-  const isOlder = (id: NodeId) => (s.versions.get(id) ?? TOPOLOGY_VERSION) < TOPOLOGY_VERSION;
-  return now.ids.some((id) => isOlder(id) && !lost.includes(id) && !lostBefore.includes(id));
+/** Whether `pre-epoch-changes.ts` must serve membership requests, because no first epoch can be decided yet. */
+export const needsPreEpochChange = (s: QuorumState): boolean =>
+  s.latestMembership.topology === null && (s.highestVersion < TOPOLOGY_VERSION || s.latestRings.step !== REST);
+
+/** Returns the members that prevent the first epoch, because they have advertised only format version 1. */
+export function tooOldMembers(s: QuorumState): NodeId[] {
+  // A vote proves that all members read version 2, and the first epoch may already be chosen.
+  if (s.latestMembership.topology !== null || voteOf(s) !== null) return [];
+  const { now, lost } = s.latestRings;
+  return now.ids.filter((id) => s.versions.get(id) === VERSION && !lost.includes(id));
 }
 
 /** Starts to hold client requests if this node may have lost its disk without knowing it. */
@@ -78,8 +80,8 @@ function hasResponseMajority({
   latestMembership,
 }: QuorumState): boolean {
   if (latestMembership.topology !== null) return durableMembership.topology !== null;
-  // An older release sends no progress, and never has an epoch.
-  const hasResponded = (peer: NodeId) => control.reports.has(peer) || versions.get(peer) === 1;
+  // A peer that reads only version 1 sends no progress, and never has an epoch.
+  const hasResponded = (peer: NodeId) => control.reports.has(peer) || versions.get(peer) === VERSION;
   return rings.now.ids.filter((peer) => peer === id || hasResponded(peer)).length >= majorityOf(rings.now.ids);
 }
 

@@ -1,10 +1,11 @@
 /** Operator requests, from the call until the change has finished. */
+import { TOPOLOGY_VERSION } from '../codec/limits.js';
 import { ringAfter } from '../configuration/cluster.js';
 import { isServing, NEW, REST } from '../rebalancing/ring-transition.js';
 import type { Outputs, QuorumState } from '../state.js';
 import type { QuorumAnswer, QuorumInput } from '../types.js';
-import { needsLegacy } from './first-epoch.js';
-import { changeNodes } from './legacy.js';
+import { needsPreEpochChange, tooOldMembers } from './first-epoch.js';
+import { changeNodes } from './pre-epoch-changes.js';
 import type { OperatorRequest, RunningRequest } from './state.js';
 import { isSameMembers, type Topology } from './topology.js';
 import { isSameRange } from './transition.js';
@@ -16,7 +17,7 @@ export function submit(
   out: Outputs,
 ): void {
   const { ref } = input;
-  if (input.type === 'changeNodes' && needsLegacy(s, input.lost)) return changeNodes(s, input, out);
+  if (input.type === 'changeNodes' && needsPreEpochChange(s)) return changeNodes(s, input, out);
 
   // A pending write may be about to record that the node has left.
   if (!isServing(s) || s.latestRings.standing !== 'member') {
@@ -37,23 +38,22 @@ export function submit(
   if (s.control.attempt === null) s.control.proposeAt = null;
 }
 
-/** Passes the queued requests to `legacy.ts` once it turns out that a member runs an older release. */
-export function maybeUseLegacy(s: QuorumState, out: Outputs): void {
+/** Takes the requests for which no first epoch can be decided from the proposer's queue. */
+export function divertRequests(s: QuorumState, out: Outputs): void {
   if (s.control.requests.length === 0) return;
 
   s.control.requests = s.control.requests.filter(({ ref, command }) => {
-    if (!needsLegacy(s, command.type === 'change' ? command.lost : [])) return true;
+    const lost = command.type === 'change' ? command.lost : [];
+    const isTooOld = s.highestVersion < TOPOLOGY_VERSION || tooOldMembers(s).some((id) => !lost.includes(id));
+    if (!isTooOld && !needsPreEpochChange(s)) return true;
 
-    if (command.type === 'addPrefix') {
+    if (command.type === 'change' && needsPreEpochChange(s)) {
+      changeNodes(s, { type: 'changeNodes', ref, nodes: command.members, lost, instead: command.replace }, out);
+    } else if (isTooOld) {
       out.push({ type: 'answer', ref, answer: { outcome: 'unavailable', reason: 'upgrade-required' } });
     } else {
-      changeNodes(
-        s,
-        { type: 'changeNodes', ref, nodes: command.members, lost: command.lost, instead: command.replace },
-        out,
-      );
+      out.push({ type: 'answer', ref, answer: { outcome: 'other-change' } });
     }
-
     return false;
   });
 }

@@ -6,7 +6,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Placement } from '../configuration/cluster.js';
 import type { QuorumInput } from '../types.js';
 import type { Proposal } from './agreement.js';
-import type { Refill } from './legacy-refill.js';
+import type { Refill } from './pre-epoch-refill.js';
 import type { Disk, Epoch, Topology } from './topology.js';
 import type { Command } from './transition.js';
 
@@ -26,7 +26,7 @@ export interface TopologyFields {
   /** When to disconnect from former members. */
   forgetPeersAt: number | null;
 
-  // Before the first epoch, members change by gossip (`legacy.ts`).
+  // Before the first epoch, members change by gossip (`pre-epoch-changes.ts`).
   /** The latest known stage of each node. */
   readonly peerStages: Map<NodeId, number>;
   /** Pending membership requests, each with the hash of the ring that it waits for. */

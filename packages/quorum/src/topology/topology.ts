@@ -10,7 +10,7 @@
  *     barrier.ts       tracks which nodes have finished their work for the current epoch
  *     requests.ts      operator requests
  *     first-epoch.ts   starts a node that has no epoch yet
- *     legacy.ts        membership changes in format version 1, while a member runs an older release
+ *     pre-epoch-*.ts   membership changes and refills before the first epoch
  */
 import type { NodeId } from '@dsys/transport';
 import type { QuorumMember, RingPlan } from '../configuration/cluster.js';

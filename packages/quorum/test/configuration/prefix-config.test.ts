@@ -4,7 +4,7 @@ import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { QuorumNode } from '../../src/driver/index.js';
 import { ClusterConfigMismatch, quorum } from '../../src/index.js';
-import { Harness, LegacyHarness } from '../harness.js';
+import { Harness, PreEpochHarness } from '../harness.js';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const nodes = FIVE.map((id) => ({ id }));
@@ -55,7 +55,7 @@ test('every key keeps its replication factor if a joining node is lost while ano
 });
 
 test('in format version 1, a node does not leave if the only new replica of a prefix with n = 1 is lost', () => {
-  const harness = filled({}, LegacyHarness);
+  const harness = filled({}, PreEpochHarness);
   harness.change('n2', ['n2', 'n3', 'n4', 'n5', 'n6']);
   harness.pass(1_000);
   expect(harness.change('n2', FIVE.slice(1), { lost: ['n6'] })()).toEqual({ outcome: 'other-change' });

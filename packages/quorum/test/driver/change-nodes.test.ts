@@ -64,6 +64,8 @@ test('the admin API changes the membership', async () => {
   expect(await ask({ nodes: [{ id: 'n1' }, { id: 'n2' }] })).toEqual([200, 'changed']);
   expect(node.status().ring.nodes).toEqual(['n1', 'n2']);
   expect(await ask({ nodes: [] })).toEqual([400, 'bad-request']);
+  expect(await ask({ nodes: [{ id: 'n1' }], lots: ['n2'] })).toEqual([400, 'bad-request']);
+  expect(node.status().ring.targetMembers).toHaveLength(2);
 });
 
 test.each([

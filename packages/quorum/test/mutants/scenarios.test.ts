@@ -2,7 +2,7 @@
 import { MemoryDisk } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { quorum } from '../../src/index.js';
-import { decode, Harness, LegacyHarness, RELEASES } from '../harness.js';
+import { decode, Harness, PreEpochHarness, RELEASES } from '../harness.js';
 import { MESSAGES } from '../samples.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
@@ -120,8 +120,8 @@ test.each(RELEASES)('in $release, a node rejects messages from another ring', ({
 });
 
 test('Q6: a node rejects messages from another ring and reports the conflict', () => {
-  const harness = new LegacyHarness();
-  const other = new LegacyHarness({ nodes: ['n1', 'n2', 'n4'].map((id) => ({ id })) });
+  const harness = new PreEpochHarness();
+  const other = new PreEpochHarness({ nodes: ['n1', 'n2', 'n4'].map((id) => ({ id })) });
   other.put('n2', 'x', 'one', { w: 3 });
   other.flush('n2');
   const [{ message }] = other.take({ to: 'n1', type: 'store' });

@@ -1,7 +1,7 @@
 /** An operator declares new replicas lost. Keys that other nodes still hold must survive. */
 import { describe, expect, test } from 'vitest';
 import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { Harness, LegacyHarness, RELEASES } from '../harness.js';
+import { Harness, PreEpochHarness, RELEASES } from '../harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const OLD = ['n1', 'n2', 'n3'];
@@ -137,7 +137,7 @@ describe('in format version 1, where a lost node can stay in the ring', () => {
   test.each(LOST_SUCCESSORS)(
     'a node does not leave if an operator declares lost $what',
     ({ n, next, wanted, lost }) => {
-      const harness = filled(LegacyHarness, n);
+      const harness = filled(PreEpochHarness, n);
       harness.change('n2', next);
       harness.pass(1_000);
       const refused = harness.change('n2', wanted, { lost });
@@ -152,7 +152,7 @@ describe('in format version 1, where a lost node can stay in the ring', () => {
   );
 
   test.each([false, true])('a lost node stays lost in the next change (replacePending: %s)', (instead) => {
-    const harness = filled(LegacyHarness, 1);
+    const harness = filled(PreEpochHarness, 1);
     harness.change('n1', [...OLD, 'n4']);
     harness.pass(1_000);
     harness.change('n1', [...OLD, 'n4'], { lost: ['n4'] });
@@ -180,7 +180,7 @@ describe('in format version 1, where a lost node can stay in the ring', () => {
   }
 
   test('a node does not leave if the next ring keeps a node that was declared lost earlier', () => {
-    const harness = withDeadNode(filled(LegacyHarness, 1));
+    const harness = withDeadNode(filled(PreEpochHarness, 1));
     const refused = harness.change('n2', ['n2', 'n3', 'n4']);
     harness.pass(10_000);
     const changed = harness.change('n2', ['n2', 'n3']);
@@ -190,7 +190,7 @@ describe('in format version 1, where a lost node can stay in the ring', () => {
   });
 
   test('restarted old replicas keep their keys while a change waits for a previously lost node', () => {
-    const harness = withDeadNode(filled(LegacyHarness, 1));
+    const harness = withDeadNode(filled(PreEpochHarness, 1));
     harness.change('n1', [...OLD, 'n4', 'n5']);
     harness.change('n1', [...OLD, 'n4', 'n6'], { instead: true });
     harness.pass(1_000);
@@ -202,7 +202,7 @@ describe('in format version 1, where a lost node can stay in the ring', () => {
   });
 
   test('a fallback node keeps a hint whose new replicas are all lost', () => {
-    const { harness, key } = withHint(LegacyHarness);
+    const { harness, key } = withHint(PreEpochHarness);
     withDeadNode(harness).change('n1', OLD);
     harness.pass(10_000);
     expect(harness.read('n2', key).values).toEqual(['one']);

@@ -1,7 +1,7 @@
 /** Membership changes under client writes. */
 import { describe, expect, test } from 'vitest';
 import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { Harness, LegacyHarness, RELEASES } from '../harness.js';
+import { Harness, PreEpochHarness, RELEASES } from '../harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const stepsOf = (harness) => [...harness.nodes.keys()].map((id) => harness.state(id).rings.step);
@@ -215,7 +215,7 @@ test('of two conflicting changes, one finishes and the other is refused', () => 
 
 describe('two conflicting changes in format version 1', () => {
   test('Q6: every node that sees both reports the conflict, and no data moves', () => {
-    const { harness, answers } = withRivalChanges(LegacyHarness);
+    const { harness, answers } = withRivalChanges(PreEpochHarness);
     expect(answers.map((answer) => answer())).toEqual([null, null]);
     for (const id of ['n1', 'n2', 'n3', 'n4'])
       expect(
@@ -227,7 +227,7 @@ describe('two conflicting changes in format version 1', () => {
   });
 
   test('an operator can choose one', () => {
-    const { harness, answers } = withRivalChanges(LegacyHarness);
+    const { harness, answers } = withRivalChanges(PreEpochHarness);
     const chosen = harness.change('n4', ['n1', 'n2', 'n3', 'n6'], { instead: true });
     harness.pass(3_000);
     expect(chosen()).toEqual({ outcome: 'changed' });

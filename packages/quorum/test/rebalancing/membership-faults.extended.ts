@@ -1,13 +1,13 @@
 /** Faults during membership changes in format version 1. */
 import { describe, expect, test } from 'vitest';
-import { LegacyHarness } from '../harness.js';
+import { PreEpochHarness } from '../harness.js';
 import { FIVE, FOUR, KEYS, membersOf, testMembershipFaults, wipe } from './membership-faults.js';
 
-testMembershipFaults(LegacyHarness);
+testMembershipFaults(PreEpochHarness);
 
 describe('ring reports', () => {
   const twoChanges = () => {
-    const harness = new LegacyHarness({ nodes: membersOf(...FOUR) });
+    const harness = new PreEpochHarness({ nodes: membersOf(...FOUR) });
     for (const id of ['n5', 'n6']) harness.join(id);
     harness.change('n1', FIVE);
     harness.change('n2', [...FOUR, 'n6']);
@@ -37,7 +37,7 @@ describe('ring reports', () => {
   });
 
   test('a node whose join was cancelled does not flip between rings when a peer missed the choice', () => {
-    const harness = new LegacyHarness({ nodes: membersOf(...FOUR) });
+    const harness = new PreEpochHarness({ nodes: membersOf(...FOUR) });
     harness.join('n5');
     harness.change('n1', [...FIVE, 'n6']); // n6 never starts
     harness.pass(1_000);
@@ -55,7 +55,7 @@ describe('ring reports', () => {
   });
 
   test('a node on an empty disk that has keys to transfer and first receives an old message does not block the others', () => {
-    const harness = new LegacyHarness({ nodes: membersOf(...FOUR) });
+    const harness = new PreEpochHarness({ nodes: membersOf(...FOUR) });
     harness.join('n5');
     const changed = harness.change('n2', ['n1', 'n2', 'n3', 'n5']);
     harness.untilStep(2, ['n2']);

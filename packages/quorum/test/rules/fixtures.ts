@@ -4,7 +4,7 @@ import { checkCluster, planOf, ringAfter } from '../../src/configuration/cluster
 import { KNOWN, placeOf, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
 import { diskOf } from '../../src/topology/topology.js';
 import { transition } from '../../src/topology/transition.js';
-import { Harness, LegacyHarness } from '../harness.js';
+import { Harness, PreEpochHarness } from '../harness.js';
 
 /** A cluster of the current release that sends no periodic heartbeats, so that a test sees only the timers of its rule. */
 export class QuietHarness extends Harness {
@@ -17,7 +17,7 @@ export class QuietHarness extends Harness {
 /** Both harnesses, for `describe.each`. */
 export const QUIET_RELEASES = [
   { release: 'the current release', Cluster: QuietHarness },
-  { release: 'format version 1', Cluster: LegacyHarness },
+  { release: 'format version 1', Cluster: PreEpochHarness },
 ];
 
 export const membersOf = (ids) => ids.split(' ').map((id) => ({ id }));

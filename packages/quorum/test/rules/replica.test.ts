@@ -6,7 +6,7 @@ import { readDisk } from '../../src/index.js';
 import { encodePut, encodeRemove } from '../../src/records/crdt.js';
 import { valuesOf } from '../../src/records/record.js';
 import { actorIdOf } from '../../src/replication/actor-id.js';
-import { Harness, LegacyHarness } from '../harness.js';
+import { Harness, PreEpochHarness } from '../harness.js';
 import {
   durable,
   exchange,
@@ -196,7 +196,7 @@ describe('a replica whose disk is an old copy', () => {
   });
 
   test('in format version 1, takes a new actor ID for each of its writes that it has lost, and reports the loss once', () => {
-    const harness = three({}, LegacyHarness);
+    const harness = three({}, PreEpochHarness);
     const names = [actorIdOf(harness.state('n1'))];
     for (const key of ['k', 'j']) {
       send(harness, store(key, versions('a', 1, names.at(-1))));
@@ -210,7 +210,7 @@ describe('a replica whose disk is an old copy', () => {
   });
 
   test('in format version 1, stops responding for linearizable keys, but not for others', () => {
-    const harness = three({}, LegacyHarness);
+    const harness = three({}, PreEpochHarness);
     send(harness, update('k', 'a', { over: versions('b', 1, actorIdOf(harness.state('n1'))) }));
     expect([read('lin/k'), store('lin/k', register('a'))].flatMap((each) => send(harness, each))).toEqual([]);
     expect(send(harness, read('k'))).toEqual(['found']);
@@ -238,7 +238,7 @@ describe('a replica whose disk is an old copy', () => {
   });
 
   test('in format version 1, a replaced disk never responds for linearizable keys', () => {
-    const harness = three({}, LegacyHarness);
+    const harness = three({}, PreEpochHarness);
     harness.replace('n1', { incarnation: 2 });
     expect(forgot(harness)).toEqual([{ type: 'forgot', reason: 'replaced' }]);
     report(harness, 'n2', 'n1', { now: firstRing(harness) });

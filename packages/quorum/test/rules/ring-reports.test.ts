@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { planOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
 import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/rebalancing/ring-transition.js';
-import { firstRelease, LegacyHarness } from '../harness.js';
+import { firstRelease, PreEpochHarness } from '../harness.js';
 import {
   advanceTo,
   durable,
@@ -22,7 +22,7 @@ import {
   versions,
 } from './fixtures.js';
 
-const now = firstRing(new LegacyHarness());
+const now = firstRing(new PreEpochHarness());
 const WITH_N4 = ringWith(now, 'n1 n2 n3 n4');
 const WITH_N5 = ringWith(now, 'n1 n2 n3 n5');
 const WITH_BOTH = ringWith(now, 'n1 n2 n3 n4 n5');
@@ -31,7 +31,7 @@ const THIRD = ringWith(WITH_N4, 'n1 n2 n3 n4 n5');
 
 /** Returns a cluster in which one node is at a step of a change. n4 waits to join. */
 function at(step, id = 'n1', next = WITH_N4) {
-  const harness = new LegacyHarness();
+  const harness = new PreEpochHarness();
   harness.replace('n4');
   if (step !== REST) advanceTo(harness, id, next, step);
   harness.drop();
@@ -40,7 +40,7 @@ function at(step, id = 'n1', next = WITH_N4) {
 
 /** Returns a cluster in which n1 has a new disk, and has adopted these rings from n2. */
 function replaced(rings) {
-  const harness = new LegacyHarness();
+  const harness = new PreEpochHarness();
   harness.replace('n1', { incarnation: 2 });
   report(harness, 'n2', 'n1', rings);
   return harness;
@@ -67,7 +67,7 @@ describe('a membership request', () => {
   test('for the current members succeeds at once, unless the first ring gets addresses', () => {
     expect(change(at(REST), 'n1 n2 n3')).toBe('changed');
     const nodes = [{ id: 'n1', url: 'http://n1' }];
-    const harness = new LegacyHarness({ nodes });
+    const harness = new PreEpochHarness({ nodes });
     for (let repeat = 0; repeat < 2; repeat++) {
       const answer = harness.ask('n1', { type: 'changeNodes', nodes, lost: [], instead: false });
       harness.settle();
@@ -83,7 +83,7 @@ describe('a membership request', () => {
   ])(
     'with n = %i, to %s with %s lost, is %s: no node may leave with the last copy of a key',
     (n, ids, lost, outcome) => {
-      expect(change(new LegacyHarness({ n }), ids, { lost })).toBe(outcome);
+      expect(change(new PreEpochHarness({ n }), ids, { lost })).toBe(outcome);
     },
   );
 
@@ -111,7 +111,7 @@ describe('a membership request', () => {
   test('is not queued if it needs a node that is leaving, or if no remaining member is lost', () => {
     expect(change(at(NEW, 'n1', WITHOUT_N3), 'n1 n2 n3')).toBe('other-change');
     expect(change(at(BOTH, 'n1', WITHOUT_N3), 'n1', { lost: ['n3'] })).toBe('other-change');
-    const harness = new LegacyHarness({ n: 1 });
+    const harness = new PreEpochHarness({ n: 1 });
     advanceTo(harness, 'n1', WITHOUT_N3, BOTH);
     expect(change(harness, 'n1', { lost: ['n2'] })).toBe('other-change');
   });
@@ -456,7 +456,7 @@ describe('a node that has lost its disk', () => {
   });
 
   test('stays outside the cluster until a peer responds', () => {
-    const harness = new LegacyHarness();
+    const harness = new PreEpochHarness();
     harness.replace('n1', { incarnation: 2 });
     harness.wake('n1');
     harness.flush('n1');
@@ -464,7 +464,7 @@ describe('a node that has lost its disk', () => {
   });
 
   test('resumes by itself if it is the only member', () => {
-    const harness = new LegacyHarness({ nodes: membersOf('n1') });
+    const harness = new PreEpochHarness({ nodes: membersOf('n1') });
     harness.replace('n1', { incarnation: 2 });
     harness.pass(0);
     expect(ringsOf(harness, 'n1')).toBe('member v1 rest');
@@ -508,14 +508,14 @@ describe('restarts and addresses', () => {
     ['other initial members', { nodes: membersOf('n1 n2') }, 'other-ring'],
     ['another cluster name', { cluster: 'other' }, 'wrong-disk'],
   ])('a restart with %s is rejected', (_what, of, code) => {
-    const harness = new LegacyHarness();
+    const harness = new PreEpochHarness();
     expect(() => harness.upgrade('n1', firstRelease({ ...harness.of, ...of }))).toThrow(
       expect.objectContaining({ code }),
     );
   });
 
   test('the first ring takes its addresses from the options, and later rings from the disk', () => {
-    const harness = new LegacyHarness({ nodes: addressed('n1 n2 n3', 1) });
+    const harness = new PreEpochHarness({ nodes: addressed('n1 n2 n3', 1) });
     const restartWith = (port) =>
       harness.upgrade('n1', firstRelease({ ...harness.of, nodes: addressed('n1 n2 n3', port) }));
     restartWith(2);
@@ -528,7 +528,7 @@ describe('restarts and addresses', () => {
   });
 
   test('the transport knows the members of both rings until ten request timeouts after the change', () => {
-    const harness = new LegacyHarness({ nodes: addressed('n1 n2 n3', 1) }, { antiEntropyIntervalMs: 60_000 });
+    const harness = new PreEpochHarness({ nodes: addressed('n1 n2 n3', 1) }, { antiEntropyIntervalMs: 60_000 });
     const next = ringAfter(now, [{ id: 'n1' }, { id: 'n2', address: 'n2:2' }, { id: 'n4' }]);
     advanceTo(harness, 'n1', next, KNOWN);
     expect(peersOf(harness)).toBe('n1:1 n2:2 n3:1 ');

@@ -4,8 +4,8 @@ import { digestOf } from '../../src/anti-entropy/digest.js';
 import { leafHashes, leafOf } from '../../src/anti-entropy/merkle-tree.js';
 import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
-import { isRefilling } from '../../src/topology/legacy-refill.js';
-import { firstRelease, LegacyHarness } from '../harness.js';
+import { isRefilling } from '../../src/topology/pre-epoch-refill.js';
+import { PreEpochHarness } from '../harness.js';
 import {
   ADVANCE,
   advanceTo,
@@ -102,7 +102,7 @@ function growing(Cluster) {
     exchange(harness, from, 'n1', inStep(harness, from, 'n1', { type: 'lacks', ticket, keys }));
   const begin = () => {
     advanceTo(harness, 'n1', next, MOVING);
-    if (Cluster === LegacyHarness)
+    if (Cluster === PreEpochHarness)
       for (const peer of ['n2', 'n3', 'n4']) report(harness, peer, 'n1', { now, next, step: MOVING });
     return sentIn(harness.node('n1').outputs, 'offer');
   };
@@ -176,7 +176,7 @@ describe.each(QUIET_RELEASES)('rebalancing in $release', ({ Cluster }) => {
     harness.drop();
     harness.restart('n1');
     expect(harness.waiting({ type: 'offer' })).toHaveLength(1);
-    if (Cluster === LegacyHarness) report(harness, 'n2', 'n1', { now, next, step: MOVING, lost: ['n4'] });
+    if (Cluster === PreEpochHarness) report(harness, 'n2', 'n1', { now, next, step: MOVING, lost: ['n4'] });
     else decide(harness, 'n1', { type: 'change', members: now.members, lost: ['n4'], replace: false });
     expect(offersAt(2000)).toBe(0);
   });
@@ -257,7 +257,7 @@ describe('the deletion of old copies', () => {
 
 describe('the deletion of old copies in format version 1', () => {
   test('a hint goes to all new replicas, including this node, and is dropped before the node advances', () => {
-    const { harness, keyFor, lacks, begin } = growing(LegacyHarness);
+    const { harness, keyFor, lacks, begin } = growing(PreEpochHarness);
     const key = keyFor('n1 n2', 'n1 n2');
     hold(harness, 'n1', key, { home: 'n2' });
     const offers = begin();
@@ -268,7 +268,7 @@ describe('the deletion of old copies in format version 1', () => {
   });
 
   test('a node does not finish its transfers while a full disk keeps it from dropping a hint', () => {
-    const { harness, keyFor, lacks, begin } = growing(LegacyHarness);
+    const { harness, keyFor, lacks, begin } = growing(PreEpochHarness);
     hold(harness, 'n1', keyFor('n2 n3', 'n2 n3'), { home: 'n2' });
     const offers = begin();
     harness.full.add('n1');
@@ -277,7 +277,7 @@ describe('the deletion of old copies in format version 1', () => {
   });
 
   test('old copies are dropped only when the change ends, without becoming hints', () => {
-    const { harness, next, held } = almostDone(LegacyHarness);
+    const { harness, next, held } = almostDone(PreEpochHarness);
     harness.restart('n1');
     harness.flush('n1');
     expect(held()).toEqual([true, true]);
@@ -287,7 +287,7 @@ describe('the deletion of old copies in format version 1', () => {
   });
 
   test('an old copy is kept if all new replicas of its key are lost', () => {
-    const { harness, next, held } = almostDone(LegacyHarness);
+    const { harness, next, held } = almostDone(PreEpochHarness);
     report(harness, 'n3', 'n1', { now: next, lost: ['n2', 'n4'] });
     expect([ringsOf(harness, 'n1'), held()]).toEqual(['member v2 rest', [true, true]]);
   });
@@ -297,7 +297,7 @@ describe('the deletion of old copies in format version 1', () => {
     ['a full disk and a later write', (harness, key) => [hold(harness, 'n1', key), harness.wake('n1', 2000)]],
     ['a crash', (harness) => harness.restart('n1')],
   ])('dropping old copies is retried after %s', (_what, recover) => {
-    const { harness, now, next, held, keyFor } = almostDone(LegacyHarness);
+    const { harness, now, next, held, keyFor } = almostDone(PreEpochHarness);
     harness.full.add('n1');
     report(harness, 'n2', 'n1', { now: next });
     expect(held()).toEqual([true, true]);
@@ -312,9 +312,8 @@ describe('the deletion of old copies in format version 1', () => {
 describe('a refill in format version 1', () => {
   /** n1 has a new disk. n2 has the only copy of one key. */
   function refilling() {
-    const harness = three({}, LegacyHarness);
+    const harness = three({}, PreEpochHarness);
     hold(harness, 'n2', 'k');
-    harness.releases.set('n1', firstRelease(harness.of, { refills: true }));
     harness.replace('n1', { incarnation: 2 });
     const now = firstRing(harness);
     const leaf = leafOf('k');
@@ -330,16 +329,15 @@ describe('a refill in format version 1', () => {
     return { harness, now, branch, sums, join, hashes, unverified, others };
   }
 
-  test('runs only on a node that has lost its disk and was started with refills', () => {
-    const harness = three({}, LegacyHarness);
+  test('runs only on a node that has lost its disk', () => {
+    const harness = three({}, PreEpochHarness);
     harness.replace('n1', { incarnation: 2 });
-    harness.upgrade('n2', firstRelease(harness.of, { refills: true }));
-    expect([harness.state('n1').refill, harness.state('n2').refill]).toEqual([null, null]);
+    harness.restart('n2');
+    expect(['n1', 'n2'].map((id) => harness.state(id).refill !== null)).toEqual([true, false]);
   });
 
   test('also runs after corruption', () => {
-    const harness = three({}, LegacyHarness);
-    harness.releases.set('n1', firstRelease(harness.of, { refills: true }));
+    const harness = three({}, PreEpochHarness);
     harness.corrupt('n1', 1);
     expect(harness.state('n1').refill).not.toBeNull();
   });

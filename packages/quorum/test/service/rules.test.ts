@@ -58,7 +58,7 @@ describe('an empty disk', () => {
     ['that may not create a cluster waits', { n2: empty, n3: empty }, { create: 'never' }, 'waiting'],
   ])('%s', async (_, replies, options, expected) => {
     const { sender, clock, log, advance } = scripted((address) => replies[address] ?? null);
-    const outcome = discover(settingsWith(options), sender, new shared.WaitLog(clock, log, 'n1')).then(
+    const outcome = discover(settingsWith(options), sender, new shared.WaitLog(clock, log, 'n1'), { tick() {} }).then(
       ({ nodes }) => nodes.map(({ id }) => id).join(),
       ({ code }) => code,
     );
@@ -78,7 +78,7 @@ describe('a node in epoch 5 of ring 2', () => {
   const same: shared.ServiceReply = { type: 'view', ...own, isReady: true };
   test.each([
     [true, 'a later ring of its cluster', {}],
-    [true, 'a peer of an earlier release', { introduced: shared.refusal('wrong-cluster') }],
+    [false, 'a peer that refuses the introduction', { introduced: shared.refusal('unavailable') }],
     [true, 'any later ring while it has no origin', { view: null }],
     [false, 'another cluster', { introduced: { ...same, clusterId: 'b' } }],
     [false, 'a peer whose view was lost', { introduced: null }],

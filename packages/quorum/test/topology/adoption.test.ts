@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { SHARDS } from '../../src/storage/shards.js';
 import { voteOf } from '../../src/topology/acceptor.js';
 import { advanceCommandOf, candidatesOf, peersOf, unfinishedIn } from '../../src/topology/barrier.js';
-import { hasStableRing, needsLegacy } from '../../src/topology/first-epoch.js';
+import { hasStableRing, needsPreEpochChange, tooOldMembers } from '../../src/topology/first-epoch.js';
 import { idsOf } from '../../src/topology/topology.js';
 import { versions } from '../rules/fixtures.js';
 import { admit, advances, after, change, FOUR, firstTopology, THREE, TWO } from './fixtures.js';
@@ -121,18 +121,18 @@ describe('a node without an epoch', () => {
   test('takes no part in the first epoch during a change in format version 1', () => {
     const state = withoutEpoch().state('n1');
     const changing = { ...state.rings, step: 1 };
-    expect([hasStableRing(state), needsLegacy(state, [])]).toEqual([true, false]);
+    expect([hasStableRing(state), needsPreEpochChange(state)]).toEqual([true, false]);
     expect(hasStableRing({ ...state, latestRings: changing })).toBe(false);
     expect(hasStableRing({ ...state, rings: changing, latestRings: changing })).toBe(false);
-    expect(needsLegacy({ ...state, latestRings: changing }, [])).toBe(true);
+    expect(needsPreEpochChange({ ...state, latestRings: changing })).toBe(true);
   });
 
   test('disregards an older release on a node that is lost, or once it has voted', () => {
     const state = { ...withoutEpoch().state('n1'), versions: new Map([['n3', 1]]) };
     const vote = { ballot: BALLOT, value: firstTopology(THREE) };
-    expect(needsLegacy(state, [])).toBe(true);
-    expect(needsLegacy({ ...state, latestRings: { ...state.rings, lost: ['n3'] } }, [])).toBe(false);
-    expect(needsLegacy({ ...state, latestMembership: { ...state.durableMembership, vote } }, [])).toBe(false);
+    expect(tooOldMembers(state)).toEqual(['n3']);
+    expect(tooOldMembers({ ...state, latestRings: { ...state.rings, lost: ['n3'] } })).toEqual([]);
+    expect(tooOldMembers({ ...state, latestMembership: { ...state.durableMembership, vote } })).toEqual([]);
   });
 });
 

@@ -7,6 +7,8 @@ import { idsOf } from '../../src/topology/topology.js';
 import { FIVE, FOUR, THREE, TWO } from './fixtures.js';
 import { CHANGED, keysOf, Store } from './store.js';
 
+const UPGRADE_REQUIRED = { outcome: 'unavailable', reason: 'upgrade-required' };
+
 /** Returns a new store of which only some members have started. */
 function startedOnly(ids, members = THREE, cluster = {}) {
   const store = Store.stopped(members, cluster);
@@ -164,10 +166,34 @@ describe('with a member that runs the older release', () => {
     expect(store.state('n1').durableMembership).toMatchObject({ promised: null, topology: null });
   });
 
-  test('a change uses format version 1, and the first epoch follows once that member has left', () => {
+  test('health() names it until it is upgraded', () => {
+    const store = withOlderMember();
+    expect(store.health('n1').warnings).toEqual([
+      { code: 'peer-too-old', detail: expect.stringMatching(/^n3 .*Upgrade/) },
+    ]);
+    store.upgrade('n3', store.protocol);
+    store.settleOn(THREE);
+    expect(store.health('n1').warnings).toEqual([]);
+  });
+
+  test('a change fails with the reason upgrade-required, and succeeds after its upgrade', () => {
     const store = withOlderMember();
     const keys = store.fill(keysOf(4));
+    expect(store.change('n1', TWO)()).toEqual(UPGRADE_REQUIRED);
+    store.upgrade('n3', store.protocol);
+    store.settleOn(THREE);
     expect(store.finish(store.change('n1', TWO))).toEqual(CHANGED);
+    expect(store.misplaced('n1', keys)).toEqual([]);
+  });
+
+  test('a change that it has started finishes without an epoch, and a new prefix must wait for it', () => {
+    const store = withOlderMember();
+    const keys = store.fill(keysOf(4));
+    store.change('n3', TWO);
+    store.until(() => store.status('n1').ring.step === 'both');
+    store.upgrade('n3', store.protocol);
+    store.until(() => store.state('n1').versions.get('n3') === 2);
+    expect(store.addPrefix('n1', 'a/', 'set')()).toEqual({ outcome: 'other-change' });
     store.settleOn(TWO);
     expect(store.topology('n1')).toMatchObject({ epoch: 1, now: { version: 2 } });
     expect(store.misplaced('n1', keys)).toEqual([]);
@@ -180,18 +206,18 @@ describe('with a member that runs the older release', () => {
     expect(store.topology('n1').epoch).toBeGreaterThan(1);
   });
 
-  test('a change that was requested before its release was known uses format version 1', () => {
+  test('a change that was requested before its release was known fails when it is', () => {
     const store = startedOnly(TWO);
     const answer = store.change('n1', TWO);
     store.pass(100);
     store.releases.set('n3', mockUpgrade(store.of).older);
     store.boot('n3');
-    expect(store.finish(answer)).toEqual(CHANGED);
+    expect(store.finish(answer)).toEqual(UPGRADE_REQUIRED);
   });
 
   test('adding a prefix fails with the reason upgrade-required', () => {
     const store = withOlderMember();
-    expect(store.addPrefix('n1', 'a/', 'set')()).toEqual({ outcome: 'unavailable', reason: 'upgrade-required' });
+    expect(store.addPrefix('n1', 'a/', 'set')()).toEqual(UPGRADE_REQUIRED);
   });
 
   test('a listing uses the upgraded members, and fails with the reason upgrade-required if they are too few', () => {
@@ -201,7 +227,7 @@ describe('with a member that runs the older release', () => {
     store.stop('n2');
     const answer = store.list('n1');
     expect(store.waiting({ type: 'list', to: 'n3' })).toEqual([]);
-    expect(store.finish(answer)).toEqual({ outcome: 'unavailable', reason: 'upgrade-required' });
+    expect(store.finish(answer)).toEqual(UPGRADE_REQUIRED);
   });
 });
 

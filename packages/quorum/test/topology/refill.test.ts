@@ -2,10 +2,9 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { QuorumNode } from '../../src/driver/index.js';
-import { quorumWithRefill } from '../../src/protocol.js';
-import { describeRefill } from '../../src/topology/legacy-refill.js';
 import { isFilled } from '../../src/topology/own-disk.js';
-import { firstRelease, Harness, LegacyHarness } from '../harness.js';
+import { describeRefill } from '../../src/topology/pre-epoch-refill.js';
+import { Harness, PreEpochHarness } from '../harness.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const KEYS = Array.from({ length: 200 }, (_, i) => `key/${i}`);
@@ -14,30 +13,26 @@ const RELEASES = [
   {
     release: 'the current release',
     Cluster: Harness,
-    withRefill: quorumWithRefill,
     isRefilled: isFilled,
     messages: ['offer', 'lacks', 'move', 'progress'],
   },
   {
     release: 'format version 1',
-    Cluster: LegacyHarness,
-    withRefill: (cluster) => firstRelease(cluster, { refills: true }),
+    Cluster: PreEpochHarness,
     isRefilled: ({ refill }) => refill === null,
     messages: ['sums', 'keys', 'store'],
   },
 ];
 
-describe.each(RELEASES)('in $release', ({ Cluster, withRefill, isRefilled, messages }) => {
+describe.each(RELEASES)('in $release', ({ Cluster, isRefilled, messages }) => {
   function filledCluster(cluster = {}) {
     const harness = new Cluster(cluster);
     for (const key of KEYS) harness.write('n2', key, 'value', { w: 3 });
     return harness;
   }
 
-  /** Starts the node as `QuorumNode` does. */
   function replaceDisk(harness, id, disk = new MemoryDisk()) {
     if (harness.nodes.has(id)) harness.stop(id);
-    harness.releases.set(id, withRefill(harness.of));
     harness.start(id, disk, { incarnation: 2 });
     harness.step(id, { type: 'timeout' });
   }
@@ -74,7 +69,7 @@ describe.each(RELEASES)('in $release', ({ Cluster, withRefill, isRefilled, messa
     replaceDisk(harness, 'n1');
     harness.pass(1_000);
     expect(isRefilled(harness.state('n1'))).toBe(false);
-    if (Cluster === LegacyHarness)
+    if (Cluster === PreEpochHarness)
       expect(describeRefill(harness.state('n1'))).toContain('50% verified, 200 keys stored, waiting for n2');
     harness.heal();
     untilRefilled(harness, 'n1');

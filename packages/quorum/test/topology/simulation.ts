@@ -6,7 +6,7 @@ import { below, chance, pick, seededRandom } from '@dsys/core';
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import { MemoryDisk } from '@dsys/wal';
 import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { quorumWithRefill } from '../../src/protocol.js';
+import { quorum } from '../../src/protocol.js';
 import { NEW, STEPS } from '../../src/rebalancing/ring-transition.js';
 import { isSameRecord, valuesOf } from '../../src/records/record.js';
 import { isFilled } from '../../src/topology/own-disk.js';
@@ -80,7 +80,7 @@ class World extends Scenario {
     const founders = POOL.slice(0, pick(random, [2, 3, 3, 3, 4, 4]));
     const n = pick(random, [2, 3, 3]);
     const nodes = founders.map((id) => ({ id }));
-    super(quorumWithRefill({ cluster: 'sim', nodes, n, prefixes: { 'lock/': 'linearizable' } }), OPTIONS);
+    super(quorum({ cluster: 'sim', nodes, n, prefixes: { 'lock/': 'linearizable' } }), OPTIONS);
     Object.assign(this, { random, founders, n, lossRate: pick(random, [0, 0.01, 0.05]) });
     this.watch = (id, input, outputs) => this.observe(id, input, outputs);
   }

@@ -2,7 +2,6 @@
 import { preferenceListOf } from '../../src/configuration/cluster.js';
 import { healthOf } from '../../src/driver/health.js';
 import { statusOf } from '../../src/driver/status.js';
-import { quorumWithRefill } from '../../src/protocol.js';
 import { STEPS } from '../../src/rebalancing/ring-transition.js';
 import { diskOf, idsOf, isSettled } from '../../src/topology/topology.js';
 import { Harness } from '../harness.js';
@@ -20,7 +19,7 @@ export class Store extends Harness {
   lastDiskId = 0;
 
   constructor(ids = THREE, cluster = {}, options = {}) {
-    super({ nodes: membersOf(ids), ...cluster }, options, quorumWithRefill);
+    super({ nodes: membersOf(ids), ...cluster }, options);
   }
 
   /** Returns a cluster of these members in which no node is running yet. */

@@ -101,12 +101,8 @@ interface StorageLimits {
   readonly maxAppendBytes: number;
 }
 
-/** Fills in the defaults. Throws `RangeError` naming the limit. */
-export function checkedLimits(
-  limits: DriverLimits,
-  storage: StorageLimits,
-  { maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>,
-): CheckedLimits {
+/** Throws `RangeError` for an unknown limit. */
+export function checkLimitNames(limits: DriverLimits): void {
   resolveOptions('limits', limits, {
     flushBytes: true,
     applyEntries: true,
@@ -123,6 +119,15 @@ export function checkedLimits(
     hungFlushMs: true,
     lastInputs: true,
   });
+}
+
+/** Fills in the defaults. Throws `RangeError` naming the limit. */
+export function checkedLimits(
+  limits: DriverLimits,
+  storage: StorageLimits,
+  { maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>,
+): CheckedLimits {
+  checkLimitNames(limits);
 
   const largestCommand = Math.min(storage.maxRecordBytes, maxFrameBytes);
   const checked: Record<keyof CheckedLimits, number> = {

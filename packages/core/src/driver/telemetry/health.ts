@@ -43,7 +43,7 @@ export interface HealthWarning {
    * The kind of the transport warning, `disk-slow` if recent flushes average `warnFlushMs` or more,
    * `out-of-descriptors` if the log waits for a file descriptor, `shared-volume` if the log is on a network or FUSE
    * file system, or `stale-peers` if the node may have missed a membership change. The quorum store also reports
-   * `node-down`, `under-replicated` and `quota`, and PBFT reports `equivocation`.
+   * `node-down`, `under-replicated`, `quota` and `peer-too-old`, and PBFT reports `equivocation`.
    */
   readonly code:
     | TransportWarning['kind']
@@ -54,6 +54,7 @@ export interface HealthWarning {
     | 'node-down'
     | 'under-replicated'
     | 'quota'
+    | 'peer-too-old'
     | 'equivocation';
   /** A human-readable description. */
   readonly detail: string;

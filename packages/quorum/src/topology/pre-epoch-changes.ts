@@ -1,6 +1,8 @@
 /**
- * Membership changes in format version 1, in which nodes merge their views by gossip. This code runs only before the first
- * epoch: while a member runs an older release, and to finish a change that such a release started.
+ * Membership changes before the first epoch, in which nodes merge their views by gossip (format version 1).
+ *
+ * The first epoch needs a stable ring. If a log without an epoch has an unfinished change, this code finishes it, and serves
+ * the operator's requests meanwhile, such as declaring a node lost. The older release of `mockUpgrade` also runs it.
  */
 import type { NodeId } from '@dsys/transport';
 import { purge } from '../anti-entropy/tombstone-gc.js';
