@@ -1,4 +1,4 @@
-/** The quorum commands against a mock admin API, for older releases and for states that real nodes pass quickly. */
+/** The quorum commands against a mock admin API, for states that real nodes pass quickly. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
@@ -7,36 +7,42 @@ import { dsys, type Given } from './dsys.js';
 
 const membersOf = (ids: string) => ids.split(' ').map((id) => ({ id, address: `${id}:7000` }));
 
-/** The status of n1 in release 0.0.0-beta. */
-function older(ring: object = {}, more: object = {}, ids = 'n1 n2 n3') {
-  const stable = { version: 1, nodes: ids.split(' '), members: membersOf(ids), next: null, nextMembers: null };
+/** The status of n1. */
+function current(ring: object = {}, more: object = {}, ids = 'n1 n2 n3') {
+  const [nodes, members] = [ids.split(' '), membersOf(ids)];
+  const stable = { version: 1, epoch: 4, nodes, members, next: null, nextMembers: null, targetMembers: members };
+  const idle = { step: 'rest', pendingTransfers: 0, scannedPercent: 100, waitingFor: [], refilling: [], conflicts: [] };
   return {
     kind: 'dsys-quorum-status',
     id: 'n1',
     cluster: 'carts',
+    storeId: 'a1',
     keys: 0,
     hints: 0,
+    heapBytes: 0,
+    quotaBytes: 1,
+    replicationFactor: 3,
+    down: [],
+    addedPrefixes: {},
     warnings: [],
     health: { live: true, ready: true, reasons: [], warnings: [] },
-    ring: { ...stable, step: 'rest', pendingTransfers: 0, conflicts: [], membership: 'member', ...ring },
+    ring: { ...stable, ...idle, voters: nodes, lost: [], membership: 'member', ...ring },
     ...more,
   };
 }
 
-function current(ring: object = {}, more: object = {}, ids = 'n1 n2 n3') {
-  const topology = {
-    epoch: 4,
-    targetMembers: membersOf(ids),
-    voters: ids.split(' '),
-    waitingFor: [],
-    lost: [],
-    refilling: [],
-  };
-  return older({ ...topology, ...ring }, { replicationFactor: 3, down: [], addedPrefixes: {}, ...more }, ids);
-}
+const withoutEpoch = (ring: object = {}, more: object = {}, ids?: string) =>
+  current({ epoch: 0, ...ring }, { storeId: null, ...more }, ids);
 
-const changingTo = (ids: string, step: string) => ({ step, next: ids.split(' '), nextMembers: membersOf(ids) });
-const pending = (ids: string, step: string) => ({ ...changingTo(ids, step), targetMembers: membersOf(ids) });
+/** The status of a release up to 0.5. */
+const tooOld = () => current({}, { storeId: undefined });
+
+const pending = (ids: string, step: string) => ({
+  step,
+  next: ids.split(' '),
+  nextMembers: membersOf(ids),
+  targetMembers: membersOf(ids),
+});
 
 let server: Server;
 afterEach(() => {
@@ -147,16 +153,16 @@ test.each([
 const unreachable = (peer: string) => ({ kind: 'unreachable', peer, detail: `cannot reach ${peer}` });
 
 test.each([
-  ['add n4=n4:7000', older(), { nodes: 'n1 n2 n3 n4', lost: [] }],
-  ['add n5=n5:7000', older(changingTo('n1 n2 n3 n4', 'new')), { nodes: 'n1 n2 n3 n4 n5', lost: [] }],
-  ['remove n4 --lost --yes', older(changingTo('n1 n2 n3 n4', 'both')), { nodes: 'n1 n2 n3', lost: ['n4'] }],
+  ['add n4=n4:7000', withoutEpoch(), { nodes: 'n1 n2 n3 n4', lost: [] }],
+  ['add n5=n5:7000', withoutEpoch(pending('n1 n2 n3 n4', 'new')), { nodes: 'n1 n2 n3 n4 n5', lost: [] }],
+  ['remove n4 --lost --yes', withoutEpoch(pending('n1 n2 n3 n4', 'both')), { nodes: 'n1 n2 n3', lost: ['n4'] }],
   [
     'remove n3 --replace-pending --yes',
-    older(changingTo('n1 n3', 'known')),
+    withoutEpoch(pending('n1 n3', 'known')),
     { nodes: 'n1 n2', lost: [], replacePending: true },
   ],
-  ['remove n2 --force --yes', older({}, { warnings: [unreachable('n2')] }, 'n1 n2'), { nodes: 'n1', lost: ['n2'] }],
-])('%s sends an older node only the fields that it knows', async (call, status, request) => {
+  ['remove n2 --force --yes', withoutEpoch({}, { down: ['n2'] }, 'n1 n2'), { nodes: 'n1', lost: ['n2'] }],
+])('%s replaces a change before the first epoch only if the operator asks for it', async (call, status, request) => {
   const { code, requests } = await run(call, [status]);
   expect([code, requests]).toEqual([0, [request]]);
 });
@@ -181,11 +187,11 @@ test.each([
   ],
   ['status', current({ ...pending('n1 n2', 'both'), lost: ['n3'] }), 1, 'n3 was declared lost'],
   ['status', current({}, { health: removed, warnings: [unreachable('n9')] }), 0, 'warning by n1: cannot reach n9'],
-  ['status', older(), 0, 'store carts: n1, n2, n3\n\n'],
-  ['status', older({}, { warnings: [unreachable('n3')] }), 1, 'n3 is unreachable from n1'],
+  ['status', tooOld(), 1, 'too old for this command: upgrade the node'],
+  ['status', current({}, { warnings: [unreachable('n3')] }), 1, 'n3 is unreachable from n1'],
   ['ring', current(), 0, 'store carts, ring 1, epoch 4\n'],
-  ['ring', older(), 0, 'store carts, ring 1\n'],
-  ['add-prefix likes/ counter', older(), 1, 'upgrade all nodes first'],
+  ['ring', withoutEpoch(), 0, 'store carts, ring 1\n'],
+  ['add n4=n4:7000', tooOld(), 3, 'too old for this command: upgrade the node'],
 ])('%s reports the state of the store (%#)', async (call, status, code, text) => {
   const { out, err, ...ended } = await run(call, [status]);
   expect([ended.code, out + err]).toEqual([code, expect.stringContaining(text)]);

@@ -20,7 +20,6 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const partsIn = async (name: string) => ({
   id: 'n1',
-  valueBytes: VALUE.length,
   transport: memoryNetwork({ maxFrameBytes: 16 << 20 }).join('n1'),
   storage: await openLog(join(folder, name), { segmentBytes: SEGMENT_BYTES, maxRecordBytes: 9 << 20 }),
 });
@@ -39,24 +38,39 @@ async function restored(family: string, chunks: AsyncIterable<Uint8Array>, ...mo
 
 test('a store with large values is made from its backup, and its node starts with the log that it had', async () => {
   const cluster = { nodes: [{ id: 'n1' }], n: 1 };
-  const old = await QuorumNode.bootstrap({ ...(await partsIn('old')), ...cluster, cluster: 'old' });
+  const old = await QuorumNode.bootstrap({
+    ...(await partsIn('old')),
+    ...cluster,
+    maxValueBytes: VALUE.length,
+    cluster: 'old',
+  });
   await old.put('k', VALUE);
   const backup = await old.backup();
   await restored('quorum', 'bytes' in backup ? backup.bytes : (undefined as never));
   await old.close();
-  const node = await QuorumNode.restart({ ...(await partsIn('new')), ...cluster, cluster: 'new' });
+  const node = await QuorumNode.restart({
+    ...(await partsIn('new')),
+    ...cluster,
+    maxValueBytes: VALUE.length,
+    cluster: 'new',
+  });
   const read = await node.get('k');
   await node.close();
   expect(read).toMatchObject({ outcome: 'found', values: [{ length: VALUE.length }] });
 });
 
 test('registers with large values are made from their backup, and the node starts with the log that it had', async () => {
-  const old = await CasRegister.bootstrap({ ...(await partsIn('old')), members: [{ id: 'n1' }], cluster: 'old' });
+  const old = await CasRegister.bootstrap({
+    ...(await partsIn('old')),
+    valueBytes: VALUE.length,
+    members: [{ id: 'n1' }],
+    cluster: 'old',
+  });
   await old.set('k', VALUE);
   const backup = await old.backup();
   await restored('paxos', 'bytes' in backup ? backup.bytes : (undefined as never), '--address', 'n1:7000');
   await old.close();
-  const node = await CasRegister.restart({ ...(await partsIn('new')), cluster: 'new' });
+  const node = await CasRegister.restart({ ...(await partsIn('new')), valueBytes: VALUE.length, cluster: 'new' });
   const read = await node.get('k');
   await node.close();
   expect(read).toMatchObject({ outcome: 'applied', value: { length: VALUE.length } });

@@ -3,7 +3,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
-import { areDown, type Changed, downOf, latestOf, operatorsOf } from './store.js';
+import { areDown, type Changed, latestOf, StoreOperators } from './store.js';
 
 interface PrefixOptions extends OperatorOptions {
   readonly n?: string;
@@ -35,9 +35,9 @@ export const addPrefixCommand: CommandSpec<PrefixOptions> = {
       throw usageError(`--n must be an integer above 0, got ${showText(n)}`);
     }
 
-    const operators = operatorsOf(context, options);
+    const operators = new StoreOperators(context, options);
     const { url, status } = await latestOf(operators);
-    const down = downOf(status);
+    const { down } = status;
     if (down.length > 0) {
       throw new CommandError(
         EXIT.finding,
@@ -47,10 +47,9 @@ export const addPrefixCommand: CommandSpec<PrefixOptions> = {
     }
 
     const config = { prefix, rule, ...(n !== undefined && { n: Number(n) }) };
-    // Older nodes do not have the route.
-    let answer: Changed = { outcome: 'unavailable', reason: 'upgrade-required' };
+    let answer: Changed;
     try {
-      if (status.addedPrefixes !== undefined) answer = await operators.ask(url, 'prefixes', config, { isSlow: true });
+      answer = await operators.ask(url, 'prefixes', config, { isSlow: true });
     } catch (error) {
       context.throwIfStopped();
       throw inputError(
@@ -74,7 +73,7 @@ export const addPrefixCommand: CommandSpec<PrefixOptions> = {
 };
 
 function refusalText({ outcome, reason, message }: Changed, prefix: string): string {
-  if (reason === 'upgrade-required') return 'a member runs a release that cannot add prefixes: upgrade all nodes first';
+  if (reason === 'upgrade-required') return 'a member runs a release that is too old: upgrade all nodes first';
 
   switch (outcome) {
     case 'bad-request':
@@ -82,7 +81,7 @@ function refusalText({ outcome, reason, message }: Changed, prefix: string): str
     case 'prefix-in-use':
       return `a key or tombstone exists under ${prefix}, so nothing was changed: choose an unused prefix`;
     case 'other-change':
-      return 'another prefix is being added: retry later';
+      return 'another change is in progress: retry later';
     case 'unavailable':
       return 'the node has left the store or has not joined it yet: pass another node with --url';
     case 'busy':

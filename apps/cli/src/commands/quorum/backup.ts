@@ -5,7 +5,7 @@ import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { count } from '../../shared/table.js';
-import { latestOf, membersOf, operatorsOf } from './store.js';
+import { latestOf, membersOf, StoreOperators } from './store.js';
 
 interface BackupOptions extends OperatorOptions {
   readonly skipNodes?: readonly string[];
@@ -29,7 +29,7 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     ['dsys quorum backup monday.backup --url http://localhost:9101,http://localhost:9102', 'back the store up'],
   ],
   async run(context, { json = false, skipNodes = [], ...options }, [file]) {
-    const operators = operatorsOf(context, options);
+    const operators = new StoreOperators(context, options);
     await refuseExisting(file!);
     const { status: latest } = await latestOf(operators);
     const nodes = new Map(membersOf(await operators.survey()).map(({ url, status }) => [status.id, url]));

@@ -7,7 +7,7 @@ import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { connectionOptionsFor } from '../../shared/operators.js';
 import { memberOf } from '../log/target.js';
-import { hasEpoch, idsOf, names, type Status, targetOf } from './store.js';
+import { hasEpoch, idsOf, names, type Status } from './store.js';
 import { type ChangeOptions, submitChange } from './submit.js';
 
 interface NodeOptions extends ChangeOptions {
@@ -84,7 +84,7 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
         checkKnown(status, ids);
         // Discarding a change removes no node. Its other new nodes still join if the command lists one of them.
         const base = baseOf(status, options);
-        const joining = without(targetOf(status), idsOf(base));
+        const joining = without(status.ring.targetMembers, idsOf(base));
         const nodes = without(ids.some((id) => has(joining, id)) ? [...base, ...joining] : base, ids);
         if (nodes.length === 0) throw usageError('no node would be left', 'To shut down a store, stop its nodes.');
         return { nodes, added: [], removed: ids, lost: options.lost ? ids : [] };
@@ -119,7 +119,7 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
         const place = { ...(zone !== undefined && { zone }), ...(weight !== undefined && { weight: `${weight}` }) };
         const added = newNode(status, spec!, place);
         // Replacing a joining node corrects the pending change, so that change is kept.
-        const base = has(status.ring.members, id!) ? baseOf(status, options) : targetOf(status);
+        const base = has(status.ring.members, id!) ? baseOf(status, options) : status.ring.targetMembers;
         const nodes = [...without(base, [id!, added.id]), added];
         return { nodes, added: [added.id], removed: [id!], lost: options.lost ? [id!] : [] };
       },
@@ -136,16 +136,16 @@ const without = (nodes: readonly QuorumMember[], ids: readonly string[]): Quorum
 
 /** Returns the members of the target and of both rings. A node can occur more than once. */
 const knownMembersOf = (status: Status): QuorumMember[] => [
-  ...targetOf(status),
+  ...status.ring.targetMembers,
   ...(status.ring.nextMembers ?? []),
   ...status.ring.members,
 ];
 
 /** Returns the membership that a command edits. */
 function baseOf(status: Status, { replacePending }: ChangeOptions): readonly QuorumMember[] {
-  const { members, nextMembers, step, lost = [] } = status.ring;
+  const { members, nextMembers, step, lost } = status.ring;
   // Before the first epoch, a change can be discarded only at its first step. At its last step, it always finishes.
-  if (!replacePending || (!hasEpoch(status) && step !== 'known')) return without(targetOf(status), lost);
+  if (!replacePending || (!hasEpoch(status) && step !== 'known')) return without(status.ring.targetMembers, lost);
   return without(step === 'new' ? nextMembers! : members, lost);
 }
 
@@ -155,14 +155,14 @@ function newNode(
   { zone, weight, clientUrl }: Pick<NodeOptions, 'zone' | 'weight' | 'clientUrl'>,
 ): QuorumMember {
   const { id, address } = memberOf(spec, 1);
-  const { members, nextMembers, lost = [] } = status.ring;
+  const { members, nextMembers, lost } = status.ring;
   if (lost.includes(id)) {
     throw usageError(
       `${showText(id)} was declared lost and is still being removed`,
       'Wait for that change to finish, or use another ID.',
     );
   }
-  if ([members, nextMembers ?? members, targetOf(status)].every((nodes) => has(nodes, id))) {
+  if ([members, nextMembers ?? members, status.ring.targetMembers].every((nodes) => has(nodes, id))) {
     throw usageError(`${showText(id)} is in the store already`, EMPTY_DISK_HINT);
   }
   if (weight !== undefined && !(Number(weight) > 0)) {
@@ -183,7 +183,7 @@ function newNode(
 /** Throws a usage error for an ID that the store does not know. */
 function checkKnown(status: Status, ids: readonly string[]): void {
   // A change can also wait for a node that is outside both rings but still holds copies.
-  const all = [...idsOf(knownMembersOf(status)), ...(status.ring.waitingFor ?? [])];
+  const all = [...idsOf(knownMembersOf(status)), ...status.ring.waitingFor];
   for (const id of ids) {
     if (all.includes(id)) continue;
     // A similar ID is usually a healthy node, so it must not be suggested for removal.

@@ -1,17 +1,12 @@
 /** Whether a membership change has a majority of the voters, and what a forced change may lose. */
 import { CommandError, EXIT } from '../../shared/exit.js';
-import { areDown, downOf, names, operands, type Status } from './store.js';
-
-/** The replication factor of a store that does not set `n`. Older nodes do not report theirs. */
-export const DEFAULT_REPLICATION_FACTOR = 3;
+import { areDown, names, operands, type Status } from './store.js';
 
 const majorityOf = (size: number): number => Math.floor(size / 2) + 1;
 
-const votersOf = ({ ring }: Status): readonly string[] => ring.voters ?? ring.nodes;
-
 /** Whether a majority of the voters is left without these nodes. */
 export function hasMajority(status: Status, absent: readonly string[]): boolean {
-  const voters = votersOf(status);
+  const { voters } = status.ring;
   return voters.filter((id) => !absent.includes(id)).length >= majorityOf(voters.length);
 }
 
@@ -24,8 +19,8 @@ export function noMajorityError(
   lost: readonly string[],
   up: readonly string[] = [],
 ): CommandError | null {
-  const voters = votersOf(status);
-  const down = voters.filter((id) => downOf(status).includes(id) && !up.includes(id));
+  const { voters } = status.ring;
+  const down = voters.filter((id) => status.down.includes(id) && !up.includes(id));
   if (down.every((id) => lost.includes(id)) || hasMajority(status, [...down, ...lost])) return null;
   const absent = voters.filter((id) => down.includes(id) || lost.includes(id));
   return new CommandError(
@@ -38,8 +33,8 @@ export function noMajorityError(
 /** Describes what a forced change may lose. */
 export function previewOf(status: Status, lost: readonly string[]): string {
   const { ring, replicationFactor } = status;
-  const lostIds = ring.nodes.filter((id) => lost.includes(id) || ring.lost?.includes(id));
-  const n = Math.min(replicationFactor ?? DEFAULT_REPLICATION_FACTOR, ring.nodes.length);
+  const lostIds = ring.nodes.filter((id) => lost.includes(id) || ring.lost.includes(id));
+  const n = Math.min(replicationFactor, ring.nodes.length);
 
   const share = (least: number): string => {
     const percent = 100 * shareWith(least, n, lostIds.length, ring.nodes.length);
@@ -47,7 +42,7 @@ export function previewOf(status: Status, lost: readonly string[]): string {
   };
 
   return [
-    `no majority of ${names(votersOf(status))} is left without ${names(lost)}, so the change is forced. What may be lost:`,
+    `no majority of ${names(ring.voters)} is left without ${names(lost)}, so the change is forced. What may be lost:`,
     `- Keys with no remaining replica, which are lost: ${share(n)}.`,
     `- Keys with a write quorum on lost nodes, which may miss acknowledged writes and deletes: ${share(majorityOf(n))}.`,
     '- Writes with a lower W, and membership changes that only lost nodes know of, may be lost too.',

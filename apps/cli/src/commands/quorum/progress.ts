@@ -4,16 +4,7 @@ import { CommandError } from '../../shared/exit.js';
 import type { Found } from '../../shared/operators.js';
 import { plural } from '../../shared/table.js';
 import { noMajorityError } from './majority.js';
-import {
-  areDown,
-  downOf,
-  membersOf,
-  names,
-  operands,
-  type Responder,
-  type Status,
-  type StoreOperators,
-} from './store.js';
+import { areDown, membersOf, names, operands, type Responder, type Status, type StoreOperators } from './store.js';
 
 /** Interval between polls. */
 const POLL_MS = 1000;
@@ -72,14 +63,14 @@ export class ProgressReporter {
 
   /** Prints the step and the awaited nodes according to `status`, and the transfers of all `members`. */
   report(status: Status, members: readonly Responder[]): void {
-    const { step, waitingFor = [], refilling = [] } = status.ring;
+    const { step, waitingFor, refilling } = status.ring;
     const phase = step === 'rest' ? 'starting' : `step ${STEPS.indexOf(step) + 1} of ${STEPS.length} (${step})`;
     const refill = refilling.length === 0 ? '' : `, paused for the refill of ${names(refilling)}`;
     const waiting = waitingFor.length === 0 ? '' : `, waiting for ${names(waitingFor)}`;
     const rings = members.map(({ status }) => status.ring);
     const numbers = transfersText(
       rings.reduce((sum, { pendingTransfers }) => sum + pendingTransfers, 0),
-      Math.min(...rings.map(({ scannedPercent = 100 }) => scannedPercent)),
+      Math.min(...rings.map(({ scannedPercent }) => scannedPercent)),
     );
     const now = { phase: phase + refill + waiting, numbers, remedy: remedyOf(status) };
     const last = this.#last;
@@ -94,15 +85,14 @@ export class ProgressReporter {
 }
 
 /** Formats the remaining work of a step, with a leading comma. */
-export const transfersText = (transfers: number, scannedPercent = 100): string =>
+export const transfersText = (transfers: number, scannedPercent: number): string =>
   transfers === 0 && scannedPercent === 100
     ? ''
     : `, ${plural(transfers, 'transfer')} pending${scannedPercent < 100 ? `, ${scannedPercent} % scanned` : ''}`;
 
 /** Returns the remedy if a node that the store waits for is down, and otherwise an empty string. */
 export function remedyOf(status: Status): string {
-  const { nodes, next, waitingFor = next === null ? [] : [...nodes, ...next] } = status.ring;
-  const down = downOf(status).filter((id) => waitingFor.includes(id));
+  const down = status.down.filter((id) => status.ring.waitingFor.includes(id));
   if (down.length === 0) return '';
   const [it, has] = down.length === 1 ? ['it', 'it has'] : ['them', 'they have'];
   return `${areDown(down)}. Start ${it}, or if ${has} failed permanently, run: dsys quorum remove ${operands(down)} --lost`;

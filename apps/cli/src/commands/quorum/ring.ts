@@ -3,7 +3,7 @@ import { EXIT } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
-import { hasEpoch, idsOf, isChanging, latestOf, operatorsOf, targetOf } from './store.js';
+import { hasEpoch, idsOf, isChanging, latestOf, StoreOperators } from './store.js';
 
 /** `dsys quorum ring`: lists the nodes that share the keys. */
 export const ringCommand: CommandSpec<OperatorOptions> = {
@@ -16,11 +16,11 @@ export const ringCommand: CommandSpec<OperatorOptions> = {
   json: 'one JSON object: kind "dsys-quorum-ring"',
   examples: [['dsys quorum ring --url http://localhost:9101', 'list the nodes']],
   async run(context, { json = false, ...options }) {
-    const { status } = await latestOf(operatorsOf(context, options));
-    const { cluster, ring, addedPrefixes = {} } = status;
-    const target = targetOf(status);
+    const { status } = await latestOf(new StoreOperators(context, options));
+    const { cluster, ring, addedPrefixes } = status;
+    const target = ring.targetMembers;
     if (json) {
-      const { version, members, next, step, conflicts, epoch = 0, lost = [] } = ring;
+      const { version, members, next, step, conflicts, epoch, lost } = ring;
       await context.writeJson({
         kind: 'dsys-quorum-ring',
         version: 1,
@@ -41,7 +41,7 @@ export const ringCommand: CommandSpec<OperatorOptions> = {
     const joining = target.filter(({ id }) => !ring.nodes.includes(id));
     const rows = [...ring.members, ...joining].map(({ id, zone = '–', weight = 1, address = '–', url = '–' }) => {
       const ifKept = ring.nodes.includes(id) ? 'stays' : 'joins';
-      const place = ring.lost?.includes(id) ? 'lost' : idsOf(target).includes(id) ? ifKept : 'leaves';
+      const place = ring.lost.includes(id) ? 'lost' : idsOf(target).includes(id) ? ifKept : 'leaves';
       return [showText(id), showText(zone), `${weight}`, showText(address, 100), showText(url, 100), place];
     });
     const columns = [

@@ -5,18 +5,7 @@ import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 import { noMajorityError } from './majority.js';
 import { remedyOf, transfersText } from './progress.js';
-import {
-  downOf,
-  idsOf,
-  isChanging,
-  membersOf,
-  names,
-  operatorsOf,
-  type Status,
-  splitOf,
-  targetOf,
-  unreachableFrom,
-} from './store.js';
+import { idsOf, isChanging, membersOf, names, type Status, StoreOperators, splitOf, unreachableFrom } from './store.js';
 
 /** `dsys quorum status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
@@ -31,7 +20,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
   json: 'one JSON object per node: kind "dsys-quorum-status"; with "problem" for an unreachable node',
   examples: [['dsys quorum status --url http://localhost:9101,http://localhost:9102', 'check the store’s health']],
   async run(context, { json = false, ...options }) {
-    const found = await operatorsOf(context, options).survey();
+    const found = await new StoreOperators(context, options).survey();
     const conflict = found.flatMap(({ status }) => status?.ring.conflicts ?? []).at(0);
     const split = splitOf(found);
     const problems = problemsOf(found);
@@ -57,7 +46,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
 function headOf(found: readonly Found<Status>[]): string {
   const status = membersOf(found)[0]?.status;
   if (status === undefined) return 'no node of a store can be reached';
-  const next = isChanging(status) ? `, to be ${names(idsOf(targetOf(status)))}` : '';
+  const next = isChanging(status) ? `, to be ${names(idsOf(status.ring.targetMembers))}` : '';
   return `store ${showText(status.cluster)}: ${names(status.ring.nodes)}${next}`;
 }
 
@@ -67,11 +56,11 @@ function problemsOf(found: readonly Found<Status>[]): string[] {
   const [latest] = members;
   if (latest === undefined) return [];
 
-  const { nodes, next, lost = [], refilling = [] } = latest.ring;
+  const { nodes, next, lost, refilling } = latest.ring;
   const lines: string[] = [];
   const silent: string[] = [];
-  for (const id of new Set([...nodes, ...(next ?? []), ...downOf(latest)])) {
-    const reporters = members.filter((status) => [...downOf(status), ...unreachableFrom(status)].includes(id));
+  for (const id of new Set([...nodes, ...(next ?? []), ...latest.down])) {
+    const reporters = members.filter((status) => [...status.down, ...unreachableFrom(status)].includes(id));
     if (lost.includes(id)) {
       lines.push(`${showText(id)} was declared lost and is being removed`);
     } else if (reporters.length > 0) {
@@ -93,7 +82,7 @@ function problemsOf(found: readonly Found<Status>[]): string[] {
 function waitingOf(found: readonly Found<Status>[]): string[] {
   const status = membersOf(found)[0]?.status;
   if (status === undefined) return [];
-  const { waitingFor = [], refilling = [] } = status.ring;
+  const { waitingFor, refilling } = status.ring;
   const subject = refilling.length > 0 ? 'the refill' : isChanging(status) ? 'the membership change' : 'a request';
   const lines = [waitingFor.length === 0 ? '' : `${subject} is waiting for ${names(waitingFor)}`];
   if (noMajorityError(status, []) === null) lines.push(remedyOf(status));
@@ -110,14 +99,14 @@ function needsAttention(status: Status): boolean {
 }
 
 function rowOf({ id, ring, keys, hints, heapBytes, quotaBytes }: Status): string[] {
-  const phase = ring.refilling?.length ? 'refill' : ring.step;
+  const phase = ring.refilling.length > 0 ? 'refill' : ring.step;
   return [
     showText(id),
     count(ring.version),
     phase === 'rest' ? '–' : `${phase}${transfersText(ring.pendingTransfers, ring.scannedPercent)}`,
     count(keys),
     count(hints),
-    heapBytes === undefined || !quotaBytes ? '–' : `${Math.floor((100 * heapBytes) / quotaBytes)} %`,
+    `${Math.floor((100 * heapBytes) / quotaBytes)} %`,
   ];
 }
 

@@ -15,15 +15,7 @@ export interface Changed {
   readonly message?: string;
 }
 
-type Ring = OperatorStatus['ring'];
-type NewInRing = 'epoch' | 'targetMembers' | 'voters' | 'waitingFor' | 'lost' | 'refilling' | 'scannedPercent';
-type NewInStatus = 'storeId' | 'replicationFactor' | 'down' | 'heapBytes' | 'quotaBytes' | 'addedPrefixes';
-type WithOptional<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
-
-/** The status of a node of any release. Older releases lack the optional fields. */
-export type Status = WithOptional<Omit<OperatorStatus, 'ring'>, NewInStatus> & {
-  readonly ring: WithOptional<Ring, NewInRing>;
-};
+export type Status = OperatorStatus;
 
 /** A node that has responded. */
 export interface Responder {
@@ -31,18 +23,27 @@ export interface Responder {
   readonly status: Status;
 }
 
-export type StoreOperators = Operators<Status, Changed>;
+const TOO_OLD = 'its release is too old for this command: upgrade the node, or use the dsys of its release';
 
-export const operatorsOf = (context: Context, options: OperatorOptions): StoreOperators =>
-  new Operators(context, 'quorum', options);
+/** The admin API of a store's nodes. */
+export class StoreOperators extends Operators<Status, Changed> {
+  constructor(context: Context, options: OperatorOptions) {
+    super(context, 'quorum', options);
+  }
+
+  /** Reports a node as a problem if its status lacks fields that the commands read. `storeId` is the latest of them. */
+  override async survey(urls?: readonly string[]): Promise<Found<Status>[]> {
+    return (await super.survey(urls)).map((found) =>
+      found.status === null || 'storeId' in found.status ? found : { url: found.url, status: null, problem: TOO_OLD },
+    );
+  }
+}
 
 /** Returns the reachable members, starting with the one that has the latest topology. */
 export const membersOf = (found: readonly Found<Status>[]): Responder[] =>
   found
     .flatMap((each) => (each.status !== null && each.status.ring.membership === 'member' ? [each] : []))
-    .sort(
-      ({ status: { ring: a } }, { status: { ring: b } }) => b.version - a.version || (b.epoch ?? 0) - (a.epoch ?? 0),
-    );
+    .sort(({ status: { ring: a } }, { status: { ring: b } }) => b.version - a.version || b.epoch - a.epoch);
 
 /** Describes the separate stores to which the responding members belong, or returns null if there is one. */
 export function splitOf(found: readonly Found<Status>[]): { readonly message: string; readonly hint: string } | null {
@@ -68,7 +69,7 @@ export function splitOf(found: readonly Found<Status>[]): { readonly message: st
 function areSeparate(a: Status, b: Status): boolean {
   if (a.cluster !== b.cluster) return true;
   if (a.storeId && b.storeId) return a.storeId !== b.storeId;
-  // Older releases report no ID. Within one store, two rings of the same version share a node.
+  // A node has no ID before its store's first epoch. Within one store, two rings of the same version share a node.
   return a.ring.version === b.ring.version && !a.ring.nodes.some((id) => b.ring.nodes.includes(id));
 }
 
@@ -88,25 +89,18 @@ export async function latestOf(
   throw inputError(`no node of the store answers: ${why.join('; ')}`, 'Pass other nodes with --url.');
 }
 
-/** Returns the members after all requested changes. */
-export const targetOf = ({ ring }: Status): readonly QuorumMember[] =>
-  ring.targetMembers ?? ring.nextMembers ?? ring.members;
-
 /** Whether a membership change is in progress or queued. */
-export const isChanging = (status: Status): boolean =>
-  status.ring.next !== null || idsOf(targetOf(status)).sort().join() !== [...status.ring.nodes].sort().join();
+export const isChanging = ({ ring }: Status): boolean =>
+  ring.next !== null || idsOf(ring.targetMembers).sort().join() !== [...ring.nodes].sort().join();
 
-/** Whether the nodes decide the topology by consensus. They do once all of them support it. */
-export const hasEpoch = ({ ring }: Status): boolean => (ring.epoch ?? 0) > 0;
+/** Whether the nodes decide the topology by consensus. They do once all of them have started. */
+export const hasEpoch = ({ ring }: Status): boolean => ring.epoch > 0;
 
 /** Returns the members of either ring to which this node's transport cannot connect. It may still dial removed nodes. */
 export const unreachableFrom = ({ ring, warnings }: Status): string[] =>
   warnings
     .flatMap((warning) => (warning.kind === 'unreachable' ? [warning.peer] : []))
     .filter((id) => ring.nodes.includes(id) || ring.next?.includes(id));
-
-/** Returns the peers that this node considers down. Older nodes have no heartbeats. */
-export const downOf = (status: Status): readonly string[] => status.down ?? unreachableFrom(status);
 
 export const idsOf = (members: readonly QuorumMember[]): string[] => members.map(({ id }) => id);
 

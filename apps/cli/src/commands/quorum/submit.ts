@@ -7,7 +7,7 @@ import { showText } from '../../shared/key.js';
 import { type Found, type OperatorOptions, reasonOf } from '../../shared/operators.js';
 import { plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
-import { DEFAULT_REPLICATION_FACTOR, hasMajority, noMajorityError, previewOf } from './majority.js';
+import { hasMajority, noMajorityError, previewOf } from './majority.js';
 import { ProgressReporter } from './progress.js';
 import {
   type Changed,
@@ -17,11 +17,9 @@ import {
   latestOf,
   membersOf,
   names,
-  operatorsOf,
   type Responder,
   type Status,
-  type StoreOperators,
-  targetOf,
+  StoreOperators,
 } from './store.js';
 
 export interface ChangeOptions extends OperatorOptions {
@@ -49,7 +47,7 @@ export async function submitChange(
   plan: (status: Status) => Change,
   question?: string,
 ): Promise<number> {
-  const operators = operatorsOf(context, options);
+  const operators = new StoreOperators(context, options);
   const { status, found } = await latestOf(operators);
   const { cluster, ring } = status;
   const change = plan(status);
@@ -61,7 +59,7 @@ export async function submitChange(
   if (error !== null) throw error;
 
   if (!options.json) {
-    const pending: [string, string][] = isChanging(status) ? [['next', names(idsOf(targetOf(status)))]] : [];
+    const pending: [string, string][] = isChanging(status) ? [['next', names(idsOf(status.ring.targetMembers))]] : [];
     const lines = facts(context, [['now', names(ring.nodes)], ...pending, ['then', names(idsOf(change.nodes))]]);
     await context.write(`store ${showText(cluster)}\n\n${lines}\n`);
   }
@@ -114,10 +112,9 @@ function coordinatorOf(found: readonly Found<Status>[], { nodes, lost }: Change)
 }
 
 function* warningsOf(status: Status, found: readonly Found<Status>[], { nodes, lost }: Change): Generator<string> {
-  const { ring, replicationFactor } = status;
-  const n = replicationFactor ?? DEFAULT_REPLICATION_FACTOR;
-  if (nodes.length < Math.min(n, Math.max(ring.nodes.length, targetOf(status).length))) {
-    yield `the change leaves ${plural(nodes.length, 'node')}, fewer than the ${replicationFactor === undefined ? 'default ' : ''}replication factor of ${n}. Keys have fewer replicas until you add nodes`;
+  const { ring, replicationFactor: n } = status;
+  if (nodes.length < Math.min(n, Math.max(ring.nodes.length, status.ring.targetMembers.length))) {
+    yield `the change leaves ${plural(nodes.length, 'node')}, fewer than the replication factor of ${n}. Keys have fewer replicas until you add nodes`;
   }
   for (const { url, status } of found) {
     if (status !== null && lost.includes(status.id)) {
@@ -133,7 +130,7 @@ async function refuseStalePlan(
   before: Status,
 ): Promise<void> {
   const [latest] = membersOf(await operators.survey(membersOf(found).map(({ url }) => url)));
-  const targetText = (status: Status) => names(idsOf(targetOf(status)));
+  const targetText = (status: Status) => names(idsOf(status.ring.targetMembers));
   if (latest !== undefined && targetText(latest.status) !== targetText(before)) {
     throw new CommandError(
       EXIT.finding,
@@ -184,7 +181,7 @@ async function follow(reporter: ProgressReporter, { added, removed, lost }: Chan
     const members = await reporter.poll();
     const status = members[0]?.status;
     if (status === undefined) return { outcome: 'unknown' };
-    const target = idsOf(targetOf(status));
+    const target = idsOf(status.ring.targetMembers);
     const isIncluded = added.every((id) => target.includes(id)) && !removed.some((id) => target.includes(id));
     if (!hasEpoch(status) || !isIncluded) return { outcome: 'other-change' };
     if (!isChanging(status)) return { outcome: 'changed' };
@@ -194,7 +191,9 @@ async function follow(reporter: ProgressReporter, { added, removed, lost }: Chan
   }
 }
 
-function refusalText({ outcome, message }: Changed, status: Status): string {
+function refusalText({ outcome, reason, message }: Changed, status: Status): string {
+  if (reason === 'upgrade-required') return 'a member runs a release that is too old: upgrade all nodes first';
+
   switch (outcome) {
     case 'bad-request':
       return `refused: ${message}`;
