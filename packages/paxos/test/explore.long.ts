@@ -7,9 +7,9 @@ const APART = { name: 'apart', acceptors: ['a1', 'a2', 'a3'], proposers: ['p1', 
 const FAST = { ...THREE, fast: true };
 
 const SPACES: readonly (readonly [what: string, states: number, space: Omit<Space, 'maxStates'>])[] = [
-  ['two proposers, asynchronous writes', 12_370, { asked: ['n1', 'n2'] }],
-  ['two proposers, asynchronous writes, one crash', 83_324, { asked: ['n1', 'n2'], crashes: 1 }],
-  ['two proposers separate from three acceptors, asynchronous writes', 32_631, { of: APART, asked: ['p1', 'p2'] }],
+  ['two proposers, asynchronous writes', 19_634, { asked: ['n1', 'n2'] }],
+  ['two proposers, asynchronous writes, one crash', 125_674, { asked: ['n1', 'n2'], crashes: 1 }],
+  ['two proposers separate from three acceptors, asynchronous writes', 45_545, { of: APART, asked: ['p1', 'p2'] }],
   ['a fast round, asynchronous writes', 4_272, { of: FAST, asked: ['n1', 'n2'] }],
   ['a fast round, one crash', 13_612, { of: FAST, asked: ['n1', 'n2'], crashes: 1, fused: true }],
 ];

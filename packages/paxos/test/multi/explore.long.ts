@@ -6,17 +6,22 @@ const COVERAGE = [
   'two nodes lead, in different ballots',
   'a command is chosen',
   'the value of an older leader is recovered',
+  'a membership change is recovered',
 ];
 
 test.each([
-  ['two ballots, one command', 24_523, { ballots: 2, commands: 1 }, []],
+  ['two ballots, one command', 25_612, { ballots: 2, commands: 1 }, ['a membership change is recovered']],
   [
     'one ballot, a membership change and a command',
-    1_685,
+    12_676,
     { ballots: 1, commands: 2, voters: ['n1', 'n2'] },
-    ['two nodes lead, in different ballots', 'the value of an older leader is recovered'],
+    [
+      'two nodes lead, in different ballots',
+      'the value of an older leader is recovered',
+      'a membership change is recovered',
+    ],
   ],
-  ['two ballots and a membership change', 12_660, { ballots: 2, commands: 1, voters: ['n1', 'n2'] }, []],
+  ['two ballots and a membership change', 76_703, { ballots: 2, commands: 1, voters: ['n1', 'n2'] }, []],
 ])('a slot has one value in every state: %s', { timeout: 3_600_000 }, (what, states, space, never) => {
   const began = performance.now();
   const { violation, isComplete, sometimes, ...found } = exploreSpace({ ...space, maxStates: 1_000_000 });

@@ -18,6 +18,7 @@ import {
   type LogState,
   type MultiPaxosCore,
   type MultiPaxosTypes,
+  type SlotEntry,
 } from '../../src/index.js';
 
 export type LogWorld = World<MultiPaxosTypes, MembersOp>;
@@ -208,13 +209,16 @@ function messageIn(world: LogWorld, { bytes }: Frame): LogMessage {
   return known;
 }
 
+const isRecovered = (vote: SlotEntry | null): boolean =>
+  vote !== null && compareBallots(vote.ballot, vote.origin) !== 0;
+
 const SOMETIMES = {
   'two nodes lead, in different ballots': (world: LogWorld) =>
     statesOf(world).filter(({ role }) => role === 'leader').length > 1,
   'a command is chosen': (world: LogWorld) => statesOf(world).some(({ chosenIndex }) => chosenIndex > 0),
   'the value of an older leader is recovered': (world: LogWorld) =>
-    statesOf(world).some(({ log }) => {
-      const vote = log.at(1);
-      return vote !== null && compareBallots(vote.ballot, vote.origin) !== 0;
-    }),
+    statesOf(world).some(({ log }) => isRecovered(log.at(1))),
+  // The change follows its probe, which is in slot 1.
+  'a membership change is recovered': (world: LogWorld) =>
+    statesOf(world).some(({ log }) => log.at(2)?.kind === 'members' && isRecovered(log.at(2))),
 };
