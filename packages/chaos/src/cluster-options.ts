@@ -58,7 +58,10 @@ function checkNode(
   requireFunctions({ [`${at}.command`]: command });
   requireOneOf({ [`${at}.autoStart`]: autoStart }, [true, false]);
   if (env !== undefined) requireFunctions({ [`${at}.env`]: env });
-  if (user !== undefined) requireIntegers({ [`${at}.user.uid`]: user?.uid, [`${at}.user.gid`]: user?.gid }, 0);
+  if (user !== undefined) {
+    requireIntegers({ [`${at}.user.uid`]: user?.uid, [`${at}.user.gid`]: user?.gid }, 0);
+    resolveOptions(`${at}.user`, user, { uid: true, gid: true });
+  }
 
   if (ready !== undefined && typeof ready !== 'function' && typeof ready?.test !== 'function') {
     throw wrongType(`${at}.ready`, 'a RegExp or a function', ready);

@@ -53,7 +53,3 @@ export type {
   TransactionVerdict,
 } from './transactions/types.js';
 export type { Action, Rename, Violation, World } from './world.js';
-
-// Deprecated exports.
-
-export { leastUnder, type SessionBreach } from './deprecated.js';

@@ -92,28 +92,3 @@ export { World, type WorldOptions } from './world/world.js';
 // Internal exports, which are not a stable API.
 
 export { systemNamed, variantOfRun } from './batch/system-module.js';
-export { garbled } from './faults/garble.js';
-export { Links } from './scheduler/links.js';
-export type { Settings } from './simulate-options.js';
-
-// Deprecated exports.
-
-export {
-  type Asked,
-  type CatchOptions,
-  type CaughtSeed,
-  COUNTS_FROM,
-  type CountsFrom,
-  catchSeed,
-  catchServiceSeed,
-  type DiskHarm,
-  type Draw,
-  GENTLE,
-  type Owed,
-  type ReadyTestOptions,
-  readyTest,
-  type Said,
-  type ServiceShow,
-  type Show,
-  type Surroundings,
-} from './deprecated.js';

@@ -1,5 +1,6 @@
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { Profile, Tolerated } from './faults/profile.js';
+import { checkTolerated, type Profile, type Tolerated } from './faults/profile.js';
+import { checkProfileNames } from './faults/profile-names.js';
 import type { LivenessOptions } from './liveness/types.js';
 
 /** Options of {@link simulate}. Times are in microseconds of virtual time. */
@@ -49,16 +50,12 @@ export interface SimulateOptions {
    * @defaultValue `thinkUs`
    */
   readonly recoveryThinkUs?: number;
-  /** @deprecated Use `recoveryThinkUs`. */
-  readonly peaceThinkUs?: number;
   /**
    * Request timeout. After it, the client continues under a new process ID.
    *
    * @defaultValue `10 * scaleUs`
    */
   readonly clientTimeoutUs?: number;
-  /** @deprecated Use `clientTimeoutUs`. */
-  readonly giveUpUs?: number;
   /**
    * Number of acknowledged operations after which faults stop.
    *
@@ -77,8 +74,6 @@ export interface SimulateOptions {
    * @defaultValue `30 * scaleUs`
    */
   readonly recoveryUs?: number;
-  /** @deprecated Use `recoveryUs`. */
-  readonly tailUs?: number;
   /**
    * Whether to run in the liveness mode, or its options. Instead of the recovery phase, a quorum of nodes is healed, the
    * others get faults that never end, and a long gap between successful operations violates {@link STALLED}.
@@ -131,25 +126,23 @@ export const SIMULATE_OPTION_NAMES: OptionNames<SimulateOptions> = {
   maxEvents: true,
   recordHistory: true,
   record: true,
-  peaceThinkUs: 'recoveryThinkUs',
-  giveUpUs: 'clientTimeoutUs',
-  tailUs: 'recoveryUs',
 };
 
 const SUGGESTIONS = { faults: 'profile', durationUs: 'maxUs', ops: 'operations' };
 
-/**
- * Reports unknown options and returns the known ones, so that an inner call does not report them again. Deprecated names
- * are kept, because an error must refer to the name that the caller wrote.
- */
-export function knownOptions<T extends object>(
+/** Returns the options. Throws `RangeError` for an unknown name, also in `profile` and `tolerated`. */
+export function knownOptions<T extends Partial<SimulateOptions>>(
   caller: string,
   options: T,
   names: NoInfer<OptionNames<T>>,
   suggestions?: Readonly<Record<string, string>>,
 ): T {
-  resolveOptions(caller, options, names, { suggestions: { ...SUGGESTIONS, ...suggestions } });
-  return Object.fromEntries(Object.entries(options).filter(([name]) => Object.hasOwn(names, name))) as T;
+  const { profile, tolerated } = resolveOptions(caller, options, names, {
+    suggestions: { ...SUGGESTIONS, ...suggestions },
+  });
+  if (profile !== undefined && profile !== null) checkProfileNames('profile', profile);
+  if (tolerated !== undefined) checkTolerated(tolerated);
+  return options;
 }
 
 /** Fills in the defaults. Throws `RangeError`. */
@@ -168,19 +161,15 @@ export function withDefaults(options: SimulateOptions): Settings {
     maxEvents = 2_000_000,
     recordHistory = true,
     record = false,
-  } = resolveOptions('simulate', options, SIMULATE_OPTION_NAMES, { suggestions: SUGGESTIONS });
+  } = knownOptions('simulate', options, SIMULATE_OPTION_NAMES);
 
   const positive = { scaleUs, thinkUs, recoveryThinkUs, clientTimeoutUs, maxEvents };
   const nonNegative = { clients, operations, maxUs, recoveryUs };
-  for (const [name, value] of Object.entries(positive)) checkCount(options, name, value, 1);
-  for (const [name, value] of Object.entries(nonNegative)) checkCount(options, name, value, 0);
-  const deprecated = { peaceThinkUs: recoveryThinkUs, giveUpUs: clientTimeoutUs, tailUs: recoveryUs };
-  return { seed, stay, recordHistory, record, ...positive, ...nonNegative, ...deprecated };
+  for (const [name, value] of Object.entries(positive)) checkCount(name, value, 1);
+  for (const [name, value] of Object.entries(nonNegative)) checkCount(name, value, 0);
+  return { seed, stay, recordHistory, record, ...positive, ...nonNegative };
 }
 
-function checkCount(options: SimulateOptions, name: string, value: number, min: number): void {
-  if (Number.isSafeInteger(value) && value >= min) return;
-  const names = Object.keys(SIMULATE_OPTION_NAMES) as (keyof SimulateOptions)[];
-  const oldName = names.find((each) => SIMULATE_OPTION_NAMES[each] === name && options[each] !== undefined);
-  throw Object.assign(outOfRange(name, `an integer of at least ${min}`, value), { option: oldName ?? name });
+function checkCount(name: string, value: number, min: number): void {
+  if (!Number.isSafeInteger(value) || value < min) throw outOfRange(name, `an integer of at least ${min}`, value);
 }

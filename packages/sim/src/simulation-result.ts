@@ -35,8 +35,6 @@ export interface SimulationResult {
   readonly acknowledged: number;
   /** Number of operations that completed with `ok` in the recovery phase. */
   readonly acknowledgedAfterRecovery: number;
-  /** @deprecated Use `acknowledgedAfterRecovery`. */
-  readonly acknowledgedInPeace: number;
   /** Number of operations that clients invoked. */
   readonly asked: number;
   /** How often each kind of fault happened. */

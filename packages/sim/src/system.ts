@@ -8,7 +8,10 @@ import type { WorldGuard } from './world/guard.js';
 import type { Machine } from './world/machine.js';
 import type { World } from './world/world.js';
 
-/** Describes how to simulate a protocol: its nodes, client workload and invariants. */
+/**
+ * Describes how to simulate a protocol: its nodes, client workload and invariants. An unknown member of the system or
+ * its workload throws, because a misspelt hook would skip a check. Keep other data outside the object.
+ */
 export interface System<V extends ProtocolTypes, Op = unknown> extends LivenessHooks {
   /** Name of the system in saved runs. */
   readonly name: string;
@@ -51,8 +54,6 @@ export interface System<V extends ProtocolTypes, Op = unknown> extends LivenessH
   readonly workload?: Workload<V, Op>;
   /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */
   checkAfterRecovery?(world: World<V, Op>): string | null;
-  /** @deprecated Use `checkAfterRecovery`. */
-  atPeace?(world: World<V, Op>): string | null;
   /** Invariants that are checked during the run. */
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly monitors?: readonly Monitor<V, any>[];
@@ -68,8 +69,6 @@ export interface System<V extends ProtocolTypes, Op = unknown> extends LivenessH
    * @defaultValue all nodes
    */
   readonly byzantineNodes?: readonly NodeId[];
-  /** @deprecated Use `byzantineNodes`. */
-  readonly liars?: readonly NodeId[];
   /**
    * Returns the node's frame authenticator. A Byzantine node's frames are sealed with its own keys.
    *
@@ -98,8 +97,6 @@ export interface Workload<V extends ProtocolTypes, Op> {
   next(random: Random, client: number, count: number, isPeaceful: boolean): Op;
   /** Returns whether clients may send requests to this node. By default, all nodes accept them. */
   acceptsClients?(id: NodeId): boolean;
-  /** @deprecated Use `acceptsClients`. */
-  takes?(id: NodeId): boolean;
   /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
   /**

@@ -1,10 +1,9 @@
 /** Tests individual faults in isolation. Network faults are injected manually. */
 import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
+import { garbled } from '../src/faults/garble.js';
 import {
   drawProfile,
-  garbled,
-  Links,
   NO_FAULTS,
   named,
   type Profile,
@@ -19,6 +18,7 @@ import {
   type Tamper,
 } from '../src/index.js';
 import { replayActions } from '../src/runs/run.js';
+import { Links } from '../src/scheduler/links.js';
 import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
 import { scriptedSystem } from './scripted.js';
 

@@ -53,12 +53,6 @@ describe('toPassSimulation', () => {
     expect(messageOf(() => expect(cut).toPassSimulation())).toMatch(/before the recovery phase ended/);
   });
 
-  test('keeps its deprecated name, toHoldUp', () => {
-    const cut = simulate(lock, { ...OPTIONS, seed: 6, maxEvents: 50 });
-    expect(cut).not.toHoldUp();
-    expect(messageOf(() => expect(cut).toHoldUp())).toBe(messageOf(() => expect(cut).toPassSimulation()));
-  });
-
   test('can be negated, and rejects other values', () => {
     expect(simulate(lock, { ...OPTIONS, seed: 6, maxEvents: 50 })).not.toPassSimulation();
     expect(messageOf(() => expect(simulateSeeds(lock, BRIEF)).not.toPassSimulation())).toMatch(/^seeds {9}3/);

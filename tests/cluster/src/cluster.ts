@@ -5,8 +5,9 @@
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Processes, TcpProxy } from '@dsys/chaos/driver';
 import { Authority, FaultyDisk, GCC, OPENSSL, type Program } from '@dsys/machine-kit';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
+import { TcpProxy } from '../../../packages/chaos/src/driver/proxy.js';
 import { type Given, processesOf } from './programs.js';
 
 /** A node's addresses, data directory and credentials. */

@@ -5,8 +5,8 @@
  *     client    ──────────────────────────────────► n1 stdin     likewise copied and delayed, never cut
  */
 import { createInterface } from 'node:readline';
-import type { Processes } from '@dsys/chaos/driver';
 import { type Random, seededRandom, unit } from '@dsys/core';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
 import { sleep } from './waiting.js';
 
 /** Message faults, with rates in 0..1. Client messages are only duplicated and delayed. */

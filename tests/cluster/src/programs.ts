@@ -1,9 +1,9 @@
 /** Runs a TypeScript program as the processes of a cluster. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Processes } from '@dsys/chaos/driver';
 import { newScratch } from '@dsys/machine-kit';
 import { build } from 'esbuild';
+import { Processes } from '../../../packages/chaos/src/driver/processes.js';
 
 /** Returns a program's arguments. */
 export type Given = (id: string, folder: string) => { readonly args?: string[]; readonly env?: Record<string, string> };

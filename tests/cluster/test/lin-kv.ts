@@ -1,6 +1,7 @@
 /** Runs `examples/advanced/lin-kv` processes under continuous load and a sequence of faults. */
-import type { Processes } from '@dsys/chaos/driver';
+
 import { below, seededRandom, split } from '@dsys/core';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
 import { type Faults, judge, MaelstromNetwork, processesOf, RegisterClients, sleep } from '../src/index.js';
 import { PROGRAM, type Protocol } from './kv-cluster.js';
 

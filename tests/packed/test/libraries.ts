@@ -74,10 +74,7 @@ const LEFT_OUT: readonly (readonly [reason: string, what: RegExp])[] = [
   ['called for every frame and action of a simulation', /^@dsys\/sim (?:digestOf|named)\(/],
   ['a function has a name too', /^@dsys\/sim runOf\(system\) a function$/],
   ['the checker may be null', /^@dsys\/sim reportOf\(judge\) null$/],
-  [
-    'options that are left out have their defaults',
-    /^@dsys\/sim \w+\((?:tolerated|show|countsFrom|minimumActivity)\) {}$/,
-  ],
+  ['options that are left out have their defaults', /^@dsys\/sim \w+\((?:tolerated|show|minimumActivity)\) {}$/],
   ['an empty log is valid', /^@dsys\/wal \w+\.\w+\((?:records|carry)\) \[\]$/],
   ['a harness may have no capabilities', /^@dsys\/wal\/testing storageCases\(abilities\) {}$/],
   ['text is a list of characters', /^@dsys\/codec writeList\(items\) "x"$/],

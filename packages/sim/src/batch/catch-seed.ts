@@ -45,8 +45,8 @@ export function reproduceSeed<V extends ProtocolTypes, Op>(
 ): ReproducedSeed | null {
   checkObject('limits', limits);
   const { judge, ...how } = resolveOptions('reproduceSeed', limits, LIMIT_NAMES);
-  const known = knownOptions('reproduceSeed', options, SIMULATE_OPTION_NAMES);
-  const result = simulate(system, { ...known, record: true });
+  knownOptions('reproduceSeed', options, SIMULATE_OPTION_NAMES);
+  const result = simulate(system, { ...options, record: true });
   const whole = wholeRun(system, result, judge);
   if (whole === null) return null;
 
@@ -69,8 +69,8 @@ export async function reproduceServiceSeed<S, Op>(
 ): Promise<ReproducedSeed | null> {
   checkObject('limits', limits);
   const { judge, ...how } = resolveOptions('reproduceServiceSeed', limits, LIMIT_NAMES);
-  const known = knownOptions<SimulateServiceOptions>('reproduceServiceSeed', options, SERVICE_OPTION_NAMES);
-  const result = await simulateService(system, { ...known, record: true });
+  knownOptions<SimulateServiceOptions>('reproduceServiceSeed', options, SERVICE_OPTION_NAMES);
+  const result = await simulateService(system, { ...options, record: true });
   const whole = wholeRun(system, result, judge);
   if (whole === null) return null;
   if (whole.violation?.invariant === JUDGED) {

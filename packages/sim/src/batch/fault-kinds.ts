@@ -2,7 +2,7 @@
  * Generates profiles with a given property by rejection sampling. The first sample is the seed's own profile, so a seed
  * whose profile already matches runs unchanged.
  */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split } from '@dsys/core';
 import { checkHas } from '../checked.js';
 import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../faults/profile.js';
@@ -26,6 +26,8 @@ export interface ProfileInputs {
   /** Faults that the profile may contain. */
   readonly tolerated?: Tolerated;
 }
+
+const INPUT_NAMES: OptionNames<ProfileInputs> = { seed: true, scaleUs: true, tolerated: true };
 
 /** Generates a `harsh` or a `mild` profile. */
 export function profileNamed(draw: ProfileInputs, name: 'harsh' | 'mild'): Profile {
@@ -51,7 +53,7 @@ const DRAWS = 500;
 
 function drawUntil(draw: ProfileInputs, fits: (profile: Profile) => boolean): Profile | null {
   checkHas('draw', draw, 'scaleUs');
-  const { seed, scaleUs, tolerated } = draw;
+  const { seed, scaleUs, tolerated } = resolveOptions('draw', draw, INPUT_NAMES);
   const root: Random = seededRandom(seed);
   for (let count = 0; count < DRAWS; count++) {
     const profile = drawProfile(split(root, count === 0 ? 'profile' : `profile ${count}`), scaleUs, tolerated);

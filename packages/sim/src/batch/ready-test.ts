@@ -3,7 +3,8 @@ import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
 import { describeInvariant, JUDGED, STALLED } from '../checking/violation.js';
 import type { Run } from '../runs/run.js';
-import { SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
+import { BATCH_OPTION_NAMES, type SimulateSeedsOptions } from './simulate-seeds.js';
 
 /** Options of {@link toTestSource}. */
 export interface TestSourceOptions {
@@ -86,7 +87,11 @@ export function toTestSource(run: Run, options: TestSourceOptions): string {
   const { seed, violation } = run;
   const given = resolveOptions('toTestSource', options, OPTION_NAMES);
   const { from, system = 'system', judge = 'judge', isService = false, simulation } = given;
-  if (simulation !== undefined) checkObject('simulation', simulation);
+  if (simulation !== undefined) {
+    checkObject('simulation', simulation);
+    // The options of a batch are accepted too. The test keeps those that apply to one seed.
+    knownOptions<Partial<SimulateOptions> & SimulateSeedsOptions>('simulation', simulation, { ...SIMULATE_OPTION_NAMES, ...BATCH_OPTION_NAMES });
+  }
 
   const subject = { system, judge: violation?.invariant === JUDGED ? judge : null, isService };
   const isStall = violation?.invariant === STALLED;

@@ -3,7 +3,6 @@
 
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
-import { eitherName } from '../renamed.js';
 import type { TraceFormatters } from '../runs/trace.js';
 import type { ServiceSystem } from '../services/system.js';
 import type { ServiceTraceFormatters } from '../services/trace.js';
@@ -43,8 +42,6 @@ export interface SystemModule {
    * @defaultValue {@link MINIMUM_ACTIVITY}
    */
   readonly minimumActivity?: MinimumActivity;
-  /** @deprecated Use `minimumActivity`. */
-  readonly countsFrom?: MinimumActivity;
   /** Trace formatters: {@link TraceFormatters} for cores, {@link ServiceTraceFormatters} for services. */
   readonly show?: TraceFormatters<any> | ServiceTraceFormatters<any>;
 }
@@ -52,8 +49,7 @@ export interface SystemModule {
 /** Validates a module's exports. Throws a `TypeError` or `RangeError` that names the invalid export. */
 export function readSystemModule(exported: Readonly<Record<string, unknown>>): SystemModule {
   checkObject('exported', exported);
-  const { system, variants = {}, options = {}, judge, show } = exported;
-  const minimumActivity = eitherName(exported, 'minimumActivity', 'countsFrom');
+  const { system, variants = {}, options = {}, judge, minimumActivity, show } = exported;
   checkSystem('system', system);
 
   if (typeof variants !== 'object' || variants === null) {
@@ -76,15 +72,12 @@ export function readSystemModule(exported: Readonly<Record<string, unknown>>): S
     throw wrongType('judge', 'a function that checks a history', judge);
   }
 
-  const activityName = 'countsFrom' in exported ? 'countsFrom' : 'minimumActivity';
-  if (minimumActivity !== undefined) checkHas(activityName, minimumActivity as MinimumActivity, 'acknowledged');
+  if (minimumActivity !== undefined) checkHas('minimumActivity', minimumActivity as MinimumActivity, 'acknowledged');
   if (show !== undefined && (typeof show !== 'object' || show === null)) {
     throw wrongType('show', '{ message, core }', show);
   }
 
-  const module =
-    minimumActivity === undefined ? exported : { ...exported, minimumActivity, countsFrom: minimumActivity };
-  return module as unknown as SystemModule;
+  return exported as unknown as SystemModule;
 }
 
 /**

@@ -7,6 +7,7 @@ import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { below, between, chance, pick, type Random, split } from '@dsys/core';
 import { checkHas, checkObject } from '../checked.js';
 import type { Bandwidth } from '../scheduler/links.js';
+import { checkProfileNames } from './profile-names.js';
 
 /** An inclusive range. */
 export type Range = readonly [min: number, max: number];
@@ -183,6 +184,13 @@ const TOLERATED_NAMES: OptionNames<Tolerated> = {
   mixes: true,
 };
 
+/** Throws for an unknown name, also in one of the `mixes`. */
+export function checkTolerated(tolerated: Tolerated): void {
+  checkObject('tolerated', tolerated);
+  const { mixes = [] } = resolveOptions('tolerated', tolerated, TOLERATED_NAMES);
+  for (const [i, mix] of mixes.entries()) checkProfileNames(`tolerated.mixes[${i}]`, mix);
+}
+
 /**
  * Generates a random fault profile. Two thirds of the profiles are harsh, with faults every few timeouts.
  *
@@ -200,8 +208,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
   checkHas('random', random, 'counter');
   if (typeof scaleUs !== 'number') throw wrongType('scaleUs', 'a number', scaleUs);
 
-  checkObject('tolerated', tolerated);
-  resolveOptions('tolerated', tolerated, TOLERATED_NAMES);
+  checkTolerated(tolerated);
   const { crash = true, fullDisk = true, ioError = true, clocks = true, garbled = true, wipe = 0, rot = 0 } = tolerated;
   const { driftPpm: maxDriftPpm = 0, spacing: spacings = [20, 50, 100, 300], mixes = [] } = tolerated;
   const isHarsh = below(random, 3) > 0;

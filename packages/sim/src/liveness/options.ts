@@ -20,6 +20,8 @@ const OPTION_NAMES: OptionNames<LivenessOptions> = {
   plan: true,
 };
 
+const PLAN_NAMES: OptionNames<LivenessPlan> = { core: true, outside: true, faults: true, flushUs: true, idleUs: true };
+
 /** The durations that each kind of fault has. */
 const DURATIONS: Readonly<Record<LastingFault['kind'], readonly string[]>> = {
   dead: [],
@@ -85,6 +87,7 @@ export function checkCore(name: string, choice: CoreChoice, nodes: readonly Node
 /** Throws if a plan that the caller has written does not fit these nodes. */
 export function checkPlan(plan: LivenessPlan, nodes: readonly NodeId[]): void {
   checkCore('liveness.plan', plan, nodes);
+  resolveOptions('liveness.plan', plan, PLAN_NAMES);
   if (plan.idleUs !== null) checkRange('liveness.plan.idleUs', plan.idleUs);
 
   checkObject('liveness.plan.flushUs', plan.flushUs);
@@ -102,8 +105,15 @@ function checkFault(name: string, fault: LastingFault, { outside }: CoreChoice, 
   integerWithin(`${name}.afterUs`, fault.afterUs, 0, MAX);
   for (const field of DURATIONS[fault.kind]) integerWithin(`${name}.${field}`, Reflect.get(fault, field), 1, MAX);
 
-  if (fault.kind === 'clock-drift') integerWithin(`${name}.ppm`, fault.ppm, -999_999, 1_000_000);
-  if (fault.kind === 'partial-links' || fault.kind === 'flapping') checkList(`${name}.peers`, fault.peers, nodes);
+  const fields = ['kind', 'node', 'afterUs', ...DURATIONS[fault.kind]];
+  if (fault.kind === 'clock-drift') {
+    integerWithin(`${name}.ppm`, fault.ppm, -999_999, 1_000_000);
+    fields.push('ppm');
+  } else if (fault.kind === 'partial-links' || fault.kind === 'flapping') {
+    checkList(`${name}.peers`, fault.peers, nodes);
+    fields.push('peers');
+  }
+  resolveOptions<object>(name, fault, Object.fromEntries(fields.map((field) => [field, true])));
 }
 
 function checkRange(name: string, range: Range): void {

@@ -5,7 +5,7 @@
  * its clock is lower in some component and higher in none. A message carries the clock of its send event.
  */
 
-import { outOfRange, withoutUndefined } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, withoutUndefined } from '@dsys/codec';
 import {
   type CommonInput,
   type CoreOf,
@@ -271,6 +271,14 @@ interface EventText {
 /** Inputs from the disk and the state machine, which can also occur during an `ask` action. */
 const STEPS_OF_EXECUTOR: ReadonlySet<string> = /* @__PURE__ */ new Set(['persisted', 'refused', 'applied']);
 
+/** A run has its own `fused`. */
+const WORLD_OPTION_NAMES: OptionNames<Omit<WorldOptions, 'fused'>> = {
+  network: true,
+  budget: true,
+  recordHistory: true,
+  seed: true,
+};
+
 /** A run that was saved, or a `SimulationResult` that was recorded. */
 export type Traceable = Omit<Replayable, 'actions'> & {
   readonly actions: Run['actions'] | readonly TimedAction[];
@@ -303,6 +311,7 @@ export function traceOf<V extends ProtocolTypes, Op>(
   checkHas('run', run, 'actions');
   checkObject('show', show);
   checkObject('worldOptions', worldOptions);
+  resolveOptions('traceOf', worldOptions, WORLD_OPTION_NAMES);
 
   const { options, actions, seed = null } = run;
   const all = timed(actions);

@@ -2,7 +2,6 @@
 
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
-import { knownOptions } from '../simulate-options.js';
 import type { System } from '../system.js';
 import { type Traceable, type TraceEvent, type TraceFormatters, traceOf } from './trace.js';
 
@@ -87,7 +86,7 @@ export function transcriptOf<V extends ProtocolTypes, Op>(
     readonly show?: TraceFormatters<V>;
   } = {},
 ): string {
-  const { show, ...columns } = knownOptions('transcriptOf', options, { ...OPTION_NAMES, show: true });
+  const { show, ...columns } = resolveOptions('transcriptOf', options, { ...OPTION_NAMES, show: true });
   return transcript(traceOf(system, run, show), columns);
 }
 

@@ -45,8 +45,6 @@ export interface ScheduledWorld<N extends ScheduledNode> {
       next(random: Random, client: number, count: number, isPeaceful: boolean): unknown;
       /** Returns whether clients may send requests to this node. By default, all nodes accept them. */
       acceptsClients?(id: NodeId): boolean;
-      /** @deprecated Use `acceptsClients`. */
-      takes?(id: NodeId): boolean;
     };
   };
   readonly nodes: ReadonlyMap<NodeId, N>;

@@ -11,7 +11,8 @@ import type { ServiceWorld } from './world.js';
 
 /**
  * Describes how to simulate a promise-based service: its nodes, client workload and invariants. The service must do all
- * its I/O through `env`, or through simulated {@link ServiceSystem.globals | globals}.
+ * its I/O through `env`, or through simulated {@link ServiceSystem.globals | globals}. As in a {@link System}, an
+ * unknown member throws.
  */
 export interface ServiceSystem<S, Op = unknown> extends LivenessHooks {
   /** Name of the system in saved runs. */
@@ -52,8 +53,6 @@ export interface ServiceSystem<S, Op = unknown> extends LivenessHooks {
   readonly workload?: ServiceWorkload<S, Op>;
   /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */
   checkAfterRecovery?(world: ServiceWorld<S, Op>): string | null;
-  /** @deprecated Use `checkAfterRecovery`. */
-  atPeace?(world: ServiceWorld<S, Op>): string | null;
   /** Invariants that are checked during the run. */
   // biome-ignore lint/suspicious/noExplicitAny: each invariant has a state of its own type.
   readonly invariants?: readonly ServiceInvariant<S, any>[];

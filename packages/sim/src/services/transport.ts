@@ -1,4 +1,4 @@
-import { isUint8Array, withoutUndefined, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, resolveOptions, withoutUndefined, wrongType } from '@dsys/codec';
 import {
   checkedLimits,
   checkNodeId,
@@ -22,6 +22,12 @@ export interface Carrier {
 /** Small limits, so that services encounter `full`. */
 const LIMITS: TransportLimits = { maxFrameBytes: 1 << 20, maxQueueBytes: 4 << 20, maxQueueFrames: 256 };
 
+const LIMIT_NAMES: OptionNames<TransportLimits> = { maxFrameBytes: true, maxQueueBytes: true, maxQueueFrames: true };
+
+/** Fills in the defaults of a system's `limits`. Throws `RangeError` for an invalid or unknown one. */
+export const limitsOf = (limits: TransportLimits = {}): Limits =>
+  checkedLimits({ ...LIMITS, ...withoutUndefined(resolveOptions('system.limits', limits, LIMIT_NAMES)) });
+
 /**
  * The weakest `Transport` that the contract allows: frames are dropped silently, arrive late, and wait in small queues.
  * Delivery is ordered per lane and at most once. All nodes of the system are peers.
@@ -35,10 +41,10 @@ export class LifeTransport implements Transport {
   private onFrame: ((from: NodeId, frame: Uint8Array) => void) | null = null;
   private isClosed = false;
 
-  constructor(self: NodeId, carrier: Carrier, limits: TransportLimits = {}) {
+  constructor(self: NodeId, carrier: Carrier, limits?: TransportLimits) {
     this.self = self;
     this.carrier = carrier;
-    this.limits = checkedLimits({ ...LIMITS, ...withoutUndefined(limits) });
+    this.limits = limitsOf(limits);
     this.maxFrameBytes = this.limits.maxFrameBytes;
   }
 

@@ -5,7 +5,3 @@
  *     test('holds', () => expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation());
  */
 export { type MatcherResult, type SimMatchers, simMatchers } from './matchers.js';
-
-// Deprecated exports.
-
-export type { HoldUpMatchers, HoldUpVerdict } from './deprecated.js';

@@ -17,8 +17,6 @@ export interface SimMatchers<R> {
    * For a single result, asserts that no invariant was violated and the recovery phase completed.
    */
   toPassSimulation(): R;
-  /** @deprecated Use `toPassSimulation`. */
-  toHoldUp(): R;
 }
 
 declare module 'vitest' {
@@ -37,17 +35,14 @@ export interface MatcherResult {
 export const simMatchers: {
   /** Implements `toPassSimulation`. Throws `TypeError` if the value is neither a batch nor a simulation result. */
   readonly toPassSimulation: (received: unknown) => MatcherResult;
-  /** @deprecated Use `toPassSimulation`. */
-  readonly toHoldUp: (received: unknown) => MatcherResult;
 } = {
-  toPassSimulation: (received) => match('toPassSimulation', received),
-  toHoldUp: (received) => match('toHoldUp', received),
+  toPassSimulation: match,
 };
 
-function match(matcher: string, received: unknown): MatcherResult {
+function match(received: unknown): MatcherResult {
   if (isBatch(received)) return batchHolds(received);
   if (isSimulation(received)) return simulationHolds(received);
-  throw new TypeError(`${matcher} expects the result of simulate or simulateSeeds`);
+  throw new TypeError('toPassSimulation expects the result of simulate or simulateSeeds');
 }
 
 const violated = (seed: number, { invariant, detail }: Violation): string =>

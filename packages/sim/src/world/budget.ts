@@ -1,4 +1,4 @@
-import { withoutUndefined } from '@dsys/codec';
+import { type OptionNames, resolveOptions, withoutUndefined } from '@dsys/codec';
 import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { named, type SimAction } from './action.js';
@@ -46,6 +46,16 @@ export interface Budget<Op = unknown> {
   readonly asks?: readonly { readonly node: NodeId; readonly client: number; readonly op: Op }[];
 }
 
+const BUDGET_NAMES: OptionNames<Budget> = {
+  timeouts: true,
+  crashes: true,
+  wipes: true,
+  drops: true,
+  repeats: true,
+  asks: true,
+};
+const ASK_NAMES = { node: true, client: true, op: true } as const;
+
 /** Tracks how much of a budget has been used. */
 export class Spending<Op = unknown> {
   private readonly budget: Required<Budget<Op>>;
@@ -69,8 +79,9 @@ export class Spending<Op = unknown> {
       drops: 0,
       repeats: 0,
       asks: [],
-      ...withoutUndefined(budget),
+      ...withoutUndefined(budget && resolveOptions('budget', budget, BUDGET_NAMES)),
     };
+    for (const [i, ask] of this.budget.asks.entries()) resolveOptions(`budget.asks[${i}]`, ask, ASK_NAMES);
     this.isGiven = budget !== undefined;
     this.asksLeft = this.budget.asks.map((ask) => named({ type: 'ask', ...ask }) as SimAction & { type: 'ask' });
   }

@@ -72,7 +72,9 @@ export function timersOf(clock: ServiceClock): Implementations {
   }
 
   async function sleep(ms: unknown, value?: unknown, options?: SleepOptions): Promise<unknown> {
-    await clock.sleep(delayOf(ms), options).catch((cause: unknown) => {
+    // Node.js has further options, such as `ref`, which mean nothing in virtual time.
+    const signal = options?.signal;
+    await clock.sleep(delayOf(ms), signal && { signal }).catch((cause: unknown) => {
       throw Object.assign(new Error('The operation was aborted', { cause }), { name: 'AbortError', code: 'ABORT_ERR' });
     });
     return value;
