@@ -103,7 +103,8 @@ describe('a single kind of fault', () => {
     ['rot', 1],
     ['crash', 0],
   ])('after %s faults, %i of the nodes report lost data, also in a fork', (fault, count) => {
-    const profile = { ...NO_FAULTS, crash: often, [fault]: { ...often, nodes: 1 } };
+    const faults = fault === 'crash' ? {} : { [fault]: { ...often, nodes: 1 } };
+    const profile = { ...NO_FAULTS, crash: often, ...faults };
     const simulation = new Simulation({ ...randomPings, monitors: [] }, { ...BRIEF, profile });
     simulation.run();
     for (const { nodes } of [simulation.world, simulation.world.fork()])

@@ -37,7 +37,6 @@ export function keep<T>(first: T, next: T, ...names: (keyof T)[]): T {
   return { ...next, ...Object.fromEntries(names.map((name) => [name, first[name]])) };
 }
 
-export const ALIAS: Exemption = { exempt: 'It is a deprecated name of another option.' };
 export const CALLBACK: Exemption = { exempt: 'It is a callback that only observes.' };
 export const SUPPLIED: Exemption = { exempt: 'The scenario supplies it.' };
 export const REAL_IO: Exemption = { exempt: 'It configures sockets or files, which the simulator replaces.' };
