@@ -7,4 +7,4 @@
 export { IO_OPTION_NAMES, startWithIo } from './custom-io.js';
 export { noteFileIn } from './diagnostics/note-file.js';
 export { checkAddress, defaultListenAddress } from './tcp-options.js';
-export { HOST_OPTION_NAMES, listenError, listenForAdmin, openHost, SUGGESTIONS } from './tcp-start.js';
+export { checkAdmin, HOST_OPTION_NAMES, listenError, listenForAdmin, openHost, SUGGESTIONS } from './tcp-start.js';

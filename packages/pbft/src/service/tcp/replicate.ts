@@ -7,7 +7,13 @@ import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operato
 import type { SynchronousCommands } from '@dsys/core/service';
 import { checkSignal, hasLog, PoisonDetector } from '@dsys/core/service/internal';
 import type { ReplicateOptions } from '@dsys/core/service-tcp';
-import { defaultListenAddress, listenError, listenForAdmin, noteFileIn } from '@dsys/core/service-tcp/internal';
+import {
+  checkAdmin,
+  defaultListenAddress,
+  listenError,
+  listenForAdmin,
+  noteFileIn,
+} from '@dsys/core/service-tcp/internal';
 import { acceptClients, Port } from '@dsys/transport/port';
 import { openLog } from '@dsys/wal/file';
 import { FIRST_SERVICE_VERSION } from '../../codec/limits.js';
@@ -86,6 +92,8 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
   const { log } = settings;
   const { signal } = options;
   checkSignal(signal);
+  // A replacement binds its admin port only after its approval, which can take days.
+  if (options.admin !== undefined) checkAdmin(options.admin);
 
   const file = await readClusterFile(options.cluster);
   const directory = await Directory.open(options.dir);
