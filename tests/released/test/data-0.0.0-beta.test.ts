@@ -244,7 +244,9 @@ describe('the quorum store', () => {
         expect(node.status().countsForLinearizable).toBe(true);
         await expectKeys(node);
       }
-      await expectWrites(nodes[0]!);
+
+      // Another node would forward the writes to a replica, and might choose n4 until its failure detector suspects it.
+      await expectWrites(nodes.find((node) => ['cart', 'counter/a'].every((key) => [...node.keys()].includes(key)))!);
     },
   );
 

@@ -57,10 +57,10 @@ async function expectOutput(command: string, expected: string | RegExp): Promise
   expect(stdout).toMatch(expected);
 }
 
-test.each(Object.entries(EXAMPLES))('%s prints %s', expectOutput);
+test.each(Object.entries(EXAMPLES))('%s prints the same result', expectOutput);
 
 for (const [command, expected] of Object.entries(EXAMPLES_ON_REDIS)) {
-  testWith([REDIS], `${command} prints ${expected}`, () => expectOutput(command, expected));
+  testWith([REDIS], `${command} prints the same result`, () => expectOutput(command, expected));
 }
 
 testWith([POSTGRES], 'testing/postgres-isolation/main.ts finds no anomaly at the serializable level', () =>

@@ -11,7 +11,7 @@ import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
 
 /** What a member runs. */
-export interface Deployment {
+interface Deployment {
   readonly version: Version;
   /** Whether the application has a second version of its command. */
   readonly hasNewCommand?: boolean;

@@ -1,9 +1,9 @@
 /** How the rolling upgrade test runs each protocol. Every node stores a set of items, and a write adds one. */
 
 import type { StateMachine } from '@dsys/core';
-import { memoryNetwork, type Transport } from '@dsys/transport';
+import type { Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import type { Api } from './apis.js';
+import { type Api, apis } from './apis.js';
 import { bytes, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, THREE, text } from './clusters-0.0.0-beta.js';
 
 export interface Start {
@@ -97,7 +97,8 @@ async function casPaxos({ api, how, id, members, transport, openStorage }: Start
   };
 }
 
-const pbftClients = memoryNetwork();
+/** Both versions share this network. The release's client needs a transport of its own release. */
+const pbftClients = apis.released.memoryNetwork();
 
 /** The first two replicas each run a client, which is upgraded with them. */
 async function pbft({ api, how, id, transport, openStorage }: Start): Promise<Node> {
