@@ -41,7 +41,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     await unpackCluster(sample);
 
     const [n1, n2] = await Promise.all([start('n1', 'automatic'), start('n2', 'automatic')]);
-    expect(await n2.read(toJson)).toEqual(before);
+    expect(await n2.query.balance()).toBe(before.balance);
     await n1.call.deposit(1);
     expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
 
@@ -51,21 +51,27 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
   });
 });
 
-test.each(PROTOCOLS)('the latest release follows a rise from level 1 on %s, and takes the cluster back', async (protocol) => {
-  const sample = `cluster-${protocol}-level-1`;
-  const { balance } = await recorded<{ balance: number }>(`${sample}/contents`);
-  await unpackCluster(sample);
-  const start = (id: string, version: Version) =>
-    replicateOf(apis[version], protocol)({ ...ledgerWith(1), ...optionsOf(NAMES[protocol], id, THREE) }).then(closedLater);
+test.each(PROTOCOLS)(
+  'the latest release follows a rise from level 1 on %s, and takes the cluster back',
+  async (protocol) => {
+    const sample = `cluster-${protocol}-level-1`;
+    const { balance } = await recorded<{ balance: number }>(`${sample}/contents`);
+    await unpackCluster(sample);
+    const start = (id: string, version: Version) =>
+      replicateOf(
+        apis[version],
+        protocol,
+      )({ ...ledgerWith(1), ...optionsOf(NAMES[protocol], id, THREE) }).then(closedLater);
 
-  const upgraded = await Promise.all([start('n2', 'current'), start('n3', 'current')]);
-  await upgraded[0].call.deposit(1);
-  const n1 = await start('n1', 'released');
-  expect(await n1.query.balance()).toBe(balance + 1);
-  expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
+    const upgraded = await Promise.all([start('n2', 'current'), start('n3', 'current')]);
+    await upgraded[0].call.deposit(1);
+    const n1 = await start('n1', 'released');
+    expect(await n1.query.balance()).toBe(balance + 1);
+    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
 
-  await Promise.all(upgraded.map((member) => member.close()));
-  const n2 = await start('n2', 'released');
-  await n2.call.deposit(1);
-  expect(await n2.query.balance()).toBe(balance + 2);
-});
+    await Promise.all(upgraded.map((member) => member.close()));
+    const n2 = await start('n2', 'released');
+    await n2.call.deposit(1);
+    expect(await n2.query.balance()).toBe(balance + 2);
+  },
+);

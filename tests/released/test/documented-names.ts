@@ -124,8 +124,11 @@ class ApiWalker {
   private walkParameter(parameter: ts.Symbol, path: Path): void {
     for (const { type, isNamed } of this.variantsOfValue(parameter)) {
       this.walkType(type, path, 0);
-      if (isNamed || !isObject(type) || type.getCallSignatures().length > 0) continue;
-      for (const member of this.membersOf(type)) this.addMember(path, member);
+      if (!isObject(type) || type.getCallSignatures().length > 0) continue;
+
+      // The reference shows the fields of a named type elsewhere, but they still exist once a type has been given a name.
+      const owner = { name: path.name, isShown: path.isShown && !isNamed };
+      for (const member of this.membersOf(type)) this.addMember(owner, member);
     }
   }
 

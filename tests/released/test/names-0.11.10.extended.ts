@@ -6,7 +6,15 @@ import { listNames } from './documented-names.js';
 import { NAMES_FILE } from './releases.js';
 
 /** The names that are removed on purpose. Each needs its upgrade step in a changeset. */
-const REMOVED: readonly RegExp[] = [];
+const REMOVED: readonly RegExp[] = [
+  /^@dsys\/codec UnknownOptionPolicy\.strict$/,
+  /^@dsys\/raft (?:RaftOptions|Settings)\.(?:strictElectionTimer|tolerateLastingFaults)$/,
+  /^@dsys\/raft RaftInput\.strict$/,
+  /^@dsys\/paxos (?:Paxos|MultiPaxos|Cas)CoreOptions\.tolerateLastingFaults$/,
+  /^@dsys\/paxos (?:MultiPaxos|Cas)Input\.strict$/,
+  /^@dsys\/paxos MultiPaxosInput\.allowDistant$/,
+  /^@dsys\/pbft PbftCoreOptions\b/,
+];
 
 const promised = `${readCompressed(NAMES_FILE)}`.trimEnd().split('\n');
 
