@@ -158,7 +158,7 @@ export const mutants: readonly Mutant[] = [
     id: 'S19',
     sentence: 'A run of another version is read.',
     file: 'src/runs/run.ts',
-    find: 'if (version !== RUN_VERSION)',
+    find: 'if (version !== 1 && version !== RUN_VERSION)',
     replace: 'if (version === undefined)',
     killedBy: ['test/run.test.ts'],
   },
