@@ -124,6 +124,21 @@ describe('a replay in which every action applies', () => {
     expect(sim.replay(after, recorded(before))).toMatchObject({ skipped: [], mismatch: { index: null } });
   });
 
+  test('has a mismatch if the same frame is sent at another time', async () => {
+    const sender = (timer: number) => ({
+      name: 'sender',
+      nodes: ['n1', 'n2'],
+      start({ id, clock, transport }) {
+        for (const ms of id === 'n1' ? [1, 2] : []) {
+          clock.setTimer(ms, () => ms === timer && transport.send('n2', Uint8Array.of(1)));
+        }
+        return {};
+      },
+    });
+    const run = sim.runOf(sender(2), await sim.simulateService(sender(2), { ...QUIET, record: true }));
+    expect(await sim.replayService(sender(1), run)).toMatchObject({ skipped: [], mismatch: { index: null } });
+  });
+
   test('ends its trace with the mismatch', () => {
     expect(sim.traceOf(answering(7), recorded(original)).at(-1).type).toBe('mismatch');
   });

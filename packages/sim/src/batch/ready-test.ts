@@ -90,7 +90,10 @@ export function toTestSource(run: Run, options: TestSourceOptions): string {
   if (simulation !== undefined) {
     checkObject('simulation', simulation);
     // The options of a batch are accepted too. The test keeps those that apply to one seed.
-    knownOptions<Partial<SimulateOptions> & SimulateSeedsOptions>('simulation', simulation, { ...SIMULATE_OPTION_NAMES, ...BATCH_OPTION_NAMES });
+    knownOptions<Partial<SimulateOptions> & SimulateSeedsOptions>('simulation', simulation, {
+      ...SIMULATE_OPTION_NAMES,
+      ...BATCH_OPTION_NAMES,
+    });
   }
 
   const subject = { system, judge: violation?.invariant === JUDGED ? judge : null, isService };

@@ -20,18 +20,18 @@ export interface FinalNode {
   readonly disk: MemoryDisk;
 }
 
-/** Hashes the frames, events and client history of a run in their order, and then the final disks and clocks. */
+/** Hashes the frames, events and client history of a run with their times, and then the final disks and clocks. */
 export class EffectsDigest {
   private readonly digest = new Digest();
 
-  sent(from: NodeId, to: NodeId, bytes: Uint8Array): void {
-    this.digest.string(`${from}>${to}`);
+  sent(nowUs: number, from: NodeId, to: NodeId, bytes: Uint8Array): void {
+    this.digest.string(`${nowUs} ${from}>${to}`);
     this.digest.bytes(bytes);
   }
 
   /** Adds a core's event or a service's note. Its details are left out, because they may contain a stack trace. */
-  emitted(node: NodeId, type: string): void {
-    this.digest.string(`${node} ${type}`);
+  emitted(nowUs: number, node: NodeId, type: string): void {
+    this.digest.string(`${nowUs} ${node} ${type}`);
   }
 
   recorded({ process, type, time, value }: HistoryEvent): void {
