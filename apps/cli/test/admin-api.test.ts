@@ -11,13 +11,20 @@ const healthy = { live: true, ready: true, reasons: [], warnings: [] };
 const members = [{ id: 'n1' }, { id: 'n3' }];
 const ring = {
   version: 1,
+  epoch: 1,
   nodes: ['n1', 'n3'],
   members,
   next: null,
-  toMove: 0,
+  nextMembers: null,
+  targetMembers: members,
+  voters: ['n1', 'n3'],
+  lost: [],
+  waitingFor: [],
+  refilling: [],
+  pendingTransfers: 0,
   step: 'rest',
   conflicts: [],
-  standing: 'member',
+  membership: 'member',
 };
 const STATUSES = {
   raft: {
@@ -27,7 +34,18 @@ const STATUSES = {
   },
   paxos: { name: 'c', decision: null, promised: null, ballot: null },
   pbft: { view: 0, primary: 'n1', isActive: true, f: 1, quorum: 3, executed: 0, stable: 0, waiting: 0 },
-  quorum: { ring, keys: 0, hints: 0, troubles: [] },
+  quorum: {
+    ring,
+    storeId: 'a1',
+    keys: 0,
+    hints: 0,
+    heapBytes: 0,
+    quotaBytes: 1,
+    replicationFactor: 2,
+    down: [],
+    addedPrefixes: {},
+    warnings: [],
+  },
 };
 const FAMILIES = Object.keys(STATUSES) as (keyof typeof STATUSES)[];
 
@@ -105,11 +123,20 @@ test.each([
 });
 
 test.each([
-  ['warnings', 'n3', null, 1, 'n3 is unreachable from n1\n'],
-  ['troubles', 'n3', null, 1, 'n3 is unreachable from n1\n'],
-  ['warnings', 'n4', ['n1', 'n3', 'n4'], 1, 'n4 is unreachable from n1\nn4 is down. Start it'],
-  ['warnings', 'n4', null, 0, 'store c: n1, n3\n\n'],
-])('dsys quorum status with %s about %s and the next ring %j exits with %i', async (field, peer, next, code, text) => {
-  const url = await serve('quorum', { ring: { ...ring, next }, [field]: [{ kind: 'unreachable', peer }] });
+  ['n3', null, 1, 'n3 is unreachable from n1\n'],
+  [
+    'n4',
+    ['n1', 'n3', 'n4'],
+    1,
+    'n4 is unreachable from n1\nthe membership change is waiting for n4\nn4 is down. Start it',
+  ],
+  ['n4', null, 0, 'store c: n1, n3\n\n'],
+])('dsys quorum status with a warning about %s and the next ring %j exits with %i', async (peer, next, code, text) => {
+  const down = next === null ? [] : [peer];
+  const url = await serve('quorum', {
+    ring: { ...ring, next, waitingFor: down },
+    down,
+    warnings: [{ kind: 'unreachable', peer }],
+  });
   expect(await dsys(['quorum', 'status', '--url', url])).toMatchObject({ code, out: expect.stringContaining(text) });
 });
