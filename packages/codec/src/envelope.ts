@@ -62,7 +62,7 @@ export interface Envelope {
 }
 
 /** The result of `peekEnvelope` is a valid argument of `sealEnvelope`. */
-const HEAD_NAMES: Record<keyof EnvelopeHead, true> = {
+const HEAD_NAMES: OptionNames<EnvelopeHead> = {
   kind: true,
   version: true,
   payloadBytes: true,

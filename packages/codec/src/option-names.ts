@@ -1,13 +1,12 @@
-/** Checks the names in an options object: maps deprecated names to current ones and reports unknown names. */
-import { outOfRange, requireOptions, wrongType } from './bad-option.js';
+/** Checks the names in an options object, so that a misspelt option is never ignored. */
+import { requireOptions } from './bad-option.js';
 
 /**
- * Every option of `T`. The value is `true` for a current option, and the current name for a deprecated option.
- * The compiler rejects a table that omits an option.
+ * Every option of `T`. The compiler rejects a table that omits one.
  *
  * @category Options
  */
-export type OptionNames<T> = { readonly [K in keyof T]-?: true | Extract<keyof T, string> };
+export type OptionNames<T> = { readonly [K in keyof T]-?: true };
 
 /**
  * Settings of {@link resolveOptions}.
@@ -26,25 +25,22 @@ export interface UnknownOptionPolicy {
 const MAX_NAME_LENGTH = 64;
 
 /**
- * Returns the options with every deprecated name replaced by its current name. The input is never modified.
- *
- * An unknown option is kept. It is reported once per process through `console.warn`, with the nearest known name.
+ * Returns the options unchanged, unless one is unknown. An option whose value is `undefined` counts as omitted.
  *
  * @param caller - Name of the function or class that takes the options, for use in messages.
  * @param names - All known options.
  * @throws TypeError if `options` is not an object.
- * @throws RangeError if both names of an option are given with different values, or if `strict` is set and an option
- * is unknown.
+ * @throws RangeError if an option is unknown. The message has the nearest known name.
  * @example
  * ```ts
  * import { resolveOptions } from '@dsys/codec';
  *
- * interface Options {
- *   timeoutMs?: number;
- *   waitMs?: number; // The deprecated name of timeoutMs.
+ * const options: { timeoutMs?: number } = JSON.parse('{ "timeout": 50 }');
+ * try {
+ *   resolveOptions('connect', options, { timeoutMs: true });
+ * } catch (error) {
+ *   console.log((error as Error).message); // → connect: unknown option "timeout". Did you mean "timeoutMs"?
  * }
- * const options = resolveOptions<Options>('connect', { waitMs: 50 }, { timeoutMs: true, waitMs: 'timeoutMs' });
- * console.log(options.timeoutMs); // → 50
  * ```
  * @category Options
  */
@@ -54,31 +50,11 @@ export function resolveOptions<T extends object>(
   names: NoInfer<OptionNames<T>>,
   policy?: UnknownOptionPolicy,
 ): T {
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
-    throw wrongType('options', 'an object', options);
-  }
-
   if (policy !== undefined) resolveOptions('resolveOptions', policy, { suggestions: true });
 
-  const table = names as Readonly<Record<string, true | string>>;
-  const given = options as Record<string, unknown>;
-  for (const name of Object.keys(given)) {
-    if (!Object.hasOwn(table, name) && given[name] !== undefined) throw unknownOption(caller, name, table, policy);
-  }
-
-  let resolved = given;
-  for (const name in table) {
-    const current = table[name]!;
-    if (current === true || given[name] === undefined) continue;
-    if (resolved[current] !== undefined && !Object.is(resolved[current], given[name])) {
-      throw outOfRange(name, `omitted or equal to ${current}, which replaces it`, given[name]);
-    }
-    // The original is the prototype, so that inherited options and getters remain readable.
-    if (resolved === given) resolved = Object.create(given, ownValues(given));
-    Object.defineProperties(resolved, ownValues({ [current]: given[name], [name]: undefined }));
-  }
-
-  return resolved as T;
+  const unknown = firstUnknown(options, names);
+  if (unknown !== undefined) throw unknownOption(caller, unknown, names, policy);
+  return options;
 }
 
 /**
@@ -108,19 +84,17 @@ function firstUnknown(options: object, names: object): string | undefined {
   return undefined;
 }
 
-const ownValues = (object: object): PropertyDescriptorMap => Object.getOwnPropertyDescriptors({ ...object });
-
 function unknownOption(
   caller: string,
   option: string,
-  table: Readonly<Record<string, true | string>>,
+  names: object,
   { suggestions = {} }: UnknownOptionPolicy = {},
   advice = '',
 ): RangeError {
   const name = option.slice(0, MAX_NAME_LENGTH);
-  const nearest = Object.hasOwn(suggestions, name) ? suggestions[name] : nearestName(name, table);
+  const nearest = Object.hasOwn(suggestions, name) ? suggestions[name] : nearestName(name, names);
   const remedy =
-    nearest === undefined ? `The options are: ${Object.keys(table).join(', ')}.` : `Did you mean "${nearest}"?`;
+    nearest === undefined ? `The options are: ${Object.keys(names).join(', ')}.` : `Did you mean "${nearest}"?`;
   const message = `${caller}: unknown option ${JSON.stringify(name)}. ${remedy}${advice}`;
   return Object.assign(new RangeError(message), { code: 'bad-option', option });
 }
@@ -129,14 +103,14 @@ function unknownOption(
  * Compares names by their shared letter pairs (the Dice coefficient). Unlike edit distance, this also matches a name
  * that lacks a whole word, such as `timeoutMs` for `requestTimeoutMs`.
  */
-function nearestName(name: string, table: Readonly<Record<string, true | string>>): string | undefined {
+function nearestName(name: string, names: object): string | undefined {
   const wanted = letterPairs(name);
   let nearest: string | undefined;
   let bestScore = 0.4; // Below this score, a suggestion is more likely to mislead than to help.
-  for (const [candidate, current] of Object.entries(table)) {
+  for (const candidate of Object.keys(names)) {
     const pairs = letterPairs(candidate);
     const score = (2 * [...pairs].filter((pair) => wanted.has(pair)).length) / (pairs.size + wanted.size);
-    if (score > bestScore) [nearest, bestScore] = [current === true ? candidate : current, score];
+    if (score > bestScore) [nearest, bestScore] = [candidate, score];
   }
   return nearest;
 }

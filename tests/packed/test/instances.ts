@@ -41,7 +41,8 @@ export const INSTANCES: Readonly<Record<string, (exports: never) => unknown>> = 
   BloomFilter: ({ BloomFilter }: typeof Bloom) => BloomFilter.forItems(items),
   CountingBloomFilter: ({ CountingBloomFilter }: typeof Bloom) => CountingBloomFilter.forItems(items),
   RotatingBloomFilter: ({ RotatingBloomFilter }: typeof Bloom) => RotatingBloomFilter.forItems(items),
-  ScalableBloomFilter: ({ ScalableBloomFilter }: typeof Bloom) => ScalableBloomFilter.create(items),
+  ScalableBloomFilter: ({ ScalableBloomFilter }: typeof Bloom) =>
+    ScalableBloomFilter.create({ falsePositiveRate: 0.01 }),
   BinaryFuseFilter: ({ BinaryFuseFilter }: typeof Bloom) => BinaryFuseFilter.build(['a']),
   GuavaBloomFilter: ({ GuavaBloomFilter }: typeof Guava) => GuavaBloomFilter.create({ expectedInsertions: 10 }),
   RedisBloomFilter: ({ RedisBloomFilter }: typeof RedisBloom) =>

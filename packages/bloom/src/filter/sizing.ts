@@ -223,7 +223,7 @@ export type LooseParameters =
   | { readonly layout: 'classic'; readonly bitCount: number; readonly hashCount: number };
 
 /** The result of `planBloomFilter` is a valid argument of `BloomFilter.create`. */
-export const PLAN_NAMES: Record<keyof BloomPlan, true> = {
+export const PLAN_NAMES: OptionNames<BloomPlan> = {
   layout: true,
   bitCount: true,
   hashCount: true,
