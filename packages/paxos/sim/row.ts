@@ -38,7 +38,7 @@ export class Row implements CoreOf<RowTypes> {
   /** The instances that the last step affected. */
   touched: readonly number[] = [];
   private readonly begin: Begin;
-  private writes: readonly (Of<number> & { readonly id: number })[] = [];
+  private writes: readonly (Of<number> & { readonly id: number; readonly essential: boolean })[] = [];
   private lastId = 0;
 
   constructor(
@@ -115,8 +115,11 @@ export class Row implements CoreOf<RowTypes> {
       else if (output.type === 'persist') {
         const { compactTo: _, id: it, writes, ...rest } = output;
         const id = ++this.lastId;
-        this.writes = [...this.writes, { id, instance, it }];
-        out.push({ ...rest, id, writes: { instance, it: writes } });
+        // Essential and other writes never share a flush. A core therefore queues no essential write behind its vote, and
+        // the row must do the same for its shared disk. Otherwise the kinds alternate, and the backlog grows forever.
+        const essential = output.essential === true && this.writes.at(-1)?.essential !== false;
+        this.writes = [...this.writes, { id, instance, it, essential }];
+        out.push({ ...rest, id, essential, writes: { instance, it: writes } });
       } else out.push(output);
     }
   }
