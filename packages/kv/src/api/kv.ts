@@ -114,7 +114,8 @@ export class Kv extends KvNamespace {
    * ```
    */
   async close(options?: CloseOptions): Promise<void> {
-    if (options !== undefined) checkNames('close', options, { drainTimeoutMs: true });
+    // As a listener, it receives the name of a signal or an event instead of options.
+    if (options?.constructor === Object) checkNames('close', options, { drainTimeoutMs: true });
 
     const { clock, stopping, closing } = this.#context;
     const giveUpAfter = (delayMs: number): void =>
