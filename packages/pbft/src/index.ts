@@ -44,7 +44,7 @@ export type {
   Vouch,
 } from './message.js';
 export { UNSIGNED } from './message.js';
-export type { PbftOptions } from './options.js';
+export type { PbftCoreOptions, PbftOptions } from './options.js';
 export { pbft } from './protocol.js';
 export type {
   Approval,

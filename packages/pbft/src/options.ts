@@ -73,6 +73,9 @@ export interface PbftOptions {
   readonly maxPendingBytes?: number;
 }
 
+/** Options of the bare core, `pbft`. They are those of a node. */
+export type PbftCoreOptions = PbftOptions;
+
 export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
   incarnation: true,
   viewChangeTimeoutMs: true,

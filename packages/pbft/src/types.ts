@@ -1,7 +1,7 @@
 import type { Entry, Output } from '@dsys/core';
 import type { EquivocationProof } from './authentication/evidence.js';
 import type { PbftMessage } from './message.js';
-import type { PbftOptions } from './options.js';
+import type { PbftCoreOptions } from './options.js';
 import type { CheckedChange } from './reconfiguration/types.js';
 import type { PbftRecord } from './storage/record.js';
 
@@ -60,7 +60,7 @@ export type PbftEvent =
 /** The types of the PBFT protocol, as the type argument of `Protocol`, `Driver` and `System`. */
 export type PbftTypes = {
   /** Options of a replica. */
-  options: PbftOptions;
+  options: PbftCoreOptions;
   /** Messages between replicas. */
   message: PbftMessage;
   /** The records of one log write. */

@@ -9,11 +9,11 @@ import { NAMES_FILE } from './releases.js';
 const REMOVED: readonly RegExp[] = [
   /^@dsys\/codec UnknownOptionPolicy\.strict$/,
   /^@dsys\/raft (?:RaftOptions|Settings)\.(?:strictElectionTimer|tolerateLastingFaults)$/,
+  /^@dsys\/pbft PbftCoreOptions\.tolerateLastingFaults$/,
   /^@dsys\/raft RaftInput\.strict$/,
   /^@dsys\/paxos (?:Paxos|MultiPaxos|Cas)CoreOptions\.tolerateLastingFaults$/,
   /^@dsys\/paxos (?:MultiPaxos|Cas)Input\.strict$/,
   /^@dsys\/paxos MultiPaxosInput\.allowDistant$/,
-  /^@dsys\/pbft PbftCoreOptions\b/,
 ];
 
 const promised = `${readCompressed(NAMES_FILE)}`.trimEnd().split('\n');
