@@ -8,6 +8,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
+import { UPGRADE_STEPS } from './intended-breaks.js';
 import { dataFolderOf, PROGRAMS_FILE, type Release, UNPACKED } from './releases.js';
 
 /** The contents of files, by their relative path with forward slashes. */
@@ -65,7 +66,9 @@ export async function archiveData(release: Release, folder: string): Promise<voi
  */
 export function unpackPrograms(): string {
   const partial = join(UNPACKED, `${randomUUID()}.partial`);
-  for (const [path, contents] of readArchive(PROGRAMS_FILE)) {
+  for (const [path, frozen] of readArchive(PROGRAMS_FILE)) {
+    const step = UPGRADE_STEPS[path];
+    const contents = step === undefined ? frozen : Buffer.from(`${frozen}`.replace(...step));
     const file = join(UNPACKED, path);
     if (existsSync(file) && readFileSync(file).equals(contents)) continue;
 

@@ -3,18 +3,8 @@ import { beforeAll, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
 import { readCompressed } from './archive.js';
 import { listNames } from './documented-names.js';
+import { REMOVED_NAMES } from './intended-breaks.js';
 import { NAMES_FILE } from './releases.js';
-
-/** The names that are removed on purpose. Each needs its upgrade step in a changeset. */
-const REMOVED: readonly RegExp[] = [
-  /^@dsys\/codec UnknownOptionPolicy\.strict$/,
-  /^@dsys\/raft (?:RaftOptions|Settings)\.(?:strictElectionTimer|tolerateLastingFaults)$/,
-  /^@dsys\/pbft PbftCoreOptions\.tolerateLastingFaults$/,
-  /^@dsys\/raft RaftInput\.strict$/,
-  /^@dsys\/paxos (?:Paxos|MultiPaxos|Cas)CoreOptions\.tolerateLastingFaults$/,
-  /^@dsys\/paxos (?:MultiPaxos|Cas)Input\.strict$/,
-  /^@dsys\/paxos MultiPaxosInput\.allowDistant$/,
-];
 
 const promised = `${readCompressed(NAMES_FILE)}`.trimEnd().split('\n');
 
@@ -37,9 +27,9 @@ test('the list has entry points, members, strings and flags, and no deprecated n
 });
 
 test('every documented name still exists, unless it is removed on purpose', () => {
-  expect(missing.filter((name) => !REMOVED.some((pattern) => pattern.test(name)))).toEqual([]);
+  expect(missing.filter((name) => !REMOVED_NAMES.some((pattern) => pattern.test(name)))).toEqual([]);
 });
 
 test('every removal that is listed has happened', () => {
-  expect(REMOVED.filter((pattern) => !missing.some((name) => pattern.test(name)))).toEqual([]);
+  expect(REMOVED_NAMES.filter((pattern) => !missing.some((name) => pattern.test(name)))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Runs the unmodified programs of the latest release, bundled with the current packages. */
+/** Runs the programs of the latest release, bundled with the current packages. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
