@@ -45,4 +45,6 @@ export const rows: Rows = {
   queueWorkload: (unknown) => queueWorkload(unknown),
   registerWorkload: (unknown) => registerWorkload({ read: call, write: call, ...unknown }),
   setWorkload: (unknown) => setWorkload({ add: call, read: call, ...unknown }),
+  'Workload.kindOf': 'The user implements it.',
+  'WorkloadClient.perform': 'It takes an operation of the history.',
 };

@@ -85,4 +85,12 @@ export const rows: Rows = {
   'new World: budget.asks': (unknown) =>
     new sim.World(system, { budget: { asks: [{ node: 'n1', client: 1, op: null, ...unknown }] } }),
   'new ServiceWorld': (unknown) => new sim.ServiceWorld(service, unknown),
+
+  'new Tracer': 'It takes formatters, which the user implements.',
+  traceOfService: 'It takes a saved run, and formatters that the user implements.',
+  hasKind: 'It inspects a profile, which `simulate` checks.',
+  runOf: 'It takes the result of a simulation.',
+  violationOf: 'It takes the verdict of a checker, which has further fields.',
+  'Summary.add': 'It takes the report of a seed.',
+  summaryLines: 'It takes the totals of a batch.',
 };
