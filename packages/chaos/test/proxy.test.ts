@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TcpProxy } from '../src/driver/index.js';
+import { TcpProxy } from '../src/driver/proxy.js';
 import { isLinux, until } from './nodes.js';
 
 /** This process acts as n1 and connects to n2, which it also hosts. */
