@@ -6,7 +6,7 @@ import { innerOf } from '../sim/changes.js';
 import { RUN } from '../sim/cluster.js';
 import { RELEASES, system as upgrades } from '../sim/quorum-upgrades.system.js';
 import { needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { isStable, KNOWN, NEW } from '../src/rebalancing/ring-transition.js';
+import { KNOWN } from '../src/rebalancing/ring-transition.js';
 import { CONTROLS, SYSTEMS } from './seeds.js';
 
 test.each(SYSTEMS)('%s: all guarantees hold under faults', (_name, system, options) => {
@@ -19,9 +19,6 @@ test.each(CONTROLS)('%s', (_name, system, options, found) => {
 });
 
 describe('if a node loses its disk, and runs the older release', () => {
-  const IN_CHANGE = { seed: 121000006, node: 'n3', restartUs: 12_000_000 };
-  const IN_REFILL = { seed: 179001090, node: 'n2', restartUs: 17_000_000 };
-
   /** Only a node that has lost its disk runs the older release, which makes that case common. */
   const olderAfterLoss = {
     ...upgrades,
@@ -31,7 +28,7 @@ describe('if a node loses its disk, and runs the older release', () => {
   const AT_REST = { system: olderAfterLoss, seed: 75, node: 'n4', restartUs: 8_500_000 };
 
   /** Restarts the node just after the seed's run would have ended, and returns the rings of n5 some seconds later. */
-  function ringsAfterRestart({ system = upgrades, seed, node, restartUs }, release: 'older' | 'newer') {
+  function ringsAfterRestart({ system, seed, node, restartUs }, release: 'older' | 'newer') {
     class WithRestart extends Simulation {
       protected begin() {
         super.begin();
@@ -47,16 +44,8 @@ describe('if a node loses its disk, and runs the older release', () => {
     return innerOf(simulation.world.nodes.get('n5').executor.core).state.rings;
   }
 
-  test.each([IN_CHANGE, IN_REFILL, LEAVING, AT_REST])(
-    'quorum-upgrades reports no violation with seed $seed',
-    ({ system = upgrades, seed }) => {
-      expect(simulate(system, { ...RUN, seed }).violation).toBeNull();
-    },
-  );
-
-  test('a membership change waits at its last step until that node is upgraded', () => {
-    expect(ringsAfterRestart(IN_CHANGE, 'older')).toMatchObject({ step: NEW, next: { version: 4 } });
-    expect(ringsAfterRestart(IN_CHANGE, 'newer').now.version).toBeGreaterThanOrEqual(4);
+  test.each([LEAVING, AT_REST])('quorum-upgrades reports no violation with seed $seed', ({ system, seed }) => {
+    expect(simulate(system, { ...RUN, seed }).violation).toBeNull();
   });
 
   test('a membership change that removes that node waits until it is upgraded', () => {
@@ -69,10 +58,5 @@ describe('if a node loses its disk, and runs the older release', () => {
     const [lost, refilled] = [diskAfter('older'), diskAfter('newer')];
     expect(refilled.diskId).not.toBe(lost.diskId);
     expect(refilled.state).toBe('filled');
-  });
-
-  test('a refill waits until that node is upgraded', () => {
-    expect(isStable(ringsAfterRestart(IN_REFILL, 'older'))).toBe(false);
-    expect(isStable(ringsAfterRestart(IN_REFILL, 'newer'))).toBe(true);
   });
 });

@@ -260,6 +260,42 @@ describe('a node of the older release that is added after the first epoch', () =
   });
 });
 
+describe('a member that loses its disk after the first epoch, and starts the older release', () => {
+  function restartOlder(store, id) {
+    store.stop(id);
+    store.releases.set(id, mockUpgrade(store.of).older);
+    store.boot(id, { incarnation: 2 });
+    store.pass(5_000);
+  }
+
+  test('holds a change at its last step until it is upgraded', () => {
+    const store = startedOnly(THREE);
+    store.wipe('n4');
+    const answer = store.change('n1', FOUR);
+    store.until(() => store.status('n1').ring.step === 'new');
+    restartOlder(store, 'n3');
+    expect(answer()).toBeNull();
+    expect(store.status('n1').ring).toMatchObject({ step: 'new', waitingFor: ['n3'] });
+
+    store.releases.delete('n3');
+    store.restart('n3', { incarnation: 2 });
+    expect(store.finish(answer)).toEqual(CHANGED);
+  });
+
+  test("holds another member's refill until it is upgraded", () => {
+    const store = startedOnly(FIVE, FIVE);
+    store.wipe('n1');
+    store.until(() => store.diskState('n3', 'n1') === 'fencing');
+    restartOlder(store, 'n2');
+    expect(store.status('n3').ring).toMatchObject({ refilling: ['n1'], waitingFor: ['n2'] });
+
+    store.releases.delete('n2');
+    store.restart('n2', { incarnation: 2 });
+    store.settleOn(FIVE);
+    expect(store.status('n3').ring.refilling).toEqual([]);
+  });
+});
+
 test('two stores with the same name report a conflict once, and ignore each other', () => {
   const [store, other] = [new Store(), startedOnly(THREE)];
   other.finish(other.change('n1', TWO));
