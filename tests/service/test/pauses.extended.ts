@@ -66,7 +66,12 @@ async function failoverMs({ replicateIn }: typeof raft, reports: keyof typeof TR
     };
     return replicateIn(
       { id, transport, storage: openMemory(), clock: pausable, random: seededRandom(i + 1) },
-      { state: {}, commands: { put: (_state, bytes: Uint8Array) => bytes.length } },
+      {
+        state: {},
+        commands: { put: (_state, bytes: Uint8Array) => bytes.length },
+        // A pause during a flush also causes a backoff for the disk, which would add to the time that is measured.
+        nodeOptions: { maxDiskBackoffMs: 0 },
+      },
     );
   }
 
