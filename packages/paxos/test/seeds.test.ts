@@ -9,7 +9,8 @@ test.each(SINGLE)('%s: each instance decides one value under fault injection', (
   const { failure, totals } = runSeeds(system, { ...run, operations: 150, recoveryUs: 900_000 }, 1, 1);
   expect(failure).toBeNull();
   expect(totals.sometimes['a value is chosen']).toBeGreaterThan(20);
-  expect(totals.sometimes['two ballots conflict']).toBeGreaterThan(0);
+  // With fast rounds, the coordinator can settle every collision before two ballots meet.
+  expect(totals.sometimes['a fast round collides'] ?? totals.sometimes['two ballots conflict']).toBeGreaterThan(0);
 });
 
 test.each(Object.entries(variants))(
