@@ -20,6 +20,9 @@ const DENIED: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 /** Files that are not checked: generated files, released programs and data, and this rule and its test. */
 const EXEMPT = /\/(?:vectors|fixtures|golden)\/|\/api\.md$|terminology(?:\.test)?\.ts$/;
 
+/** PBFT's clients sign this text, so it cannot change. */
+const SIGNED_TEXT = "'dsys-pbft client at the door'";
+
 /** Returns one finding per nonstandard term. Code spans are exempt. */
 export function standardTerminology(repository: Repository): Finding[] {
   const findings: Finding[] = [];
@@ -27,6 +30,7 @@ export function standardTerminology(repository: Repository): Finding[] {
     if (!/\.(?:md|ts|mjs|vue)$/.test(file) || EXEMPT.test(file)) continue;
 
     for (const [index, line] of repository.text(file).split('\n').entries()) {
+      if (line.includes(SIGNED_TEXT)) continue;
       const prose = line.replace(/`[^`\s]*`/g, '');
       for (const [pattern, replacement] of DENIED) {
         const term = pattern.exec(prose)?.[0];

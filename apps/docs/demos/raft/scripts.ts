@@ -108,11 +108,7 @@ const members: Script = [
     'round',
   ],
   ['n4 has caught up. The leader appends a no-op, to check that the new voters can write.', 'round', 'round'],
-  [
-    'In the joint configuration, a commit needs a majority of the old and of the new voters.',
-    'round',
-    'round',
-  ],
+  ['In the joint configuration, a commit needs a majority of the old and of the new voters.', 'round', 'round'],
   ['The leader commits the final configuration. n1, n2 and n4 are the voters.', 'rounds'],
 ];
 

@@ -100,8 +100,9 @@ export class TlsSide implements TlsPolicy {
   replace(credentials: Credentials): void {
     // The `tls` of `openTcp` is a valid argument, but it cannot change the policy.
     const { mutual = this.isMutual } = (credentials ?? {}) as TlsOptions;
-    if (mutual !== this.isMutual)
+    if (mutual !== this.isMutual) {
       throw outOfRange('tls.mutual', `${this.isMutual}, as when the transport was opened`, mutual);
+    }
 
     const loaded = load(this.self, credentials);
     this.report = this.report.checkRenewal(loaded.credentials, Date.now());
