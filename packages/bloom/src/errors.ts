@@ -12,7 +12,7 @@ export type BloomErrorCode =
    * copy.
    */
   | 'filter-moved'
-  /** The filter is full and is not allowed to grow. Reserve a larger capacity, or allow scaling. */
+  /** The filter is far beyond its capacity, or is full and may not grow. Give it a larger capacity, or let it scale. */
   | 'filter-full'
   /**
    * The period is before a rotating filter's newest one, or a merged filter is more than one period ahead. Use

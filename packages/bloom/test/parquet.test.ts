@@ -163,3 +163,7 @@ test('a deeply nested footer throws instead of overflowing the stack', () => {
   end.set(Buffer.from('PAR1'), deep.length + 4);
   expect(() => findParquetBloomFilters(end)).toThrow(/at most 32 levels/);
 });
+
+test.each(['FIXED_LEN_BYTE_ARRAY', 'INT96'])('parquetKey refuses a string for %s', (type) => {
+  expect(() => parquetKey(type, '123e4567-e89b-12d3-a456-426614174000')).toThrow('the stored bytes');
+});

@@ -18,7 +18,7 @@ export type CountMinErrorCode =
   | 'negative-count'
   /**
    * The pane is older or newer than the window. Call `advanceTo` before you add to a newer pane, and drop events that
-   * are too old.
+   * are too old. Call `followClock` before a merge, and check the clocks.
    */
   | 'outside-window';
 

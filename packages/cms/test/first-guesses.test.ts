@@ -1,27 +1,16 @@
 /** Calls that users of other count-min packages try first, in JavaScript, where no compiler corrects them. */
 import { deepStrictEqual } from 'node:assert';
 import { inspect } from 'node:util';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import * as dataSketches from '../src/compat/datasketches/index.js';
+import * as redisBloom from '../src/compat/redisbloom/index.js';
+import * as main from '../src/index.js';
+import { CountMinSketch as Lean } from '../src/lean.js';
 
 const ERROR = { epsilon: 0.01, delta: 0.01 };
 const SHAPE = { width: 272, depth: 5 };
 
-let cms: Record<string, unknown>;
-let warnings: string[];
-
-// A warning is printed once per process, so each test loads its own copy of the modules.
-beforeEach(async () => {
-  vi.resetModules();
-  cms = {
-    ...(await import('../src/index.js')),
-    ...(await import('../src/compat/redisbloom/index.js')),
-    ...(await import('../src/compat/datasketches/index.js')),
-    Lean: (await import('../src/lean.js')).CountMinSketch,
-  };
-  warnings = [];
-  vi.spyOn(console, 'warn').mockImplementation((message) => warnings.push(message));
-});
-afterEach(() => vi.restoreAllMocks());
+const cms = { ...main, ...redisBloom, ...dataSketches, Lean };
 
 const SKETCHES = {
   CountMinSketch: (error) => cms.CountMinSketch.forError(error),
@@ -81,19 +70,39 @@ test('a window estimates only the last panes if asked to', () => {
   expect([window.estimate('a'), window.estimate('a', { last: 1 })]).toEqual([7, 2]);
 });
 
-test.each(Object.entries(SKETCHES))('%s warns once if delta is above 0.5, and keeps its one row', (name, create) => {
-  create({ epsilon: 0.01, delta: 0.5 });
-  expect(warnings).toEqual([]);
-
-  const deltas = [0.999, 0.99].map((delta) => create({ epsilon: 0.01, delta }).delta);
-  expect(deltas).toEqual(Array(2).fill(create({ epsilon: 0.01, delta: 0.5 }).delta));
+test.each(Object.entries(SKETCHES))('%s refuses a confidence as delta', (name, create) => {
   const option = name === 'RedisBloomCountMin' ? 'probability' : 'delta';
-  expect(warnings).toEqual([expect.stringContaining(`For a confidence of 0.999, pass ${option}: 0.001.`)]);
+  expect(create({ epsilon: 0.01, delta: 0.5 }).delta).toBeLessThanOrEqual(0.5);
+  expect(() => create({ epsilon: 0.01, delta: 0.999 })).toThrow(
+    expect.objectContaining({ option, message: expect.stringContaining('for a confidence of 0.999, pass 0.001') }),
+  );
 });
 
-test('errorAt warns if delta is above 0.5', () => {
-  SKETCHES.CountMinSketch(ERROR).errorAt({ delta: 0.95 });
-  expect(warnings).toEqual([expect.stringContaining('pass delta: 0.05.')]);
+test('errorAt refuses a confidence as delta', () => {
+  expect(() => SKETCHES.CountMinSketch(ERROR).errorAt({ delta: 0.95 })).toThrow('pass 0.05');
+});
+
+describe('merging a window whose clock is ahead', () => {
+  function windowAt(pane, count) {
+    const window = cms.WindowedCountMin.create({ ...SHAPE, panes: 5 });
+    window.followClock(pane);
+    if (count > 0) window.add('a', count);
+    return window;
+  }
+
+  test('keeps the counts that are still in the window', () => {
+    expect(windowAt(100, 50).merge(windowAt(104, 1)).estimate('a')).toBe(51);
+  });
+
+  test('throws and changes nothing if it would discard all counts', () => {
+    const window = windowAt(100, 50);
+    expect(() => window.merge(windowAt(105, 1))).toThrow(expect.objectContaining({ code: 'outside-window' }));
+    expect(window.toBytes()).toEqual(windowAt(100, 50).toBytes());
+  });
+
+  test('advances an empty window', () => {
+    expect(windowAt(100, 0).merge(windowAt(160, 1)).estimate('a')).toBe(1);
+  });
 });
 
 test.each([

@@ -130,8 +130,13 @@ describe('windows', () => {
   test('merge is commutative and associative, and bytes round-trip', () => {
     holds(
       fc.property(anyPanes, anyPanes, anyPanes, (a, b, c) => {
-        const one = windowOf(a).merge(windowOf(b)).merge(windowOf(c));
-        const other = windowOf(c).merge(windowOf(b).merge(windowOf(a)));
+        // A window refuses one that is a whole window ahead, until it has followed the clock.
+        const merged = (own, other) => {
+          if (other.newest - own.newest >= own.panes) own.followClock(other.newest);
+          return own.merge(other);
+        };
+        const one = merged(merged(windowOf(a), windowOf(b)), windowOf(c));
+        const other = merged(windowOf(c), merged(windowOf(b), windowOf(a)));
         expect(hexOf(other.toBytes())).toBe(hexOf(one.toBytes()));
         expect(hexOf(windowOf([...a, ...b, ...c]).toBytes())).toBe(hexOf(one.toBytes()));
         expect(hexOf(WindowedCountMin.fromBytes(one.toBytes()).toBytes())).toBe(hexOf(one.toBytes()));

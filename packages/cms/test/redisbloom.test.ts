@@ -78,7 +78,7 @@ describe('what CMS.INCRBY and CMS.MERGE do', () => {
       [0.001, 0.01, 2000, 7],
       [0.01, 0.5, 200, 1],
       [0.002, 0.125, 1000, 3],
-      [0.5, 0.999, 4, 1],
+      [0.5, 0.5, 4, 1],
     ] as const;
     for (const [error, probability, width, depth] of shapes) {
       const sketch = RedisBloomCountMin.byProb({ error, probability });

@@ -1,6 +1,14 @@
 import { copyString } from '@dsys/hash';
 import { RingError, resolveStructureOptions, wrongType } from './errors.js';
-import { checkedWeight, compareUtf8, type Member, memberOf, type RingNode } from './node.js';
+import {
+  checkedWeight,
+  checkTrimmed,
+  compareUtf8,
+  type Member,
+  memberOf,
+  type RingNode,
+  type RingNodeObject,
+} from './node.js';
 import type { RingChange } from './ring/change.js';
 
 /** An entry in a strategy's node list (`Roster`). */
@@ -61,8 +69,9 @@ export class Roster<N extends RingNode> {
     this.#indexes = indexes;
   }
 
-  static of<N extends RingNode>(nodes: Iterable<N>, byId = true, admit?: Admit): Roster<N> {
-    return new Roster(entriesOf('nodes', nodes, admit), byId);
+  /** @param isStored - Whether the nodes come from a stored ring, which must open whatever its names are. */
+  static of<N extends RingNode>(nodes: Iterable<N>, byId = true, admit?: Admit, isStored = false): Roster<N> {
+    return new Roster(entriesOf('nodes', nodes, admit, isStored), byId);
   }
 
   /** Returns the index of the node with this id. Throws `RingError` unknown-node. */
@@ -129,10 +138,20 @@ export function attachRoster<N extends RingNode>(strategy: { readonly roster: Ro
 const unknownNode = (id: string): RingError =>
   new RingError('unknown-node', `no node has the id ${typeof id === 'string' ? JSON.stringify(id) : String(id)}`);
 
-const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>, admit?: Admit): Entry<N>[] =>
+const entriesOf = <N extends RingNode>(
+  option: string,
+  nodes: Iterable<N>,
+  admit?: Admit,
+  isStored = false,
+): Entry<N>[] =>
   listed(option, nodes, (given) => {
     const node = typeof given === 'string' ? (copyString(given) as N) : given;
     const member = memberOf(node);
+    if (!isStored && (node as RingNodeObject).allowWhitespace !== true) {
+      checkTrimmed('id', member.id);
+      checkTrimmed('zone', member.zone);
+    }
+
     admit?.(member);
     return { node, member, from: -1 };
   });

@@ -21,7 +21,7 @@ test('acquire never exceeds a node’s capacity, and never fails while a node is
       fc.double({ min: 1e-9, max: 4, noNaN: true }),
       fc.array(anyStep, { maxLength: 200 }),
       (nodes, epsilon, steps) => {
-        const ring = Ring.of(nodes, { pointsPerNode: 8 });
+        const ring = Ring.of(nodes, { pointsPerNode: 8, weightUnit: 1 });
         const loads = bounded(ring, { epsilon });
         const up = new Set(nodes.map(({ id }) => id));
         const leases: Lease<RingNodeObject>[] = [];

@@ -9,7 +9,7 @@ import { type Member, Ring, type RingDialect, type RingError, type RingJson } fr
 import { readRingBytes, ringBytes, type StoredRing } from '../src/ring/ring-bytes.js';
 import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
-const small = { pointsPerNode: 4 };
+const small = { pointsPerNode: 4, weightUnit: 1 };
 const { dialect: own } = Ring.of(['a']);
 /** The default dialect with one point per node, so that inputs that specify many points stay cheap. */
 const light: RingDialect = { ...own, name: 'light', points: (members) => members.map((_, i) => Uint32Array.of(i)) };

@@ -58,8 +58,8 @@ test.each(searches)(
 test('ranges are in order, apart or different from their neighbours, and add up to what moves', () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
-      const before = Ring.of(a, { pointsPerNode: 4 });
-      const after = Ring.of(b, { pointsPerNode: 4 });
+      const before = Ring.of(a, { pointsPerNode: 4, weightUnit: 1 });
+      const after = Ring.of(b, { pointsPerNode: 4, weightUnit: 1 });
       const plan = diff(before, after, options);
       plan.ranges.forEach(({ start, end, from, to }, i) => {
         const last = plan.ranges[i - 1];
@@ -79,7 +79,11 @@ test('ranges are in order, apart or different from their neighbours, and add up 
 test('every new replica copies its range from an old replica', () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
-      const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);
+      const plan = diff(
+        Ring.of(a, { pointsPerNode: 4, weightUnit: 1 }),
+        Ring.of(b, { pointsPerNode: 4, weightUnit: 1 }),
+        options,
+      );
       const flows = new Map<string, number>();
       for (const { start, end, from, to, copies } of plan.ranges) {
         expect(copies.map((copy) => copy.to)).toEqual(to.filter((id) => !from.includes(id)));
@@ -119,7 +123,11 @@ test('with one replica, an added node receives all moved keys, in proportion to 
 test('a plan round-trips through JSON', { tags: 'extended' }, () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
-      const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);
+      const plan = diff(
+        Ring.of(a, { pointsPerNode: 4, weightUnit: 1 }),
+        Ring.of(b, { pointsPerNode: 4, weightUnit: 1 }),
+        options,
+      );
       const restored = MigrationPlan.from(JSON.parse(JSON.stringify(plan)));
       expect(restored).toEqual(plan);
       expect(restored.matrix).toEqual(plan.matrix);

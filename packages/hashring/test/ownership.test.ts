@@ -82,7 +82,7 @@ test('preview predicts the effect of a change', () => {
   holds(
     fc.property(nodesOf(3, 9), anyWeight, (nodes, weight) => {
       const [a, b, c, ...rest] = nodes as [(typeof nodes)[0], (typeof nodes)[0], (typeof nodes)[0], ...typeof nodes];
-      const before = Ring.of([a, b, ...rest], { pointsPerNode: 8 });
+      const before = Ring.of([a, b, ...rest], { pointsPerNode: 8, weightUnit: 1 });
       const change = { remove: [a.id], reweight: { [b.id]: weight }, add: [c] };
       const preview = before.preview(change);
       const after = before.apply(change);

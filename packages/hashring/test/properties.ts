@@ -45,8 +45,13 @@ export const anyWeight: fc.Arbitrary<number> = fc.oneof(
 );
 
 export const anyNode: fc.Arbitrary<RingNodeObject> = fc.record(
-  { id: anyId, weight: anyWeight, zone: fc.constantFrom('', 'east', 'west', 'süd') },
-  { requiredKeys: ['id'] },
+  {
+    id: anyId,
+    weight: anyWeight,
+    zone: fc.constantFrom('', 'east', 'west', 'süd'),
+    allowWhitespace: fc.constant(true),
+  },
+  { requiredKeys: ['id', 'allowWhitespace'] },
 );
 
 /** Lists of nodes with distinct ids. */

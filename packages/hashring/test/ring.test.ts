@@ -5,7 +5,7 @@ import { Ring, type RingNodeObject } from '../src/index.js';
 import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const idOf = (node: RingNodeObject): string => node.id;
-const small = { pointsPerNode: 16 };
+const small = { pointsPerNode: 16, weightUnit: 1 };
 
 /** Returns the ID of each key's owner. */
 const ownersIn = (ring: Ring<RingNodeObject>, keys: readonly string[]): string[] => ring.ownerMany(keys).map(idOf);
@@ -179,7 +179,12 @@ describe('points at one position', () => {
     };
     holds(
       fc.property(
-        fc.uniqueArray(anyId, { minLength: 1, maxLength: 6 }).chain((ids) => fc.tuple(fc.constant(ids), shuffled(ids))),
+        fc
+          .uniqueArray(
+            anyId.filter((id) => id === id.trim()),
+            { minLength: 1, maxLength: 6 },
+          )
+          .chain((ids) => fc.tuple(fc.constant(ids), shuffled(ids))),
         ([ids, order]) => {
           const ring = order
             .slice(1)

@@ -1,12 +1,11 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { nginx } from '../src/compat/index.js';
 import { Ring, RingManager } from '../src/index.js';
+import { Ring as Lean } from '../src/ring/lean.js';
 
 const servers = (count: number, weight: number) =>
   Array.from({ length: count }, (_, i) => ({ id: `server-${i + 1}`, weight }));
 const sharesOf = (ring: Ring): number[] => ring.ownership().nodes.map(({ share }) => share);
-
-afterEach(() => vi.restoreAllMocks());
 
 test.each([4_096, 0.01])('a weightUnit of %d gives the balance of weight 1, also after storage and changes', (unit) => {
   const ring = Ring.of(servers(3, unit), { weightUnit: unit });
@@ -35,14 +34,20 @@ test.each([{ weightUnit: 0 }, { weightUnit: Number.NaN }, { weightUnit: 2, diale
 test.each([
   [4, 2_048],
   [50, 0.02],
-])('%d nodes of weight %d cause one warning, and balanced rings none', { tags: 'extended' }, async (count, weight) => {
-  vi.resetModules();
-  const fresh = (await import('../src/ring/ring.js')).Ring;
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  fresh.of(servers(4, 20));
-  fresh.of(servers(count, weight), { weightUnit: weight });
-  expect(warn).not.toHaveBeenCalled();
-  fresh.of(servers(count, weight));
-  fresh.of(servers(50, 0.02));
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(`weightUnit to a typical weight, such as ${weight},`)]]);
+])('%d nodes of weight %d need a weightUnit', (count, weight) => {
+  const nodes = servers(count, weight);
+  for (const kind of [Ring, Lean])
+    expect(() => kind.of(nodes)).toThrow(`weightUnit to a typical weight, such as ${weight},`);
+});
+
+test('a ring with unbalanced weights can keep its placement, and opens from its stored forms', () => {
+  const ring = Ring.of(servers(50, 0.02), { weightUnit: 1 });
+  expect([ring.toBytes(), ring.toJSON()].map((stored) => Ring.from(stored).fingerprint)).toEqual([
+    ring.fingerprint,
+    ring.fingerprint,
+  ]);
+});
+
+test('large weights that balance the ring need no weightUnit', () => {
+  expect(Ring.of(servers(4, 20)).ownership().maxOverMean).toBeLessThan(1.1);
 });

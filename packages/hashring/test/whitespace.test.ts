@@ -1,49 +1,61 @@
 /** Whitespace around an ID or zone, as after splitting a list at its commas. */
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import * as compat from '../src/compat/index.js';
+import { Jump, JumpBack, Maglev, Rendezvous, Ring, RingManager } from '../src/index.js';
+import { openPool } from '../src/pool/index.js';
+import { Ring as Lean } from '../src/ring/lean.js';
 
-let hashring: Record<string, unknown>;
-let warnings: string[];
+const { EnvoyMaglev, evenSlots, KafkaPartitions, NpmHashring, nodesOf, RedisCluster } = compat;
+const PADDED = ['a', ' redis://b/secret', 'c\r'];
 
-// A warning is printed once per process, so each test loads its own copy of the modules.
-beforeEach(async () => {
-  vi.resetModules();
-  hashring = {
-    ...(await import('../src/index.js')),
-    ...(await import('../src/compat/index.js')),
-    ...(await import('../src/pool/index.js')),
-    Lean: (await import('../src/ring/lean.js')).Ring,
-  };
-  warnings = [];
-  vi.spyOn(console, 'warn').mockImplementation((message) => warnings.push(message));
+const WITH_NODES = {
+  ...Object.fromEntries(
+    Object.entries({ Ring, Lean, Rendezvous, Jump, JumpBack, KafkaPartitions }).map(([name, kind]) => [
+      name,
+      (nodes) => kind.of(nodes),
+    ]),
+  ),
+  Maglev: (nodes) => Maglev.of(nodes, { tableSize: 101 }),
+  EnvoyMaglev: (nodes) => EnvoyMaglev.of(nodes, { tableSize: 101 }),
+  RedisCluster: (nodes) => RedisCluster.of(nodes.map((node, i) => ({ ...node, slots: [evenSlots(3)[i]] }))),
+  'Ring.with': (nodes) => Ring.of(['first']).with(nodes[1]),
+  'Jump.with': (nodes) => Jump.of(['first']).with(nodes[1]),
+  'RingManager.apply': (add) => new RingManager(Ring.of(['first'])).apply({ add }),
+  nodesOf: (nodes) => Ring.of(nodesOf(nodes.map(({ id, ...rest }) => ({ host: id, port: 80, ...rest })))),
+  openPool: (nodes) => openPool({ nodes, open: ({ id }) => id }).close(),
+};
+
+const WITH_IDS = {
+  'Ring, with strings,': (ids) => Ring.of(ids),
+  NpmHashring: (ids) => new NpmHashring(ids),
+  'NpmHashring, with hosts,': (ids) => new NpmHashring(ids.map((host) => ({ host, port: 80 }))),
+  ...Object.fromEntries(
+    Object.entries(WITH_NODES).map(([name, place]) => [name, (ids) => place(ids.map((id) => ({ id })))]),
+  ),
+};
+
+test.each(Object.entries(WITH_IDS))(
+  '%s refuses whitespace around an ID, and does not show the ID',
+  async (_, place) => {
+    await place(['a', 'cache b', 'c']);
+    expect(() => place(PADDED)).toThrow(/^(?!.*secret).*whitespace.*Trimming moves keys/);
+  },
+);
+
+test.each(Object.entries(WITH_NODES))('%s accepts such an ID with allowWhitespace', async (_, place) => {
+  await expect((async () => place(PADDED.map((id) => ({ id, allowWhitespace: true }))))()).resolves.not.toBeNull();
 });
-afterEach(() => vi.restoreAllMocks());
 
-const WARNING = expect.stringMatching(/whitespace.*Trimming moves keys/);
-const PLACEMENTS = ['Ring', 'Lean', 'Rendezvous', 'Jump', 'JumpBack', 'KafkaPartitions'];
-
-test.each([
-  ...PLACEMENTS.map((name) => [name, (ids) => hashring[name].of(ids)]),
-  ...['Maglev', 'EnvoyMaglev'].map((name) => [name, (ids) => hashring[name].of(ids, { tableSize: 101 })]),
-  ['RedisCluster', (ids) => hashring.RedisCluster.of(ids.map((id, i) => ({ id, slots: [hashring.evenSlots(3)[i]] })))],
-  ['Ring.with', (ids) => hashring.Ring.of(['first']).with(ids[1])],
-  ['NpmHashring', (ids) => new hashring.NpmHashring(ids)],
-  ['NpmHashring with hosts', (ids) => new hashring.NpmHashring(ids.map((host) => ({ host, port: 80 })))],
-  ['nodesOf', (ids) => hashring.nodesOf(ids.map((host) => ({ host, port: 80 })))],
-  ['openPool', (nodes) => hashring.openPool({ nodes, open: (id) => id }).close()],
-])('%s warns once about whitespace around IDs, and shows no ID', async (_, place) => {
-  await place(['a', 'cache b', 'c']);
-  expect(warnings).toEqual([]);
-
-  await place(['a', ' redis://b/secret', 'c\r']);
-  expect(warnings).toEqual([WARNING]);
-  expect(warnings[0]).not.toContain('secret');
+test('whitespace around a zone is refused', () => {
+  expect(() => Ring.of([{ id: 'a', zone: 'east ' }])).toThrow(
+    expect.objectContaining({ code: 'bad-option', option: 'zone' }),
+  );
 });
 
-test('whitespace around a zone causes the warning', () => {
-  hashring.Ring.of([{ id: 'a', zone: 'east ' }]);
-  expect(warnings).toEqual([WARNING]);
-});
-
-test('IDs and zones are not trimmed, because that would move keys', () => {
-  expect(hashring.Ring.of([{ id: ' a', zone: ' east' }]).members).toEqual([{ id: ' a', weight: 1, zone: ' east' }]);
+test('a ring with such names keeps them, opens from its stored forms, and can be changed', () => {
+  const ring = Ring.of([{ id: ' a', zone: ' east', allowWhitespace: true }, 'b']);
+  for (const stored of [Ring.from(ring.toBytes()), Ring.from(ring.toJSON())]) {
+    expect(stored.members[0]).toEqual({ id: ' a', weight: 1, zone: ' east' });
+    expect(stored.with('c').reweight(' a', 2).without(' a').size).toBe(2);
+  }
 });

@@ -6,6 +6,7 @@
  */
 import {
   type BytesJson,
+  checkOneArgument,
   fromBytesJson,
   outOfRange,
   Printable,
@@ -174,6 +175,7 @@ export class BinaryFuseFilter extends Printable {
 
   /** Returns false if the key is definitely absent, and true if it is probably present. */
   has(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
@@ -186,6 +188,7 @@ export class BinaryFuseFilter extends Printable {
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
+    if (arguments.length > 1) checkOneArgument('hasMany', arguments);
     return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 

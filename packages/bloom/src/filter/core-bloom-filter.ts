@@ -1,9 +1,17 @@
-import { outOfRange, Printable, type PrintedForm, resolveStructureOptions, wrongType } from '@dsys/codec';
+import {
+  checkOneArgument,
+  outOfRange,
+  Printable,
+  type PrintedForm,
+  resolveStructureOptions,
+  wrongType,
+} from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { countBits } from '../arithmetic/popcount.js';
 import { checkCompatible, moved } from '../errors.js';
 import { insertAnywhere, isAnywhere } from '../layouts/classic.js';
 import { insertIntoBlock, isInBlock, rateOfBlocks } from '../layouts/split-block.js';
+import { checkNotOverfull } from './overfill.js';
 import {
   type BloomLayout,
   type BloomParameters,
@@ -113,6 +121,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
 
   /** Adds a key. */
   add(key: Key | HashedKey): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     hashedLanes(key, pair);
     this.#insertLast();
   }
@@ -120,6 +129,8 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
   /**
    * Adds a key unless it has been seen before, to detect duplicates. Returns true if the key was definitely new.
    *
+   * @throws BloomError `filter-full` if the filter is so full that over about 13 % of new keys would count as duplicates.
+   * To accept such a rate, call {@link has} and {@link add}.
    * @example
    * ```ts
    * import { BloomFilter } from '@dsys/bloom';
@@ -130,7 +141,9 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * ```
    */
   addIfNew(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('addIfNew', arguments);
     const isNew = !this.has(key);
+    checkNotOverfull(this.#words, this.hashCount);
     if (isNew) this.#insertLast();
     return isNew;
   }
@@ -149,6 +162,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * ```
    */
   has(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     hashedLanes(key, pair);
     const words = this.own();
     return this.layout === 'split-block'
@@ -171,6 +185,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * ```
    */
   merge(other: CoreBloomFilter): this {
+    if (arguments.length > 1) checkOneArgument('merge', arguments);
     const [ours, theirs] = this.#both(other);
     for (let i = 0; i < ours.length; i++) ours[i]! |= theirs[i]!;
     return this;
@@ -183,6 +198,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * @throws BloomError `unlike-filters` if the parameters differ.
    */
   intersect(other: CoreBloomFilter): this {
+    if (arguments.length > 1) checkOneArgument('intersect', arguments);
     const [ours, theirs] = this.#both(other);
     for (let i = 0; i < ours.length; i++) ours[i]! &= theirs[i]!;
     return this;

@@ -9,6 +9,7 @@
  */
 import {
   type BytesJson,
+  checkOneArgument,
   fromBytesJson,
   outOfRange,
   Printable,
@@ -180,12 +181,14 @@ export class CountingBloomFilter extends Printable {
 
   /** Adds a key. A key that is added twice must be removed twice. */
   add(key: Key | HashedKey): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments, 'Call it once per occurrence.');
     hashedLanes(key, pair);
     this.#add(pair[0]! | 0, pair[1]! | 0);
   }
 
   /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
+    if (arguments.length > 1) checkOneArgument('addMany', arguments);
     return hashBatches(keys, (lanes, count) => {
       for (let i = 0; i < 2 * count; i += 2) this.#add(lanes[i]! | 0, lanes[i + 1]! | 0);
     });
@@ -193,12 +196,14 @@ export class CountingBloomFilter extends Printable {
 
   /** Returns false if the key is definitely absent, and true if it is probably present. */
   has(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     hashedLanes(key, pair);
     return this.#minCounter(pair[0]! | 0, pair[1]! | 0) > 0;
   }
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
+    if (arguments.length > 1) checkOneArgument('hasMany', arguments);
     return lookUpEach(keys, (low, high) => this.#minCounter(low, high) > 0);
   }
 
@@ -207,12 +212,14 @@ export class CountingBloomFilter extends Printable {
    * keys that you added: removing a false positive can cause false negatives for other keys.
    */
   remove(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('remove', arguments, 'Call it once per occurrence.');
     hashedLanes(key, pair);
     return this.#remove(pair[0]! | 0, pair[1]! | 0);
   }
 
   /** Removes many keys, and returns how many were removed. */
   removeMany(keys: KeyBatch): number {
+    if (arguments.length > 1) checkOneArgument('removeMany', arguments);
     let removed = 0;
     hashBatches(keys, (lanes, count) => {
       for (let i = 0; i < 2 * count; i += 2) if (this.#remove(lanes[i]! | 0, lanes[i + 1]! | 0)) removed++;
@@ -225,6 +232,7 @@ export class CountingBloomFilter extends Printable {
    * if the parameters differ.
    */
   merge(other: CountingBloomFilter): this {
+    if (arguments.length > 1) checkOneArgument('merge', arguments);
     const ours = this.#own();
     checkCompatible<CountingBloomFilter>(this, other, ['counterBits', 'counterCount', 'hashCount']);
     const theirs = other.counters;

@@ -13,9 +13,11 @@
  * `merge` then combines only generations of the same period, so a key expires on time however often filters are
  * exchanged. It advances a filter by at most one period, so one merge with a wrong clock cannot empty it.
  */
+
 import {
   type BytesJson,
   type ByteWriter,
+  checkOneArgument,
   fromBytesJson,
   outOfRange,
   Printable,
@@ -37,6 +39,7 @@ import { BloomError, checkCompatible } from '../errors.js';
 import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, PARAMETER_BYTES, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
+import { checkNotOverfull } from '../filter/overfill.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
 import { type ItemOptions, planBloomFilter, SIZING_POLICY } from '../filter/sizing.js';
 import { insert, insertAll, isIn } from '../layouts/dispatch.js';
@@ -214,11 +217,20 @@ export class RotatingBloomFilter extends Printable {
 
   /** Adds a key to the newest generation, even if an older one already contains it. */
   add(key: Key | HashedKey): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     this.#current.add(key);
   }
 
-  /** Adds a key. Returns true if it was definitely absent from all generations. */
+  /**
+   * Adds a key. Returns true if it was definitely absent from all generations.
+   *
+   * @throws BloomError `filter-full` while a generation is so full that over about 13 % of new keys would count as
+   * duplicates. To accept such a rate, call {@link has} and {@link add}.
+   */
   addIfNew(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('addIfNew', arguments);
+    for (const { words, hashCount } of this.#generations) checkNotOverfull(words, hashCount);
+
     hashedLanes(key, pair);
     const isNew = !this.#isIn(pair[0]! | 0, pair[1]! | 0);
     insert(this.#current.words, this.#current, pair[0]! | 0, pair[1]! | 0);
@@ -227,17 +239,20 @@ export class RotatingBloomFilter extends Printable {
 
   /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
+    if (arguments.length > 1) checkOneArgument('addMany', arguments);
     return hashBatches(keys, (lanes, count) => insertAll(this.#current.words, this.#current, lanes, count));
   }
 
   /** Returns false for a key that was definitely not added within the last `generations` rotations. */
   has(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
+    if (arguments.length > 1) checkOneArgument('hasMany', arguments);
     return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 
@@ -251,6 +266,7 @@ export class RotatingBloomFilter extends Printable {
    * if the other filter is more than one period ahead. This filter is then unchanged.
    */
   merge(other: RotatingBloomFilter): this {
+    if (arguments.length > 1) checkOneArgument('merge', arguments);
     checkCompatible<RotatingBloomFilter>(this, other, ['generations']);
     checkCompatible(this.#current, other.#current, ['layout', 'bitCount', 'hashCount']);
     const lead = leadOf(other.#period, this.#period);

@@ -11,6 +11,7 @@
  */
 import {
   type BytesJson,
+  checkOneArgument,
   fromBytesJson,
   outOfRange,
   Printable,
@@ -165,17 +166,20 @@ export class ScalableBloomFilter extends Printable {
 
   /** Adds a key. Throws `RangeError` when the next layer would be larger than 2^32 bits. */
   add(key: Key | HashedKey): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     this.addIfNew(key);
   }
 
   /** Adds a key unless it is already present. Returns true if the key was definitely new. */
   addIfNew(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('addIfNew', arguments);
     hashedLanes(key, pair);
     return this.#insert(pair[0]! | 0, pair[1]! | 0);
   }
 
   /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
+    if (arguments.length > 1) checkOneArgument('addMany', arguments);
     return hashBatches(keys, (lanes, count) => {
       for (let i = 0; i < 2 * count; i += 2) this.#insert(lanes[i]! | 0, lanes[i + 1]! | 0);
     });
@@ -183,12 +187,14 @@ export class ScalableBloomFilter extends Printable {
 
   /** Returns false for a key that was definitely never added. */
   has(key: Key | HashedKey): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
 
   /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
+    if (arguments.length > 1) checkOneArgument('hasMany', arguments);
     return lookUpEach(keys, (low, high) => this.#isIn(low, high));
   }
 

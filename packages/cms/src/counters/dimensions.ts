@@ -1,8 +1,6 @@
 /** Converts between a sketch's error bound and its dimensions. */
 import { outOfRange, wrongType } from '../errors.js';
 
-declare const console: { warn(message: string): void };
-
 /** The dimensions of a sketch. */
 export interface Shape {
   /** Number of counters per row. The error is inversely proportional to the width. */
@@ -32,21 +30,16 @@ export const MAX_DEPTH = 64;
 /** Maximum number of counters, which take 1 GiB at 32 bits each. */
 export const MAX_CELLS: number = 2 ** 28;
 
-let hasWarned = false;
-
 /**
  * Throws `RangeError` unless `delta` is a probability. Other libraries take the confidence, 1 − delta, which would give
- * a sketch of one row here, so a value above 0.5 prints a warning, once per process.
+ * a sketch of one row here, so a value above 0.5 is refused too.
  */
 export function checkDelta(delta: number, option = 'delta'): void {
   if (!(delta > 0 && delta < 1)) throw outOfRange('delta', 'above 0 and below 1', delta);
-  if (delta <= 0.5 || hasWarned) return;
+  if (delta <= 0.5) return;
 
-  hasWarned = true;
-  console.warn(
-    `@dsys/cms: ${option} is the probability of exceeding the error bound. ` +
-      `For a confidence of ${delta}, pass ${option}: ${Number((1 - delta).toPrecision(6))}.`,
-  );
+  const meaning = `the probability of exceeding the error bound (for a confidence of ${delta}, pass ${Number((1 - delta).toPrecision(6))})`;
+  throw outOfRange(option, `at most 0.5, because it is ${meaning}`, delta);
 }
 
 /** Computes the dimensions for an error bound. Throws `RangeError` if `epsilon` or `delta` is out of range. */

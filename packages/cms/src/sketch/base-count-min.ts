@@ -1,4 +1,4 @@
-import { Printable } from '@dsys/codec';
+import { checkOneArgument, Printable, refuseExtraArguments } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { type Count, comparable, countOf } from '../counters/count.js';
 import {
@@ -158,6 +158,7 @@ export abstract class BaseCountMin extends Printable {
    * ```
    */
   add(key: Key | HashedKey, n = 1): void {
+    if (arguments.length > 2) refuseExtraArguments('add', arguments, 2);
     checkCount('n', n);
     hashedLanes(key, pair);
     this.rule(this.table, pair[0]! | 0, pair[1]! | 0, n);
@@ -177,6 +178,7 @@ export abstract class BaseCountMin extends Printable {
    * ```
    */
   estimate(key: Key | HashedKey): number {
+    if (arguments.length > 1) checkOneArgument('estimate', arguments);
     hashedLanes(key, pair);
     return leastOf(this.table, pair[0]! | 0, pair[1]! | 0);
   }
@@ -197,6 +199,7 @@ export abstract class BaseCountMin extends Printable {
    * ```
    */
   count(key: Key | HashedKey): Count {
+    if (arguments.length > 1) checkOneArgument('count', arguments);
     return comparable(countOf(this.estimate(key), this.epsilon * this.total, this.table.rounding));
   }
 

@@ -1,4 +1,5 @@
 import type { PrintedForm } from '@dsys/codec';
+import { Printable, refuseExtraArguments } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { checkCount } from '../counters/dimensions.js';
 import { addPlain, mergeTable, removePlain, type Table } from '../counters/table.js';
@@ -31,6 +32,7 @@ export class PlainCountMin extends BaseCountMin {
    * ```
    */
   remove(key: Key | HashedKey, n = 1): void {
+    if (arguments.length > 2) refuseExtraArguments('remove', arguments, 2);
     checkCount('n', n);
     hashedLanes(key, pair);
     removePlain(this.table, pair[0]! | 0, pair[1]! | 0, n);
@@ -67,6 +69,7 @@ export class PlainCountMin extends BaseCountMin {
       readonly weight?: number;
     } = {},
   ): this {
+    refuseExtraArguments('merge', arguments, options instanceof Printable ? 1 : 2);
     const { weight = 1 } = resolveStructureOptions('merge', options, { weight: true });
     mergeTable(this.table, plainTable(other), weight);
     return this;

@@ -10,6 +10,7 @@
  * Source: Redis Cluster specification, "Key distribution model" and its appendix; RFC 1952 §8 (CRC-32). The standard
  * check values, for the input '123456789', are 0x31c3 and 0xcbf43926.
  */
+import { refuseCallback } from '../errors.js';
 import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, knownString, SHORT_STRING } from '../keys/key.js';
 
 let table16: Uint16Array | undefined;
@@ -77,6 +78,7 @@ export function crc16Uncut(key: Key): number {
  * ```
  */
 export function crc32(key: Key, previous = 0): number {
+  if (arguments.length > 2) refuseCallback();
   checkSeed(previous);
   const table = (table32 ??= makeTable32());
   if (typeof key === 'string' && key.length <= SHORT_STRING) {

@@ -5,6 +5,7 @@
  * Source: B. Jenkins, "A hash function for hash table lookup" (one-at-a-time) and the reference lookup3.c (May 2006),
  * both public domain. One-at-a-time of 'a' is 0xca2e9442; lookup3 of 'Four score and seven years ago' is 0x17770551.
  */
+import { refuseCallback } from '../errors.js';
 import {
   type ByteSign,
   byteCount,
@@ -71,6 +72,7 @@ function finishOneAtATime(state: number): number {
  * ```
  */
 export function jenkinsLookup3(key: Key, initial = 0): number {
+  if (arguments.length > 2) refuseCallback();
   checkSeed(initial);
   const bytes = bytesOf(key);
   const length = byteCount;

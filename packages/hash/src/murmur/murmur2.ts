@@ -5,6 +5,7 @@
  *
  * Source: A. Appleby, MurmurHash2.cpp (public domain): m = 0x5bd1e995, r = 24; m = 0xc6a4a7935bd1e995, r = 47.
  */
+import { refuseCallback } from '../errors.js';
 import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
 import { checkOut, highOf, lowOf, mulHigh, result, toBigInt } from '../lanes.js';
 import { murmurKernel, putKey } from './murmur-kernel.js';
@@ -21,6 +22,7 @@ import { murmurKernel, putKey } from './murmur-kernel.js';
  * ```
  */
 export function murmur2(key: Key, seed = 0): number {
+  if (arguments.length > 2) refuseCallback();
   checkSeed(seed);
   const bytes = bytesOf(key);
   const length = byteCount;

@@ -4,6 +4,7 @@
  *
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_128.
  */
+import { refuseCallback } from '../errors.js';
 import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
 import { checkOut, result, toBigInt, wordAt } from '../lanes.js';
 import { fmix32 } from './murmur3.js';
@@ -24,6 +25,7 @@ const C4 = 0xa1e38b93;
  * ```
  */
 export function murmur3_x86_128(key: Key, seed = 0): bigint {
+  if (arguments.length > 2) refuseCallback();
   murmur3_x86_128Lanes(key, result, seed);
   return toBigInt(result, 4);
 }

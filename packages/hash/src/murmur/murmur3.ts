@@ -5,6 +5,7 @@
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_32 and fmix32. The hash of the empty input with
  * seed 1 is 0x514e28b7.
  */
+import { refuseCallback } from '../errors.js';
 import { byteCount, checkSeed, encodedBytes, type Key, SHORT_STRING } from '../keys/key.js';
 
 /**
@@ -24,6 +25,7 @@ const NOT_ASCII = 2 ** 32;
  * ```
  */
 export function murmur3_x86_32(key: Key, seed = 0): number {
+  if (arguments.length > 2) refuseCallback();
   checkSeed(seed);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
     const hash = ofShortString(key, seed | 0);

@@ -1,8 +1,8 @@
-import { Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Printable, type PrintedForm, refuseExtraArguments } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { outOfRange, resolveStructureOptions } from '../errors.js';
-import { checkOneNode } from '../misuse.js';
 import type { Member, RingNode } from '../node.js';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { Removable, Weighted } from '../placement.js';
 import { checkLists } from '../placement.js';
 import type { RingChange } from '../ring/change.js';
@@ -102,6 +102,7 @@ export class EnvoyMaglev<N extends RingNode = RingNode> extends Printable implem
 
   /** Returns the host that Envoy selects for a key. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     xxh64Lanes(key, lanes);
     return this.roster.nodes[this.#table[remainder(lanes, this.tableSize)]!]!;
   }
@@ -120,14 +121,14 @@ export class EnvoyMaglev<N extends RingNode = RingNode> extends Printable implem
   }
 
   /** Builds a new table with the host added. */
-  with<M extends RingNode>(node: M): EnvoyMaglev<N | M>;
-  with<M extends RingNode>(node: M, ...ignored: unknown[]): EnvoyMaglev<N | M> {
-    checkOneNode('with', ignored);
+  with<M extends RingNode>(node: M): EnvoyMaglev<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return this.#changed({ add: [node] });
   }
 
   /** Builds a new table with the host removed. */
   without(id: string): EnvoyMaglev<N> {
+    if (arguments.length > 1) checkOneArgument('without', arguments);
     return this.#changed({ remove: [id] });
   }
 
@@ -141,6 +142,7 @@ export class EnvoyMaglev<N extends RingNode = RingNode> extends Printable implem
    * invalid weight.
    */
   reweight(id: string, weight: number): EnvoyMaglev<N> {
+    if (arguments.length > 2) refuseExtraArguments('reweight', arguments, 2);
     return this.#changed({ reweight: { [id]: weight } });
   }
 

@@ -1,4 +1,4 @@
-import { isUint8Array, Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, isUint8Array, Printable, type PrintedForm } from '@dsys/codec';
 import { crc32, murmur2 } from '@dsys/hash';
 import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
@@ -120,6 +120,7 @@ export class KafkaPartitions<N extends RingNode = RingNode> extends Printable im
 
   /** Returns the node of the key's partition. */
   owner(key: RecordKey): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     return this.roster.nodes[kafkaPartition(key, this.roster.nodes.length, this.client)]!;
   }
 

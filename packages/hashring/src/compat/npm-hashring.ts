@@ -1,4 +1,4 @@
-import { Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Printable, type PrintedForm } from '@dsys/codec';
 import { resolveStructureOptions, wrongType } from '../errors.js';
 import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.js';
 import { LookupCache } from './npm-cache.js';
@@ -160,6 +160,7 @@ export class NpmHashring extends Printable {
    * the ring is unchanged.
    */
   add(servers: NpmServers): this {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     const all = mergeServers(this.servers, parseServers(servers));
     const vnodes = vnodesOf(all);
     this.#place(all, this.#pointsOf(all, vnodes));
@@ -170,6 +171,7 @@ export class NpmHashring extends Printable {
 
   /** Removes a server. Given a list, it removes only the last entry, like the original. */
   remove(server: NpmServers): this {
+    if (arguments.length > 1) checkOneArgument('remove', arguments);
     const removed = parseServers(server).at(-1);
     if (removed === undefined) throw wrongType('server', 'a server or a non-empty list of servers', server);
     delete this.vnodes[removed.string];

@@ -1,4 +1,4 @@
-import { checkTrimmed } from '../misuse.js';
+import { checkTrimmed } from '../node.js';
 
 /**
  * The servers that npm `hashring` accepts: a list of strings or objects, one string, or an object from server to
@@ -62,7 +62,7 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
       throw new TypeError(`a server must be a string or an object, got ${server}`);
     }
 
-    for (const part of [server.host, server.port]) checkTrimmed(String(part));
+    for (const part of [server.host, server.port]) checkTrimmed('address', String(part));
 
     // npm hashring throws if an object has a weight, and modifies the object otherwise. Here the weight is used.
     return {
@@ -74,7 +74,7 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
     };
   }
 
-  checkTrimmed(server);
+  checkTrimmed('address', server);
   const [host, port] = server.split(':');
   const options = typeof value === 'object' && value !== null ? (value as NpmServerOptions) : { weight: value };
   return {

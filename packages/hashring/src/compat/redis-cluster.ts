@@ -1,4 +1,4 @@
-import { Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Printable, type PrintedForm } from '@dsys/codec';
 import { crc16 } from '@dsys/hash';
 import { outOfRange, wrongType } from '../errors.js';
 import type { RingNodeObject } from '../node.js';
@@ -115,6 +115,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> extends Printable imple
    * or assigned twice, and `RingError` (`empty-ring` or `duplicate-node`) if the node list is invalid.
    */
   static of<N extends SlotNode>(nodes: Iterable<N>): RedisCluster<N> {
+    checkOneArgument('RedisCluster.of', arguments);
     const roster = Roster.of(nodes);
     const listed = roster.nodes;
     const owners = new Uint16Array(SLOT_COUNT).fill(UNASSIGNED);
@@ -142,6 +143,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> extends Printable imple
 
   /** Returns the master that serves a key. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     return this.roster.nodes[this.#owners[keySlot(key)]!]!;
   }
 

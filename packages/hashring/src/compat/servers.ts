@@ -1,5 +1,5 @@
 import { wrongType } from '../errors.js';
-import { checkTrimmed } from '../misuse.js';
+import { checkTrimmed, type RingNodeObject } from '../node.js';
 
 /** A server in the configuration of a client or proxy. */
 export interface Server {
@@ -41,11 +41,11 @@ export function nodesOf<S extends Server>(servers: Iterable<S>): ServerNode<S>[]
   return Array.from(servers, (server) => ({ ...server, id: idOf(server) }));
 }
 
-function idOf({ id, name, host, port }: Server): string {
+function idOf({ id, name, host, port, allowWhitespace }: Server & Pick<RingNodeObject, 'allowWhitespace'>): string {
   if (id !== undefined) return String(id);
   if (name !== undefined) return name;
   if (typeof host !== 'string' || host === '') throw new TypeError('a server needs an id, a name or a host');
-  checkTrimmed(host);
+  if (allowWhitespace !== true) checkTrimmed('host', host);
   if (port === undefined || host.startsWith('/')) return host;
   return host.includes(':') && !host.startsWith('[') ? `[${host}]:${port}` : `${host}:${port}`;
 }

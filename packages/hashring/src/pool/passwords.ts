@@ -3,7 +3,7 @@
  * `Ring` itself cannot mask them, because replicated commands throw those, and an old log must replay to the same text.
  */
 import { RingError } from '../errors.js';
-import { warnOnce } from '../misuse.js';
+import { warnOnce } from './warn-once.js';
 
 /** The start of a URL's `//user:password@`. The colon of a port, as in `//host:80/`, or of `//[::1]` does not match. */
 const BEFORE_PASSWORD = /\/\/[^:/[]*:(?!\d+[/?#])/;

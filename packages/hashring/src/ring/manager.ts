@@ -1,9 +1,9 @@
-import { Listeners, Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Listeners, Printable, type PrintedForm, refuseExtraArguments } from '@dsys/codec';
 import { type DiffOptions, diff } from '../analysis/diff.js';
 import type { MigrationPlan } from '../analysis/plan.js';
 import { wrongType } from '../errors.js';
-import { checkOneNode } from '../misuse.js';
 import type { RingNode } from '../node.js';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { OwnersOptions } from '../placement.js';
 import type { RingChange, RingPreview } from './change.js';
 import type { Key } from './dialect.js';
@@ -64,11 +64,13 @@ export class RingManager<N extends RingNode = RingNode> extends Printable {
 
   /** Returns the key's owner on the current ring. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     return this.#ring.owner(key);
   }
 
   /** Returns the key's preference list on the current ring. */
   owners(key: Key, options: OwnersOptions<N>): N[] {
+    if (arguments.length > 2) refuseExtraArguments('owners', arguments, 2);
     return this.#ring.owners(key, options);
   }
 
@@ -77,9 +79,8 @@ export class RingManager<N extends RingNode = RingNode> extends Printable {
    *
    * @throws RingError `duplicate-node` if the ID is already in use.
    */
-  add(node: N): Ring<N>;
-  add(node: N, ...ignored: unknown[]): Ring<N> {
-    checkOneNode('add', ignored);
+  add(node: N): Ring<N> {
+    if (arguments.length > 1) checkOneArgument('add', arguments, WEIGHT_REMEDY);
     return this.apply({ add: [node] });
   }
 
@@ -89,6 +90,7 @@ export class RingManager<N extends RingNode = RingNode> extends Printable {
    * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
    */
   remove(id: string): Ring<N> {
+    if (arguments.length > 1) checkOneArgument('remove', arguments);
     return this.apply({ remove: [id] });
   }
 
@@ -99,11 +101,13 @@ export class RingManager<N extends RingNode = RingNode> extends Printable {
    * @throws RangeError if the weight is invalid.
    */
   reweight(id: string, weight: number): Ring<N> {
+    if (arguments.length > 2) refuseExtraArguments('reweight', arguments, 2);
     return this.apply({ reweight: { [id]: weight } });
   }
 
   /** Makes several changes at once, with one new ring, one epoch and one event. */
   apply(change: RingChange<N>): Ring<N> {
+    if (arguments.length > 1) checkOneArgument('apply', arguments);
     return this.#swap(this.#ring.apply(change));
   }
 
@@ -115,6 +119,7 @@ export class RingManager<N extends RingNode = RingNode> extends Printable {
 
   /** Reports how many keys a change would move, without applying it. */
   preview(change: RingChange<N>): RingPreview {
+    if (arguments.length > 1) checkOneArgument('preview', arguments);
     return this.#ring.preview(change);
   }
 

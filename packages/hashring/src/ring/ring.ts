@@ -1,8 +1,8 @@
+import { checkOneArgument, refuseExtraArguments } from '@dsys/codec';
 import { type Explanation, explanationOf, pointsInOrder, type RingPoint } from '../analysis/explain.js';
 import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from '../analysis/ownership.js';
 import { expectJson, RingError, resolveStructureOptions } from '../errors.js';
-import { checkOneNode } from '../misuse.js';
-import { type Member, memberOf, type RingNode, type RingNodeObject } from '../node.js';
+import { type Member, memberOf, type RingNode, type RingNodeObject, WEIGHT_REMEDY } from '../node.js';
 import type { OwnersOptions } from '../placement.js';
 import { Roster } from '../roster.js';
 import { previewOf, type RingChange, type RingPreview } from './change.js';
@@ -20,7 +20,6 @@ import {
   ringJson,
   type StoredRing,
 } from './ring-bytes.js';
-import { checkWeightScale } from './weight-scale.js';
 
 /** Options for {@link Ring.from}. */
 export interface RestoreOptions<N extends RingNode = Member> {
@@ -80,7 +79,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   static override of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
   static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
   static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N> {
-    return checkWeightScale(new Ring(partsOf(nodes, options)));
+    return new Ring(partsOf(nodes, options));
   }
 
   /**
@@ -111,10 +110,11 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
       dialect: true,
       revive: true,
     });
+    const restore: Restore = (members, stored) => new Ring(partsOf(members, stored, true));
     // Unlike `instanceof`, `isView` also recognizes arrays from another realm (`node:vm` or an iframe).
     const ring = ArrayBuffer.isView(source)
-      ? readRingBytes(source, dialect, ({ members, ...stored }) => Ring.of(members, stored))
-      : ringOfJson(source, dialect);
+      ? readRingBytes(source, dialect, ({ members, ...stored }) => restore(members, stored))
+      : ringOfJson(source, dialect, restore);
     return revive === undefined ? ring : new Ring({ ...ring, roster: revived(ring, revive) });
   }
 
@@ -158,6 +158,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    * ```
    */
   override owners(key: Key, options: OwnersOptions<N>): N[] {
+    if (arguments.length > 2) refuseExtraArguments('owners', arguments, 2);
     return fewOwners(this, key, options) ?? super.owners(key, options);
   }
 
@@ -225,6 +226,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
    * ```
    */
   preview<M extends RingNode = N>(change: RingChange<M>): RingPreview {
+    if (arguments.length > 1) checkOneArgument('preview', arguments);
     return previewOf(this, this.apply(change));
   }
 
@@ -264,22 +266,24 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     return ringBytes(storedFormOf(this));
   }
 
-  override with<M extends RingNode>(node: M): Ring<N | M>;
-  override with<M extends RingNode>(node: M, ...ignored: unknown[]): Ring<N | M> {
-    checkOneNode('with', ignored);
+  override with<M extends RingNode>(node: M): Ring<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return this.apply({ add: [node] });
   }
 
   override without(id: string): Ring<N> {
+    if (arguments.length > 1) checkOneArgument('without', arguments);
     return this.apply<N>({ remove: [id] });
   }
 
   override reweight(id: string, weight: number): Ring<N> {
+    if (arguments.length > 2) refuseExtraArguments('reweight', arguments, 2);
     return this.apply<N>({ reweight: { [id]: weight } });
   }
 
   override apply<M extends RingNode = N>(change: RingChange<M>): Ring<N | M> {
-    return checkWeightScale(new Ring(this.changed(change)));
+    if (arguments.length > 1) checkOneArgument('apply', arguments);
+    return new Ring(this.changed(change));
   }
 }
 
@@ -287,10 +291,12 @@ function storedFormOf({ dialect, pointsPerNode, weightUnit, roster }: CoreRing):
   return { dialect, pointsPerNode, weightUnit, members: roster.members };
 }
 
-function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
+type Restore = (members: Iterable<Member>, options: RingOptions) => Ring<Member>;
+
+function ringOfJson(json: RingJson, dialect: RingDialect, restore: Restore): Ring<RingNode> {
   checkRingJson(json, dialect);
   const { nodes, pointsPerNode, weightUnit, fingerprint } = json;
-  const ring = Ring.of(membersOf(nodes), { dialect, pointsPerNode, weightUnit });
+  const ring = restore(membersOf(nodes), { dialect, pointsPerNode, weightUnit });
   expectJson(
     fingerprint === ring.fingerprint,
     'fingerprint',

@@ -1,4 +1,4 @@
-import { InvariantViolation, Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, InvariantViolation, Printable, type PrintedForm } from '@dsys/codec';
 import { outOfRange, RingError, resolveStructureOptions } from '../errors.js';
 import { idOf, type RingNode } from '../node.js';
 import type { Skip } from '../placement.js';
@@ -198,11 +198,13 @@ class Loads<N extends RingNode> extends Printable implements BoundedLoads<N> {
   }
 
   setDown(id: string): void {
+    if (arguments.length > 1) checkOneArgument('setDown', arguments);
     this.#place(id).up = false;
     this.#count();
   }
 
   setUp(id: string): void {
+    if (arguments.length > 1) checkOneArgument('setUp', arguments);
     this.#place(id).up = true;
     this.#count();
   }

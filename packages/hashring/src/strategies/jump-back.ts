@@ -1,4 +1,6 @@
 import type { PrintedForm } from '@dsys/codec';
+import { checkOneArgument } from '@dsys/codec';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { Roster } from '../roster.js';
 import { checkBuckets } from './jump.js';
 import { productHigh } from './lanes.js';
@@ -150,6 +152,7 @@ export class JumpBack<N extends NumberedNode = NumberedNode> extends Numbered<N>
   static of(nodes: Iterable<string>): JumpBack<string>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): JumpBack<N>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): JumpBack<N> {
+    checkOneArgument('JumpBack.of', arguments);
     return new JumpBack(numberedNodes(nodes));
   }
 
@@ -168,6 +171,7 @@ export class JumpBack<N extends NumberedNode = NumberedNode> extends Numbered<N>
    * @throws RingError `duplicate-node` if the ID is already in use.
    */
   with<M extends NumberedNode>(node: M): JumpBack<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return new JumpBack(numberedNodes<N | M>([...this.roster.nodes, node]));
   }
 

@@ -1,5 +1,7 @@
 import type { PrintedForm } from '@dsys/codec';
+import { checkOneArgument } from '@dsys/codec';
 import { outOfRange } from '../errors.js';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { Roster } from '../roster.js';
 import { productHigh } from './lanes.js';
 import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.js';
@@ -77,6 +79,7 @@ export class Jump<N extends NumberedNode = NumberedNode> extends Numbered<N> {
   static of(nodes: Iterable<string>): Jump<string>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): Jump<N>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): Jump<N> {
+    checkOneArgument('Jump.of', arguments);
     return new Jump(numberedNodes(nodes));
   }
 
@@ -95,6 +98,7 @@ export class Jump<N extends NumberedNode = NumberedNode> extends Numbered<N> {
    * @throws RingError `duplicate-node` if the ID is already in use.
    */
   with<M extends NumberedNode>(node: M): Jump<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return new Jump(numberedNodes<N | M>([...this.roster.nodes, node]));
   }
 

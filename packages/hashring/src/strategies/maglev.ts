@@ -1,9 +1,9 @@
-import { Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Printable, type PrintedForm, refuseExtraArguments } from '@dsys/codec';
 import { xxh32 } from '@dsys/hash';
 import { type Ownership, ownershipOf } from '../analysis/ownership.js';
 import { outOfRange, resolveStructureOptions } from '../errors.js';
-import { checkOneNode } from '../misuse.js';
 import type { Member, RingNode, RingNodeObject } from '../node.js';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js';
 import { checkLists } from '../placement.js';
 import { preferenceList } from '../preference.js';
@@ -107,6 +107,7 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
 
   /** Returns the node that owns a key, in constant time. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     return this.roster.nodes[this.#table[xxh32(key, RING_SEED) % this.tableSize]!]!;
   }
 
@@ -123,6 +124,7 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
    * also move others.
    */
   owners(key: Key, options: OwnersOptions<N>): N[] {
+    if (arguments.length > 2) refuseExtraArguments('owners', arguments, 2);
     let entry = xxh32(key, RING_SEED) % this.tableSize;
     const nextNode = (): number => {
       const node = this.#table[entry]!;
@@ -157,9 +159,8 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
    *
    * @throws RingError `duplicate-node` if the ID is already in use.
    */
-  with<M extends RingNode>(node: M): Maglev<N | M>;
-  with<M extends RingNode>(node: M, ...ignored: unknown[]): Maglev<N | M> {
-    checkOneNode('with', ignored);
+  with<M extends RingNode>(node: M): Maglev<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return new Maglev(this.roster.changed({ add: [node] }).roster, this.tableSize);
   }
 
@@ -169,6 +170,7 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
    * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
    */
   without(id: string): Maglev<N> {
+    if (arguments.length > 1) checkOneArgument('without', arguments);
     return new Maglev(this.roster.changed<N>({ remove: [id] }).roster, this.tableSize);
   }
 
@@ -179,6 +181,7 @@ export class Maglev<N extends RingNode = RingNode> extends Printable implements 
    * @throws RangeError if the weight is invalid.
    */
   reweight(id: string, weight: number): Maglev<N> {
+    if (arguments.length > 2) refuseExtraArguments('reweight', arguments, 2);
     return new Maglev(this.roster.changed<N>({ reweight: { [id]: weight } }).roster, this.tableSize);
   }
 

@@ -1,4 +1,4 @@
-import { Printable } from '@dsys/codec';
+import { checkOneArgument, Printable } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
@@ -68,6 +68,7 @@ export abstract class Numbered<N extends NumberedNode> extends Printable impleme
 
   /** Returns the node that owns a key, based on its XXH64 with seed 0x64737973. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     xxh64Lanes(key, this.#hash, RING_SEED, 0);
     return this.roster.nodes[this.bucketOf(this.#hash, this.roster.nodes.length)]!;
   }

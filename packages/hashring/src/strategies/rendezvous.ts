@@ -1,7 +1,7 @@
-import { Printable, type PrintedForm } from '@dsys/codec';
+import { checkOneArgument, Printable, type PrintedForm, refuseExtraArguments } from '@dsys/codec';
 import { xxh32 } from '@dsys/hash';
-import { checkOneNode } from '../misuse.js';
 import type { Member, RingNode, RingNodeObject } from '../node.js';
+import { WEIGHT_REMEDY } from '../node.js';
 import type { OwnersOptions, Ranked, Removable, Weighted } from '../placement.js';
 import { checkLists } from '../placement.js';
 import { preferenceList } from '../preference.js';
@@ -55,6 +55,7 @@ export class Rendezvous<N extends RingNode = RingNode>
   static of<N extends RingNodeObject>(nodes: Iterable<N>): Rendezvous<N>;
   static of<N extends RingNode>(nodes: Iterable<N>): Rendezvous<N>;
   static of<N extends RingNode>(nodes: Iterable<N>): Rendezvous<N> {
+    checkOneArgument('Rendezvous.of', arguments);
     return new Rendezvous(Roster.of(nodes));
   }
 
@@ -89,6 +90,7 @@ export class Rendezvous<N extends RingNode = RingNode>
 
   /** Returns the node that owns a key. This takes a few nanoseconds per node, and longer if weights differ. */
   owner(key: Key): N {
+    if (arguments.length > 1) checkOneArgument('owner', arguments);
     const hash = xxh32(key, RING_SEED);
     let best = 0;
     let bestBid = -1;
@@ -112,6 +114,7 @@ export class Rendezvous<N extends RingNode = RingNode>
 
   /** Returns the `n` nodes with the highest scores. On a tie (probability 2^-32 per pair), the lower ID wins. */
   owners(key: Key, options: OwnersOptions<N>): N[] {
+    if (arguments.length > 2) refuseExtraArguments('owners', arguments, 2);
     const hash = xxh32(key, RING_SEED);
     const bids = new Array<number>(this.roster.nodes.length);
     for (let i = 0; i < bids.length; i++) bids[i] = this.#bid(hash, i);
@@ -132,9 +135,8 @@ export class Rendezvous<N extends RingNode = RingNode>
    *
    * @throws RingError `duplicate-node` if the ID is already in use.
    */
-  with<M extends RingNode>(node: M): Rendezvous<N | M>;
-  with<M extends RingNode>(node: M, ...ignored: unknown[]): Rendezvous<N | M> {
-    checkOneNode('with', ignored);
+  with<M extends RingNode>(node: M): Rendezvous<N | M> {
+    if (arguments.length > 1) checkOneArgument('with', arguments, WEIGHT_REMEDY);
     return new Rendezvous(this.roster.changed({ add: [node] }).roster);
   }
 
@@ -144,6 +146,7 @@ export class Rendezvous<N extends RingNode = RingNode>
    * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
    */
   without(id: string): Rendezvous<N> {
+    if (arguments.length > 1) checkOneArgument('without', arguments);
     return new Rendezvous(this.roster.changed<N>({ remove: [id] }).roster);
   }
 
@@ -154,6 +157,7 @@ export class Rendezvous<N extends RingNode = RingNode>
    * @throws RangeError if the weight is invalid.
    */
   reweight(id: string, weight: number): Rendezvous<N> {
+    if (arguments.length > 2) refuseExtraArguments('reweight', arguments, 2);
     return new Rendezvous(this.roster.changed<N>({ reweight: { [id]: weight } }).roster);
   }
 

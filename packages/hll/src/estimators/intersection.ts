@@ -15,6 +15,7 @@
  * Source: O. Ertl 2017 (arXiv:1702.01284), §"Joint cardinality estimation". Unlike the paper, this implementation uses
  * Fisher scoring, because the inverse of the information matrix also provides the standard errors.
  */
+import { refuseExtraArguments } from '@dsys/codec';
 import { checkDialect, type HasDialect, HllError, wrongType } from '../errors.js';
 import { tokenOf } from '../hyperloglog/rank.js';
 import { MAX_PRECISION, sortedTokens } from '../hyperloglog/sparse.js';
@@ -84,6 +85,7 @@ export interface Joint {
  * ```
  */
 export function intersection(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
+  refuseExtraArguments('intersection', arguments, 2, 'It compares exactly two sketches.');
   return joint(a, b).both;
 }
 
@@ -103,6 +105,7 @@ export function intersection(a: Joinable | JoinableAsHyperLogLog, b: Joinable | 
  * ```
  */
 export function jaccard(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
+  refuseExtraArguments('jaccard', arguments, 2, 'It compares exactly two sketches.');
   return joint(a, b).jaccard;
 }
 
@@ -127,6 +130,7 @@ export function jaccard(a: Joinable | JoinableAsHyperLogLog, b: Joinable | Joina
  * ```
  */
 export function joint(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Joint {
+  refuseExtraArguments('joint', arguments, 2, 'It compares exactly two sketches.');
   return jointOf(joinable(a, 'a'), joinable(b, 'b'));
 }
 

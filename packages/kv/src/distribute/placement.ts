@@ -18,18 +18,24 @@ export function place(
   ids: readonly string[],
   epsilon: number = DEFAULT_EPSILON,
 ): Map<string, string> {
-  const ranking = Rendezvous.of(ids);
+  const ranking = rankingOf(ids);
   const capacity = Math.ceil(((1 + epsilon) * items.length) / ids.length);
   const loads = new Map(ids.map((id) => [id, 0]));
   const isBelowBound = (id: string): boolean => loads.get(id)! < capacity;
   const owners = new Map<string, string>();
 
   for (const item of items) {
-    const first = ranking.owner(item);
-    const id = isBelowBound(first) ? first : ranking.owners(item, { n: ids.length }).find(isBelowBound)!;
+    const first = ranking.owner(item).id;
+    const id = isBelowBound(first)
+      ? first
+      : ranking.owners(item, { n: ids.length }).find(({ id }) => isBelowBound(id))!.id;
     loads.set(id, loads.get(id)! + 1);
     owners.set(item, id);
   }
 
   return owners;
 }
+
+/** Ranks instances for each item. All instances read the IDs from the store, so whitespace in one is harmless. */
+export const rankingOf = (ids: readonly string[]): Rendezvous<{ readonly id: string }> =>
+  Rendezvous.of(ids.map((id) => ({ id, allowWhitespace: true })));

@@ -5,13 +5,13 @@
  * The placement is only a preference, and the claims exclude (see `session.ts`). No decision here can therefore give an
  * item two workers. A planner lasts for one lease, so it uses nothing that it measured across a long pause or outage.
  */
-import { Rendezvous } from '@dsys/hashring';
+import type { Rendezvous } from '@dsys/hashring';
 import type { Entry } from '../api/entry.js';
 import type { Alarm } from './alarm.js';
 import { DistributeError, namesOf } from './distribute-error.js';
 import { Holds } from './holds.js';
 import type { Members } from './layout.js';
-import { place } from './placement.js';
+import { place, rankingOf } from './placement.js';
 import type { Session } from './session.js';
 import type { Settings } from './settings.js';
 
@@ -34,7 +34,7 @@ interface Vacancy {
 interface Placement {
   readonly items: readonly string[];
   readonly ids: readonly string[];
-  readonly ranking: Rendezvous<string>;
+  readonly ranking: Rendezvous<{ readonly id: string }>;
   readonly owners: ReadonlyMap<string, string>;
   /** The same, with the key of each claim, because building the keys would dominate every pass. */
   readonly rows: readonly (readonly [item: string, owner: string, key: string])[];
@@ -123,7 +123,7 @@ export class Planner {
     if (this.placement?.items !== items || this.placement.ids.join('/') !== ids.join('/')) {
       const owners = place(items, ids, epsilon);
       const rows = Array.from(owners, ([item, owner]) => [item, owner, keys.claim(item)] as const);
-      this.placement = { items, ids, ranking: Rendezvous.of(ids), owners, rows };
+      this.placement = { items, ids, ranking: rankingOf(ids), owners, rows };
     }
     return this.placement;
   }
@@ -156,7 +156,10 @@ export class Planner {
   private turnFor(item: string, owner: string): number {
     if (this.session.failures.has(item)) return LAST_TURN;
     const { ranking, ids } = this.placement!;
-    const candidates = ranking.owners(item, { n: ids.length }).filter((id) => id !== owner);
+    const candidates = ranking
+      .owners(item, { n: ids.length })
+      .map(({ id }) => id)
+      .filter((id) => id !== owner);
     return Math.min(candidates.indexOf(this.settings.id), LAST_TURN - 1);
   }
 }

@@ -265,7 +265,11 @@ const MAX_RINGS = 8;
 function pointsOf({ mark, members }: Placement): Ring<QuorumMember> {
   const known = RINGS.get(mark);
   if (known !== undefined) return known;
-  const ring = Ring.of(members);
+  // The members may come from a stored topology, so the ring must not refuse their names or the scale of their weights.
+  const ring = Ring.of(
+    members.map((member) => ({ ...member, allowWhitespace: true })),
+    { weightUnit: 1 },
+  );
   for (const [oldest] of RINGS) if (RINGS.size >= MAX_RINGS) RINGS.delete(oldest);
   RINGS.set(mark, ring);
   return ring;

@@ -12,6 +12,7 @@ import {
   ByteReader,
   type BytesJson,
   ByteWriter,
+  checkOneArgument,
   fromBytesJson,
   outOfRange,
   Printable,
@@ -151,12 +152,14 @@ export class GuavaBloomFilter extends Printable {
 
   /** Adds a key, like Guava's `put`. */
   add(key: Key): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     this.#find(key);
     for (let i = 0; i < this.hashCount; i++) this.words[Math.floor(places[i]! / 32)]! |= 1 << (places[i]! & 31);
   }
 
   /** Returns false if the key is definitely absent, like Guava's `mightContain`. */
   has(key: Key): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     this.#find(key);
     for (let i = 0; i < this.hashCount; i++) {
       if (((this.words[Math.floor(places[i]! / 32)]! >>> (places[i]! & 31)) & 1) === 0) return false;
@@ -169,6 +172,7 @@ export class GuavaBloomFilter extends Printable {
    * differ.
    */
   merge(other: GuavaBloomFilter): this {
+    if (arguments.length > 1) checkOneArgument('merge', arguments);
     checkCompatible<GuavaBloomFilter>(this, other, ['strategy', 'bitCount', 'hashCount']);
     for (let i = 0; i < this.words.length; i++) this.words[i]! |= other.words[i]!;
     return this;

@@ -9,7 +9,16 @@
  * `bit-set.js`.)
  */
 
-import { BrandedError, decodeBase64, encodeBase64, mustBe, Printable, type PrintedForm, wrongType } from '@dsys/codec';
+import {
+  BrandedError,
+  checkOneArgument,
+  decodeBase64,
+  encodeBase64,
+  mustBe,
+  Printable,
+  type PrintedForm,
+  wrongType,
+} from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { popcount } from '../../arithmetic/popcount.js';
 import { MAX_BITS } from '../../filter/sizing.js';
@@ -143,6 +152,7 @@ export class NpmBloomFilter extends Printable {
 
   /** Adds a key, setting the same bits as npm `bloom-filters`. */
   add(key: string | Uint8Array): void {
+    if (arguments.length > 1) checkOneArgument('add', arguments);
     this.#added++;
     this.#eachBit(key, (row, place) => {
       row[Math.floor(place / 8)]! |= 1 << (place & 7);
@@ -152,6 +162,7 @@ export class NpmBloomFilter extends Printable {
 
   /** Returns false if the key was definitely never added. */
   has(key: string | Uint8Array): boolean {
+    if (arguments.length > 1) checkOneArgument('has', arguments);
     return this.#eachBit(key, (row, place) => ((row[Math.floor(place / 8)]! >>> (place & 7)) & 1) === 1);
   }
 

@@ -3,7 +3,7 @@
  * This differs from the `@dsys/hash` key encoding: an INT32 takes 4 bytes instead of 8, and the DOUBLE 3 is not the
  * same key as the integer 3.
  */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import { keyBytes } from '@dsys/hash';
 
 /**
@@ -33,8 +33,8 @@ export const PARQUET_TYPES: readonly ParquetType[] = [
 ];
 
 /**
- * A column value: a number for INT32, FLOAT and DOUBLE, a number or bigint for INT64, and a string or bytes for byte
- * arrays.
+ * A column value: a number for INT32, FLOAT and DOUBLE, a number or bigint for INT64, a string or bytes for BYTE_ARRAY,
+ * and bytes for the types of fixed length.
  */
 export type ParquetValue = number | bigint | string | Uint8Array;
 
@@ -77,8 +77,12 @@ export function parquetKey(type: ParquetType, value: ParquetValue): Uint8Array {
     case 'DOUBLE':
       return ofView(8, (view) => view.setFloat64(0, float(value), true));
     case 'INT96':
-    case 'BYTE_ARRAY':
     case 'FIXED_LEN_BYTE_ARRAY':
+      // The text of a UUID, a decimal or a time is not what such a column stores.
+      if (!isUint8Array(value))
+        throw wrongType('value', `the stored bytes of the ${type} column, as a Uint8Array`, value);
+      return value;
+    case 'BYTE_ARRAY':
       if (typeof value === 'number' || typeof value === 'bigint') {
         throw wrongType('value', 'a string or Uint8Array', value);
       }

@@ -1,4 +1,12 @@
-import { type BytesJson, fromBytesJson, Printable, type PrintedForm, toBytesJson } from '@dsys/codec';
+import {
+  type BytesJson,
+  checkOneArgument,
+  fromBytesJson,
+  Printable,
+  type PrintedForm,
+  refuseExtraArguments,
+  toBytesJson,
+} from '@dsys/codec';
 import { murmur2 } from '@dsys/hash';
 import { type Count, comparable, countOf } from '../../counters/count.js';
 import { checkCount, MAX_CELLS, shapeFor } from '../../counters/dimensions.js';
@@ -146,6 +154,7 @@ export class RedisBloomCountMin extends Printable {
    * non-negative integer.
    */
   add(key: string | Uint8Array, n = 1): number {
+    if (arguments.length > 2) refuseExtraArguments('add', arguments, 2);
     checkCount('n', n);
     checkKey(key);
     if (!Number.isSafeInteger(this.#total + n)) {
@@ -169,6 +178,7 @@ export class RedisBloomCountMin extends Printable {
 
   /** Estimates a key's frequency, like CMS.QUERY. */
   estimate(key: string | Uint8Array): number {
+    if (arguments.length > 1) checkOneArgument('estimate', arguments);
     checkKey(key);
     let least = MAX_COUNTER;
     for (let row = 0; row < this.depth; row++) {
@@ -179,6 +189,7 @@ export class RedisBloomCountMin extends Printable {
 
   /** Returns a key's {@link estimate} with its error bounds. `upper` is `Infinity` if the key's counters are saturated. */
   count(key: string | Uint8Array): Count {
+    if (arguments.length > 1) checkOneArgument('count', arguments);
     const count = countOf(this.estimate(key), this.epsilon * this.#total);
     return comparable(count.estimate === MAX_COUNTER ? { ...count, upper: Infinity } : count);
   }
@@ -199,6 +210,7 @@ export class RedisBloomCountMin extends Printable {
       readonly weight?: number;
     } = {},
   ): this {
+    refuseExtraArguments('merge', arguments, options instanceof Printable ? 1 : 2);
     const { weight = 1 } = resolveStructureOptions('RedisBloomCountMin.merge', options, { weight: true });
     if (!Number.isSafeInteger(weight) || weight === 0) throw outOfRange('weight', 'an integer other than 0', weight);
     checkSame<RedisBloomShape>(this, other, ['width', 'depth']);
